@@ -6,13 +6,14 @@ import { ShoalError } from '#lib/errors';
 import type { ProcessStreams, TerminalSize } from '../containerd/process.ts';
 import type { AttachOptions, ContainerInfo, Runtime } from '../containerd/types.ts';
 import type { RunCommand } from '../network/command-shell.ts';
-import type { WaitCondition } from '../standalone/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';
 import { Execs, type ExecsDeps } from './execs.ts';
 import { killContainer } from './kill.ts';
 import { type UsageDeps, watchUsage } from './stats/watch-usage.ts';
 import { listProcesses, type ProcessTable } from './top.ts';
 import type { ContainerUsage } from './usage.ts';
+
+export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
 
 /** The containers of `docker run`, which have a life of their own on this node. */
 export interface OwnContainers {

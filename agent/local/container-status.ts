@@ -1,9 +1,10 @@
 /** The part of a container's status that only the agent knows: health, addresses, ports. */
+
+import type { HealthReport } from '../container/health/health.ts';
 import type { ContainerNetwork } from '../network/attachment/container-networking.ts';
 import type { TaskAttachment } from '../network/container-networks.ts';
 import { gatewayAddress } from '../network/names.ts';
 import type { PublishedPort } from '../network/types.ts';
-import type { HealthReport } from '../task/executor/health.ts';
 
 export interface ContainerStatus {
   /** Undefined if the container has no health check. */

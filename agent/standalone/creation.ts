@@ -1,11 +1,11 @@
 /** Creates a standalone container with its image, mounts and files, without starting it. */
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
+import { mergeHealthcheck } from '../container/health/health.ts';
+import { etcMounts } from '../container/mounts/etc-files.ts';
+import { mountDepsOf, prepareMounts } from '../container/mounts/mounts.ts';
 import type { ContainerRequest, ImageInfo, MountRequest, Runtime } from '../containerd/types.ts';
 import { netnsPathOf } from '../network/names.ts';
-import { etcMounts } from '../task/executor/etc-files.ts';
-import { mergeHealthcheck } from '../task/executor/health.ts';
-import { mountDepsOf, prepareMounts } from '../task/executor/mounts.ts';
 import type { LocalVolumes } from '../volumes/volumes.ts';
 import type { StandaloneRecord, StandaloneRequest } from './types.ts';
 

@@ -7,14 +7,14 @@ import { type Clock, sleep } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
-import type { ContainerInfo, Runtime } from '../containerd/types.ts';
 import {
   afterReport,
   type HealthCheck,
   type HealthReport,
   healthCheckOf,
-} from '../task/executor/health.ts';
-import { type ProberDeps, probeUntilChange } from '../task/executor/prober.ts';
+} from '../container/health/health.ts';
+import { type ProberDeps, probeUntilChange } from '../container/health/prober.ts';
+import type { ContainerInfo, Runtime } from '../containerd/types.ts';
 
 const probesMax = 4;
 const retryMs = 1_000;

@@ -9,6 +9,7 @@ import { ignoreRejection } from '#lib/signal';
 import type { Network } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
 import { isActive, isTerminal } from '#proto/model/task-state';
+import { readNodeResolvConf, writeEtcFiles } from '../container/mounts/etc-files.ts';
 import type { ContainerNetworks } from '../network/container-networks.ts';
 import {
   parseResolvConf,
@@ -16,7 +17,6 @@ import {
   renderResolvConf,
 } from '../network/resolver/resolv-conf.ts';
 import type { Reach } from '../network/types.ts';
-import { readNodeResolvConf, writeEtcFiles } from '../task/executor/etc-files.ts';
 import type { AssignedTask } from '../worker/worker.ts';
 import { connectedPollMs, connectedWaitMs, leaveWaitMs } from './limits.ts';
 import {

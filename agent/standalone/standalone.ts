@@ -11,10 +11,11 @@ import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
 import { signalNumber } from '#proto/model/kernel/signals';
+import type { WaitCondition } from '../container/containers.ts';
+import type { HealthReport } from '../container/health/health.ts';
 import { isKill, killContainer } from '../container/kill.ts';
 import type { ProcessStreams } from '../containerd/process.ts';
 import type { AttachOptions, ContainerInfo } from '../containerd/types.ts';
-import type { HealthReport } from '../task/executor/health.ts';
 import { type CreationOptions, createContainer, recordOf, requireImage } from './creation.ts';
 import { containersMax, leaveGraceMsMax, offlineWaitMs } from './limits.ts';
 import { checkName, makeName, nameConflict } from './names.ts';
@@ -36,7 +37,6 @@ import {
   needsSwarm,
   type StandaloneRecord,
   type StandaloneRequest,
-  type WaitCondition,
   type WantedNetwork,
 } from './types.ts';
 

@@ -140,5 +140,3 @@ export interface ChangeableSettings
   extends Pick<StandaloneRecord, 'restart' | 'autoRemove' | 'shown'> {
   readonly resources: ResourceRequest;
 }
-
-export type WaitCondition = 'not-running' | 'next-exit' | 'removed';

@@ -1,6 +1,6 @@
 /** Requests that wait for the end or the removal of a standalone container. */
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
-import type { WaitCondition } from './types.ts';
+import type { WaitCondition } from '../container/containers.ts';
 
 interface Waiting {
   readonly condition: WaitCondition;

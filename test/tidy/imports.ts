@@ -128,6 +128,10 @@ const faces: Readonly<Record<string, RegExp>> = {
  * the code that puts a node together may import the rest of its sub-directories.
  */
 const publicFiles = new Set([
+  'agent/container/health/health.ts',
+  'agent/container/health/prober.ts',
+  'agent/container/mounts/etc-files.ts',
+  'agent/container/mounts/mounts.ts',
   'agent/containerd/images/layers.ts',
   'agent/containerd/images/match.ts',
   'agent/containerd/registry/auth/authorization.ts',
@@ -140,10 +144,6 @@ const publicFiles = new Set([
   'agent/containerd/spec/user.ts',
   'agent/network/attachment/container-networking.ts',
   'agent/network/resolver/resolv-conf.ts',
-  'agent/task/executor/etc-files.ts',
-  'agent/task/executor/health.ts',
-  'agent/task/executor/mounts.ts',
-  'agent/task/executor/prober.ts',
 ]);
 /** These put a node together from the parts of the agent, or use its probes. */
 const wiring = ['agent', 'agent/local', 'services/daemon', 'services/doctor', 'services/node'];

@@ -14,6 +14,16 @@ import { removedLogMs } from '#proto/model/logging/removed-log';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import { expandTemplate, templateContextOf } from '#proto/model/template';
+import {
+  afterReport,
+  type HealthCheck,
+  type HealthReport,
+  healthCheckOf,
+  mergeHealthcheck,
+} from '../../container/health/health.ts';
+import { type ProberDeps, probeUntilChange } from '../../container/health/prober.ts';
+import { etcMounts, readNodeResolvConf, writeEtcFiles } from '../../container/mounts/etc-files.ts';
+import { mountDepsOf, prepareMounts, startWithVolumes } from '../../container/mounts/mounts.ts';
 import type {
   ContainerInfo,
   Healthcheck,
@@ -34,18 +44,8 @@ import type { LocalVolumes } from '../../volumes/volumes.ts';
 import type { ContainerView } from '../next-step.ts';
 import type { ContainerTaskExecutor, WatchOutcome } from '../types.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
-import { etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
-import {
-  afterReport,
-  type HealthCheck,
-  type HealthReport,
-  healthCheckOf,
-  mergeHealthcheck,
-} from './health.ts';
 import { ImagePuller } from './image-puller.ts';
-import { mountDepsOf, prepareMounts, startWithVolumes } from './mounts.ts';
 import { hostPortRequests, portConfigs } from './ports.ts';
-import { type ProberDeps, probeUntilChange } from './prober.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
 

@@ -1,7 +1,7 @@
 /** `/containers`: lists, inspects, stops and kills the containers of this node. */
 
+import type { WaitCondition } from '#agent/container/containers';
 import type { ContainerInfo } from '#agent/containerd/types';
-import type { WaitCondition } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { stopGraceMs } from '#proto/model/spec-defaults';
