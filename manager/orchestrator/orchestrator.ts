@@ -1,12 +1,9 @@
 /** Runs all orchestrators on the leader. They communicate only through the store. */
 import { LeaderLoop } from '#manager/loop/leader-loop';
 import { ConstraintEnforcer } from './constraint-enforcer/constraint-enforcer.ts';
-import { GlobalOrchestrator } from './global/global.ts';
-import { JobOrchestrator } from './jobs/jobs.ts';
 import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
-import { ReplicatedOrchestrator } from './replicated/replicated.ts';
-import type { OrchestratorDeps } from './service-loop.ts';
+import { type OrchestratorDeps, ServiceLoop } from './service-loop.ts';
 
 export type { OrchestratorDeps } from './service-loop.ts';
 
@@ -21,9 +18,10 @@ export class Orchestrator {
 
   constructor(deps: OrchestratorDeps) {
     this.#parts = [
-      new ReplicatedOrchestrator(deps),
-      new GlobalOrchestrator(deps),
-      new JobOrchestrator(deps),
+      new ServiceLoop('replicated', deps),
+      new ServiceLoop('global', deps),
+      new ServiceLoop('replicated-job', deps),
+      new ServiceLoop('global-job', deps),
       new LeaderLoop(new TaskReaper(deps), deps),
       new VersionReaper(deps),
       new LeaderLoop(new ConstraintEnforcer(deps), deps),

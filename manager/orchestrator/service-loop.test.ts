@@ -19,13 +19,13 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { applyStep } from './apply.ts';
-import { ReplicatedOrchestrator } from './replicated/replicated.ts';
+import { ServiceLoop } from './service-loop.ts';
 
 interface Setup {
   readonly clock: FakeClock;
   readonly store: Store;
   readonly proposer: HeldProposer;
-  readonly orchestrator: ReplicatedOrchestrator;
+  readonly orchestrator: ServiceLoop;
 }
 
 /** Commits a service of `replicas` tasks. The orchestrator has proposed the first ones. */
@@ -33,7 +33,7 @@ async function setUp(replicas: number, limits = {}): Promise<Setup> {
   const clock = new FakeClock();
   const { store, proposer } = createHeldStore(clock, { limits });
   const random = seededRandom(1);
-  const orchestrator = new ReplicatedOrchestrator({ clock, random, store, log: nullLogger });
+  const orchestrator = new ServiceLoop('replicated', { clock, random, store, log: nullLogger });
   orchestrator.start();
   const created = store.update((tx) => tx.create('service', serviceOf(replicas)));
   await settle();
@@ -113,7 +113,7 @@ test('service loop: many tasks to check → other work runs in between', async (
     },
   };
   const deps = { clock, random: seededRandom(1), store: counted, log: nullLogger };
-  const orchestrator = new ReplicatedOrchestrator(deps);
+  const orchestrator = new ServiceLoop('replicated', deps);
   orchestrator.start();
   await clock.advanceAsync(0);
   assert.equal(looks, 1);

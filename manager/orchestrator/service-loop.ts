@@ -1,5 +1,5 @@
 /**
- * The reconcile loop of an orchestrator. For each affected service it makes a plan and writes it in
+ * The orchestrator of one service mode. For each affected service it makes a plan and writes it in
  * the same transaction. Steps that do not fit are checked again and written in the next ones.
  */
 import type { Clock } from '#lib/clock';
@@ -9,24 +9,34 @@ import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import type { Node, Service, Task } from '#proto/gen/swarm';
+import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
 import { Dependents } from './depends-on/dependents.ts';
+import { planGlobal } from './global/plan.ts';
+import { planGlobalJob } from './jobs/global-job.ts';
+import { planReplicatedJob } from './jobs/replicated-job.ts';
 import { tasksPerRoundMax } from './limits.ts';
 import type { Plan, PlanInput } from './plan.ts';
 import { affectedServices, changedNodes } from './relevance.ts';
+import { planReplicated } from './replicated/plan.ts';
 import { ServiceQueue } from './service-queue.ts';
 import { specVersionOf } from './task.ts';
 import { RunTimes } from './update/run-times.ts';
 import { SpecComparer } from './update/spec-comparer.ts';
 import { isPaused, isUnderWay } from './update/status.ts';
 
-export interface ServiceLoopOptions {
-  /** Whether this loop handles the service. */
-  readonly manages: (service: Service) => boolean;
+interface ModeRules {
   readonly plan: (info: PlanInput) => Plan;
   /** Which services to plan when a node changes. */
   readonly nodesAffect: 'services-on-it' | 'all-services';
 }
+
+const modeRules: Readonly<Record<ServiceMode, ModeRules>> = {
+  replicated: { plan: planReplicated, nodesAffect: 'services-on-it' },
+  global: { plan: planGlobal, nodesAffect: 'all-services' },
+  'replicated-job': { plan: planReplicatedJob, nodesAffect: 'services-on-it' },
+  'global-job': { plan: planGlobalJob, nodesAffect: 'all-services' },
+};
 
 export interface OrchestratorDeps {
   readonly store: Store;
@@ -51,7 +61,7 @@ function isCurrent({ specVersion, iteration }: PendingPlan, service: Service): b
 }
 
 export class ServiceLoop implements Planner {
-  readonly #options: ServiceLoopOptions;
+  readonly #mode: ServiceMode;
   readonly #deps: OrchestratorDeps;
   readonly #loop: LeaderLoop;
   readonly #queue = new ServiceQueue();
@@ -65,10 +75,10 @@ export class ServiceLoop implements Planner {
   #tasksLeft = tasksPerRoundMax;
   #leadsSinceMs = 0;
 
-  constructor(options: ServiceLoopOptions, deps: OrchestratorDeps) {
-    this.#options = options;
+  constructor(mode: ServiceMode, deps: OrchestratorDeps) {
+    this.#mode = mode;
     this.#deps = deps;
-    this.#loop = new LeaderLoop(this, deps);
+    this.#loop = new LeaderLoop(this, { ...deps, log: deps.log.child({ orchestrator: mode }) });
   }
 
   start(): void {
@@ -92,7 +102,7 @@ export class ServiceLoop implements Planner {
     for (const serviceId of affectedServices(commit, isUpdating)) this.#queue.add(serviceId);
     for (const serviceId of this.#dependents.affectedBy(commit)) this.#queue.add(serviceId);
     for (const node of changedNodes(commit)) {
-      if (this.#options.nodesAffect === 'all-services') this.#addAll();
+      if (modeRules[this.#mode].nodesAffect === 'all-services') this.#addAll();
       else for (const task of view.task.where('node', node.id)) this.#queue.add(task.serviceId);
     }
     return !this.#queue.isEmpty;
@@ -142,11 +152,11 @@ export class ServiceLoop implements Planner {
       this.#taken.push(serviceId);
       this.#dependents.set(serviceId, []);
       const service = tx.service.get(serviceId);
-      if (service === undefined || service.pendingDelete) continue;
-      if (!this.#options.manages(service)) continue;
+      if (service?.spec === undefined || service.pendingDelete) continue;
+      if (serviceModeOf(service.spec) !== this.#mode) continue;
       const info = this.#info(tx, service);
       this.#tasksLeft -= info.tasks.length + 1;
-      const plan = this.#options.plan(info);
+      const plan = modeRules[this.#mode].plan(info);
       this.#queue.setDeadline(serviceId, plan.wakeAtMs);
       this.#dependents.set(serviceId, plan.waitsFor);
       room -= this.#write(
