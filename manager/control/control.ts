@@ -8,6 +8,7 @@ import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './network/networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
 import { serviceHandlers } from './service/services.ts';
+import { updateService } from './service/update.ts';
 import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
@@ -18,6 +19,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
   return {
     ...nodeHandlers(deps),
     ...serviceHandlers(deps),
+    updateService: (request) => updateService(deps, request),
     ...networkHandlers(deps),
     ...taskHandlers(deps),
     ...clusterHandlers(deps),

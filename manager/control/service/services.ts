@@ -1,4 +1,7 @@
-/** Services. A spec is stored as the client sent it; the orchestrators create the tasks. */
+/**
+ * Creates, reads and removes services. A spec is stored as the client sent it; the orchestrators
+ * create the tasks.
+ */
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { randomName } from '#lib/text/random-name';
@@ -12,7 +15,6 @@ import {
   Service,
   type ServiceSpec,
   type TaskSpec,
-  UpdateServiceResponse,
 } from '#proto/gen/swarm';
 import { newJobStatus } from '#proto/model/schedule/status';
 import { withDefaults } from '#proto/model/spec-defaults';
@@ -28,13 +30,11 @@ import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
 import { listServiceStatuses } from './status.ts';
 import { refuseUnsupported } from './supported.ts';
-import { updateService } from './update.ts';
 
 type ServiceMethods =
   | 'getService'
   | 'listServices'
   | 'createService'
-  | 'updateService'
   | 'removeService'
   | 'listServiceStatuses';
 
@@ -59,10 +59,6 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       refuseUnsupported(spec);
       const service = await createService(deps, request.spec ?? spec);
       return CreateServiceResponse.create({ service: redactService(service) });
-    },
-    updateService: async (request) => {
-      const service = await updateService(deps, request);
-      return UpdateServiceResponse.create({ service: redactService(service) });
     },
     removeService: async ({ serviceId }) => {
       const id = requireId('service', serviceId);

@@ -11,6 +11,7 @@ import {
   type UpdateServiceRequest,
   UpdateServiceRequestRegistryAuthFrom,
   UpdateServiceRequestRollback,
+  UpdateServiceResponse,
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
@@ -19,6 +20,7 @@ import { updatedJobStatus } from '#proto/model/schedule/status';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
+import { redactService } from '../redact.ts';
 import { requireId, requireObject, requireVersion } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
@@ -31,12 +33,21 @@ import { refuseUnsupported } from './supported.ts';
 export async function updateService(
   deps: ControlDeps,
   request: UpdateServiceRequest,
-): Promise<Service> {
+): Promise<UpdateServiceResponse> {
   const id = requireId('service', request.serviceId);
   const meta = requireVersion('service', request.serviceVersion);
-  if (request.rollback === UpdateServiceRequestRollback.PREVIOUS) {
-    return rollBack(deps, id, meta);
-  }
+  const service = await (request.rollback === UpdateServiceRequestRollback.PREVIOUS
+    ? rollBack(deps, id, meta)
+    : replaceSpec(deps, id, meta, request));
+  return UpdateServiceResponse.create({ service: redactService(service) });
+}
+
+function replaceSpec(
+  deps: ControlDeps,
+  id: string,
+  meta: Meta,
+  request: UpdateServiceRequest,
+): Promise<Service> {
   const { spec } = request;
   validateServiceSpec(spec, deps.store.view.service.get(id)?.spec);
   return deps.store.update((tx) => {
