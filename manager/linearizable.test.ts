@@ -13,7 +13,7 @@ import {
   ListNodesResponse,
 } from '#proto/gen/swarm';
 import { delegate, notLeader } from './leader-only.ts';
-import { confirmDeadlineMs, linearizable } from './linearizable.ts';
+import { confirmDeadlineMs, linearizableReads } from './linearizable.ts';
 
 const peer = { role: 'manager', nodeId: 'm', organization: 'c', address: '' } as const;
 const context = { peer, signal: new AbortController().signal };
@@ -31,7 +31,8 @@ function setUp(readIndex: (signal: AbortSignal) => Promise<void>) {
     },
   };
   const clock = new FakeClock();
-  return { calls, clock, handlers: linearizable(ControlService, plain, readIndex, clock) };
+  const reads = linearizableReads(ControlService, plain, readIndex, clock);
+  return { calls, clock, handlers: { ...plain, ...reads } };
 }
 
 describe('linearizable reads', () => {

@@ -33,21 +33,21 @@ function notConfirmed(): ShoalError {
   return new ShoalError('unavailable', message);
 }
 
-/** Makes the handlers of read-only methods linearizable. All handlers must be unary. */
-export function linearizable<S extends Service>(
+/** Linearizable handlers for the read-only methods, which must be unary. */
+export function linearizableReads<S extends Service>(
   service: S,
   handlers: Handlers<S>,
   readIndex: (signal: AbortSignal) => Promise<void>,
   clock: Clock,
 ): Handlers<S> {
-  const entries = Object.entries(handlers as Record<string, AnyHandler>).map(([name, handler]) => [
-    name,
-    service.methods[name]?.isReadOnly
-      ? async (request: unknown, context: CallContext) => {
-          await confirmLeadership(readIndex, clock, context.signal);
-          return handler(request, context);
-        }
-      : handler,
-  ]);
+  const entries = Object.entries(handlers as Record<string, AnyHandler>)
+    .filter(([name]) => service.methods[name]?.isReadOnly)
+    .map(([name, handler]) => [
+      name,
+      async (request: unknown, context: CallContext) => {
+        await confirmLeadership(readIndex, clock, context.signal);
+        return handler(request, context);
+      },
+    ]);
   return Object.fromEntries(entries) as Handlers<S>;
 }

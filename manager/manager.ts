@@ -39,7 +39,7 @@ import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
 import { Leader, type LeaderDeps } from './leader.ts';
 import { delegate, notLeader } from './leader-only.ts';
-import { linearizable } from './linearizable.ts';
+import { linearizableReads } from './linearizable.ts';
 import { Membership } from './membership/membership.ts';
 import { RaftNode } from './raft/node.ts';
 import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
@@ -112,12 +112,8 @@ export class Manager {
       notify: (request, callOptions) => this.#notifyNode(request, callOptions),
     });
     this.localControl = control;
-    this.control = linearizable(
-      ControlService,
-      control,
-      (signal) => this.raft.readIndex(signal),
-      clock,
-    );
+    const reads = linearizableReads(ControlService, control, proposer.confirm, clock);
+    this.control = { ...control, ...reads };
   }
 
   async start(mode: StartMode): Promise<void> {

@@ -87,7 +87,7 @@ export interface RestoreRequest {
   readonly passphrase: string;
 }
 
-export interface SwarmBackend {
+export interface Swarm {
   membership(): SwarmMembership;
   /** Returns the node id. Fails with `unavailable` if the node is already in a swarm. */
   init(request: InitRequest): Promise<string>;
@@ -96,7 +96,8 @@ export interface SwarmBackend {
   /**
    * The cluster's control service; the leader answers, on whichever node it runs. Throws
    * `unavailable` at once if this node is a worker or not in a swarm (with Docker's texts), or if
-   * the cluster has no leader (with what is known about that).
+   * the cluster has no leader (with what is known about that). Calls go to
+   * `services/node/control-route.ts`.
    */
   control(): Client<typeof ControlService>;
   /** The cluster's unlock key; undefined while managers are not locked. Managers only. */
@@ -215,7 +216,7 @@ export interface BridgeAddresses {
 }
 
 export interface Backend {
-  readonly swarm: SwarmBackend;
+  readonly swarm: Swarm;
   readonly runtime: Runtime;
   machine(): EngineInfo;
   volumes(): Promise<readonly VolumeInfo[]>;

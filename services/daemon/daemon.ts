@@ -21,7 +21,6 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import type { Manager } from '#manager/manager';
 import type { VerificationsResponse } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -257,7 +256,7 @@ function makeBackend(
       attach: (request) => attachmentsOf(swarm).attach(request),
       detach: (id) => attachmentsOf(swarm).detach(id),
     },
-    agentOf: (nodeId) => managerOf(swarm).agentOf(nodeId),
+    agentOf: (nodeId) => swarm.manager().agentOf(nodeId),
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
     requesterOf: (connection) => requesterOf(connection, runCommand),
     tasks,
@@ -294,12 +293,6 @@ async function verificationsOf(
   swarm.control();
   const node = must(swarm.node, 'a node with a control service is in a swarm');
   return node.verifications(networkId, signal);
-}
-
-/** Throws the appropriate error on a worker and outside a swarm. */
-function managerOf(swarm: SwarmBackend): Manager {
-  swarm.control();
-  return must(swarm.node?.localManager, 'a node with a control service has a manager').manager;
 }
 
 function attachmentsOf(swarm: SwarmBackend): NetworkAttachments {

@@ -9,14 +9,16 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { RpcServer } from '#lib/rpc/server';
+import type { Client, Peer } from '#lib/rpc/types';
 import { Manager } from '#manager/manager';
 import { systemDisk } from '#manager/raft/disk/system-disk';
 import type { Member, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
-import { CAService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
+import { CAService, ControlService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
 import { parseHostPort } from './address.ts';
 import type { Connections } from './connections.ts';
+import { routeControl } from './control-route.ts';
 import { type Material, serverTlsOf } from './identity/material.ts';
 import { askManagers } from './leader-client.ts';
 import { LockReconciler } from './lock/lock-reconciler.ts';
@@ -59,6 +61,10 @@ export interface LocalManagerDeps {
 
 export class LocalManager {
   readonly manager: Manager;
+  /** The identity of this node, as the caller of its own manager. */
+  readonly self: Peer;
+  /** The control service of the cluster; the leader answers, on whichever node it runs. */
+  readonly control: Client<typeof ControlService>;
   readonly #server: RpcServer;
   readonly #lockReconciler: LockReconciler;
 
@@ -84,6 +90,15 @@ export class LocalManager {
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );
+    this.self = { role: 'manager', nodeId, organization: clusterId, address: '127.0.0.1' };
+    this.control = routeControl({
+      clock,
+      status: () => this.manager.raft.status(),
+      handlers: this.manager.control,
+      ownCopy: this.manager.localControl,
+      connect: (target) => connections.client(ControlService, target),
+      self: this.self,
+    });
     const rules = {
       organization: clusterId,
       standingOf: (id: string) => this.manager.standingOf(id),

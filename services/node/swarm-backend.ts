@@ -31,7 +31,7 @@ import type {
   InitRequest,
   JoinRequest,
   RestoreRequest,
-  SwarmBackend as SwarmBackendContract,
+  Swarm,
   SwarmMembership,
 } from '#services/api/backend';
 import { formatHostPort, parseHostPort } from './address.ts';
@@ -85,7 +85,7 @@ export interface SwarmBackendDeps {
   readonly onBroken: (error: unknown) => void;
 }
 
-export class SwarmBackend implements SwarmBackendContract {
+export class SwarmBackend implements Swarm {
   readonly #options: SwarmBackendOptions;
   readonly #deps: SwarmBackendDeps;
   #node: SwarmNode | undefined;
@@ -185,16 +185,20 @@ export class SwarmBackend implements SwarmBackendContract {
 
   /** The current unlock key, confirmed by a majority; undefined while the cluster is not locked. */
   async unlockKey(signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const manager = this.#manager();
+    const manager = this.manager();
     await confirmLeadership((late) => manager.raft.readIndex(late), this.#deps.clock, signal);
     const [cluster] = manager.store.view.cluster.all();
     return cluster && unlockKeyOf(cluster);
   }
 
   /** Throws `unavailable` with the reason if this node is not a manager. */
-  #manager(): Manager {
-    const manager = this.#node?.localManager?.manager;
-    if (manager !== undefined) return manager;
+  manager(): Manager {
+    return this.#localManager().manager;
+  }
+
+  #localManager(): LocalManager {
+    const local = this.#node?.localManager;
+    if (local !== undefined) return local;
     throw new ShoalError('unavailable', this.#noControlReason());
   }
 
@@ -213,9 +217,7 @@ export class SwarmBackend implements SwarmBackendContract {
   }
 
   control(): Client<typeof ControlService> {
-    const control = this.#node?.control;
-    if (control !== undefined) return control;
-    throw new ShoalError('unavailable', this.#noControlReason());
+    return this.#localManager().control;
   }
 
   #noControlReason(): string {
@@ -226,7 +228,7 @@ export class SwarmBackend implements SwarmBackendContract {
   }
 
   watch(listener: (commit: Commit) => void): () => void {
-    return this.#manager().store.watch(listener);
+    return this.manager().store.watch(listener);
   }
 
   cluster(): Cluster | undefined {
@@ -319,7 +321,7 @@ export class SwarmBackend implements SwarmBackendContract {
 
   /** An encrypted backup of the cluster's current state. Managers only. */
   async backup(passphrase: string, signal: AbortSignal): Promise<Uint8Array> {
-    const manager = this.#manager();
+    const manager = this.manager();
     const { clock, random } = this.#deps;
     const info = { clusterId: this.membership().clusterId, shoal: this.#options.version };
     return backupOf(manager, info, passphrase, signal, clock, random);

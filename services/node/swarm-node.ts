@@ -16,12 +16,10 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
-import type { Client, Peer } from '#lib/rpc/types';
 import type { StartMode } from '#manager/raft/types';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
-import type { ControlService, Node } from '#proto/gen/swarm';
+import type { Node } from '#proto/gen/swarm';
 import {
-  ControlService as Control,
   DispatcherService,
   IssuanceStatusState,
   NodeRole,
@@ -31,7 +29,6 @@ import { taskIdLabel } from '#proto/model/task-name';
 import type { NetworkAttachments } from '#services/api/backend';
 import { networkAttachments } from './attachments.ts';
 import { Connections } from './connections.ts';
-import { routeControl } from './control-route.ts';
 import type { IdentityFiles } from './identity/files.ts';
 import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts';
 import { nodeSealing } from './identity/node-sealing.ts';
@@ -92,7 +89,6 @@ export class SwarmNode {
   readonly #roles: RoleFollower;
   readonly #file: NodeStateFile;
   #localManager: LocalManager | undefined;
-  #control: Client<typeof ControlService> | undefined;
 
   constructor(
     options: SwarmNodeOptions,
@@ -137,11 +133,6 @@ export class SwarmNode {
 
   get localManager(): LocalManager | undefined {
     return this.#localManager;
-  }
-
-  /** The control service of the cluster; undefined on a worker. */
-  get control(): Client<typeof ControlService> | undefined {
-    return this.#control;
   }
 
   /** Whether this node is a manager or is becoming one. */
@@ -226,14 +217,8 @@ export class SwarmNode {
    */
   async renewExpired(): Promise<void> {
     if (expiryProblem(this.material, this.#deps.clock.now()) === undefined) return;
-    const { manager } = must(this.#localManager, 'a node that leads has a manager');
-    await this.#renewer.renewFrom(ownAuthority(manager.nodeCa, this.#self()));
-  }
-
-  /** The identity of this node, as the caller of its own manager. */
-  #self(): Peer {
-    const { nodeId, clusterId } = this.material;
-    return { role: 'manager', nodeId, organization: clusterId, address: '127.0.0.1' };
+    const { manager, self } = must(this.#localManager, 'a node that leads has a manager');
+    await this.#renewer.renewFrom(ownAuthority(manager.nodeCa, self));
   }
 
   /** Starts the manager, if the node is one, and the agent. Neither waits for the other. */
@@ -422,7 +407,6 @@ export class SwarmNode {
   async #becomeWorker(): Promise<void> {
     const local = this.#localManager;
     this.#localManager = undefined;
-    this.#control = undefined;
     await demote({
       stopManager: async () => local?.stop(),
       clearRaftId: () => this.#file.saveRaftId(0),
@@ -463,14 +447,6 @@ export class SwarmNode {
     const options = { paths, listenAddr, advertiseAddr };
     const local = await LocalManager.start(options, this.#managerDeps(), mode);
     this.#localManager = local;
-    this.#control = routeControl({
-      clock: this.#deps.clock,
-      status: () => local.manager.raft.status(),
-      handlers: local.manager.control,
-      ownCopy: local.manager.localControl,
-      connect: (address) => this.#connections.client(Control, address),
-      self: this.#self(),
-    });
     return local;
   }
 }

@@ -39,7 +39,7 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
     nodeId,
     clusterId,
     nodeAddr: parseHostPort(advertiseAddr).host,
-    controlAvailable: node.control !== undefined,
+    controlAvailable: node.localManager !== undefined,
     error: node.problem !== '' ? node.problem : noLeader,
     remoteManagers:
       status !== undefined && status.members.length > 0
@@ -59,6 +59,6 @@ function localState(node: SwarmNode, isBusy: boolean): LocalNodeState {
   if (node.problem !== '') return 'error';
   // A manager without a control service is still starting. Clients would take an `active` one for a
   // worker.
-  const isStarting = node.isManager && node.control === undefined;
+  const isStarting = node.isManager && node.localManager === undefined;
   return isBusy || isStarting ? 'pending' : 'active';
 }

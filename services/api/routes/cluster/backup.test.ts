@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { ListNodesResponse } from '#proto/gen/swarm';
-import type { ClusterCallOptions, RestoreRequest, SwarmBackend } from '../../backend.ts';
+import type { ClusterCallOptions, RestoreRequest, Swarm } from '../../backend.ts';
 import { Harness } from '../../testing/harness.ts';
 
 const passphrase = 'pässphrase of a test';
@@ -16,7 +16,7 @@ describe('backup routes', () => {
   });
   after(() => harness.stop());
 
-  function give(part: Partial<SwarmBackend>): void {
+  function give(part: Partial<Swarm>): void {
     Object.assign(harness.backend.swarm, part);
   }
 

@@ -21,7 +21,7 @@ import { readBody } from '../body.ts';
 import { readFiles, statFile, writeFiles } from '../container/archive.ts';
 import { execRequestOf } from '../container/exec.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions, controlOf } from './control.ts';
+import { type Control, callOptions } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 interface Candidates {
@@ -60,7 +60,7 @@ async function findTasks(
 }
 
 async function runningTasks({ backend }: RouteDeps, request: ApiRequest) {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const wanted = request.param('id');
   const { tasks, selector } = await findTasks(control, request, wanted);
   const { nodes } = await control.listNodes(ListNodesRequest.create(), callOptions(request));

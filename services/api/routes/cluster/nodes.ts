@@ -16,7 +16,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
-import { callOptions, controlOf } from './control.ts';
+import { callOptions } from './control.ts';
 import { resolveNode } from './resolve.ts';
 
 const filterKeys = ['id', 'label', 'node.label', 'membership', 'name', 'role'] as const;
@@ -50,7 +50,7 @@ function listFilters(filters: Filters): ListNodesRequestFilters {
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const filters = listFilters(request.filters(filterKeys));
   const query = ListNodesRequest.create({ filters });
   const { nodes } = await control.listNodes(query, callOptions(request));
@@ -58,12 +58,12 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   return json(nodeJson(await resolveNode(control, request, request.param('id'))));
 }
 
 async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const nodeVersion = Version.create({ index: versionParam(request, 'node') });
   const spec = nodeSpec.decode(await requiredJson(request), '');
   const node = await resolveNode(control, request, request.param('id'));
@@ -75,7 +75,7 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 }
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const node = await resolveNode(control, request, request.param('id'));
   const change = RemoveNodeRequest.create({ nodeId: node.id, force: request.flag('force') });
   await control.removeNode(change, callOptions(request));

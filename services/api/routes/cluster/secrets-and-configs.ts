@@ -32,7 +32,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions, controlOf } from './control.ts';
+import { type Control, callOptions } from './control.ts';
 import { resolve } from './resolve.ts';
 
 const filterKeys = ['id', 'label', 'name', 'names'] as const;
@@ -104,7 +104,7 @@ function routesOf<T extends { readonly id: string }, S>(
 ): readonly Route[] {
   /** Throws `unavailable` if this node cannot answer for the cluster. */
   const callsFor = (request: ApiRequest): Calls<T, S> =>
-    calls(controlOf(backend), callOptions(request));
+    calls(backend.swarm.control(), callOptions(request));
   const find = (request: ApiRequest): Promise<T> =>
     resolve<T>({ ...callsFor(request), kind: name }, request.param('id'));
   const specOf = async (request: ApiRequest): Promise<S> =>

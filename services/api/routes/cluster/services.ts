@@ -21,7 +21,7 @@ import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions, controlOf } from './control.ts';
+import { type Control, callOptions } from './control.ts';
 import { resolveService } from './resolve.ts';
 import {
   readServiceSpec,
@@ -58,7 +58,7 @@ async function statusesOf(control: Control, request: ApiRequest, services: reado
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const wanted = request.filters(filterKeys);
   const query = ListServicesRequest.create({ filters: listFilters(wanted) });
   const response = await control.listServices(query, callOptions(request));
@@ -72,14 +72,14 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const insertDefaults = request.flag('insertDefaults');
   const id = request.param('id');
   return json(serviceJson(await resolveService(control, request, id, insertDefaults)));
 }
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(deps.backend);
+  const control = deps.backend.swarm.control();
   const spec = withRequestAuth(await readServiceSpec(control, request), request);
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
@@ -104,7 +104,7 @@ function rollbackOf(request: ApiRequest): Rollback {
 }
 
 async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(deps.backend);
+  const control = deps.backend.swarm.control();
   const serviceVersion = Version.create({ index: versionParam(request, 'service') });
   const rollback = rollbackOf(request);
   const read = await readServiceSpec(control, request);
@@ -122,7 +122,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
   const query = RemoveServiceRequest.create({ serviceId: service.id });
   await control.removeService(query, callOptions(request));

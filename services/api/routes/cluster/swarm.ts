@@ -17,7 +17,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { type Body, readBody, requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions, controlOf } from './control.ts';
+import { type Control, callOptions } from './control.ts';
 
 function availabilityOf(body: Body): string {
   const value = body.text('Availability').toLowerCase();
@@ -79,12 +79,12 @@ async function clusterOf(
 }
 
 async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(deps.backend);
+  const control = deps.backend.swarm.control();
   return json(swarmJson(await clusterOf(deps, control, request)));
 }
 
 async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(deps.backend);
+  const control = deps.backend.swarm.control();
   const clusterVersion = Version.create({ index: versionParam(request, 'swarm') });
   const sent = await requiredJson(request);
   const cluster = await clusterOf(deps, control, request);

@@ -8,7 +8,7 @@ import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions, controlOf } from './control.ts';
+import { type Control, callOptions } from './control.ts';
 import { resolveNode, resolveService, resolveTask } from './resolve.ts';
 
 const filterKeys = [
@@ -58,7 +58,7 @@ async function listFilters(
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const filters = await listFilters(control, request, request.filters(filterKeys));
   const query = ListTasksRequest.create({ filters });
   const { tasks } = await control.listTasks(query, callOptions(request));
@@ -66,7 +66,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   return json(taskJson(await resolveTask(control, request, request.param('id'))));
 }
 

@@ -6,7 +6,7 @@ import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { callOptions, controlOf } from './control.ts';
+import { callOptions } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
@@ -22,7 +22,7 @@ function volumeJson(node: Node, { name, driver, createdAt }: NodeVolume) {
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const filters = request.filters(filterKeys);
   const { nodes } = await control.listNodes(ListNodesRequest.create(), callOptions(request));
   const all = nodes.flatMap((node) =>

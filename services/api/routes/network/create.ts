@@ -14,7 +14,7 @@ import { networkSpec } from '../../convert/spec/network-spec.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { Body, requiredJson } from '../body.ts';
-import { callOptions, controlOf } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { isPredefinedName } from './local.ts';
 
@@ -25,7 +25,7 @@ export async function createNetwork({ backend }: RouteDeps, request: ApiRequest)
   refuseUnsupported(body, spec);
   const driver = driverOf(body, spec);
   refuseScope(body, driver);
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const { driverConfig } = spec;
   const wanted: NetworkSpec = {
     ...spec,

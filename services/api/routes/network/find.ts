@@ -10,7 +10,7 @@ import { isPredefined, networkName } from '#proto/model/network';
 import type { Backend } from '../../backend.ts';
 import { type NetworkJson, networkJson } from '../../convert/network.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions, controlOf } from '../cluster/control.ts';
+import { type Control, callOptions } from '../cluster/control.ts';
 import { resolve } from '../cluster/resolve.ts';
 import type { RouteDeps } from '../deps.ts';
 import { type LocalNetworkJson, localNetworks } from './local.ts';
@@ -75,7 +75,7 @@ export async function swarmNetworks(
 ): Promise<readonly Network[]> {
   if (!backend.swarm.membership().controlAvailable) return taskNetworks(backend);
   const query = ListNetworksRequest.create();
-  const { networks } = await controlOf(backend).listNetworks(query, callOptions(request));
+  const { networks } = await backend.swarm.control().listNetworks(query, callOptions(request));
   return networks.filter((network) => !isPredefined(network) && !network.pendingDelete);
 }
 
@@ -117,7 +117,7 @@ async function findInSwarm(
 ): Promise<Network | undefined> {
   if (!backend.swarm.membership().controlAvailable) return findTaskNetwork(backend, wanted);
   try {
-    return await resolveNetwork(controlOf(backend), request, wanted);
+    return await resolveNetwork(backend.swarm.control(), request, wanted);
   } catch (error) {
     if (isElsewhere && isShoalError(error, 'not_found')) return undefined;
     throw error;

@@ -6,7 +6,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
-import { callOptions, controlOf } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { connectNetwork, disconnectNetwork } from './connect.ts';
 import { containersOnLocalNetwork, containersOnNetwork } from './containers.ts';
@@ -56,7 +56,9 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (dangling === undefined) return json(all);
   const customs = all.filter((network) => typeOf(network) === 'custom');
   const used =
-    customs.length === 0 ? new Set<string>() : await usedNetworks(controlOf(deps.backend), request);
+    customs.length === 0
+      ? new Set<string>()
+      : await usedNetworks(deps.backend.swarm.control(), request);
   // Predefined networks are never dangling: they exist whether they are used or not.
   const isDangling = (network: NetworkJson): boolean =>
     typeOf(network) === 'custom' && !network.Ingress && !used.has(network.Id);
@@ -74,7 +76,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const Containers = await containersOnNetwork(backend, found.network);
   if (!backend.swarm.membership().controlAvailable) return json({ ...found.json, Containers });
   const isVerbose = request.flag('verbose');
-  const usage = await clusterUsage(controlOf(backend), request, found.network, isVerbose);
+  const usage = await clusterUsage(backend.swarm.control(), request, found.network, isVerbose);
   return json({ ...found.json, Containers, ...usage });
 }
 
@@ -87,7 +89,7 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     );
   }
   const query = RemoveNetworkRequest.create({ networkId: found.network.id });
-  await controlOf(deps.backend).removeNetwork(query, callOptions(request));
+  await deps.backend.swarm.control().removeNetwork(query, callOptions(request));
   return empty(204);
 }
 

@@ -6,7 +6,7 @@ import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import { type Answer, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions, controlOf } from '../cluster/control.ts';
+import { type Control, callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { swarmNetworks } from './find.ts';
 import { usedNetworks } from './usage.ts';
@@ -65,7 +65,7 @@ export async function pruneNetworks(deps: RouteDeps, request: ApiRequest): Promi
   if (!deps.backend.swarm.membership().controlAvailable) return json({ NetworksDeleted: null });
   const networks = await swarmNetworks(deps, request);
   if (networks.length === 0) return json({ NetworksDeleted: null });
-  const control = controlOf(deps.backend);
+  const control = deps.backend.swarm.control();
   const used = await usedNetworks(control, request);
   const deleted: string[] = [];
   for (const network of networks) {

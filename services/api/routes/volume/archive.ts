@@ -12,7 +12,7 @@ import { type Answer, json, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
-import { callOptions, controlOf } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import { resolveNode } from '../cluster/resolve.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
@@ -28,7 +28,7 @@ async function archivesOf({ backend }: RouteDeps, request: ApiRequest): Promise<
   const node = request.text('node');
   if (node === thisNode) return backend.volumeArchives;
   if (node !== '') {
-    const { id } = await resolveNode(controlOf(backend), request, node);
+    const { id } = await resolveNode(backend.swarm.control(), request, node);
     return remoteArchives(backend.agentOf(id));
   }
   await refuseForeign({ backend }, request);
@@ -40,10 +40,9 @@ async function refuseForeign({ backend }: Pick<RouteDeps, 'backend'>, request: A
   if (!backend.swarm.membership().controlAvailable) return;
   const name = request.param('name');
   if ((await backend.volumes()).some((volume) => volume.name === name)) return;
-  const { nodes } = await controlOf(backend).listNodes(
-    ListNodesRequest.create(),
-    callOptions(request),
-  );
+  const { nodes } = await backend.swarm
+    .control()
+    .listNodes(ListNodesRequest.create(), callOptions(request));
   const owners = nodes
     .filter(({ description }) => description?.volumes.some((volume) => volume.name === name))
     .map(({ id, description }) => description?.hostname || id);
