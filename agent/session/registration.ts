@@ -18,6 +18,7 @@ const gapsMax = 3;
 
 export interface RegistrationDeps {
   readonly client: DispatcherClient;
+  /** Made in `agent/agent.ts`, which passes the assignments to the worker. */
   readonly listener: SessionListener;
   readonly clock: Clock;
   readonly log: Logger;

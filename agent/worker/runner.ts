@@ -41,6 +41,7 @@ const temporaryFailuresMs = 60_000;
 const restartedMessage = 'restarted after a reboot';
 
 export interface RunnerDeps {
+  /** For a container task, `agent/task/executor/executor.ts`. */
   readonly executor: TaskExecutor;
   readonly clock: Clock;
   readonly random: Random;

@@ -1,7 +1,7 @@
 /**
  * Allocates cluster-wide unique resources (addresses, VNIs, published ports, node numbers) to
  * nodes, networks, services and tasks. Tasks that have theirs become PENDING, which hands them to
- * the scheduler. Runs on the leader, reacts to commits, and writes in batches.
+ * `manager/scheduler/scheduler.ts`. Runs on the leader, reacts to commits, and writes in batches.
  */
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';

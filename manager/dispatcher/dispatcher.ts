@@ -383,6 +383,10 @@ export class Dispatcher {
     this.#sessions.delete(nodeId);
   }
 
+  /**
+   * Streams the messages of the node's `manager/dispatcher/assignment-set.ts`. The node reads them
+   * in `agent/session/registration.ts`.
+   */
   async *#assignments(
     request: AssignmentsRequest,
     context: CallContext,

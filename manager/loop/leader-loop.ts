@@ -20,6 +20,7 @@ export interface LeaderLoopDeps {
   readonly log: Logger;
 }
 
+/** Decides what a loop writes. Changes of services go to `manager/orchestrator/service-loop.ts`. */
 export interface Planner {
   /** Notes what a commit may have changed. Returns whether there is work. */
   follow(commit: Commit): boolean;

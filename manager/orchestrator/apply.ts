@@ -1,6 +1,7 @@
 /**
  * Writes the steps of a plan into a transaction. Steps that no longer match the stored objects are
- * skipped, and the next plan replaces them.
+ * skipped, and the next plan replaces them. Created tasks are NEW: their commit wakes
+ * `manager/allocator/allocator.ts`.
  */
 import type { WriteTx } from '#manager/store/types';
 import { TaskState } from '#proto/gen/swarm';

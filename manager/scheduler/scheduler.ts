@@ -2,6 +2,7 @@
  * Assigns every pending task to a node, or writes into its status why no node is suitable. Runs on
  * the leader. Commits wake the loop, which decides about all pending tasks together. The decisions
  * are written in batches, and each transaction checks again that they are still valid.
+ * `manager/dispatcher/dispatcher.ts` sends the ASSIGNED tasks to their nodes.
  */
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';

@@ -10,7 +10,7 @@ import { encodeEntry, entryOverheadBytes, transactionOverheadBytes } from './ent
 import type { StoreLimits } from './limits.ts';
 import type { Outcome } from './transaction.ts';
 
-/** Appends entries to the Raft log. The Raft driver implements it. */
+/** Appends entries to the Raft log. `manager/manager.ts` connects it to the Raft member. */
 export interface Proposer {
   /**
    * Proposes one log entry; entries reach the log in the order of the calls. Resolves when the

@@ -1,6 +1,6 @@
 /**
  * Calls every listener after each commit. If a listener throws, the error is logged and the other
- * listeners are still called.
+ * listeners are still called. The leader's planners listen through `manager/loop/leader-loop.ts`.
  */
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';

@@ -30,7 +30,7 @@ type AnyHandler = (request: unknown, context: unknown) => Promise<unknown>;
 export interface ControlRouteDeps {
   readonly clock: Clock;
   readonly status: () => RaftStatus;
-  /** The handlers of this manager. They refuse requests unless it leads. */
+  /** This manager's handlers, from `manager/control/control.ts`. Only called while it leads. */
   readonly handlers: Handlers<typeof ControlService>;
   /** Handlers that answer reads from this manager's own copy, even without a leader. */
   readonly ownCopy: Handlers<typeof ControlService>;

@@ -37,6 +37,11 @@ function resolve(source: Source, target: string): string | undefined {
   return undefined;
 }
 
+/** The files of the repository that a source imports. */
+export function importedPaths(source: Source): string[] {
+  return importsOf(source).flatMap(({ target }) => resolve(source, target) ?? []);
+}
+
 /** Which areas an area may import, besides itself. `node` and `npm` stand for those outside. */
 const allowed: Readonly<Record<string, readonly string[]>> = {
   lib: ['node', 'npm'],

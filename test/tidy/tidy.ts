@@ -3,6 +3,7 @@ import { checkBans } from './bans.ts';
 import { checkImports } from './imports.ts';
 import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
+import { checkRequestPath } from './request-path.ts';
 import { checkFolders, checkSize } from './sizes.ts';
 import type { Finding, Source } from './source.ts';
 import { checkWords } from './words.ts';
@@ -18,6 +19,7 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
     ]),
     ...checkFolders(sources),
     ...(manual === undefined ? [] : checkLinks(manual)),
+    ...(manual === undefined ? [] : checkRequestPath(manual.pages, sources)),
   ];
 }
 

@@ -66,6 +66,7 @@ export type TaskNetwork = Pick<
 >;
 
 export interface ExecutorDeps {
+  /** `agent/containerd/containers/containers.ts` implements its `containers`. */
   readonly runtime: Runtime;
   readonly network: TaskNetwork;
   readonly volumes: LocalVolumes;

@@ -1,6 +1,7 @@
 /**
  * Updates a service to a new spec, or rolls it back to the previous one. Each change gets a new
- * revision, keeps the old spec for a rollback and ends an update that is still running.
+ * revision, keeps the old spec for a rollback and ends an update that is still running. It is one
+ * transaction of `manager/store/store.ts`; the orchestrators react to its commit.
  */
 import { ShoalError } from '#lib/errors';
 import {

@@ -1,6 +1,7 @@
 /**
  * The apply thread of the core: passes committed entries to the state machine in order, for a
- * limited time per turn, and applies configuration changes.
+ * limited time per turn, and applies configuration changes. A manager's state machine is
+ * `manager/store/store.ts`.
  */
 import type { Clock } from '#lib/clock';
 import { decodeConfChange } from '../core/encoding/conf-change-codec.ts';

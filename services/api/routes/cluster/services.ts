@@ -1,4 +1,7 @@
-/** `/services`: the services of the cluster. */
+/**
+ * `/services`: the services of the cluster. Calls of `control` reach the leader through
+ * `services/node/control-route.ts`.
+ */
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import {
