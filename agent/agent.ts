@@ -33,6 +33,7 @@ import { type ProbeReport, probeOncePerBoot } from './network/probe/probe.ts';
 import { NodeResolver } from './network/resolver/node-resolver.ts';
 import { planDns } from './network/resolver/render-dns.ts';
 import { parseResolvConf } from './network/resolver/resolv-conf.ts';
+import { verifyCalls } from './network/verify/verify-calls.ts';
 import { keyPath, loadKey, type WireguardKey } from './network/wireguard/key.ts';
 import { wireguardLink } from './network/wireguard/numbers.ts';
 import { Relay } from './relay/relay.ts';
@@ -70,7 +71,6 @@ const nothingToReport = {
   gatewayAddresses: new Map(),
   silentNodes: [],
   verifications: new Map(),
-  verified: 0,
 };
 
 interface Parts {
@@ -427,6 +427,7 @@ export class Agent {
         lacks: this.warnings,
       }),
       report: () => this.#parts?.networks.report() ?? nothingToReport,
+      verify: async () => this.networks?.verifyForManager(),
     });
   }
 
@@ -454,6 +455,7 @@ export class Agent {
         ...this.#logCalls(),
         ...taskCalls({ ...this.#deps, containerIdOf, nodeId: this.#options.nodeId }),
         ...fileCalls({ ...this.#deps, containerIdOf, files }),
+        ...verifyCalls({ ...this.#deps, tables: this.#tables, networks: () => this.networks }),
       },
     });
   }

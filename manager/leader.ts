@@ -5,6 +5,8 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { createClient } from '#lib/rpc/client';
+import { AgentService } from '#proto/gen/shoal';
 import { WeightedPeer } from '#proto/gen/swarm';
 import { Allocator } from './allocator/allocator.ts';
 import type { Releases } from './allocator/releases.ts';
@@ -19,6 +21,7 @@ import { NetworkTables } from './network-tables/network-tables.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { Raft } from './raft/types.ts';
 import { Listeners } from './relay/listeners.ts';
+import type { NodeCalls } from './relay/node-calls.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import type { Store } from './store/types.ts';
 
@@ -35,6 +38,7 @@ export interface LeaderDeps {
   readonly log: Logger;
   /** Recently freed addresses and numbers, which are not reused yet. They outlive the term. */
   readonly releases: Releases;
+  readonly nodeCalls: NodeCalls;
   readonly readTcpTable?: ReadTcpTable;
 }
 
@@ -56,7 +60,14 @@ export class Leader {
   constructor(nodeId: string, deps: LeaderDeps) {
     this.#deps = deps;
     this.dispatcher = new Dispatcher({ nodeId }, { ...deps, managers: () => this.#managers() });
-    this.networkTables = new NetworkTables({ ...deps, epoch: deps.raft.status().term });
+    this.networkTables = new NetworkTables({
+      ...deps,
+      epoch: deps.raft.status().term,
+      agentOf: (id) =>
+        this.listeners.has(id)
+          ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true }))
+          : undefined,
+    });
     this.attachments = new Attachments(deps);
     this.listeners = new Listeners(deps);
     this.#loops = [

@@ -259,6 +259,7 @@ export class Manager {
       random,
       log,
       releases: this.#releases,
+      nodeCalls: this.#nodeCalls,
     };
     return new Leader(this.#options.nodeId, deps);
   }

@@ -67,7 +67,7 @@ function setUp() {
     newUnlockKey: () => newUnlockKey(random),
   }) as Required<Handlers<typeof ControlService>>;
   const allocator = new Allocator({}, { ...deps, releases });
-  const tables = new NetworkTables({ ...deps, epoch: 1 });
+  const tables = new NetworkTables({ ...deps, epoch: 1, agentOf: () => undefined });
   allocator.start();
   tables.start();
   const handlers = tables.handlers as Required<Handlers<typeof NetworkTablesService>>;

@@ -89,7 +89,6 @@ function bench(
     },
     isDrained: (taskId: string) => drained.has(taskId),
     forgetDrained: (taskId: string) => drained.delete(taskId),
-    onVerify: () => () => true,
     reportChanged: () => undefined,
   };
   const networks = new ContainerNetworks(

@@ -48,7 +48,7 @@ export interface ContainerNetworksOptions extends NodeNetworkOptions {
 
 export type TablesClient = Pick<
   NodeTables,
-  'table' | 'tables' | 'onChange' | 'onVerify' | 'isDrained' | 'forgetDrained' | 'reportChanged'
+  'table' | 'tables' | 'onChange' | 'isDrained' | 'forgetDrained' | 'reportChanged'
 >;
 
 export interface ContainerNetworksDeps {
@@ -377,13 +377,16 @@ export class ContainerNetworks {
       ),
       silentNodes: [...this.#probes.silent].sort(),
       verifications: this.#verifier.findings,
-      verified: this.#verifier.verified,
     };
   }
 
   /** Compares all networks with the kernel and repairs them. Resolves to faults by network id. */
   verify(): Promise<Findings> {
     return this.#verifier.verify();
+  }
+
+  verifyForManager(): Promise<Findings> {
+    return this.#verifier.request();
   }
 
   async #attach(containerId: string, networking: ContainerNetworking): Promise<Attachment> {

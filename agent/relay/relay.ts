@@ -101,10 +101,10 @@ export class Relay<S extends Service> {
   }
 
   async #serve(
-    { callId, managerId, managerAddress }: CallNotice,
+    { callId, managerId, managerAddress, useSession }: CallNotice,
     handlers: Handlers<S>,
   ): Promise<void> {
-    const { clock, log, connect, service } = this.#deps;
+    const { clock, log, connect, leader, service } = this.#deps;
     const peer: Peer = {
       role: 'manager',
       nodeId: managerId,
@@ -112,7 +112,8 @@ export class Relay<S extends Service> {
       address: managerAddress,
     };
     try {
-      const stream = connect(managerAddress, managerId).serve({ signal: this.#stop.signal });
+      const client = (useSession ? leader() : undefined) ?? connect(managerAddress, managerId);
+      const stream = client.serve({ signal: this.#stop.signal });
       await stream.send(createCallFrame({ callId }));
       await serveTunnel(service, handlers, peer, stream, { clock, log });
     } catch (error) {

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import {
   createNetworkTable,
@@ -27,7 +28,7 @@ class Bench {
   readonly directory: string;
   leader: string | undefined = 'm1:2377';
   version = 0;
-  verified = 0;
+  readonly check = deferred<void>();
   readonly tables: NodeTables;
 
   constructor(directory: string) {
@@ -53,8 +54,8 @@ class Bench {
           gatewayAddresses: new Map([['t1', '10.255.0.2']]),
           silentNodes: [],
           verifications: new Map(),
-          verified: this.verified,
         }),
+        verify: () => this.check.promise,
       },
     );
   }
@@ -127,25 +128,19 @@ test('node tables: many changes at once → one report; no difference → none',
     assert.equal(bench.manager.reports.length, 2);
   }));
 
-test('node tables: the leader requests a verification → listeners run, and the result is reported', () =>
+test('node tables: an older leader requests a verification → reported once the check is done', () =>
   withBench(async (bench) => {
     const { manager, tables } = bench;
-    const questions: number[] = [];
-    const forget = tables.onVerify((question) => {
-      questions.push(question);
-      bench.verified = question;
-      tables.reportChanged();
-    });
     await bench.until('opened', () => manager.streams.length === 1);
     manager.pushTables(table);
     await bench.until('reported', () => manager.reports.length === 1);
     manager.push({ verify: 5 });
-    await bench.until('answered', () => manager.reports.at(-1)?.verified === 5);
-    forget();
-    manager.push({ verify: 6 });
     manager.pushTables({ ...table, version: 2 });
     await bench.until('the next table', () => tables.table('n1')?.version === 2);
-    assert.deepEqual(questions, [5]);
+    await bench.clock.advanceAsync(1_000);
+    assert.equal(manager.reports.at(-1)?.verified, 0);
+    bench.check.resolve();
+    await bench.until('answered', () => manager.reports.at(-1)?.verified === 5);
   }));
 
 test('node tables: a report is refused → sent again', () =>

@@ -49,8 +49,6 @@ export interface NetworkReport {
   readonly silentNodes: readonly string[];
   /** Differences between kernel and table, by network id; empty text if they agree. */
   readonly verifications: ReadonlyMap<string, string>;
-  /** The newest request of `onVerify` that the verifications answer; 0 before the first. */
-  readonly verified: number;
 }
 
 export interface NodeTablesOptions {
@@ -68,6 +66,8 @@ export interface NodeTablesDeps {
   describe(): Omit<WatchTablesRequest, 'known'>;
   /** What the kernel has applied; called for each report. */
   report(): NetworkReport;
+  /** Compares the kernel with the tables now; `report` has the result afterwards. */
+  verify(): Promise<unknown>;
 }
 
 export class NodeTables implements NetworkTablesView {
@@ -75,7 +75,6 @@ export class NodeTables implements NetworkTablesView {
   readonly #path: string;
   readonly #journal: TablesJournal;
   readonly #listeners = new Set<(networkIds: readonly string[]) => void>();
-  readonly #verifiers = new Set<(request: number) => void>();
   readonly #watching: ReconcileLoop;
   readonly #reporting: ReconcileLoop;
   readonly #saving: ReconcileLoop;
@@ -86,6 +85,8 @@ export class NodeTables implements NetworkTablesView {
   #client: TablesClient | undefined;
   #endStream = new AbortController();
   #lastReport = '';
+  /** The last `TablesMessage.verify` that was carried out. */
+  #verified = 0;
   #saved: Tables | undefined;
   /** Tasks to which no node sends new connections any more. */
   readonly #drained = new Set<string>();
@@ -166,12 +167,6 @@ export class NodeTables implements NetworkTablesView {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Calls `listener` with the number of each of the leader's requests to verify the kernel. */
-  onVerify(listener: (request: number) => void): () => void {
-    this.#verifiers.add(listener);
-    return () => this.#verifiers.delete(listener);
-  }
-
   isDrained(taskId: string): boolean {
     return this.#drained.has(taskId);
   }
@@ -230,7 +225,18 @@ export class NodeTables implements NetworkTablesView {
     this.#tables = result.tables;
     if (result.changed.length > 0) this.#saving.wake();
     if (result.changed.length > 0 || message.drained.length > 0) this.#notify(result.changed);
-    if (message.verify > 0) for (const listener of [...this.#verifiers]) listener(message.verify);
+    if (message.verify > 0) void this.#verifyForOlderLeader(message.verify);
+  }
+
+  /** Leaders of version 0.1.0 have no relay: they ask on the stream and wait for a report. */
+  async #verifyForOlderLeader(request: number): Promise<void> {
+    try {
+      await this.#deps.verify();
+      this.#verified = request;
+      this.reportChanged();
+    } catch (error) {
+      this.#deps.log.warn('the networks were not verified', { err: explain(error) });
+    }
   }
 
   #notify(networkIds: readonly string[]): void {
@@ -242,13 +248,13 @@ export class NodeTables implements NetworkTablesView {
     await pause(clock, reportDelayMs, signal);
     const client = this.#client;
     if (client === undefined || signal.aborted) return clock.now() + idlePeriodMs;
-    const { applied, gatewayAddresses, silentNodes, verifications, verified } = this.#deps.report();
+    const { applied, gatewayAddresses, silentNodes, verifications } = this.#deps.report();
     const request = createReportTablesRequest({
       applied: Object.fromEntries(applied),
       gatewayAddresses: Object.fromEntries(gatewayAddresses),
       silentNodes,
       verifications: Object.fromEntries(verifications),
-      verified,
+      verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
     });
     const text = JSON.stringify(request);

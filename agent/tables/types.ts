@@ -16,7 +16,6 @@ export const noTables = {
   table: () => undefined,
   tables: () => [],
   onChange: () => () => undefined,
-  onVerify: () => () => undefined,
   isDrained: () => true,
   forgetDrained: () => undefined,
   reportChanged: () => undefined,

@@ -22,7 +22,9 @@ export const messagePace = { share: 0.005, burstMs: 20, pauseMsMax: 200 };
 /** Verifying takes a node less than a second. After this time, it is shown as not answering. */
 export const verifyDeadlineMs = 10_000;
 /** Concurrent verifications. Each makes every node check its whole state. */
-export const verifyRoundsMax = 16;
+export const verificationsMax = 16;
+/** Open calls of all verifications: enough to ask a thousand nodes before the deadline. */
+export const verifyCallsMax = 128;
 
 /** Entries of one kind in a report. A node has far fewer networks and tasks. */
 export const reportEntriesMax = 10_000;

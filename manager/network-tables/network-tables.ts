@@ -24,8 +24,7 @@ import { Drains } from './drains.ts';
 import { drainDeadlineMs, reportEntriesMax } from './limits.ts';
 import { NodeReports } from './node-reports.ts';
 import { Tables } from './tables.ts';
-import { verificationsOf } from './verifications.ts';
-import { VerifyRounds } from './verify-rounds.ts';
+import { type AgentOf, Verifications } from './verifications.ts';
 import { Watcher } from './watcher.ts';
 
 /** The loop is woken when there is work; this only limits the effect of a lost wake-up. */
@@ -37,6 +36,7 @@ export interface NetworkTablesDeps {
   readonly log: Logger;
   /** The Raft term. Increases with every new leader. */
   readonly epoch: number;
+  readonly agentOf: AgentOf;
 }
 
 export class NetworkTables {
@@ -47,7 +47,7 @@ export class NetworkTables {
   readonly #watchers = new Map<string, Watcher>();
   /** By network id: the services that can be reached. */
   readonly #served = new Map<string, ReadonlySet<string>>();
-  readonly #rounds: VerifyRounds;
+  readonly #verifications: Verifications;
   readonly #loop: ReconcileLoop;
   readonly #abort = new AbortController();
   #unwatch: () => void = () => {};
@@ -55,7 +55,11 @@ export class NetworkTables {
   constructor(deps: NetworkTablesDeps) {
     this.#deps = deps;
     this.#tables = new Tables(deps.store, this.#reports, deps.epoch);
-    this.#rounds = new VerifyRounds(deps.clock, deps.epoch);
+    this.#verifications = new Verifications({
+      ...deps,
+      tables: this.#tables,
+      reports: this.#reports,
+    });
     // One round handles all commits and reports that arrived together.
     this.#loop = new ReconcileLoop({ ...deps, round: async () => this.#refresh() });
   }
@@ -63,7 +67,7 @@ export class NetworkTables {
   readonly handlers: Handlers<typeof NetworkTablesService> = {
     watch: (request, context) => this.#watch(request, context),
     report: (request, context) => this.#report(request, context),
-    verifications: (request) => this.#verifications(request),
+    verifications: (request, context) => this.#verify(request, context),
   };
 
   /** Call once, on the leader. */
@@ -80,7 +84,6 @@ export class NetworkTables {
     for (const watcher of this.#watchers.values()) watcher.end(reason);
     this.#watchers.clear();
     this.#abort.abort(reason);
-    this.#rounds.stop();
     await this.#loop.stop();
   }
 
@@ -93,7 +96,6 @@ export class NetworkTables {
       const reason = new ShoalError('not_found', `node ${id} was removed from the swarm`);
       this.#watchers.get(id)?.end(reason);
       this.#watchers.delete(id);
-      this.#rounds.disconnected(id);
     }
     this.#loop.wake();
   }
@@ -167,7 +169,6 @@ export class NetworkTables {
     } finally {
       if (this.#watchers.get(watcher.nodeId) === watcher) {
         this.#watchers.delete(watcher.nodeId);
-        this.#rounds.disconnected(watcher.nodeId);
       }
     }
   }
@@ -176,7 +177,6 @@ export class NetworkTables {
     const nodeId = this.#callerOf(context);
     const reason = new ShoalError('aborted', `node ${nodeId} opened another stream of tables`);
     this.#watchers.get(nodeId)?.end(reason);
-    this.#rounds.disconnected(nodeId);
     const watcher = new Watcher(nodeId, request.known, this.#deps.clock);
     this.#watchers.set(nodeId, watcher);
     const holder = this.#reports.connect(nodeId, request);
@@ -221,19 +221,18 @@ export class NetworkTables {
     const { moved, health } = this.#reports.report(store.view, nodeId, request, clock.now());
     this.#tables.markGatewayTasks(moved);
     this.#tables.markTasks(health);
-    this.#rounds.answered(nodeId, request.verified);
     this.#loop.wake();
     return ReportTablesResponse.create();
   }
 
-  async #verifications({ networkId }: VerificationsRequest): Promise<VerificationsResponse> {
-    this.#abort.signal.throwIfAborted();
-    const round = await this.#rounds.run(this.#watchers.keys(), (number) => {
-      for (const watcher of this.#watchers.values()) watcher.askToVerify(number);
-    });
-    this.#abort.signal.throwIfAborted();
-    const { view } = this.#deps.store;
-    const nodes = verificationsOf(view, this.#tables, this.#reports, networkId, round);
+  async #verify(
+    { networkId }: VerificationsRequest,
+    context: CallContext,
+  ): Promise<VerificationsResponse> {
+    // The nodes wait for the newest tables before they compare.
+    this.#hurry(this.#watchers.keys());
+    const signal = AbortSignal.any([this.#abort.signal, context.signal]);
+    const nodes = await this.#verifications.run(networkId, signal);
     return VerificationsResponse.create({ nodes });
   }
 }

@@ -19,9 +19,8 @@ export interface NodeReport {
   /** Tasks of the node that are RUNNING and not healthy. */
   readonly unhealthyTasks: ReadonlySet<string>;
   readonly silentNodes: readonly string[];
+  /** What the node's last check found, by network id. */
   readonly verifications: Readonly<Record<string, string>>;
-  /** The latest round that `verifications` answer; 0 if none of this leader. */
-  readonly verified: number;
   /** Wall-clock time of the last report; 0 before the first. */
   readonly reportedAtMs: number;
 }
@@ -35,7 +34,6 @@ const noReport: NodeReport = {
   unhealthyTasks: new Set(),
   silentNodes: [],
   verifications: {},
-  verified: 0,
   reportedAtMs: 0,
 };
 
@@ -88,7 +86,6 @@ export class NodeReports {
       verifications: Object.fromEntries(
         Object.entries(request.verifications).map(([id, text]) => [id, truncated(text)]),
       ),
-      verified: request.verified,
       reportedAtMs,
     });
     const old = before.gatewayAddresses;
@@ -125,6 +122,6 @@ function trustedAddresses(
   return Object.fromEntries(entries);
 }
 
-function truncated(text: string): string {
+export function truncated(text: string): string {
   return text.slice(0, textLengthMax);
 }

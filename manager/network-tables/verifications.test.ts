@@ -1,49 +1,53 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import { abortable, type Deferred, deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
-import { VerificationsRequest } from '#proto/gen/shoal';
+import { type NodeVerification, VerifyNetworksResponse } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
-import { verifyDeadlineMs, verifyRoundsMax } from './limits.ts';
-import { openAgent, withCluster } from './testing/small-cluster.ts';
+import { verificationsMax, verifyCallsMax, verifyDeadlineMs } from './limits.ts';
+import { withCluster } from './testing/small-cluster.ts';
 import { context, type TablesBench } from './testing/tables-bench.ts';
 
-const request = VerificationsRequest.create({ networkId: 'a' });
+type Calls = Map<string, Deferred<Partial<VerifyNetworksResponse>>>;
 
-/** Requests a verification, runs `then` once the nodes have been asked, and returns the answer. */
-async function verify(bench: TablesBench, then: (isAnswered: () => boolean) => Promise<unknown>) {
-  let isAnswered = false;
-  const answer = bench.handlers.verifications(request, context('n1')).finally(() => {
-    isAnswered = true;
-  });
-  await settle();
-  await then(() => isAnswered);
-  return (await answer).nodes;
+/** Lets the nodes take calls. Returns the calls that they get, by node id. */
+function listen(bench: TablesBench, ...nodeIds: readonly string[]): Calls {
+  const calls: Calls = new Map();
+  for (const id of nodeIds) {
+    bench.agents.set(id, {
+      verifyNetworks: async ({ tableVersions }, options) => {
+        const call = deferred<Partial<VerifyNetworksResponse>>();
+        calls.set(id, call);
+        const answer = await abortable(call.promise, must(options?.signal, 'calls can be ended'));
+        return VerifyNetworksResponse.create({ applied: tableVersions, ...answer });
+      },
+    });
+  }
+  return calls;
 }
 
-describe('network tables: verifications', () => {
-  const wrong = { a: 'route 10.0.1.4 missing' };
+async function verify(
+  bench: TablesBench,
+  signal?: AbortSignal,
+): Promise<readonly NodeVerification[]> {
+  return (await bench.handlers.verifications({ networkId: 'a' }, context('n1', signal))).nodes;
+}
 
-  it('requested → all nodes are asked, answered when all have reported', async () => {
-    await withCluster(async (bench) => {
-      const agents = [
-        await openAgent(bench, 'n1'),
-        await openAgent(bench, 'n2'),
-        await openAgent(bench, 'n3'),
-      ];
+const wrong = { a: 'route 10.0.1.4 missing' };
+
+describe('network tables: verifications', () => {
+  it('one network → its nodes are asked, and their answers replace their reports', () =>
+    withCluster(async (bench) => {
+      const calls = listen(bench, 'n1', 'n2', 'n3');
       await bench.report('n2', { verifications: { a: 'what was found before' } });
-      const nodes = await verify(bench, async (isAnswered) => {
-        const [round = 0] = agents[2]?.asked ?? [];
-        assert.deepEqual(
-          agents.map(({ asked }) => asked),
-          [[round], [round], [round]],
-        );
-        const verified = round;
-        await bench.report('n1', { verified, verifications: wrong, silentNodes: ['n2'] });
-        await bench.report('n3', { verified });
-        await bench.report('n2', { verified: round - 1, verifications: { a: 'too early' } });
-        assert.equal(isAnswered(), false);
-        await bench.report('n2', { verified, verifications: { a: '' } });
-      });
+      const answer = verify(bench);
+      await settle();
+      assert.deepEqual([...calls.keys()], ['n1', 'n2']);
+      calls.get('n1')?.resolve({ differences: wrong, silentNodes: ['n2'] });
+      calls.get('n2')?.resolve({});
+      const nodes = await answer;
       assert.deepEqual(
         nodes.map((each) => [each.nodeId, each.differences, each.silentNodes, each.current]),
         [
@@ -51,51 +55,75 @@ describe('network tables: verifications', () => {
           ['n2', '', [], true],
         ],
       );
-      assert.ok(nodes.every(({ reportedAt }) => reportedAt > 0));
-    });
-  });
+      assert.ok(
+        nodes.every((each) => each.reportedAt > 0 && each.appliedVersion === each.tableVersion),
+      );
+    }));
 
-  it('a node is disconnected or silent → shown with its previous result', async () => {
-    await withCluster(async (bench) => {
-      const first = await openAgent(bench, 'n1');
-      const answered = async () => {
-        await bench.report('n1', { verified: first.asked.at(-1) ?? 0, verifications: wrong });
-      };
-      const shown = (nodes: Awaited<ReturnType<typeof verify>>) =>
-        nodes.map(({ nodeId, current, reportedAt }) => [nodeId, current, reportedAt > 0]);
-      const expected = [
-        ['n1', true, true],
-        ['n2', false, false],
-      ];
-      assert.deepEqual(shown(await verify(bench, answered)), expected);
-      const second = await openAgent(bench, 'n2');
-      const leaves = async () => {
-        await answered();
-        await second.close();
-      };
-      assert.deepEqual(shown(await verify(bench, leaves)), expected);
-      await openAgent(bench, 'n2');
-      const waits = async () => {
-        await answered();
-        await bench.clock.advanceAsync(verifyDeadlineMs);
-      };
-      assert.deepEqual(shown(await verify(bench, waits)), expected);
+  it('a node is older, or its call fails → its last report and the reason, at once', () =>
+    withCluster(async (bench) => {
+      const calls = listen(bench, 'n2');
+      await bench.report('n1', { verifications: wrong });
+      const answer = verify(bench);
+      await settle();
+      calls.get('n2')?.reject(new ShoalError('unavailable', 'connection lost'));
+      const [older, lost] = await answer;
+      assert.deepEqual([older?.current, older?.differences], [false, wrong.a]);
+      assert.match(older?.error ?? '', /older shoald/);
+      assert.deepEqual(
+        [lost?.current, lost?.reportedAt, lost?.error],
+        [false, 0, 'connection lost'],
+      );
+    }));
+
+  it('a node is down → neither asked nor listed', () =>
+    withCluster(async (bench) => {
+      const calls = listen(bench, 'n2');
+      await bench.report('n1', { silentNodes: ['n2'] });
       await bench.setNodeState('n2', NodeStatusState.DOWN);
-      const left = await verify(bench, async () => {
-        await waits();
-      });
-      assert.deepEqual(shown(left), expected.slice(0, 1), 'nodes that are down are left out');
-    });
-  });
+      const nodes = await verify(bench);
+      assert.deepEqual(
+        nodes.map((each) => [each.nodeId, each.silentNodes]),
+        [['n1', []]],
+      );
+      assert.equal(calls.size, 0);
+    }));
+});
 
-  it('too many requests → refused; the leader steps down → the others end', async () => {
-    await withCluster(async (bench) => {
-      await openAgent(bench, 'n1');
-      const ask = () => bench.handlers.verifications(request, context('n1'));
-      const waiting = Array.from({ length: verifyRoundsMax }, () => assert.rejects(ask()));
-      await assert.rejects(ask(), { code: 'resource_exhausted' });
-      await bench.stop();
+describe('network tables: limits of verifications', () => {
+  it('many silent nodes → a limited number of calls, and all are named at the deadline', () =>
+    withCluster(async (bench) => {
+      const more = Array.from({ length: verifyCallsMax }, (_, index) => `more${index}`);
+      for (const [index, id] of more.entries()) {
+        await bench.addNode(id, 10 + index);
+        await bench.addTask(id, 'web', id, `10.0.1.${10 + index}`);
+      }
+      const calls = listen(bench, 'n1', 'n2', ...more);
+      const answer = verify(bench);
+      await settle();
+      assert.equal(calls.size, verifyCallsMax);
+      [...calls.values()][0]?.resolve({});
+      await settle();
+      assert.equal(calls.size, verifyCallsMax + 1);
+      await bench.clock.advanceAsync(verifyDeadlineMs);
+      const nodes = await answer;
+      const count = (reason: RegExp): number =>
+        nodes.filter(({ error }) => reason.test(error)).length;
+      assert.deepEqual([/^$/, /did not answer/, /not asked/].map(count), [1, verifyCallsMax, 1]);
+    }));
+
+  it('too many requests → refused; a client leaves or the leader steps down → they end', () =>
+    withCluster(async (bench) => {
+      listen(bench, 'n1');
+      const client = new AbortController();
+      const waiting = Array.from({ length: verificationsMax }, () =>
+        assert.rejects(verify(bench, client.signal), { code: 'cancelled' }),
+      );
+      await assert.rejects(verify(bench), { code: 'resource_exhausted' });
+      client.abort(new ShoalError('cancelled', 'the client left'));
       await Promise.all(waiting);
-    });
-  });
+      const last = assert.rejects(verify(bench), { code: 'unavailable' });
+      await bench.stop();
+      await last;
+    }));
 });

@@ -1,46 +1,152 @@
-/** Lists what the nodes found when they compared their kernel with their tables. */
-import type { ReadTx } from '#manager/store/types';
-import { NodeVerification } from '#proto/gen/shoal';
+/**
+ * Asks nodes through the relay to compare their kernel with their tables. A node that does not
+ * answer is listed with the reason and with the result of its last periodic check.
+ */
+
+import { setMaxListeners } from 'node:events';
+import type { Clock } from '#lib/clock';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import type { Client } from '#lib/rpc/types';
+import { withEither } from '#lib/signal';
+import type { Store } from '#manager/store/types';
+import {
+  type AgentService,
+  NodeVerification,
+  type TableNode,
+  type VerifyNetworksResponse,
+} from '#proto/gen/shoal';
 import { isDown } from './entries.ts';
-import type { NodeReports } from './node-reports.ts';
+import { verificationsMax, verifyCallsMax, verifyDeadlineMs } from './limits.ts';
+import { type NodeReports, truncated } from './node-reports.ts';
+import type { Table } from './table.ts';
 import type { Tables } from './tables.ts';
 
 const msPerSecond = 1_000;
+const withinDeadline = `within ${verifyDeadlineMs / msPerSecond} s`;
+const takesNoCalls = 'the node is not connected to the leader, or runs an older shoald';
 
-/**
- * Returns one entry per network and node. Leaves out nodes that are down, also as silent neighbours
- * of others. An empty `networkId` means all networks. Nodes that have not answered `round` are
- * shown with their previous result.
- */
-export function verificationsOf(
-  view: ReadTx,
-  tables: Tables,
-  reports: NodeReports,
-  networkId: string,
-  round: number,
-): NodeVerification[] {
-  const wanted = [...tables.all()].filter(([id]) => networkId === '' || id === networkId);
-  const isUp = (nodeId: string): boolean => {
-    const node = view.node.get(nodeId);
-    return node !== undefined && !isDown(node);
-  };
-  return wanted.flatMap(([id, table]) =>
-    [...table.nodes.values()]
-      .filter(({ nodeId }) => isUp(nodeId))
-      .map(({ nodeId, hostname }) => {
-        const { applied, verifications, verified, reportedAtMs, silentNodes } = reports.of(nodeId);
-        return NodeVerification.create({
-          nodeId,
-          hostname,
-          networkId: id,
-          networkName: table.name,
-          tableVersion: table.version,
-          appliedVersion: applied[id] ?? 0,
-          differences: verifications[id] ?? '',
-          reportedAt: Math.floor(reportedAtMs / msPerSecond),
-          silentNodes: silentNodes.filter(isUp),
-          current: verified >= round,
-        });
+export type VerifyingAgent = Pick<Client<typeof AgentService>, 'verifyNetworks'>;
+/** Returns undefined for a node that takes no calls: waiting for it would delay the others. */
+export type AgentOf = (nodeId: string) => VerifyingAgent | undefined;
+
+export interface VerificationsDeps {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly tables: Tables;
+  readonly reports: NodeReports;
+  readonly agentOf: AgentOf;
+}
+
+interface Result extends VerifyNetworksResponse {
+  readonly reportedAtMs: number;
+  /** Set if the node has not answered; the rest is from its last report then. */
+  readonly error?: string;
+}
+
+export class Verifications {
+  readonly #deps: VerificationsDeps;
+  readonly #calls = new Limiter(verifyCallsMax);
+  #running = 0;
+
+  constructor(deps: VerificationsDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Returns one entry per network and node. Leaves out nodes that are down, also as silent
+   * neighbours of others. An empty `networkId` means all networks.
+   */
+  async run(networkId: string, signal: AbortSignal): Promise<NodeVerification[]> {
+    if (this.#running >= verificationsMax) {
+      const message = `${verificationsMax} verifications are in progress: try again in a few seconds`;
+      throw new ShoalError('resource_exhausted', message);
+    }
+    const late = new AbortController();
+    const timer = this.#deps.clock.schedule(verifyDeadlineMs, () =>
+      late.abort(new ShoalError('deadline_exceeded', `the node did not answer ${withinDeadline}`)),
+    );
+    this.#running++;
+    try {
+      const entries = await withEither([signal, late.signal], (either) =>
+        this.#askAll(networkId, either),
+      );
+      signal.throwIfAborted();
+      return entries;
+    } finally {
+      this.#running--;
+      timer.cancel();
+    }
+  }
+
+  async #askAll(networkId: string, signal: AbortSignal): Promise<NodeVerification[]> {
+    const tables = [...this.#deps.tables.all()].filter(
+      ([id]) => networkId === '' || id === networkId,
+    );
+    const nodeIds = new Set(tables.flatMap(([, { nodes }]) => [...nodes.keys()]));
+    const results = new Map<string, Result>();
+    // Every call listens to the signal.
+    setMaxListeners(0, signal);
+    await Promise.all(
+      [...nodeIds]
+        .filter((id) => this.#isUp(id))
+        .map(async (id) => results.set(id, await this.#ask(id, signal))),
+    );
+    return tables.flatMap(([id, table]) =>
+      [...table.nodes.values()].flatMap((node) => {
+        const result = results.get(node.nodeId);
+        return result && this.#isUp(node.nodeId) ? [this.#entry(id, table, node, result)] : [];
       }),
-  );
+    );
+  }
+
+  async #ask(nodeId: string, signal: AbortSignal): Promise<Result> {
+    const agent = this.#deps.agentOf(nodeId);
+    if (agent === undefined) return this.#lastReport(nodeId, takesNoCalls);
+    let wasAsked = false;
+    try {
+      const response = await this.#calls.run(() => {
+        wasAsked = true;
+        return agent.verifyNetworks({ tableVersions: this.#versionsOf(nodeId) }, { signal });
+      }, signal);
+      return { ...response, reportedAtMs: this.#deps.clock.now() };
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      const notAsked = `the node was not asked ${withinDeadline}, because others were slow`;
+      return this.#lastReport(nodeId, wasAsked ? error.message : notAsked);
+    }
+  }
+
+  #versionsOf(nodeId: string): Record<string, number> {
+    const own = [...this.#deps.tables.all()].filter(([, { nodes }]) => nodes.has(nodeId));
+    return Object.fromEntries(own.map(([id, { version }]) => [id, version]));
+  }
+
+  #lastReport(nodeId: string, error: string): Result {
+    const { verifications, applied, silentNodes, reportedAtMs } = this.#deps.reports.of(nodeId);
+    return { differences: verifications, applied, silentNodes, reportedAtMs, error };
+  }
+
+  #entry(networkId: string, table: Table, node: TableNode, result: Result): NodeVerification {
+    // The node may have applied a newer table while the leader waited for other nodes.
+    const reportedVersion = this.#deps.reports.of(node.nodeId).applied[networkId] ?? 0;
+    return NodeVerification.create({
+      nodeId: node.nodeId,
+      hostname: node.hostname,
+      networkId,
+      networkName: table.name,
+      tableVersion: table.version,
+      appliedVersion: Math.max(result.applied[networkId] ?? 0, reportedVersion),
+      differences: truncated(result.differences[networkId] ?? ''),
+      reportedAt: Math.floor(result.reportedAtMs / msPerSecond),
+      silentNodes: result.silentNodes.filter((id) => this.#isUp(id)),
+      current: result.error === undefined,
+      error: truncated(result.error ?? ''),
+    });
+  }
+
+  #isUp(nodeId: string): boolean {
+    const node = this.#deps.store.view.node.get(nodeId);
+    return node !== undefined && !isDown(node);
+  }
 }

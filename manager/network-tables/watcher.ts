@@ -19,8 +19,6 @@ export class Watcher {
   /** Networks of which the node still has tables from an earlier stream, in unknown versions. */
   readonly #known: Set<string>;
   readonly #drainedSent = new Set<string>();
-  /** The latest verification round that has not been sent yet; 0 if none. */
-  #verify = 0;
 
   constructor(nodeId: string, known: readonly string[], clock: Clock) {
     this.nodeId = nodeId;
@@ -56,12 +54,6 @@ export class Watcher {
     await this.#pacer.turn(signal);
   }
 
-  /** Asks the node to compare its kernel with its tables, after applying all earlier messages. */
-  askToVerify(round: number): void {
-    this.#verify = round;
-    this.hurry();
-  }
-
   /** The messages that the node needs now. Empty if it is up to date. */
   messages(
     tableOf: (id: string) => Table | undefined,
@@ -85,13 +77,11 @@ export class Watcher {
     }
     this.#changed.clear();
     const newlyDrained = this.#newlyDrained(drained);
-    const verify = this.#verify;
-    this.#verify = 0;
-    const hasOthers = gone.length + newlyDrained.length > 0 || verify > 0;
+    const hasOthers = gone.length + newlyDrained.length > 0;
     return [
       ...splitByRows(tables, rowsOfTable).map((part) => TablesMessage.create({ tables: part })),
       ...splitByRows(changes, rowsOfChange).map((part) => TablesMessage.create({ changes: part })),
-      ...(hasOthers ? [TablesMessage.create({ gone, drained: newlyDrained, verify })] : []),
+      ...(hasOthers ? [TablesMessage.create({ gone, drained: newlyDrained })] : []),
     ];
   }
 

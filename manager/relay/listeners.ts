@@ -89,8 +89,13 @@ export class Listeners {
     }
   }
 
+  /** Whether the node takes calls at the moment. */
+  has(nodeId: string): boolean {
+    return this.#listeners.has(nodeId);
+  }
+
   /** Tells a node that the manager with the id `managerId` calls it. */
-  notify({ nodeId, callId, managerAddress }: NotifyRequest, managerId: string): NotifyResponse {
+  notify({ nodeId, ...call }: NotifyRequest, managerId: string): NotifyResponse {
     this.#stopped.signal.throwIfAborted();
     const node = this.#store.view.node.get(nodeId);
     if (node === undefined) throw notPartOf(nodeId);
@@ -107,7 +112,7 @@ export class Listeners {
           'Docker’s engine or an older shoald, which must be upgraded',
       );
     }
-    if (!listener.notices.offer(CallNotice.create({ callId, managerId, managerAddress }))) {
+    if (!listener.notices.offer(CallNotice.create({ ...call, managerId }))) {
       const message = `${name} has not read its last ${noticesPerNodeMax} calls: try again later`;
       throw new ShoalError('resource_exhausted', message);
     }

@@ -49,11 +49,11 @@ export class NodeCalls {
     return this.#calls.size;
   }
 
-  /** Where a client must send calls for the agent of this node. */
-  channel(nodeId: string): CallChannel {
+  /** The channel for calls to the agent of this node. `CallNotice` explains the option. */
+  channel(nodeId: string, { useSession = false } = {}): CallChannel {
     return {
       address: this.#nameOf(nodeId),
-      createCall: (path, deadline) => this.#create(nodeId, path, deadline),
+      createCall: (path, deadline) => this.#create(nodeId, path, deadline, useSession),
       explainUnavailable: (details) => details,
     };
   }
@@ -103,7 +103,7 @@ export class NodeCalls {
     return node === undefined ? `node ${nodeId}` : nameOfNode(node);
   }
 
-  #create(nodeId: string, path: string, deadline: number): TunnelCall {
+  #create(nodeId: string, path: string, deadline: number, useSession: boolean): TunnelCall {
     this.#refuseTooMany(nodeId);
     const { clock, random } = this.#deps;
     const id = newId(random);
@@ -115,7 +115,7 @@ export class NodeCalls {
     const leftMs = deadline - clock.now();
     const timer = Number.isFinite(leftMs) ? clock.schedule(leftMs, late) : undefined;
     const tunnel = new TunnelCall(path, {
-      onStart: () => void this.#summon(call),
+      onStart: () => void this.#summon(call, useSession),
       onEnd: () => {
         timer?.cancel();
         this.#calls.delete(id);
@@ -139,9 +139,9 @@ export class NodeCalls {
     throw new ShoalError('resource_exhausted', message);
   }
 
-  async #summon({ id, nodeId, tunnel, settled }: OpenCall): Promise<void> {
-    const name = this.#nameOf(nodeId);
-    const problem = await summon({ callId: id, nodeId, name }, this.#deps, settled.signal);
+  async #summon({ id, nodeId, tunnel, settled }: OpenCall, useSession: boolean): Promise<void> {
+    const node = { callId: id, nodeId, name: this.#nameOf(nodeId), useSession };
+    const problem = await summon(node, this.#deps, settled.signal);
     if (problem !== undefined) tunnel.fail(problem);
   }
 

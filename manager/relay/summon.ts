@@ -30,6 +30,7 @@ export interface Summoned {
   readonly nodeId: string;
   /** The name of the node in errors. */
   readonly name: string;
+  readonly useSession: boolean;
 }
 
 /**
@@ -61,7 +62,7 @@ export async function summon(
 
 /** Returns the reason if the node was not notified. */
 async function notifyOnce(
-  { callId, nodeId, name }: Summoned,
+  { callId, nodeId, name, useSession }: Summoned,
   deps: SummonDeps,
   signal: AbortSignal,
 ): Promise<ShoalError | undefined> {
@@ -70,7 +71,7 @@ async function notifyOnce(
     deps.notifyOwnAgent(CallNotice.create({ callId, managerId: nodeId, managerAddress }));
     return undefined;
   }
-  const request = NotifyRequest.create({ nodeId, callId, managerAddress });
+  const request = NotifyRequest.create({ nodeId, callId, managerAddress, useSession });
   try {
     await deps.notify(request, { signal, deadlineMs: notifyDeadlineMs });
     return undefined;

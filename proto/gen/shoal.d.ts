@@ -331,6 +331,28 @@ export declare function createWriteTaskFilesResponse(init?: Partial<WriteTaskFil
 export declare function readWriteTaskFilesResponse(reader: Reader, end: number): WriteTaskFilesResponse;
 export declare function writeWriteTaskFilesResponse(message: WriteTaskFilesResponse, writer: Writer): Writer;
 
+export interface VerifyNetworksRequest {
+  /** The leader's version of each table, by network id. The node waits up to 2 s for tables that are still on their way. */
+  readonly tableVersions: Readonly<Record<string, number>>;
+}
+export declare const VerifyNetworksRequest: MessageType<VerifyNetworksRequest>;
+export declare function createVerifyNetworksRequest(init?: Partial<VerifyNetworksRequest>): VerifyNetworksRequest;
+export declare function readVerifyNetworksRequest(reader: Reader, end: number): VerifyNetworksRequest;
+export declare function writeVerifyNetworksRequest(message: VerifyNetworksRequest, writer: Writer): Writer;
+
+export interface VerifyNetworksResponse {
+  /** What was wrong, repaired or not, by network id; empty text if kernel and table agree. */
+  readonly differences: Readonly<Record<string, string>>;
+  /** The version of each table that the kernel has. */
+  readonly applied: Readonly<Record<string, number>>;
+  /** Nodes whose tunnel end does not respond at the moment. */
+  readonly silentNodes: readonly string[];
+}
+export declare const VerifyNetworksResponse: MessageType<VerifyNetworksResponse>;
+export declare function createVerifyNetworksResponse(init?: Partial<VerifyNetworksResponse>): VerifyNetworksResponse;
+export declare function readVerifyNetworksResponse(reader: Reader, end: number): VerifyNetworksResponse;
+export declare function writeVerifyNetworksResponse(message: VerifyNetworksResponse, writer: Writer): Writer;
+
 export interface WatchTablesRequest {
   /** Public WireGuard key of the node, base64; empty if the node cannot encrypt. */
   readonly wireguardKey: string;
@@ -356,7 +378,7 @@ export interface TablesMessage {
   readonly gone: readonly string[];
   /** Tasks of the caller's node to which no other node sends new connections any more. */
   readonly drained: readonly string[];
-  /** If not 0: compare kernel and tables now, and report this number afterwards. */
+  /** If not 0: compare kernel and tables now, and report this number afterwards. Only leaders of version 0.1.0 send this; newer ones call `Agent.VerifyNetworks`. */
   readonly verify: number;
 }
 export declare const TablesMessage: MessageType<TablesMessage>;
@@ -535,6 +557,8 @@ export interface NodeVerification {
   readonly silentNodes: readonly string[];
   /** Whether the node has made the comparison for this request. Otherwise this is an earlier result. */
   readonly current: boolean;
+  /** Why the result is not current. Leaders of version 0.1.0 leave it empty. */
+  readonly error: string;
 }
 export declare const NodeVerification: MessageType<NodeVerification>;
 export declare function createNodeVerification(init?: Partial<NodeVerification>): NodeVerification;
@@ -722,6 +746,8 @@ export interface CallNotice {
   /** The manager that makes the call, and its address. */
   readonly managerId: string;
   readonly managerAddress: string;
+  /** Serve the call on the connection of the session, instead of one for transfers. Only for calls that the leader makes itself and that carry little data. */
+  readonly useSession: boolean;
 }
 export declare const CallNotice: MessageType<CallNotice>;
 export declare function createCallNotice(init?: Partial<CallNotice>): CallNotice;
@@ -733,6 +759,8 @@ export interface NotifyRequest {
   readonly callId: string;
   /** The address at which the requesting manager waits for the node. */
   readonly managerAddress: string;
+  /** See `CallNotice`. */
+  readonly useSession: boolean;
 }
 export declare const NotifyRequest: MessageType<NotifyRequest>;
 export declare function createNotifyRequest(init?: Partial<NotifyRequest>): NotifyRequest;
@@ -792,6 +820,7 @@ export declare const AgentService: {
     readonly statTaskFile: Method<StatTaskFileRequest, StatTaskFileResponse, false, false>;
     readonly readTaskFiles: Method<ReadTaskFilesRequest, ReadTaskFilesResponse, false, true>;
     readonly writeTaskFiles: Method<WriteTaskFilesRequest, WriteTaskFilesResponse, true, false>;
+    readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;
   };
 };
 

@@ -975,6 +975,103 @@ export function readWriteTaskFilesResponse(r, end) {
 }
 export const WriteTaskFilesResponse = messageType('shoal.v1.WriteTaskFilesResponse', createWriteTaskFilesResponse, writeWriteTaskFilesResponse, readWriteTaskFilesResponse);
 
+export function createVerifyNetworksRequest(init) {
+  return { tableVersions: {}, ...init };
+}
+export function writeVerifyNetworksRequest(m, w) {
+  for (const k of globalThis.Object.keys(m.tableVersions)) {
+    w.uint32(10).fork().uint32(10).string(k);
+    writeUint64(w.uint32(16), m.tableVersions[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readVerifyNetworksRequest(r, end) {
+  const m = createVerifyNetworksRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readUint64(r);
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.tableVersions, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VerifyNetworksRequest = messageType('shoal.v1.VerifyNetworksRequest', createVerifyNetworksRequest, writeVerifyNetworksRequest, readVerifyNetworksRequest);
+
+export function createVerifyNetworksResponse(init) {
+  return { differences: {}, applied: {}, silentNodes: [], ...init };
+}
+export function writeVerifyNetworksResponse(m, w) {
+  for (const k of globalThis.Object.keys(m.differences)) {
+    w.uint32(10).fork().uint32(10).string(k);
+    w.uint32(18).string(m.differences[k]);
+    w.ldelim();
+  }
+  for (const k of globalThis.Object.keys(m.applied)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    writeUint64(w.uint32(16), m.applied[k]);
+    w.ldelim();
+  }
+  for (const v of m.silentNodes) w.uint32(26).string(v);
+  return w;
+}
+export function readVerifyNetworksResponse(r, end) {
+  const m = createVerifyNetworksResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.differences, key, value);
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readUint64(r);
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.applied, key, value);
+        break;
+      }
+      case 3: {
+        m.silentNodes.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VerifyNetworksResponse = messageType('shoal.v1.VerifyNetworksResponse', createVerifyNetworksResponse, writeVerifyNetworksResponse, readVerifyNetworksResponse);
+
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], ...init };
 }
@@ -1568,7 +1665,7 @@ export function readVerificationsResponse(r, end) {
 export const VerificationsResponse = messageType('shoal.v1.VerificationsResponse', createVerificationsResponse, writeVerificationsResponse, readVerificationsResponse);
 
 export function createNodeVerification(init) {
-  return { nodeId: '', hostname: '', networkId: '', networkName: '', tableVersion: 0, appliedVersion: 0, differences: '', reportedAt: 0, silentNodes: [], current: false, ...init };
+  return { nodeId: '', hostname: '', networkId: '', networkName: '', tableVersion: 0, appliedVersion: 0, differences: '', reportedAt: 0, silentNodes: [], current: false, error: '', ...init };
 }
 export function writeNodeVerification(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
@@ -1581,6 +1678,7 @@ export function writeNodeVerification(m, w) {
   if (m.reportedAt !== 0) writeUint64(w.uint32(64), m.reportedAt);
   for (const v of m.silentNodes) w.uint32(74).string(v);
   if (m.current !== false) w.uint32(80).bool(m.current);
+  if (m.error !== '') w.uint32(90).string(m.error);
   return w;
 }
 export function readNodeVerification(r, end) {
@@ -1626,6 +1724,10 @@ export function readNodeVerification(r, end) {
       }
       case 10: {
         m.current = r.bool();
+        break;
+      }
+      case 11: {
+        m.error = r.string();
         break;
       }
       default:
@@ -2159,12 +2261,13 @@ export function readListenRequest(r, end) {
 export const ListenRequest = messageType('shoal.v1.ListenRequest', createListenRequest, writeListenRequest, readListenRequest);
 
 export function createCallNotice(init) {
-  return { callId: '', managerId: '', managerAddress: '', ...init };
+  return { callId: '', managerId: '', managerAddress: '', useSession: false, ...init };
 }
 export function writeCallNotice(m, w) {
   if (m.callId !== '') w.uint32(10).string(m.callId);
   if (m.managerId !== '') w.uint32(18).string(m.managerId);
   if (m.managerAddress !== '') w.uint32(26).string(m.managerAddress);
+  if (m.useSession !== false) w.uint32(32).bool(m.useSession);
   return w;
 }
 export function readCallNotice(r, end) {
@@ -2184,6 +2287,10 @@ export function readCallNotice(r, end) {
         m.managerAddress = r.string();
         break;
       }
+      case 4: {
+        m.useSession = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2193,12 +2300,13 @@ export function readCallNotice(r, end) {
 export const CallNotice = messageType('shoal.v1.CallNotice', createCallNotice, writeCallNotice, readCallNotice);
 
 export function createNotifyRequest(init) {
-  return { nodeId: '', callId: '', managerAddress: '', ...init };
+  return { nodeId: '', callId: '', managerAddress: '', useSession: false, ...init };
 }
 export function writeNotifyRequest(m, w) {
   if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
   if (m.callId !== '') w.uint32(18).string(m.callId);
   if (m.managerAddress !== '') w.uint32(26).string(m.managerAddress);
+  if (m.useSession !== false) w.uint32(32).bool(m.useSession);
   return w;
 }
 export function readNotifyRequest(r, end) {
@@ -2216,6 +2324,10 @@ export function readNotifyRequest(r, end) {
       }
       case 3: {
         m.managerAddress = r.string();
+        break;
+      }
+      case 4: {
+        m.useSession = r.bool();
         break;
       }
       default:
@@ -2418,6 +2530,14 @@ export const AgentService = {
       request: WriteTaskFilesRequest,
       response: WriteTaskFilesResponse,
       requestStream: true,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    verifyNetworks: {
+      path: '/shoal.v1.Agent/VerifyNetworks',
+      request: VerifyNetworksRequest,
+      response: VerifyNetworksResponse,
+      requestStream: false,
       responseStream: false,
       roles: ["manager"],
     },

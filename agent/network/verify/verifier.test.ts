@@ -16,13 +16,11 @@ async function withVerifier(
     readonly verifier: Verifier;
     readonly clock: FakeClock;
     readonly checks: boolean[];
-    readonly ask: (request: number) => Promise<void>;
     readonly reports: () => number;
   }) => Promise<void>,
 ): Promise<void> {
   const clock = new FakeClock();
   const checks: boolean[] = [];
-  const listeners = new Set<(request: number) => void>();
   let reports = 0;
   const verifier = new Verifier(
     {
@@ -46,10 +44,6 @@ async function withVerifier(
       log: nullLogger,
       tables: {
         table: (id) => createNetworkTable({ networkId: id, encrypted: id === 'secret' }),
-        onVerify: (listener) => {
-          listeners.add(listener);
-          return () => listeners.delete(listener);
-        },
         reportChanged: () => {
           reports++;
         },
@@ -59,25 +53,20 @@ async function withVerifier(
   );
   verifier.start();
   await clock.advanceAsync(firstCheckMs);
-  const ask = async (request: number): Promise<void> => {
-    for (const listener of listeners) listener(request);
-    await settle();
-  };
   try {
-    await story({ verifier, clock, checks, ask, reports: () => reports });
+    await story({ verifier, clock, checks, reports: () => reports });
   } finally {
     await verifier.stop();
   }
-  assert.equal(listeners.size + clock.pendingCount, 0, 'nothing is left behind');
+  assert.equal(clock.pendingCount, 0, 'nothing is left behind');
 }
 
 test('verifier: not asked → periodic checks, which leave the gateway network to itself', () =>
-  withVerifier({}, async ({ verifier, clock, checks, reports }) => {
+  withVerifier({}, async ({ clock, checks, reports }) => {
     assert.deepEqual(checks, [false]);
     await clock.advanceAsync(periodMs);
     assert.deepEqual(checks, [false, false]);
     assert.equal(reports(), 2);
-    assert.equal(verifier.verified, 0);
   }));
 
 test('verifier: wall clock set back → checks continue', () =>
@@ -88,32 +77,27 @@ test('verifier: wall clock set back → checks continue', () =>
     assert.deepEqual(checks, [false, false, false]);
   }));
 
-test('verifier: request of a manager → checks everything at once and reports the request’s number', () =>
-  withVerifier({}, async ({ verifier, checks, ask }) => {
-    await ask(7);
-    assert.deepEqual(checks, [false, true]);
-    assert.equal(verifier.verified, 7);
-    assert.equal(verifier.findings.get('secret'), 'route missing');
-    await ask(6);
-    assert.equal(verifier.verified, 7, 'an older request is answered already');
+test('verifier: request of a manager → checks everything at once', () =>
+  withVerifier({}, async ({ verifier, checks }) => {
+    const [first, second] = await Promise.all([verifier.request(), verifier.request()]);
+    assert.deepEqual(checks, [false, true], 'requests share a check');
+    assert.equal(first.get('secret'), 'route missing');
+    assert.equal(second, first);
   }));
 
 test('verifier: repaired just before a request → reported once', async () => {
   let words = ['repaired: packet rules'];
   const gateway = async () => words;
-  await withVerifier({ gateway }, async ({ verifier, clock, ask }) => {
+  await withVerifier({ gateway }, async ({ verifier, clock }) => {
     words = ['missing route'];
-    await ask(1);
-    assert.equal(verifier.findings.get('gw'), 'repaired: packet rules\nmissing route');
+    assert.equal((await verifier.request()).get('gw'), 'repaired: packet rules\nmissing route');
     words = [];
-    await ask(2);
-    assert.equal(verifier.findings.get('gw'), '');
+    assert.equal((await verifier.request()).get('gw'), '');
     words = ['repaired: sandbox'];
     await clock.advanceAsync(periodMs);
     words = [];
     await clock.advanceAsync(2 * periodMs);
-    await ask(3);
-    assert.equal(verifier.findings.get('gw'), '', 'too long ago');
+    assert.equal((await verifier.request()).get('gw'), '', 'too long ago');
   });
 });
 
@@ -132,14 +116,17 @@ test('verifier: request during a check → checks once more', async () => {
     new Promise<ReadonlyMap<string, string>>((resolve) => {
       release = () => resolve(new Map());
     });
-  await withVerifier({ overlays }, async ({ verifier, ask }) => {
-    await ask(1);
+  await withVerifier({ overlays }, async ({ verifier }) => {
+    let isAnswered = false;
+    void verifier.request().then(() => {
+      isAnswered = true;
+    });
     release();
     await settle();
-    assert.equal(verifier.verified, 0, 'that check may have begun too early');
+    assert.equal(isAnswered, false, 'that check may have begun too early');
     release();
     await settle();
-    assert.equal(verifier.verified, 1);
+    assert.equal(isAnswered, true);
   });
 });
 

@@ -3,10 +3,11 @@
  * ask. Each part repairs itself and reports what was wrong; the findings are kept for the managers.
  */
 import type { Clock } from '#lib/clock';
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { type Deferred, deferred } from '#lib/signal';
 import type { NodeTables } from '../../tables/tables.ts';
 import { firstCheckMs } from './change-monitor.ts';
 import { NextCheck } from './next-check.ts';
@@ -36,7 +37,7 @@ export interface VerifierDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly tables: Pick<NodeTables, 'table' | 'onVerify' | 'reportChanged'>;
+  readonly tables: Pick<NodeTables, 'table' | 'reportChanged'>;
   /** Time between two periodic checks. */
   readonly checkPeriodMs: () => number;
 }
@@ -45,12 +46,11 @@ export class Verifier {
   readonly #parts: VerifiedParts;
   readonly #deps: VerifierDeps;
   readonly #loop: ReconcileLoop;
-  #requested = 0;
-  #verified = 0;
+  /** Shared by all requests that wait for the next check to begin. */
+  #requested: Deferred<Findings> | undefined;
   #findings: Findings = new Map();
   /** Findings of periodic checks that no requested check has reported yet. */
   #unreported: { readonly atMs: number; readonly findings: Findings }[] = [];
-  #stopListening: () => void = () => undefined;
   readonly #nextCheck: NextCheck;
 
   constructor(parts: VerifiedParts, deps: VerifierDeps) {
@@ -61,17 +61,13 @@ export class Verifier {
   }
 
   start(): void {
-    this.#stopListening = this.#deps.tables.onVerify((request) => {
-      this.#requested = Math.max(this.#requested, request);
-      this.#loop.wake();
-    });
     this.#nextCheck.postpone(firstCheckMs);
     this.#loop.start();
   }
 
   async stop(): Promise<void> {
-    this.#stopListening();
     await this.#loop.stop();
+    this.#requested?.reject(new ShoalError('unavailable', 'the agent stops'));
   }
 
   /** Checks as soon as possible. */
@@ -85,9 +81,11 @@ export class Verifier {
     return this.#findings;
   }
 
-  /** Number of the newest request of a manager that the findings answer; 0 before the first. */
-  get verified(): number {
-    return this.#verified;
+  /** For managers: the findings of a full check that begins after this call, and recent repairs. */
+  request(): Promise<Findings> {
+    this.#requested ??= deferred();
+    this.#loop.wake();
+    return this.#requested.promise;
   }
 
   /**
@@ -113,18 +111,21 @@ export class Verifier {
   async #round(): Promise<number> {
     const { clock, checkPeriodMs } = this.#deps;
     const request = this.#requested;
-    const isRequested = request > this.#verified;
+    this.#requested = undefined;
+    const isRequested = request !== undefined;
     if (!isRequested && !this.#nextCheck.isDue) return this.#nextCheck.dueAtMs;
     this.#nextCheck.postpone(checkPeriodMs());
-    const findings = await this.verify(isRequested);
+    const findings = await this.verify(isRequested).catch((error: unknown) => {
+      request?.reject(error);
+      throw error;
+    });
     const nowMs = clock.monotonic();
     this.#unreported = this.#unreported.filter(({ atMs }) => nowMs - atMs < unreportedMaxMs);
     if (isRequested) this.#addUnreported(findings);
     else if ([...findings.values()].some((text) => text !== '')) {
       this.#unreported.push({ atMs: nowMs, findings });
     }
-    this.#verified = request;
-    if (isRequested) this.#deps.tables.reportChanged();
+    request?.resolve(this.#findings);
     return this.#nextCheck.dueAtMs;
   }
 

@@ -43,6 +43,7 @@ import {
 } from '#proto/gen/swarm';
 import { driverOf, isLan, vniOption } from '#proto/model/network';
 import { NetworkTables } from '../network-tables.ts';
+import type { VerifyingAgent } from '../verifications.ts';
 
 export function context(nodeId: string, signal = new AbortController().signal): CallContext {
   const peer = { role: 'worker', nodeId, organization: 'c', address: '10.77.0.21' } as const;
@@ -52,6 +53,8 @@ export function context(nodeId: string, signal = new AbortController().signal): 
 export class TablesBench {
   readonly clock = new FakeClock();
   readonly store = createTestStore(this.clock);
+  /** The nodes that take calls, by id. */
+  readonly agents = new Map<string, VerifyingAgent>();
   #tables: NetworkTables | undefined;
   #epoch = 1;
 
@@ -63,7 +66,7 @@ export class TablesBench {
   lead(): void {
     const { store, clock } = this;
     const deps = { store, clock, log: nullLogger, epoch: this.#epoch++ };
-    this.#tables = new NetworkTables(deps);
+    this.#tables = new NetworkTables({ ...deps, agentOf: (id) => this.agents.get(id) });
     this.#tables.start();
   }
 
@@ -199,8 +202,6 @@ export class FakeAgent {
   readonly tables = new Map<string, NetworkTable>();
   readonly messages: TablesMessage[] = [];
   readonly drained = new Set<string>();
-  /** Numbers of the requested verification rounds. */
-  readonly asked: number[] = [];
   error: unknown;
   readonly #bench: TablesBench;
   #abort = new AbortController();
@@ -241,7 +242,6 @@ export class FakeAgent {
       for (const change of message.changes) this.#apply(change);
       for (const id of message.gone) this.tables.delete(id);
       for (const id of message.drained) this.drained.add(id);
-      if (message.verify > 0) this.asked.push(message.verify);
     }
   }
 

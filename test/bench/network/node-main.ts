@@ -54,6 +54,7 @@ class NodeAgent {
         leader: () => 'leader',
         describe: () => ({ wireguardKey: '', underlayMtu, lacks: [] }),
         report: () => this.#networks.report(),
+        verify: () => this.#networks.verifyForManager(),
       },
     );
     const tables = this.#tables;
@@ -83,7 +84,6 @@ class NodeAgent {
           table: (id) => tables.table(id),
           tables: () => tables.tables(),
           onChange: (listener) => tables.onChange(listener),
-          onVerify: (listener) => tables.onVerify(listener),
           isDrained: (id) => tables.isDrained(id),
           forgetDrained: (id) => tables.forgetDrained(id),
           reportChanged: () => this.#reportChanged(),

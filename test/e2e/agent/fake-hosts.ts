@@ -59,11 +59,6 @@ export class SharedTables {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Never calls the listener: tests call `verify` themselves. */
-  onVerify(_listener: (question: number) => void): () => void {
-    return () => undefined;
-  }
-
   isDrained(taskId: string): boolean {
     return this.drained.has(taskId);
   }

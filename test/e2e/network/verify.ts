@@ -107,7 +107,9 @@ export function networkVerify(): void {
     const { code, lines } = await findProblems();
     assert.equal(code, 1);
     assert.deepEqual(
-      lines.map((line) => line.split(' | ').slice(0, 3).join(' ')),
+      lines
+        .filter((line) => !line.startsWith('last report: '))
+        .map((line) => line.split(' | ').slice(0, 3).join(' ')),
       ['backend w1 no answer', 'ingress w1 no answer'],
     );
     await lab.lab('start', 'w1');

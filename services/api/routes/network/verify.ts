@@ -26,6 +26,7 @@ function nodeJson(node: NodeVerification) {
     Healthy: isHealthy(node),
     Differences: node.differences,
     Current: node.current,
+    ...(node.error === '' ? {} : { Error: node.error }),
     TableVersion: node.tableVersion,
     AppliedVersion: node.appliedVersion,
     ReportedAt: node.reportedAt === 0 ? null : rfc3339(timestampOfMs(node.reportedAt * 1000)),

@@ -272,6 +272,13 @@ describe('network verify', () => {
     );
   });
 
+  test('a node did not answer → the reason, and its last report marked as such', async () => {
+    const silent = node('w1', { Current: false, Error: 'too slow', Differences: 'link is down' });
+    const { code, out } = await shoal(reportOf(silent), ['verify']);
+    assert.equal(code, 1);
+    assert.match(out, /w1 +no answer .* too slow\n +last report: link is down\n/);
+  });
+
   test('differences → listed per node, exit code 1', async () => {
     const answers = reportOf(
       node('m1'),

@@ -8,6 +8,8 @@ interface NodeReportJson {
   readonly Differences: string;
   /** Whether the node answered this request; otherwise this is its previous report. */
   readonly Current: boolean;
+  /** Why the node did not answer. */
+  readonly Error?: string;
   readonly TableVersion: number;
   readonly AppliedVersion: number;
   readonly ReportedAt: string | null;
@@ -43,7 +45,10 @@ function versionOf({ AppliedVersion, TableVersion }: NodeReportJson): string {
 function detailsOf(node: NodeReportJson): readonly string[] {
   const silent = node.SilentNodes.map((name) => `no answer from ${name}`);
   const lines = node.Differences.split('\n').filter((line) => line !== '');
-  return [...lines, ...silent];
+  const found = [...lines, ...silent];
+  if (node.Error === undefined) return found;
+  if (found.length === 0 && node.ReportedAt !== null) found.push('no differences');
+  return [node.Error, ...found.map((line) => `last report: ${line}`)];
 }
 
 function rowsOf(network: NetworkReportJson, nowMs: number): string[][] {
