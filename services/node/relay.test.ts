@@ -353,3 +353,10 @@ test('calls to nodes: any order of calls, cancels, lost connections and leaders 
     }),
     { seed: 11, numRuns: runs(60) },
   ));
+
+test('relay: the leader asks for the connection of the session → the node opens no other', () =>
+  withNode(async (world) => {
+    const { text } = await world.client('m1', 'n1', true).unary({ text: 'hello' });
+    assert.equal(text, 'hello from m1');
+    assert.deepEqual([...(world.nodes.get('n1')?.links.keys() ?? [])], ['leader']);
+  }));

@@ -87,7 +87,11 @@ export class RelayWorld {
       service: EchoService,
       handlers,
       leader: () =>
-        this.#leader && linkTo('leader').client(RelayService, this.#leader.listeners.handlers),
+        this.#leader &&
+        linkTo('leader').client(RelayService, {
+          ...this.#leader.listeners.handlers,
+          ...this.calls(this.#leader.id).handlers,
+        }),
       connect: (_address, managerId) => {
         if (this.unreachable.has(managerId)) throw new ShoalError('unavailable', 'no connection');
         return linkTo(managerId).client(RelayService, this.calls(managerId).handlers);
@@ -112,8 +116,8 @@ export class RelayWorld {
     return must(this.managers.get(managerId), 'tests know two managers');
   }
 
-  client(managerId: string, nodeId: string): Client<typeof EchoService> {
-    return createClient(EchoService, this.calls(managerId).channel(nodeId));
+  client(managerId: string, nodeId: string, useSession = false): Client<typeof EchoService> {
+    return createClient(EchoService, this.calls(managerId).channel(nodeId, { useSession }));
   }
 
   async stop(): Promise<void> {
