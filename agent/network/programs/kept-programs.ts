@@ -42,6 +42,8 @@ interface Kept {
   lines: number;
   text: string;
   isEnded: boolean;
+  /** Whether another program has added a link under a name that this one remembers. */
+  isStale: boolean;
   onChange: () => void;
   idle: Timer | undefined;
 }
@@ -62,6 +64,7 @@ export class KeptPrograms {
   readonly run: RunCommand = (program, args, input) => {
     const dialect = input.length > inputLengthMax ? undefined : dialectOf(program, args);
     this.#leaveNamespaces(`${args.join(' ')}\n${input}`);
+    this.#notePeers(input);
     if (dialect === undefined) return this.#deps.run(program, args, input);
     return this.#mutex.run(dialect.key, async () => {
       const kept = await this.#programFor(dialect, input);
@@ -75,6 +78,15 @@ export class KeptPrograms {
     for (const [, name] of text.matchAll(/\bnetns (?:add|attach|delete) (\S+)/g)) {
       for (const key of this.#kept.keys()) {
         if (key.includes(` ${name} `) || key.includes(`/${name} `)) this.#end(key);
+      }
+    }
+  }
+
+  /** The peer of a new veth link appears in another namespace, whose program does not notice. */
+  #notePeers(input: string): void {
+    for (const [, name = '', namespace] of input.matchAll(/ peer name (\S+) .*netns (\S+)/g)) {
+      for (const [key, kept] of this.#kept) {
+        if (key.includes(` ${namespace} `) && kept.words.has(name)) kept.isStale = true;
       }
     }
   }
@@ -123,6 +135,7 @@ export class KeptPrograms {
       lines: 0,
       text: '',
       isEnded: false,
+      isStale: false,
       onChange: () => undefined,
       idle: undefined,
     };
@@ -175,9 +188,9 @@ export class KeptPrograms {
 }
 
 /** A name that the program has seen may belong to another device once a link is added. */
-function isUsable({ isEnded, lines, words }: Kept, input: string): boolean {
+function isUsable({ isEnded, isStale, lines, words }: Kept, input: string): boolean {
   const added = [...input.matchAll(/^link add (\S+)/gm)].map(([, name = '']) => name);
-  return !isEnded && lines < linesMax && !added.some((name) => words.has(name));
+  return !isEnded && !isStale && lines < linesMax && !added.some((name) => words.has(name));
 }
 
 function noteLines(kept: Kept, request: string): void {
