@@ -6,7 +6,6 @@ import type { NodeVerification } from '#proto/gen/shoal';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { controlOf } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from './find.ts';
 
@@ -59,7 +58,7 @@ function compare(left: string, right: string): number {
 }
 
 export async function verifyNetworks({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const name = request.text('network');
   const id = name === '' ? '' : (await resolveNetwork(control, request, name)).id;
   return json(verificationsJson((await backend.networks.verifications(id, request.signal)).nodes));
