@@ -65,7 +65,7 @@ async function read(
   return { perSecond: megabytes(count) / seconds, cpuPerMb: used / megabytes(count) };
 }
 
-function systemMs(cluster: Cluster): number {
+export function systemMs(cluster: Cluster): number {
   return hostsOf(cluster).reduce((sum, host) => sum + cluster.systemCpuMs(host), 0);
 }
 

@@ -4,6 +4,7 @@ import type { BenchOptions } from '../../measure/options.ts';
 import type { Metric } from '../../measure/report.ts';
 import { runRounds } from '../skeleton/rounds.ts';
 import { execs, remoteExecs } from './exec.ts';
+import { followedLogs } from './followed-logs.ts';
 import { containerLogs, serviceLogs } from './logs.ts';
 
 const atMost = ratioAtMost(1);
@@ -20,9 +21,15 @@ const metrics: readonly Metric[] = [
   { id: 'logReadCpu', what: '  CPU', unit: 'ms/MB', goal: atMost },
   { id: 'serviceLogRead', what: 'docker service logs', unit: 'MB/s', goal: atLeast },
   { id: 'serviceLogReadCpu', what: '  CPU, all nodes', unit: 'ms/MB', goal: atMost },
+  { id: 'followRate', what: 'service logs -f, slowest of 20 tasks', unit: 'lines/s' },
+  { id: 'followDelay', what: '  client is behind by', unit: 's' },
+  { id: 'followCpu', what: '  CPU, all nodes', unit: 'ms/s', goal: atMost },
+  { id: 'unfollowedMemory', what: '  manager memory, before', unit: 'MB' },
+  { id: 'followMemory', what: '  manager memory, client reads', unit: 'MB' },
+  { id: 'stalledMemory', what: '  manager memory, client stalls', unit: 'MB' },
 ];
 
-const measurements = [execs, remoteExecs, containerLogs, serviceLogs];
+const measurements = [execs, remoteExecs, containerLogs, serviceLogs, followedLogs];
 
 export function runInteractive(options: BenchOptions): Promise<boolean> {
   return runRounds({ measurements, metrics }, options);
