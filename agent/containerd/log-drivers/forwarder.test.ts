@@ -208,7 +208,7 @@ test('forwarder: any order of output, failures, restarts and crashes → no line
   await fc.assert(fc.asyncProperty(fc.array(steps, { maxLength: 9 }), story), { numRuns: 8 });
 });
 
-test('pace: two containers send at once → the event loop is free for as long as each took', async () => {
+test('pace: containers send at once → after a burst, the event loop is free half of the time', async () => {
   const clock = new FakeClock();
   const pace = new Pace(clock);
   const starts: number[] = [];
@@ -218,9 +218,9 @@ test('pace: two containers send at once → the event loop is free for as long a
     // A slow server does not hold up the others.
     await deferred<void>().promise;
   };
-  for (let index = 0; index < 3; index++) void pace.run(send);
+  for (let index = 0; index < 4; index++) void pace.run(send, signal);
   await clock.advanceAsync(100);
-  assert.deepEqual(starts, [0, 20, 40]);
+  assert.deepEqual(starts, [0, 10, 30, 50]);
 });
 
 test('forwarder: a line longer than a message → pieces with a common id', () =>

@@ -108,18 +108,18 @@ export class Forwarder {
     try {
       for await (const batch of unsentBatches(cursor, start)) {
         if (signal.aborted) return;
-        await this.#send(batch);
+        await this.#send(batch, signal);
       }
     } finally {
       await cursor.close();
     }
   }
 
-  async #send({ lines, end }: UnsentBatch): Promise<void> {
+  async #send({ lines, end }: UnsentBatch, signal: AbortSignal): Promise<void> {
     const { sink, logger, pace } = this.#deps;
     const { retriesMax } = this.#options.retry;
     try {
-      await pace.run(() => sink.send(lines));
+      await pace.run(() => sink.send(lines), signal);
       if (this.isFailing) logger.info('the log server takes lines again');
     } catch (error) {
       if (retriesMax === undefined || this.#failures < retriesMax) throw error;

@@ -3,29 +3,31 @@
  * keep the event loop busy all the time. All containers take turns.
  */
 import type { Clock } from '#lib/clock';
-import { deferred } from '#lib/signal';
+import { Limiter } from '#lib/limiter';
+import { Pacer, type PacerOptions } from '#lib/pace/pacer';
 
-/** After each turn, the event loop is free for this many times the duration of the turn. */
-const idleFactor = 1;
+/** Half of the time. A batch takes a few milliseconds, so the longest pause is rarely reached. */
+const sendPace: PacerOptions = { share: 0.5, burstMs: 10, pauseMsMax: 200 };
 
 export class Pace {
   readonly #clock: Clock;
-  #last: Promise<void> = Promise.resolve();
+  readonly #pacer: Pacer;
+  readonly #turns = new Limiter(1);
 
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.#pacer = new Pacer(sendPace, clock);
   }
 
   /** Runs `send` in its turn. Only its synchronous part counts: the next turn does not wait for it. */
-  async run(send: () => Promise<void>): Promise<void> {
-    const before = this.#last;
-    const turn = deferred<void>();
-    this.#last = turn.promise;
-    await before;
-    const startedAtMs = this.#clock.monotonic();
-    const sending = send();
-    const busyMs = this.#clock.monotonic() - startedAtMs;
-    this.#clock.schedule(busyMs * idleFactor, () => turn.resolve());
+  async run(send: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const { sending } = await this.#turns.run(async () => {
+      await this.#pacer.turn(signal);
+      const startedAtMs = this.#clock.monotonic();
+      const sending = send();
+      this.#pacer.spend(this.#clock.monotonic() - startedAtMs);
+      return { sending };
+    });
     await sending;
   }
 }
