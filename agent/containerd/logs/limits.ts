@@ -1,5 +1,7 @@
 /** The limits of container logs, together because they depend on each other. */
+
 import { assert } from '#lib/assert';
+import type { PacerOptions } from '#lib/pace/pacer';
 import { isRemoteLogDriver, type LogSettings } from '#proto/model/logging/log-driver';
 import { lineBytesMax } from './line-splitter.ts';
 
@@ -14,7 +16,10 @@ export interface LogLimits {
   readonly batchBytesMax: number;
   /** Pause between batches. It limits copying to about 64 MB/s. */
   readonly batchPauseMs: number;
-  /** After this much has been copied, the disk space of the raw file is freed. */
+  /**
+   * After this much has been copied, the disk space of the raw file is freed. That starts a process,
+   * which costs more than copying a megabyte.
+   */
   readonly punchBytesMin: number;
 }
 
@@ -23,8 +28,17 @@ export const logLimits: LogLimits = {
   segmentsMax: 3,
   batchBytesMax: 256 * 1024,
   batchPauseMs: 4,
-  punchBytesMin: 1024 * 1024,
+  punchBytesMin: 8 * 1024 * 1024,
 };
+
+/** A small log frees its raw files more often, but not for less than this. */
+const smallPunchBytes = 1024 * 1024;
+
+/**
+ * Containers that write line by line would cause a copy for each line. Pauses let lines gather, and
+ * make their timestamps later by at most `pauseMsMax`.
+ */
+export const copyPace: PacerOptions = { share: 0.02, burstMs: 50, pauseMsMax: 25 };
 
 /** Enough for a few of the longest lines. */
 const segmentBytesMin = 4 * (lineBytesMax + 1);
@@ -45,7 +59,8 @@ export function limitsOf(limits: LogLimits, requested: LogSettings | undefined):
   const segmentsMax = Math.max(2, files);
   const segmentBytesMax = Math.max(segmentBytesMin, Math.floor((bytes * files) / segmentsMax));
   const batchBytesMax = Math.min(base.batchBytesMax, Math.floor(segmentBytesMax / 4));
-  return { ...base, segmentsMax, segmentBytesMax, batchBytesMax };
+  const punchBytesMin = Math.min(base.punchBytesMin, Math.max(smallPunchBytes, segmentBytesMax));
+  return { ...base, segmentsMax, segmentBytesMax, batchBytesMax, punchBytesMin };
 }
 
 /** The copier skips older output than this, because the rotation would remove it anyway. */

@@ -3,12 +3,14 @@
  * small batches, one container after the other, so that a container with much output delays neither
  * the other logs nor the agent.
  */
+
 import { watch } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep, within } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { Pacer } from '#lib/pace/pacer';
 import { Wakeup } from '#lib/signal';
 import { type LogSettings, noLogDriver } from '#proto/model/logging/log-driver';
 import { Attachments } from '../processes/attachments.ts';
@@ -24,7 +26,7 @@ import {
   type RawPaths,
   rawFolder,
 } from './container-log.ts';
-import { type LogLimits, limitsOf } from './limits.ts';
+import { copyPace, type LogLimits, limitsOf } from './limits.ts';
 import { type LogChanges, readLog } from './log-reader.ts';
 import type { LogMark } from './piped-log.ts';
 import { createBlock } from './raw-copier.ts';
@@ -82,28 +84,39 @@ export class LogCollector {
   readonly #due = new Set<string>();
   readonly #wakeup = new Wakeup();
   readonly #block: Buffer;
+  readonly #pacer: Pacer;
 
   constructor(options: LogCollectorOptions, deps: LogCollectorDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#block = createBlock(options.limits);
+    this.#pacer = new Pacer(copyPace, deps.clock);
   }
 
   /** Copies until the signal aborts, then closes all logs. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const [id] = this.#due;
-      if (id === undefined) {
+      if (this.#due.size === 0) {
         await this.#wakeup.wait(signal);
         continue;
       }
-      this.#due.delete(id);
-      if (await this.#copyNext(id)) {
-        this.#due.add(id);
-        await sleep(this.#deps.clock, this.#options.limits.batchPauseMs);
-      }
+      await this.#pacer.turn(signal);
+      await this.#pacer.run(() => this.#copyDue(signal));
     }
     for (const id of [...this.#logs.keys()]) await this.#release(id);
+  }
+
+  /** Copies a batch of each log that is due. */
+  async #copyDue(signal: AbortSignal): Promise<void> {
+    for (const id of [...this.#due]) {
+      if (signal.aborted) return;
+      this.#due.delete(id);
+      if (!(await this.#copyNext(id))) continue;
+      this.#due.add(id);
+      // The batch was full, so there is no need to let lines gather.
+      this.#pacer.hurry();
+      await sleep(this.#deps.clock, this.#options.limits.batchPauseMs);
+    }
   }
 
   /** Creates the files that a container's shim will write to, if they do not exist. */
@@ -181,6 +194,7 @@ export class LogCollector {
       entry.isEnding = true;
       await new Promise<void>((resolve) => {
         entry.onComplete.push(resolve);
+        this.#pacer.hurry();
         this.#schedule(id);
       });
     }
@@ -248,7 +262,10 @@ export class LogCollector {
 
   #watch(id: string, entry: OpenLog): { close(): void } {
     try {
-      return this.#deps.watchFolder(rawFolder(entry.log.folder), () => this.#schedule(id));
+      return this.#deps.watchFolder(rawFolder(entry.log.folder), () => {
+        this.#unwatch(entry);
+        this.#schedule(id);
+      });
     } catch (error) {
       // For example, the inotify limit of the user is reached: poll instead.
       const fields = { id, reason: explain(error) };

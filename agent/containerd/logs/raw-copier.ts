@@ -31,6 +31,16 @@ export function createBlock(limits: LogLimits): Buffer {
   return Buffer.allocUnsafe(Math.max(limits.batchBytesMax, lineBytesMax + 1));
 }
 
+/**
+ * The time for a batch of lines. The wall clock has only milliseconds; the fraction from the
+ * monotonic clock keeps batches of different containers from having the same times, which a merge
+ * would have to interleave line by line.
+ */
+export function batchTimeMs(clock: Clock): number {
+  const usPerMs = 1_000;
+  return Math.floor(clock.now()) + (Math.floor(clock.monotonic() * usPerMs) % usPerMs) / usPerMs;
+}
+
 /** Gives each line a unique timestamp, so that a reader can resume after any line. */
 export class LineTimes {
   #timeMs = 0;
@@ -40,7 +50,7 @@ export class LineTimes {
     const whole = Math.floor(nowMs);
     if (whole > this.#timeMs) {
       this.#timeMs = whole;
-      this.#timeNs = 0;
+      this.#timeNs = Math.floor((nowMs - whole) * nsPerMs);
     } else {
       this.#timeNs++;
       if (this.#timeNs === nsPerMs) {
@@ -63,13 +73,17 @@ export function renderFrames(
 ): Buffer {
   const consumed = ends.at(-1) ?? 0;
   const frames = Buffer.allocUnsafe(consumed + ends.length * frameHeadBytes);
+  // The lines move from the end of the buffer to their places: `copyWithin` needs no view of each.
+  const source = frames.length - consumed;
+  bytes.copy(frames, source, 0, consumed);
   let start = 0;
   let at = 0;
   for (const end of ends) {
     const length = end - start;
     const rawEnd = rawStart + end;
-    writeFrameHead(frames, at, { kind: stream, length, rawEnd, ...times.next(nowMs) });
-    bytes.copy(frames, at + frameHeadBytes, start, end);
+    const { timeMs, timeNs } = times.next(nowMs);
+    writeFrameHead(frames, at, { kind: stream, length, timeMs, timeNs, rawEnd });
+    frames.copyWithin(at + frameHeadBytes, source + start, source + end);
     at += frameHeadBytes + length;
     start = end;
   }
@@ -109,6 +123,7 @@ export class RawCopier {
     if (handle === undefined) return false;
     const { size } = await handle.stat();
     const start = await this.#skipBacklog(handle, size);
+    if (start >= size) return false;
     const { block } = this.#deps;
     const length = Math.min(block.length, Math.max(this.#limits.batchBytesMax, lineBytesMax + 1));
     const { bytesRead } = await handle.read(block, 0, length, start);
@@ -117,7 +132,7 @@ export class RawCopier {
     const ends = pieceEnds(bytes, atEnd && reachesEnd);
     const consumed = ends.at(-1) ?? 0;
     if (consumed === 0) return false;
-    const now = this.#deps.clock.now();
+    const now = batchTimeMs(this.#deps.clock);
     const frames = renderFrames(this.#stream, bytes, ends, start, now, this.#times);
     await this.#writer.append(this.#stream, frames, start + consumed);
     await this.#punch(start + consumed);
