@@ -176,6 +176,8 @@ export interface LogLine {
   readonly timestamp: string;
   /** Includes the line feed, if the program wrote one. */
   readonly data: Uint8Array;
+  /** How many lines follow the first one in `data`, as in a `LineRun`. Only with `acceptsRuns`. */
+  readonly moreLines?: number;
 }
 
 export interface LogQuery {
@@ -187,6 +189,8 @@ export interface LogQuery {
   /** Only lines at or after this time, in milliseconds since 1970. */
   readonly sinceMs: number | undefined;
   readonly untilMs: number | undefined;
+  /** Whether one `LogLine` may hold several lines, which is much cheaper. */
+  readonly acceptsRuns?: boolean;
   /**
    * Called when all lines that exist have been read, each time before the log waits for more, with
    * the time of the last one: empty if there is none, and also set if `tail` left it out.

@@ -1,4 +1,5 @@
 /** Lets managers read the logs of this node's tasks, merged in the order of time. */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Merge } from '#lib/merge/merge';
@@ -10,6 +11,7 @@ import {
   type ReadLogsRequest,
   type TaskLogLine,
 } from '#proto/gen/shoal';
+import { runBytes, splitRun } from '#proto/model/logging/line-run';
 import type { Containers } from '../containerd/types.ts';
 import { logMergeLimits } from './limits.ts';
 import { readTaskLog } from './task-log.ts';
@@ -24,12 +26,10 @@ export interface LogCallsDeps {
   isActive(taskId: string): boolean;
 }
 
-/** What the objects of a line take in memory besides its data. */
-const headBytes = 300;
-
 const lineTraits = {
   timeOf: ({ time }: TaskLogLine): string => time,
-  bytesOf: ({ data }: TaskLogLine): number => data.length + headBytes,
+  bytesOf: runBytes,
+  split: splitRun,
 };
 
 export function logCalls(deps: LogCallsDeps): Pick<Handlers<typeof AgentService>, 'readLogs'> {

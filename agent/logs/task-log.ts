@@ -1,4 +1,5 @@
 /** The log of one task as a source of a merge. */
+
 import { sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
@@ -9,6 +10,7 @@ import {
   type TaskLogLine,
   type TaskLogRequest,
 } from '#proto/gen/shoal';
+import { lastTimeOf, runAfter } from '#proto/model/logging/line-run';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import type { LogLine, LogQuery } from '../containerd/types.ts';
 import { startPeriodMs } from './limits.ts';
@@ -17,11 +19,11 @@ import type { LogCallsDeps } from './log-calls.ts';
 const kinds = { stdout: LogLineKind.LOG_STDOUT, stderr: LogLineKind.LOG_STDERR } as const;
 
 function queryOf(selection: LogSelection, after: string): Omit<LogQuery, 'tail'> {
-  const { stdout, stderr, follow, sinceMs, untilMs } = selection;
+  const { stdout, stderr, follow, acceptsRuns, sinceMs, untilMs } = selection;
   const afterMs = after === '' ? 0 : Math.floor(msOfTimestamp(parseRfc3339(after)));
   const fromMs = Math.max(sinceMs, afterMs);
   return {
-    ...{ stdout, stderr, follow },
+    ...{ stdout, stderr, follow, acceptsRuns },
     sinceMs: fromMs === 0 ? undefined : fromMs,
     untilMs: untilMs === 0 ? undefined : untilMs,
   };
@@ -70,11 +72,14 @@ export async function* readTaskLog(
     // A removed container may still have a log.
     for await (const lines of unlessMissing(containers.logs(id, query, signal))) {
       const known = after;
-      const fresh = lines.filter(({ timestamp }) => timestamp > known);
-      after = fresh.at(-1)?.timestamp ?? after;
-      yield fresh.map(({ timestamp, stream, data }) =>
-        message({ time: timestamp, kind: kinds[stream], data }),
-      );
+      const fresh: TaskLogLine[] = [];
+      for (const { timestamp: time, stream, data, moreLines = 0 } of lines) {
+        const run = runAfter({ time, kind: kinds[stream], data, moreLines }, known);
+        if (run === undefined) continue;
+        after = lastTimeOf(run);
+        fresh.push(message(run));
+      }
+      yield fresh;
     }
     if (isLast || !selection.follow || signal.aborted) break;
     tail = undefined;

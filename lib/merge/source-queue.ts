@@ -1,4 +1,5 @@
 /** The items of one source of a merge that wait to be taken. */
+import { must } from '../assert.ts';
 import { Wakeup } from '../signal.ts';
 import type { MergeInput } from './next-run.ts';
 
@@ -6,10 +7,12 @@ export interface ItemTraits<T> {
   /** Items of a source stay in their order, even if their times do not increase. */
   timeOf(item: T): string;
   bytesOf(item: T): number;
+  /** For items that span some time: the part up to `time` and the rest, if there is a rest. */
+  split?(item: T, time: string): readonly [T, T] | undefined;
 }
 
 interface Arrived<T> {
-  readonly items: readonly T[];
+  readonly items: T[];
   readonly atMs: number;
 }
 
@@ -52,7 +55,7 @@ export class SourceQueue<T> implements MergeInput {
 
   push(items: readonly T[], atMs: number): void {
     if (items.length === 0) return;
-    this.#batches.push({ items, atMs });
+    this.#batches.push({ items: [...items], atMs });
     for (const item of items) this.#bytes += this.#traits.bytesOf(item);
     if (this.head === undefined) this.#findHead();
   }
@@ -70,15 +73,30 @@ export class SourceQueue<T> implements MergeInput {
     let taken = 0;
     while (this.head !== undefined && taken < bytesMax) {
       if (this.sinceMs > arrivedByMs || (upTo !== undefined && this.head > upTo)) break;
-      const item = this.#batches[this.#batch]?.items[this.#item] as T;
+      const item = this.#shift(upTo);
       target.push(item);
       taken += this.#traits.bytesOf(item);
-      this.#item++;
       this.#findHead();
     }
     this.#bytes -= taken;
     if (this.head === undefined) this.#emptySinceMs = nowMs;
     return taken;
+  }
+
+  /** Removes the next item, or only its part up to this time. */
+  #shift(upTo: string | undefined): T {
+    const { items } = must(this.#batches[this.#batch], 'an item waits');
+    const item = items[this.#item] as T;
+    const traits = this.#traits;
+    const parts = upTo === undefined ? undefined : traits.split?.(item, upTo);
+    if (parts === undefined) {
+      this.#item++;
+      return item;
+    }
+    const [first, rest] = parts;
+    items[this.#item] = rest;
+    this.#bytes += traits.bytesOf(first) + traits.bytesOf(rest) - traits.bytesOf(item);
+    return first;
   }
 
   #findHead(): void {

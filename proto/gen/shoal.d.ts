@@ -75,6 +75,8 @@ export interface LogSelection {
   /** Milliseconds since 1970; 0 for no limit. */
   readonly sinceMs: number;
   readonly untilMs: number;
+  /** Whether the caller understands `TaskLogLine.more_lines`. Older nodes ignore it. */
+  readonly acceptsRuns: boolean;
 }
 export declare const LogSelection: MessageType<LogSelection>;
 export declare function createLogSelection(init?: Partial<LogSelection>): LogSelection;
@@ -111,6 +113,8 @@ export interface TaskLogLine {
   readonly data: Uint8Array;
   /** The tag, labels and variables that the task's log options select. Only in the first message of a task in a call. */
   readonly attributes: Readonly<Record<string, string>>;
+  /** How many lines follow the first one in `data`, each after a line feed. Each is one nanosecond later than the one before, within the same millisecond. Always 0 without `accepts_runs`. */
+  readonly moreLines: number;
 }
 export declare const TaskLogLine: MessageType<TaskLogLine>;
 export declare function createTaskLogLine(init?: Partial<TaskLogLine>): TaskLogLine;

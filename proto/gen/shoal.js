@@ -156,7 +156,7 @@ export function readReadLogsRequest(r, end) {
 export const ReadLogsRequest = messageType('shoal.v1.ReadLogsRequest', createReadLogsRequest, writeReadLogsRequest, readReadLogsRequest);
 
 export function createLogSelection(init) {
-  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, ...init };
+  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, ...init };
 }
 export function writeLogSelection(m, w) {
   if (m.stdout !== false) w.uint32(8).bool(m.stdout);
@@ -164,6 +164,7 @@ export function writeLogSelection(m, w) {
   if (m.follow !== false) w.uint32(24).bool(m.follow);
   if (m.sinceMs !== 0) writeUint64(w.uint32(32), m.sinceMs);
   if (m.untilMs !== 0) writeUint64(w.uint32(40), m.untilMs);
+  if (m.acceptsRuns !== false) w.uint32(48).bool(m.acceptsRuns);
   return w;
 }
 export function readLogSelection(r, end) {
@@ -189,6 +190,10 @@ export function readLogSelection(r, end) {
       }
       case 5: {
         m.untilMs = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.acceptsRuns = r.bool();
         break;
       }
       default:
@@ -258,7 +263,7 @@ export function readReadLogsResponse(r, end) {
 export const ReadLogsResponse = messageType('shoal.v1.ReadLogsResponse', createReadLogsResponse, writeReadLogsResponse, readReadLogsResponse);
 
 export function createTaskLogLine(init) {
-  return { task: 0, time: '', kind: 0, data: emptyBytes, attributes: {}, ...init };
+  return { task: 0, time: '', kind: 0, data: emptyBytes, attributes: {}, moreLines: 0, ...init };
 }
 export function writeTaskLogLine(m, w) {
   if (m.task !== 0) w.uint32(8).uint32(m.task);
@@ -270,6 +275,7 @@ export function writeTaskLogLine(m, w) {
     w.uint32(18).string(m.attributes[k]);
     w.ldelim();
   }
+  if (m.moreLines !== 0) w.uint32(48).uint32(m.moreLines);
   return w;
 }
 export function readTaskLogLine(r, end) {
@@ -304,6 +310,10 @@ export function readTaskLogLine(r, end) {
           else r.skipType(entryTag & 7);
         }
         setEntry(m.attributes, key, value);
+        break;
+      }
+      case 6: {
+        m.moreLines = r.uint32();
         break;
       }
       default:

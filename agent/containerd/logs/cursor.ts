@@ -1,6 +1,6 @@
 /** Reads the frames of a container's rotated log in order, from any position. */
 import type { FileHandle } from 'node:fs/promises';
-import { type FrameHead, frameHeadBytes, readFrameHead } from './frame.ts';
+import { type FrameHead, forEachFrame, framesEnd } from './frame.ts';
 import { listSegments, openSegment } from './segment-files.ts';
 
 /** Bytes per read. Must be more than the longest frame. */
@@ -21,28 +21,6 @@ export interface LogPosition {
 }
 
 const start: LogPosition = { segment: 0, offset: 0 };
-
-/**
- * Reads the complete frames that begin at `offset` and fit into `block`. They do not use its memory,
- * because lines may wait for a slow reader.
- */
-async function readFrames(
-  handle: FileHandle,
-  offset: number,
-  block: Buffer,
-): Promise<readonly Frame[]> {
-  const { bytesRead } = await handle.read(block, 0, blockBytes, offset);
-  const known = Buffer.from(block.subarray(0, bytesRead));
-  const frames: Frame[] = [];
-  let position = 0;
-  for (;;) {
-    const head = readFrameHead(known, position);
-    const first = position + frameHeadBytes;
-    if (head === undefined || first + head.length > bytesRead) return frames;
-    position = first + head.length;
-    frames.push({ head, data: known.subarray(first, position), end: offset + position });
-  }
-}
 
 /** Keeps its position between calls. */
 export class Cursor {
@@ -65,11 +43,24 @@ export class Cursor {
 
   /** Yields all frames from the current position to the end of the log. */
   async *read(): AsyncGenerator<Frame> {
-    for await (const frames of this.readBatches()) yield* frames;
+    for await (const block of this.readBlocks()) {
+      // A copy, because lines may wait for a slow reader.
+      const bytes = Buffer.from(block);
+      const offset = this.#offset - bytes.length;
+      const frames: Frame[] = [];
+      forEachFrame(bytes, (head, first) => {
+        const end = first + head.length;
+        frames.push({ head, data: bytes.subarray(first, end), end: offset + end });
+      });
+      yield* frames;
+    }
   }
 
-  /** Like `read`, but in batches that are never empty, which takes less time for each frame. */
-  async *readBatches(): AsyncGenerator<readonly Frame[]> {
+  /**
+   * Like `read`, but yields the bytes of one or more complete frames at a time. The caller may
+   * change them; the next read overwrites them.
+   */
+  async *readBlocks(): AsyncGenerator<Buffer> {
     if (this.#handle === undefined && this.#segment > 0) {
       this.#handle = await openSegment(this.#folder, this.#segment);
     }
@@ -92,13 +83,14 @@ export class Cursor {
     this.#handle = undefined;
   }
 
-  async *#readRest(handle: FileHandle): AsyncGenerator<readonly Frame[]> {
+  async *#readRest(handle: FileHandle): AsyncGenerator<Buffer> {
     for (;;) {
-      const frames = await readFrames(handle, this.#offset, this.#block);
-      const last = frames.at(-1);
-      if (last === undefined) return;
-      this.#offset = last.end;
-      yield frames;
+      const { bytesRead } = await handle.read(this.#block, 0, blockBytes, this.#offset);
+      const end = framesEnd(this.#block.subarray(0, bytesRead));
+      if (end === 0) return;
+      this.#offset += end;
+      yield this.#block.subarray(0, end);
+      if (bytesRead < blockBytes) return;
     }
   }
 }

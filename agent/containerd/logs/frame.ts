@@ -48,6 +48,29 @@ export function readFrameHead(source: Buffer, offset: number): FrameHead | undef
   };
 }
 
+/** Returns the offset after the last of the complete frames with which `source` begins. */
+export function framesEnd(source: Buffer): number {
+  let end = 0;
+  while (end + frameHeadBytes <= source.length && kinds[source.readUInt8(end) - 1] !== undefined) {
+    const next = end + frameHeadBytes + source.readUInt32BE(end + 1);
+    if (next > source.length) break;
+    end = next;
+  }
+  return end;
+}
+
+/** Calls `visit` with the head of each frame and the offset of its line. */
+export function forEachFrame(
+  frames: Buffer,
+  visit: (head: FrameHead, start: number) => void,
+): void {
+  let at = 0;
+  for (let head = readFrameHead(frames, at); head !== undefined; head = readFrameHead(frames, at)) {
+    visit(head, at + frameHeadBytes);
+    at += frameHeadBytes + head.length;
+  }
+}
+
 /** The last rendered time. Lines that were copied together share their millisecond. */
 let last = { timeMs: 0, text: '1970-01-01T00:00:00.000' };
 

@@ -2,9 +2,11 @@
  * Reads a container's rotated log, filtered by stream, time and count, and follows it if asked to.
  * A reader that is slower than the rotation continues with the oldest remaining file.
  */
+
 import type { LogLine, LogQuery } from '../types.ts';
-import { Cursor, type Frame } from './cursor.ts';
-import { type FrameHead, type FrameStream, renderFrameTime } from './frame.ts';
+import { Cursor } from './cursor.ts';
+import { type FrameHead, type FrameStream, forEachFrame, renderFrameTime } from './frame.ts';
+import { lineFeed } from './line-splitter.ts';
 
 /** Reports new lines to readers that follow the log. Absent if the container is not running. */
 export interface LogChanges {
@@ -28,8 +30,10 @@ async function countMatches(folder: string, query: LogQuery): Promise<number> {
   const cursor = new Cursor(folder);
   let count = 0;
   try {
-    for await (const frames of cursor.readBatches()) {
-      for (const { head } of frames) if (matches(head, query)) count++;
+    for await (const frames of cursor.readBlocks()) {
+      forEachFrame(frames, (head) => {
+        if (matches(head, query)) count++;
+      });
     }
     return count;
   } finally {
@@ -37,8 +41,18 @@ async function countMatches(folder: string, query: LogQuery): Promise<number> {
   }
 }
 
-function toLine({ head, data }: Frame): LogLine {
-  return { stream: head.kind as FrameStream, timestamp: renderFrameTime(head), data };
+/** Selected lines that lie next to each other in a block. */
+interface Span {
+  readonly first: FrameHead;
+  readonly start: number;
+  end: number;
+  count: number;
+}
+
+/** Whether the span is still a `LineRun` with this line. */
+function continues({ first, end, count }: Span, next: FrameHead, block: Buffer): boolean {
+  const isNextTime = next.timeMs === first.timeMs && next.timeNs === first.timeNs + count;
+  return isNextTime && next.kind === first.kind && block[end - 1] === lineFeed;
 }
 
 /** Which lines to yield next. */
@@ -62,24 +76,46 @@ class Selection {
     if (!this.#query.follow) this.#left = count - this.#skip;
   }
 
-  select(frames: readonly Frame[]): readonly LogLine[] {
-    const { untilMs = Number.POSITIVE_INFINITY } = this.#query;
-    const lines: LogLine[] = [];
-    for (const frame of frames) {
-      const { head } = frame;
-      const isMatch = matches(head, this.#query);
-      this.isOver = head.timeMs > untilMs || (isMatch && this.#skip === 0 && this.#left === 0);
-      if (this.isOver) break;
-      if (isLine(head)) this.last = head;
-      if (!isMatch) continue;
-      if (this.#skip > 0) {
-        this.#skip--;
-      } else {
-        this.#left--;
-        lines.push(toLine(frame));
+  /** Moves the selected lines to the start of `frames`, and returns copies of them. */
+  select(frames: Buffer): readonly LogLine[] {
+    const { acceptsRuns = false } = this.#query;
+    const spans: Span[] = [];
+    let span: Span | undefined;
+    let end = 0;
+    forEachFrame(frames, (head, start) => {
+      if (!this.#takes(head)) return;
+      if (span === undefined || !acceptsRuns || !continues(span, head, frames)) {
+        span = { first: head, start: end, end, count: 0 };
+        spans.push(span);
       }
+      frames.copyWithin(end, start, start + head.length);
+      end += head.length;
+      span.end = end;
+      span.count++;
+    });
+    const selected = Buffer.from(frames.subarray(0, end));
+    return spans.map(({ first, start, end, count }) => ({
+      stream: first.kind as FrameStream,
+      timestamp: renderFrameTime(first),
+      data: selected.subarray(start, end),
+      moreLines: count - 1,
+    }));
+  }
+
+  /** Passes a frame. Returns whether it is selected. */
+  #takes(head: FrameHead): boolean {
+    const { untilMs = Number.POSITIVE_INFINITY } = this.#query;
+    const isMatch = matches(head, this.#query);
+    this.isOver ||= head.timeMs > untilMs || (isMatch && this.#skip === 0 && this.#left === 0);
+    if (this.isOver) return false;
+    if (isLine(head)) this.last = head;
+    if (!isMatch) return false;
+    if (this.#skip > 0) {
+      this.#skip--;
+      return false;
     }
-    return lines;
+    this.#left--;
+    return true;
   }
 }
 
@@ -103,7 +139,7 @@ export async function* readLog(
       // Take the version before reading, so that lines appended meanwhile cause another round.
       const version = changes?.version ?? 0;
       const isLast = !query.follow || changes === undefined || changes.isComplete;
-      for await (const frames of cursor.readBatches()) {
+      for await (const frames of cursor.readBlocks()) {
         if (signal.aborted) return;
         const lines = selection.select(frames);
         if (lines.length > 0) yield lines;

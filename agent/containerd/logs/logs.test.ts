@@ -132,6 +132,17 @@ it('line times: many lines in one millisecond → strictly ascending', () => {
 });
 
 describe('container log', () => {
+  it('read in runs → a run ends with its stream, or with a piece of a long line', () =>
+    inFolder(async (folder) => {
+      const { stdout, stderr } = await createRawFiles(folder);
+      const piece = 'x'.repeat(lineBytesMax);
+      await appendFile(stdout, `a\nb\n${piece}c\nd\n`);
+      await appendFile(stderr, 'e\nf');
+      await copyAll(folder, true);
+      const query = { acceptsRuns: true, tail: 6 };
+      assert.deepEqual(await read(folder, query), [`b\n${piece}`, 'c\nd\n', 'e\nf']);
+    }));
+
   it('written in parts, copied with restarts in between → each line once, in order', () =>
     inFolder(async (folder) => {
       const { stdout, stderr } = await createRawFiles(folder);

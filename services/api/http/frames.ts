@@ -3,16 +3,25 @@
  * the stream (1 is standard output, 2 is standard error) and the length of the chunk.
  */
 
-const headerBytes = 8;
+export const headerBytes = 8;
 const streamNumbers = { stdout: 1, stderr: 2 } as const;
 
 export type StreamName = keyof typeof streamNumbers;
 
+export function writeFrameHead(
+  target: Buffer,
+  at: number,
+  stream: StreamName,
+  length: number,
+): void {
+  target.writeUInt32LE(streamNumbers[stream], at);
+  target.writeUInt32BE(length, at + 4);
+}
+
 /** What precedes a chunk of this length. */
 export function frameHead(stream: StreamName, length: number): Uint8Array {
   const head = Buffer.alloc(headerBytes);
-  head[0] = streamNumbers[stream];
-  head.writeUInt32BE(length, 4);
+  writeFrameHead(head, 0, stream, length);
   return head;
 }
 

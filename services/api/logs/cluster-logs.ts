@@ -1,8 +1,10 @@
 /** The logs of tasks on any nodes, merged in the order of time. Follows the tasks of a service. */
+
 import { Merge } from '#lib/merge/merge';
 import type { Commit } from '#manager/store/types';
 import { createLogSelection, type LogSelection } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { runBytes, splitRun } from '#proto/model/logging/line-run';
 import { hasReadableLog } from '#proto/model/logging/log-driver';
 import { observedState } from '#proto/model/task-state';
 import { clusterLogLimits } from './limits.ts';
@@ -17,12 +19,10 @@ export interface ClusterLogQuery {
   readonly serviceId: string | undefined;
 }
 
-/** What the objects of an entry take in memory besides its data. */
-const headBytes = 300;
-
 const entryTraits = {
   timeOf: ({ time, isNote }: LogEntry): string => (isNote === true ? '' : time),
-  bytesOf: ({ data }: LogEntry): number => data.length + headBytes,
+  bytesOf: runBytes,
+  split: splitRun,
 };
 
 export function keepsLog({ logDriver, spec }: Task): boolean {
@@ -49,7 +49,7 @@ export class ClusterLogs {
   constructor(query: ClusterLogQuery, deps: NodeLogsDeps) {
     this.#query = query;
     this.#deps = deps;
-    this.#merge = new Merge(clusterLogLimits, entryTraits, deps);
+    this.#merge = new Merge<LogEntry>(clusterLogLimits, entryTraits, deps);
   }
 
   /** Call once, with the tasks that exist. */

@@ -2,6 +2,7 @@
  * The logs of one node's tasks as a source of a merge. A broken stream is opened again and continues
  * after the last line of each task.
  */
+
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
@@ -18,6 +19,7 @@ import {
   type ReadLogsRequest,
   type TaskLogLine,
 } from '#proto/gen/shoal';
+import { lastTimeOf } from '#proto/model/logging/line-run';
 import { reopenCapMs, reopenFirstMs, tasksPerRequestMax } from './limits.ts';
 import type { LogEntry, LogTask } from './types.ts';
 
@@ -50,7 +52,7 @@ export class NodeLogs {
 
   constructor(first: LogTask, selection: LogSelection, deps: NodeLogsDeps) {
     this.#first = first;
-    this.#selection = selection;
+    this.#selection = { ...selection, acceptsRuns: true };
     this.#deps = deps;
   }
 
@@ -116,7 +118,8 @@ export class NodeLogs {
       'warning: incomplete log stream. some logs could not be retrieved for the following reasons: ';
     const time = `${new Date(this.#deps.clock.now()).toISOString().slice(0, -1)}000000Z`;
     const data = Buffer.from(`${text}${message}\n`);
-    return { task: this.#first, stream: 'stderr', time, data, attributes: {}, isNote: true };
+    const task = this.#first;
+    return { task, stream: 'stderr', time, data, moreLines: 0, attributes: {}, isNote: true };
   }
 
   /** One stream to the node. Fails if it breaks. */
@@ -159,12 +162,12 @@ export class NodeLogs {
     }
   }
 
-  #entriesOf(
-    { kind, time, data, attributes }: TaskLogLine,
-    progress: Progress | undefined,
-  ): readonly LogEntry[] {
+  #entriesOf(line: TaskLogLine, progress: Progress | undefined): readonly LogEntry[] {
     if (progress === undefined) return [];
-    progress.after = time;
+    const { kind, time, data, attributes } = line;
+    // The count decides how much memory the rendered lines get, so it must be possible.
+    const moreLines = Math.min(line.moreLines, data.length);
+    progress.after = lastTimeOf(line);
     progress.tail = undefined;
     if (Object.keys(attributes).length > 0) progress.attributes = attributes;
     if (kind === LogLineKind.LOG_CAUGHT_UP) {
@@ -172,6 +175,8 @@ export class NodeLogs {
       return [];
     }
     const stream = kind === LogLineKind.LOG_STDERR ? 'stderr' : 'stdout';
-    return [{ task: progress.task, stream, time, data, attributes: progress.attributes }];
+    return [
+      { task: progress.task, stream, time, data, moreLines, attributes: progress.attributes },
+    ];
   }
 }

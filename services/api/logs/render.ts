@@ -1,5 +1,6 @@
-/** Writes lines of service logs as the stock client expects them. */
-import { frame } from '../http/frames.ts';
+/** Writes lines of logs as the stock client expects them. */
+import { endOfLine, type LineRun, timeOfLine } from '#proto/model/logging/line-run';
+import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';
 
 export interface LogFormat {
@@ -38,20 +39,62 @@ function detailsOf({ task: { id, nodeId, serviceId }, attributes }: LogEntry): s
   return others === '' ? ids : `${ids},${others}`;
 }
 
-/** A frame must have exactly one line, because the client splits each frame at its first spaces. */
-function renderEntry(entry: LogEntry, format: LogFormat): Uint8Array {
-  const time = format.hasTimestamps ? `${entry.time} ` : '';
-  const details = format.hasDetails ? `${detailsOf(entry)} ` : '';
-  const head = `${time}${details}`;
-  const payload = head === '' ? entry.data : Buffer.concat([Buffer.from(head), entry.data]);
-  return format.isFramed ? frame(entry.stream, payload) : payload;
+export interface StreamRun extends LineRun {
+  readonly stream: StreamName;
+}
+
+function prefixBytes(run: LineRun, details: Uint8Array, format: LogFormat): number {
+  const timeBytes = format.hasTimestamps ? run.time.length + 1 : 0;
+  return (format.isFramed ? headerBytes : 0) + timeBytes + details.length;
+}
+
+/**
+ * Fills `target` with the lines of a run. A frame must have exactly one line, because the client
+ * splits each frame at its first spaces.
+ */
+function writeRun(target: Buffer, run: StreamRun, details: Uint8Array, format: LogFormat): void {
+  const { stream, data, moreLines } = run;
+  const prefix = prefixBytes(run, details, format);
+  const head = format.isFramed ? headerBytes : 0;
+  // The lines move from the end of the target to their places: `copyWithin` needs no view of each.
+  let from = target.length - data.length;
+  target.set(data, from);
+  let at = 0;
+  for (let line = 0; line <= moreLines; line++) {
+    const end = line === moreLines ? target.length : endOfLine(target, from);
+    const length = prefix + end - from;
+    if (format.isFramed) writeFrameHead(target, at, stream, length - head);
+    if (format.hasTimestamps) target.write(`${timeOfLine(run, line)} `, at + head, 'latin1');
+    if (format.hasDetails) target.set(details, at + prefix - details.length);
+    target.copyWithin(at + prefix, from, end);
+    at += length;
+    from = end;
+  }
+}
+
+/** `detailsFor` returns what stands between the time and the text of each line. */
+export function renderRuns<T extends StreamRun>(
+  runs: readonly T[],
+  format: LogFormat,
+  detailsFor: (run: T) => string,
+): Uint8Array {
+  const parts = runs.map((run) => {
+    const details = Buffer.from(format.hasDetails ? `${detailsFor(run)} ` : '');
+    const bytes = run.data.length + (run.moreLines + 1) * prefixBytes(run, details, format);
+    return { run, details, bytes };
+  });
+  const target = Buffer.alloc(parts.reduce((sum, { bytes }) => sum + bytes, 0));
+  let at = 0;
+  for (const { run, details, bytes } of parts) {
+    writeRun(target.subarray(at, at + bytes), run, details, format);
+    at += bytes;
+  }
+  return target;
 }
 
 export async function* renderEntries(
   batches: AsyncIterable<readonly LogEntry[]>,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
-  for await (const entries of batches) {
-    yield Buffer.concat(entries.map((entry) => renderEntry(entry, format)));
-  }
+  for await (const entries of batches) yield renderRuns(entries, format, detailsOf);
 }

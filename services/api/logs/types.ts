@@ -1,4 +1,5 @@
 /** The lines of service logs and where they come from. */
+import type { LineRun } from '#proto/model/logging/line-run';
 
 export interface LogTask {
   readonly id: string;
@@ -6,12 +7,9 @@ export interface LogTask {
   readonly serviceId: string;
 }
 
-export interface LogEntry {
+export interface LogEntry extends LineRun {
   readonly task: LogTask;
   readonly stream: 'stdout' | 'stderr';
-  /** RFC 3339 with nanoseconds. */
-  readonly time: string;
-  readonly data: Uint8Array;
   /** What the task's log options add to each line. */
   readonly attributes: Readonly<Record<string, string>>;
   /** Set for a message of this manager, which does not belong to a certain time. */

@@ -347,6 +347,7 @@ describe('containers', () => {
       stderr: true,
       follow: false,
       tail: 5,
+      acceptsRuns: true,
       sinceMs: 1_767_225_600_500,
       untilMs: Date.UTC(2026, 0, 2),
     });

@@ -5,10 +5,10 @@ import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/log
 import type { Backend } from '../../backend.ts';
 import { isObject } from '../../convert/codec.ts';
 import { type Answer, type Chunk, stream } from '../../http/answer.ts';
-import { frame, multiplexedType, rawType } from '../../http/frames.ts';
+import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { timeParam } from '../../http/times.ts';
-import { renderAttributes } from '../../logs/render.ts';
+import { type LogFormat, renderAttributes, renderRuns } from '../../logs/render.ts';
 import type { RouteDeps } from '../deps.ts';
 import { requireContainer } from './find.ts';
 
@@ -36,27 +36,19 @@ export function logQueryOf(request: ApiRequest): LogQuery {
   };
 }
 
-interface Format {
-  readonly framed: boolean;
-  readonly timestamps: boolean;
-  /** Stands between time and text; undefined without `details`. */
-  readonly details: string | undefined;
-}
-
-export function renderLine(line: LogLine, format: Format): Uint8Array {
-  const time = format.timestamps ? `${line.timestamp} ` : '';
-  const details = format.details === undefined ? '' : `${format.details} `;
-  const prefix = Buffer.from(`${time}${details}`);
-  const payload = Buffer.concat([prefix, line.data]);
-  return format.framed ? frame(line.stream, payload) : payload;
-}
-
 async function* render(
   batches: AsyncIterable<readonly LogLine[]>,
-  format: Format,
+  format: LogFormat,
+  details: string,
 ): AsyncGenerator<Chunk> {
   for await (const lines of batches) {
-    yield Buffer.concat(lines.map((line) => renderLine(line, format)));
+    const runs = lines.map(({ stream, timestamp: time, data, moreLines = 0 }) => ({
+      stream,
+      time,
+      data,
+      moreLines,
+    }));
+    yield renderRuns(runs, format, () => details);
   }
 }
 
@@ -80,12 +72,13 @@ export async function logs({ backend }: RouteDeps, request: ApiRequest): Promise
   const { driver, options } = container.request.log ?? {};
   if (!hasReadableLog(driver, options)) throw new ShoalError('unimplemented', unreadableLogText);
   const format = {
-    framed: !tty,
-    timestamps: request.flag('timestamps'),
-    details: request.flag('details')
-      ? renderAttributes(await backend.runtime.containers.logAttributes(container.id))
-      : undefined,
+    isFramed: !tty,
+    hasTimestamps: request.flag('timestamps'),
+    hasDetails: request.flag('details'),
   };
-  const lines = backend.runtime.containers.logs(container.id, query, request.signal);
-  return stream(render(lines, format), tty ? rawType : multiplexedType);
+  const { containers } = backend.runtime;
+  const attributes = format.hasDetails ? await containers.logAttributes(container.id) : {};
+  const lines = containers.logs(container.id, { ...query, acceptsRuns: true }, request.signal);
+  const chunks = render(lines, format, renderAttributes(attributes));
+  return stream(chunks, tty ? rawType : multiplexedType);
 }
