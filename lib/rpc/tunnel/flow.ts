@@ -4,6 +4,7 @@
  * read the stream all the time, so that they notice at once when the call ends.
  */
 import { ShoalError } from '#lib/errors';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { Wakeup } from '#lib/signal';
 import { type Frame, frameOf } from './frame.ts';
 
@@ -48,6 +49,7 @@ export class Flow {
 
   /** Queues a frame; `onSent` is called once the stream accepts another one. */
   post(frame: Frame, onSent: () => void = () => undefined): void {
+    if (frame.message !== undefined) countSpentBuffer(frame.message);
     this.#outgoing.push({ frame, onSent });
     if (this.#isSending) this.#wakeup.signal();
     else this.#discard();
@@ -62,6 +64,7 @@ export class Flow {
   /** Call for each frame from the stream. Throws if the other end ignores the limit. */
   receive(frame: Frame): void {
     this.#received++;
+    if (frame.message !== undefined) countSpentBuffer(frame.message);
     if (frame.ping) this.#postUrgent(frameOf({}));
     if (frame.taken > 0) {
       this.#credit = Math.min(aheadMax, this.#credit + frame.taken);

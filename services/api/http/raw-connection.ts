@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Duplex, PassThrough } from 'node:stream';
 import type { Clock } from '#lib/clock';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { jsonBodyBytesMax } from '../limits.ts';
 import type { Chunk } from './answer.ts';
 import { HttpError } from './http-error.ts';
@@ -82,6 +83,7 @@ export async function serveRaw(
 ): Promise<void> {
   // Read from now on: input that no stream takes would be lost.
   const input = socket.pipe(new PassThrough());
+  socket.on('data', countSpentBuffer);
   socket.on('close', () => input.end());
   const write = async (...chunks: readonly Chunk[]): Promise<void> => {
     signal.throwIfAborted();
