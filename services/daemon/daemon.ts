@@ -258,7 +258,7 @@ function makeBackend(
     },
     agentOf: (nodeId) => swarm.manager().agentOf(nodeId),
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
-    requesterOf: (connection) => requesterOf(connection, runCommand),
+    requesterOf,
     tasks,
     agentStatus: (id) => {
       const around = swarm.node?.agent.containerStatus(id);

@@ -75,7 +75,11 @@ export class ContainerdContainers implements Containers {
     this.#start = new Starter(deps, this.#records, this.#exits);
     this.#ending = new Stopper(options, deps, this.#records, this.#exits);
     this.#exec = new ExecRunner(options, deps);
-    this.#processes = new ExecProcesses(options.pipeFolder, deps, signal);
+    this.#processes = new ExecProcesses(
+      options.pipeFolder,
+      { ...deps, records: this.#records },
+      signal,
+    );
     this.#control = new TaskControl(deps.connection, this.#records);
     this.#roots = new ContainerRoots({
       ...deps,
@@ -121,8 +125,8 @@ export class ContainerdContainers implements Containers {
   }
 
   async inspect(id: string): Promise<ContainerInfo | undefined> {
-    const [record, task] = await Promise.all([this.#records.find(id), this.#records.task(id)]);
-    return record === undefined ? undefined : containerInfo(record, task);
+    const observed = await this.#records.observe(id);
+    return observed && containerInfo(observed.record, observed.task);
   }
 
   async list(): Promise<readonly ContainerInfo[]> {
@@ -198,7 +202,7 @@ export class ContainerdContainers implements Containers {
   }
 
   update(id: string, resources: ResourceRequest): Promise<void> {
-    return updateContainer(id, resources, this.#deps, this.#records);
+    return this.#records.changing(id, updateContainer(id, resources, this.#deps, this.#records));
   }
 
   async cgroup(id: string): Promise<ContainerCgroup> {

@@ -168,9 +168,8 @@ export class ExitWatcher {
     for (;;) {
       try {
         const request = { containerId: id, execId: '' };
-        const { exitStatus, exitedAt } = await connection.clients.tasks.wait(request, {
-          signal: this.#signal,
-        });
+        const exit = connection.clients.tasks.wait(request, { signal: this.#signal });
+        const { exitStatus, exitedAt } = await this.#records.untilExit(id, exit);
         return { code: exitStatus, exitedAt };
       } catch (error) {
         this.#signal.throwIfAborted();

@@ -1,9 +1,14 @@
-/** Reads and labels containerd's container records, and reads their tasks. */
+/**
+ * Reads and labels containerd's container records, and reads their tasks. A running container
+ * changes only through this process or by its exit, so `observe` asks containerd about it once.
+ */
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
-import type { Process } from '#proto/gen/containerd/task-types';
+import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { createFieldMask } from '#proto/gen/google';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
+import { textOf } from '../connection/values.ts';
+import type { OciSpec } from '../spec/oci.ts';
 import { type ContainerRecord, imageLabel, parseRecord } from './record.ts';
 
 const options = { deadlineMs: callDeadlineMs };
@@ -26,8 +31,16 @@ export function isDeadShimError(error: unknown): boolean {
   return isShoalError(error) && /ttrpc: closed/.test(error.message);
 }
 
+export interface ObservedContainer {
+  readonly record: ContainerRecord;
+  readonly task: Process | undefined;
+  spec(): OciSpec;
+}
+
 export class RecordStore {
   readonly #connection: Connection;
+  /** The containers whose exit is awaited. A change replaces the entry. */
+  readonly #awaited = new Map<string, { running?: ObservedContainer }>();
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -37,6 +50,41 @@ export class RecordStore {
   async find(id: string): Promise<ContainerRecord | undefined> {
     const found = await unlessMissing(this.#connection.clients.containers.get({ id }, options));
     return found?.container === undefined ? undefined : parseRecord(found.container);
+  }
+
+  /** Like `find`, with the task and the spec. */
+  async observe(id: string): Promise<ObservedContainer | undefined> {
+    const entry = this.#awaited.get(id);
+    if (entry?.running !== undefined) return entry.running;
+    const [found, task] = await Promise.all([
+      unlessMissing(this.#connection.clients.containers.get({ id }, options)),
+      this.task(id),
+    ]);
+    const record = found?.container && parseRecord(found.container);
+    if (record === undefined) return undefined;
+    const text = textOf(found?.container?.spec);
+    const observed = { record, task, spec: (): OciSpec => JSON.parse(text) };
+    if (entry !== undefined && task?.status === Status.RUNNING) entry.running = observed;
+    return observed;
+  }
+
+  /** Settles like `exit`, the call that waits for the task. Until then, `observe` may cache. */
+  async untilExit<T>(id: string, exit: Promise<T>): Promise<T> {
+    this.#awaited.set(id, {});
+    try {
+      return await exit;
+    } finally {
+      this.#awaited.delete(id);
+    }
+  }
+
+  /** Settles like `change`. Every call that changes a running container must pass through here. */
+  async changing<T>(id: string, change: Promise<T>): Promise<T> {
+    try {
+      return await change;
+    } finally {
+      if (this.#awaited.has(id)) this.#awaited.set(id, {});
+    }
   }
 
   /** Errors: not_found. */
@@ -65,13 +113,14 @@ export class RecordStore {
 
   /** Sets one label and keeps the others. An empty value counts as absent. */
   async mark(id: string, label: string, value: string): Promise<void> {
-    await this.#connection.clients.containers.update(
+    const update = this.#connection.clients.containers.update(
       {
         container: createContainer({ id, labels: { [label]: value } }),
         updateMask: createFieldMask({ paths: [`labels.${label}`] }),
       },
       options,
     );
+    await this.changing(id, update);
   }
 
   /** Returns undefined if the task was never created or is already deleted. */

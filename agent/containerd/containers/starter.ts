@@ -4,11 +4,12 @@
  * created, so that after a power failure the container counts as one that ran.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { createFifos } from '#lib/kernel/system-calls';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { noLogDriver } from '#proto/model/logging/log-driver';
 import { stdinPath } from '../logs/container-log.ts';
-import { createFifos, isFifo } from '../processes/fifo.ts';
+import { isFifo } from '../processes/fifo.ts';
 import type { ContainerRequest } from '../types.ts';
 import type { ContainersDeps } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';

@@ -21,7 +21,8 @@ export class TaskControl {
   }
 
   async pause(id: string): Promise<void> {
-    await this.#act(id, this.#connection.clients.tasks.pause({ containerId: id }, callOptions));
+    const pausing = this.#connection.clients.tasks.pause({ containerId: id }, callOptions);
+    await this.#act(id, this.#records.changing(id, pausing));
   }
 
   async resume(id: string): Promise<void> {

@@ -9,8 +9,9 @@
 import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
+import { createFifos } from '#lib/kernel/system-calls';
 import type { OutputChunk } from '../process.ts';
-import { createFifos, isFifo, PipeEnds } from '../processes/fifo.ts';
+import { isFifo, PipeEnds } from '../processes/fifo.ts';
 import type { FrameStream } from './frame.ts';
 import type { LogLimits } from './limits.ts';
 import { type LogMark, PipedLog } from './piped-log.ts';
@@ -65,7 +66,7 @@ export async function createRawPipes(folder: string, hasTerminal: boolean): Prom
 export async function openRawPipes(folder: string): Promise<PipeEnds | undefined> {
   const { stdout, stderr } = rawPaths(folder);
   if (!(await isFifo(stdout))) return undefined;
-  return PipeEnds.open((await isFifo(stderr)) ? { stdout, stderr } : { stdout });
+  return new PipeEnds((await isFifo(stderr)) ? { stdout, stderr } : { stdout });
 }
 
 /**

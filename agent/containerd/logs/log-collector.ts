@@ -149,7 +149,7 @@ export class LogCollector {
     const limits = limitsOf(this.#options.limits, requested);
     const log = await ContainerLog.open(folder, limits, deps, pipes !== undefined);
     if (this.#logs.has(id)) {
-      await pipes?.close();
+      pipes?.close();
       await log.close();
       return;
     }

@@ -5,11 +5,13 @@
  *
  *   <folder>/<container>.<process>/stdin, stdout, stderr
  */
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdirSync, rmSync } from 'node:fs';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { createFifos, resizeFifo } from '#lib/kernel/system-calls';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
@@ -17,9 +19,8 @@ import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { capabilityNames } from '#proto/model/kernel/names';
 import { sighup } from '#proto/model/kernel/signals';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
-import { jsonAny, textOf, typeUrls } from '../connection/values.ts';
-import { parseRecord } from '../containers/record.ts';
-import { unlessMissing } from '../containers/record-store.ts';
+import { jsonAny, typeUrls } from '../connection/values.ts';
+import { type RecordStore, unlessMissing } from '../containers/record-store.ts';
 import { readInside } from '../images/inside.ts';
 import type {
   ContainerProcess,
@@ -29,12 +30,12 @@ import type {
   TerminalSize,
 } from '../process.ts';
 import { renderExecProcess } from '../spec/exec-process.ts';
-import type { OciSpec } from '../spec/oci.ts';
 import { emptyUserDatabase, type UserDatabase } from '../spec/user.ts';
-import { isFifo, PipeEnds, PipeWriter } from './fifo.ts';
+import { BulkPipes } from './bulk-pipes.ts';
+import { isFifo, PipeEnds } from './fifo.ts';
 import { OutputPump } from './output-pump.ts';
 import { OutputQueue } from './output-queue.ts';
-import { PipeFolders } from './pipe-folders.ts';
+import { PipeWriter } from './pipe-writer.ts';
 
 /** Starting a process in a container takes about 70 ms. */
 const startDeadlineMs = 60_000;
@@ -51,6 +52,7 @@ const callOptions = { deadlineMs: callDeadlineMs };
 
 export interface ExecProcessesDeps {
   readonly connection: Connection;
+  readonly records: RecordStore;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -69,14 +71,14 @@ interface Pipes {
 
 export class ExecProcesses {
   readonly #folder: string;
-  readonly #pipeFolders: PipeFolders;
+  readonly #bulkPipes: BulkPipes;
   readonly #deps: ExecProcessesDeps;
   readonly #signal: AbortSignal;
 
   /** `signal` ends the supervision of the processes; they run on. */
   constructor(folder: string, deps: ExecProcessesDeps, signal: AbortSignal) {
     this.#folder = folder;
-    this.#pipeFolders = new PipeFolders(`${folder}-prepared`);
+    this.#bulkPipes = new BulkPipes({ clock: deps.clock, resizeFifo });
     this.#deps = deps;
     this.#signal = signal;
   }
@@ -93,9 +95,14 @@ export class ExecProcesses {
     let writer: PipeWriter | undefined;
     try {
       const pipes = await this.#createPipes(ids, request);
+      // Output that waits in a large pipe would delay the effect of Ctrl-C.
+      const bulkPipes = request.hasTerminal ? undefined : this.#bulkPipes;
       // The shim waits for the reader when it opens the pipes.
-      pump = new OutputPump(await PipeEnds.open(withoutNull(pipes)), { readers: () => [output] });
-      writer = pipes.stdin === '' ? undefined : await PipeWriter.open(pipes.stdin);
+      pump = new OutputPump(new PipeEnds(withoutNull(pipes)), {
+        readers: () => [output],
+        bulkPipes,
+      });
+      writer = pipes.stdin === '' ? undefined : new PipeWriter(pipes.stdin, bulkPipes);
       const pid = await this.#launch(ids, pipes, request, spec);
       ignoreRejection(pump.ended.then(() => output.end()));
       const exit = this.#exitOf(ids);
@@ -141,7 +148,7 @@ export class ExecProcesses {
     for (const [stream, path] of Object.entries({ stdout, stderr })) {
       if (path !== '' && (await isFifo(path))) pipes[stream] = path;
     }
-    const pump = new OutputPump(await PipeEnds.open(pipes), { readers: () => [] });
+    const pump = new OutputPump(new PipeEnds(pipes), { readers: () => [] });
     if (!terminal) {
       if (stdin !== '') await this.#closeInput(ids);
     } else if (pipes.stdout !== undefined && (stdin === '' || (await isFifo(stdin)))) {
@@ -202,7 +209,6 @@ export class ExecProcesses {
       await this.#remove(ids);
       await within(this.#deps.clock, drainMsMax, pump.ended);
       pump.close();
-      await this.#pipeFolders.prepare();
     };
     run().catch((error: unknown) => {
       const fields = { ...ids, reason: explain(error) };
@@ -215,7 +221,7 @@ export class ExecProcesses {
     const { tasks } = this.#deps.connection.clients;
     // The container may have ended, and its processes with it.
     await ignoreFailure(tasks.deleteProcess(ids, callOptions));
-    await rm(this.#folderOf(ids), { recursive: true, force: true });
+    rmSync(this.#folderOf(ids), { recursive: true, force: true });
   }
 
   #input(ids: Ids, writer: PipeWriter): ProcessInput {
@@ -259,38 +265,34 @@ export class ExecProcesses {
   }
 
   async #spec(containerId: string, request: ProcessRequest): Promise<string> {
-    const { clients } = this.#deps.connection;
-    const [found, task] = await Promise.all([
-      unlessMissing(clients.containers.get({ id: containerId }, callOptions)),
-      this.#find({ containerId, execId: '' }),
-    ]);
-    const record = found?.container && parseRecord(found.container);
-    if (found?.container === undefined || record === undefined) {
+    const observed = await this.#deps.records.observe(containerId);
+    if (observed === undefined) {
       throw new ShoalError('not_found', `No such container: ${containerId}`);
     }
+    const { record, task } = observed;
     if (task?.status !== Status.RUNNING) {
       throw new ShoalError('failed_precondition', `Container ${containerId} is not running`);
     }
-    const spec = JSON.parse(textOf(found.container.spec)) as OciSpec;
     const users = request.user === '' ? emptyUserDatabase : await usersOf(task.pid);
     const { groups } = record.request;
     const capabilities = request.isPrivileged ? await ownCapabilities() : [];
-    return renderExecProcess(spec, request, { users, groups, capabilities });
+    return renderExecProcess(observed.spec(), request, { users, groups, capabilities });
   }
 
   async #createPipes(ids: Ids, { streams, hasTerminal }: ProcessRequest): Promise<Pipes> {
     const folder = this.#folderOf(ids);
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    await this.#pipeFolders.create(folder);
+    // The folder is in memory: a trip through the thread pool would take longer than the call.
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
     const pathOf = (name: string, isUsed: boolean): string => (isUsed ? join(folder, name) : '');
     const pipes = {
       stdin: pathOf('stdin', streams.stdin),
       stdout: pathOf('stdout', streams.stdout),
       stderr: pathOf('stderr', streams.stderr && !hasTerminal),
     };
-    const isUsed = Object.values(pipes).some((path) => path !== '');
+    const used = Object.values(pipes).filter((path) => path !== '');
+    await createFifos(used);
     // The shim opens the files of all streams or of none, and needs one for every terminal.
-    if (!isUsed && !hasTerminal) return pipes;
+    if (used.length === 0 && !hasTerminal) return pipes;
     return {
       stdin: pipes.stdin,
       stdout: pipes.stdout || nullDevice,

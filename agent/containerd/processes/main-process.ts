@@ -10,7 +10,7 @@ import type { LogMark } from '../logs/piped-log.ts';
 import type { OutputChunk, ProcessInput, ProcessOutput, ProcessStreams } from '../process.ts';
 import type { AttachOptions, LogQuery } from '../types.ts';
 import type { Attachment } from './attachments.ts';
-import { PipeWriter } from './fifo.ts';
+import { PipeWriter } from './pipe-writer.ts';
 
 const wholeLog: LogQuery = {
   stdout: true,
@@ -158,7 +158,7 @@ class MainInput implements ProcessInput {
   async #openNow(): Promise<PipeWriter | undefined> {
     if (!(await this.#attachment.started) || this.#isClosed) return undefined;
     try {
-      return await PipeWriter.open(this.#path);
+      return new PipeWriter(this.#path);
     } catch (error) {
       // The run has ended, and its pipe is gone.
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;

@@ -3,6 +3,7 @@
  * every reader has taken the chunk, so that the process waits for slow readers.
  */
 import type { OutputChunk } from '../process.ts';
+import type { BulkPipes } from './bulk-pipes.ts';
 import type { PipeEnds } from './fifo.ts';
 import type { OutputQueue } from './output-queue.ts';
 import type { PipeChunk } from './pipe-reader.ts';
@@ -12,6 +13,7 @@ export interface OutputPumpDeps {
   readers(): readonly OutputQueue[];
   /** Resolves when more can be stored. Must not reject. */
   store?(chunk: OutputChunk): Promise<void>;
+  readonly bulkPipes?: BulkPipes | undefined;
 }
 
 export class OutputPump {
@@ -22,7 +24,7 @@ export class OutputPump {
 
   constructor(pipes: PipeEnds, deps: OutputPumpDeps) {
     this.#deps = deps;
-    this.#sources = pipes.read();
+    this.#sources = pipes.read(deps.bulkPipes);
     const copying = [...this.#sources].map(([stream, source]) => this.#copy(stream, source));
     this.ended = Promise.all(copying).then(() => undefined);
   }

@@ -4,14 +4,15 @@
  */
 import { Wakeup } from '#lib/signal';
 import type { OutputChunk, ProcessOutput } from '../process.ts';
+import { bulkPipeBytes } from './bulk-pipes.ts';
 
 /** A few reads of a pipe. */
 const queuedBytesMax = 128 * 1024;
 /**
  * Once the process has ended, the rest of its output is read at once, so that its container need
- * not wait for the reader. The rest is what the pipes hold: at most 64 KiB each.
+ * not wait for the reader. The rest is what its two pipes and the shim hold.
  */
-const endingBytesMax = 1024 * 1024;
+const endingBytesMax = 4 * bulkPipeBytes;
 const never = new AbortController().signal;
 
 interface Queued {

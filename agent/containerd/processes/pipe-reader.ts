@@ -4,6 +4,7 @@
  * more than copying the data.
  */
 import { Socket } from 'node:net';
+import type { BulkPipe } from './bulk-pipes.ts';
 
 export interface PipeChunk {
   readonly data: Uint8Array;
@@ -15,17 +16,24 @@ export interface PipeChunk {
 const firstBytes = 4 * 1024;
 /** What a pipe holds. */
 const bytesMax = 64 * 1024;
+/** For enlarged pipes. More would not fit into the processor's cache or a socket's buffer. */
+const bulkBytesMax = 192 * 1024;
+const freeMax = 2;
 
 export class PipeReader implements AsyncIterable<PipeChunk> {
   readonly #socket: Socket;
-  #free: Buffer | undefined;
+  readonly #bulk: BulkPipe | undefined;
+  #free: Buffer[] = [];
+  /** Whether the last read emptied the pipe in the middle of a long output. */
+  #hasCaughtUp = false;
   #bytes = firstBytes;
   #next: PipeChunk | undefined;
   #isEnded = false;
   #wake: () => void = () => undefined;
 
   /** Takes over the descriptor. */
-  constructor(fd: number) {
+  constructor(fd: number, bulk?: BulkPipe) {
+    this.#bulk = bulk;
     const callback = (length: number, buffer: Uint8Array): boolean => {
       this.#take(buffer as Buffer, length);
       return false;
@@ -37,6 +45,7 @@ export class PipeReader implements AsyncIterable<PipeChunk> {
     this.#socket.on('error', () => undefined);
     this.#socket.on('close', () => {
       this.#isEnded = true;
+      bulk?.close();
       this.#wake();
     });
   }
@@ -54,7 +63,10 @@ export class PipeReader implements AsyncIterable<PipeChunk> {
           this.#next = undefined;
           yield chunk;
         } else if (this.#isEnded) return;
-        else await this.#read();
+        else if (this.#hasCaughtUp) {
+          this.#hasCaughtUp = false;
+          await this.#bulk?.nextTurn();
+        } else await this.#read();
       }
     } finally {
       this.destroy();
@@ -70,16 +82,21 @@ export class PipeReader implements AsyncIterable<PipeChunk> {
 
   #take(buffer: Buffer, length: number): void {
     const release = (): void => {
-      if (buffer.length === this.#bytes) this.#free = buffer;
+      if (buffer.length === this.#bytes && this.#free.length < freeMax) this.#free.push(buffer);
     };
-    if (length === buffer.length) this.#bytes = bytesMax;
+    const isEnlarged = this.#bulk?.isEnlarged() === true;
+    this.#bulk?.count(length);
+    this.#hasCaughtUp = isEnlarged && length >= firstBytes && length < buffer.length;
+    const bytes = isEnlarged ? bulkBytesMax : bytesMax;
+    if (length === buffer.length && this.#bytes !== bytes) {
+      this.#bytes = bytes;
+      this.#free = [];
+    }
     this.#next = { data: buffer.subarray(0, length), release };
     this.#wake();
   }
 
   #buffer(): Buffer {
-    const buffer = this.#free ?? Buffer.allocUnsafeSlow(this.#bytes);
-    this.#free = undefined;
-    return buffer;
+    return this.#free.pop() ?? Buffer.allocUnsafeSlow(this.#bytes);
   }
 }

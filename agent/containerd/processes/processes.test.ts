@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { settle } from '#lib/testing/fake-clock';
+import type { Clock } from '#lib/clock';
+import { createFifos, resizeFifo } from '#lib/kernel/system-calls';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { ProcessOutput } from '../process.ts';
 import { Attachments } from './attachments.ts';
-import { createFifos, isFifo, PipeEnds, PipeWriter } from './fifo.ts';
+import { BulkPipes, bulkPipeBytes, bulkPipesMax } from './bulk-pipes.ts';
+import { PipeEnds } from './fifo.ts';
 import { OutputPump } from './output-pump.ts';
 import { OutputQueue } from './output-queue.ts';
-import { PipeFolders } from './pipe-folders.ts';
+import { PipeWriter } from './pipe-writer.ts';
 
 const chunk = (text: string) => ({ stream: 'stdout' as const, data: Buffer.from(text) });
 
@@ -71,41 +74,54 @@ describe('attached clients', () => {
   });
 });
 
-test('pipes: a slow reader holds up the process, not its end → all data arrives', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'shoal-fifo-'));
-  const [stdin, stdout] = [join(folder, 'in'), join(folder, 'out')];
-  try {
+/** Every wait lasts one turn of the event loop. */
+const hastyClock: Clock = {
+  now: () => 0,
+  monotonic: () => 0,
+  schedule: (_delayMs, callback) => {
+    const immediate = setImmediate(callback);
+    return { cancel: () => clearImmediate(immediate) };
+  },
+};
+
+for (const kind of ['small', 'enlarged']) {
+  test(`pipes: ${kind} ones with a slow reader → all data arrives in order`, async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'shoal-fifo-'));
+    t.after(() => rm(folder, { recursive: true }));
+    const [stdin, stdout] = [join(folder, 'in'), join(folder, 'out')];
     await createFifos([stdin, stdout]);
+    const resize = t.mock.fn(resizeFifo);
+    const bulkPipes =
+      kind === 'small' ? undefined : new BulkPipes({ clock: hastyClock, resizeFifo: resize });
     const queue = new OutputQueue();
-    const pump = new OutputPump(await PipeEnds.open({ stdout }), { readers: () => [queue] });
-    const writer = await PipeWriter.open(stdin);
-    const program = spawn('sh', ['-c', `exec cat <"${stdin}" >"${stdout}"`], { stdio: 'ignore' });
-    const sent = Array.from({ length: 200_000 }, (_, number) => `${number}`).join(' ');
-    const writing = writer.write(Buffer.from(sent)).then(() => writer.flush());
+    const pump = new OutputPump(new PipeEnds({ stdout }), { readers: () => [queue], bulkPipes });
+    const writer = new PipeWriter(stdin, bulkPipes);
+    spawn('sh', ['-c', `exec cat <"${stdin}" >"${stdout}"`], { stdio: 'ignore' });
     const reading = textOf(queue);
-    await writing;
+    const parts = Array.from({ length: 20 }, (_, number) => `${number},`.repeat(number * 10_007));
+    for (const part of parts) {
+      await writer.write(Buffer.from(part));
+      await Promise.all(resize.mock.calls.map(({ result }) => result));
+    }
+    await writer.flush();
     writer.close();
     await pump.ended;
     queue.end();
-    assert.ok((await reading) === sent, 'the output differs from the input');
-    assert.equal(program.killed, false);
-  } finally {
-    await rm(folder, { recursive: true });
-  }
-});
+    assert.ok((await reading) === parts.join(''), 'the output differs from the input');
+    assert.equal(resize.mock.callCount(), kind === 'small' ? 0 : 2);
+  });
+}
 
-test('pipe folders: more at once than are prepared, rests of an earlier run → each has new pipes', async () => {
-  const root = await mkdtemp(join(tmpdir(), 'shoal-pipes-'));
-  try {
-    await mkdir(join(root, 'prepared', '0'), { recursive: true });
-    const folders = new PipeFolders(join(root, 'prepared'));
-    const paths = Array.from({ length: 10 }, (_, index) => join(root, `process${index}`));
-    await Promise.all(paths.map((path) => folders.create(path)));
-    for (const path of paths) {
-      assert.deepEqual((await readdir(path)).sort(), ['stderr', 'stdin', 'stdout']);
-      assert.ok(await isFifo(join(path, 'stdin')));
-    }
-  } finally {
-    await rm(root, { recursive: true });
-  }
+test('bulk pipes: more than the limit → the last is enlarged once another is closed', async () => {
+  const pipes = new BulkPipes({ clock: new FakeClock(), resizeFifo: async () => {} });
+  const others = Array.from({ length: bulkPipesMax }, (_, number) => pipes.open(`/${number}`));
+  const last = pipes.open('/last');
+  for (const pipe of [...others, last]) pipe.count(bulkPipeBytes);
+  await settle();
+  assert.ok(others.every((pipe) => pipe.isEnlarged()));
+  assert.equal(last.isEnlarged(), false);
+  others[0]?.close();
+  last.count(1);
+  await settle();
+  assert.equal(last.isEnlarged(), true);
 });

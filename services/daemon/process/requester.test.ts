@@ -1,20 +1,11 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { RunCommand } from '#agent/network/command-shell';
 import { requesterOf } from './requester.ts';
-
-const runCommand: RunCommand = (program, args) =>
-  new Promise((resolve) => {
-    execFile(program, args, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : 1, stdout, stderr });
-    });
-  });
 
 test('requester: a connection to a unix socket → the process and its user', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-peer-'));
@@ -28,8 +19,8 @@ test('requester: a connection to a unix socket → the process and its user', as
     server.close();
     await rm(folder, { recursive: true });
   });
-  const { pid, uid } = await requesterOf(socket, runCommand);
+  const { pid, uid } = await requesterOf(socket);
   assert.deepEqual([pid, uid], [process.pid, process.getuid?.()]);
-  const failing: RunCommand = async () => ({ code: 1, stdout: '', stderr: 'no perl' });
-  assert.deepEqual(await requesterOf(socket, failing), {});
+  socket.destroy();
+  assert.deepEqual(await requesterOf(socket), {});
 });
