@@ -1,7 +1,6 @@
 /**
  * Keeps this node registered with the leader. It tries a known manager, follows the redirect to the
- * leader, and after a failure starts again, the first time almost at once. It has its own search for
- * the leader, because a session lasts and remembers which managers answered.
+ * leader, and after a failure starts again, the first time almost at once.
  */
 import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
@@ -10,6 +9,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { foreignRoot } from '#lib/rpc/caller';
+import { callLeader, redirectOf } from '#lib/rpc/leader/leader-client';
 import { isProtocolRefusal } from '#lib/rpc/protocol/protocol';
 import { withEither } from '#lib/signal';
 import type { NodeDescription, SessionMessage, TaskStatus } from '#proto/gen/swarm';
@@ -23,8 +23,6 @@ import type { Connect, DispatcherClient, SessionListener } from './types.ts';
 const retryFirstMs = 100;
 /** How often each node retries while the cluster has no leader; low enough for 1,000 nodes. */
 const retryCapMs = 3_000;
-/** Managers that keep redirecting to each other have no leader. Then wait as after a failure. */
-const redirectsMax = 3;
 /** A report that takes longer is sent again, to the leader at that time. */
 const reportDeadlineMs = 5_000;
 
@@ -61,7 +59,6 @@ export class Session {
   #registration: Registration | undefined;
   #client: DispatcherClient | undefined;
   #lastSessionId = '';
-  #redirects = 0;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
   #wasRefused = false;
@@ -145,22 +142,18 @@ export class Session {
 
   async #run(): Promise<void> {
     const signal = this.#stop.signal;
-    let address: string | undefined;
     while (!signal.aborted && !this.#isStopping) {
-      address ??= this.#remotes.choose(this.#deps.random);
-      const leader =
-        address === undefined ? this.#noManagers() : await this.#serve(address, signal);
-      address = leader;
-      if (leader === undefined && !signal.aborted) await this.#pause(signal);
+      const first = this.#remotes.choose(this.#deps.random);
+      if (first === undefined) {
+        this.#disconnected('no manager is known: join the node to a cluster again');
+      } else await callLeader([first], (address) => this.#serve(address, signal));
+      if (!signal.aborted) await this.#pause(signal);
     }
   }
 
-  #noManagers(): undefined {
-    this.#disconnected('no manager is known: join the node to a cluster again');
-  }
-
-  /** Registers with the manager at `address`. Returns the leader's address after a redirect. */
-  async #serve(address: string, signal: AbortSignal): Promise<string | undefined> {
+  /** Holds a session with the manager at `address` until it ends. Rejects only with a redirect. */
+  async #serve(address: string, signal: AbortSignal): Promise<void> {
+    if (signal.aborted || this.#isStopping) return;
     let client: DispatcherClient;
     try {
       client = this.#deps.connect(address);
@@ -199,30 +192,22 @@ export class Session {
     this.#deps.log.info('session with the leader', { manager: address });
     this.#remotes.succeeded(address);
     this.#backoff.reset();
-    this.#redirects = 0;
     this.#wasRefused = false;
     this.#state = { manager: address, reason: '' };
     this.#deps.listener.onConnected();
   }
 
-  #afterFailure(address: string, error: unknown, wasRegistered: boolean): string | undefined {
-    const leader = isShoalError(error, 'unavailable') ? error.details.leader : undefined;
+  #afterFailure(address: string, error: unknown, wasRegistered: boolean): void {
     const isRefused =
       isShoalError(error, 'permission_denied') ||
       (isShoalError(error) && error.details.root === foreignRoot.root);
     if (isRefused) this.#wasRefused = true;
     const isIncompatible = isProtocolRefusal(error);
     this.#disconnected(`manager ${address}: ${explain(error)}`, { isRefused, isIncompatible });
-    if (leader !== undefined && leader !== '' && leader !== address) {
-      this.#redirects++;
-      if (this.#redirects <= redirectsMax) return leader;
-      this.#redirects = 0;
-      return undefined;
-    }
+    if (redirectOf(error, address) !== undefined) throw error;
     if (wasRegistered)
       this.#deps.log.info('session ended', { manager: address, err: explain(error) });
     this.#remotes.failed(address);
-    return undefined;
   }
 
   #disconnected(

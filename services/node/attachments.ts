@@ -3,6 +3,7 @@
  * may go to any manager: a follower answers with the leader's address.
  */
 import { ShoalError } from '#lib/errors';
+import { callLeader, hadNoEffect } from '#lib/rpc/leader/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import {
   AttachNetworkRequest,
@@ -11,7 +12,6 @@ import {
   type ResourceAllocatorService,
 } from '#proto/gen/swarm';
 import type { AttachmentRequest, NetworkAttachments } from '#services/api/backend';
-import { callLeader, hadNoEffect } from './leader-client.ts';
 
 type AllocatorClient = Client<typeof ResourceAllocatorService>;
 

@@ -5,20 +5,18 @@
  * are unreachable.
  */
 import { type Clock, sleep } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
+import { callKnownLeader } from '#lib/rpc/leader/leader-client';
 import type { CallOptions, Client, Handlers, Peer } from '#lib/rpc/types';
 import type { RaftStatus } from '#manager/raft/types';
 import { ControlService } from '#proto/gen/swarm';
 import type { ClusterCallOptions } from '#services/api/backend';
-import { hadNoEffect } from './leader-client.ts';
 import { explainNoLeader, isQuorumLost, staleNote } from './membership/no-leader.ts';
 
 /** An election takes 1–2 s, a split vote twice that. Longer means that there is no majority. */
 export const leaderWaitMs = 5_000;
 /** How often a waiting request checks the state of the election. */
 const electionPollMs = 25;
-/** Attempts per request, for leaders that change meanwhile. */
-const attemptsMax = 4;
 /** The leader answers within milliseconds, or about a second for a long list of tasks. */
 const leaderDeadlineMs = 20_000;
 
@@ -98,35 +96,24 @@ function watchLeader(deps: ControlRouteDeps, raftId: number, abort: AbortControl
   };
 }
 
-async function callLeader(
+function callControl(
   deps: ControlRouteDeps,
   name: MethodName,
   request: unknown,
   options: CallOptions,
 ): Promise<unknown> {
   const stale = (options as ClusterCallOptions).onStale;
-  const isReadOnly = ControlService.methods[name].isReadOnly === true;
-  for (let attempt = 1; ; attempt++) {
-    if (stale !== undefined && isReadOnly && !hasLeader(deps.status())) {
+  const method = ControlService.methods[name];
+  return callKnownLeader(deps.clock, method, async () => {
+    if (stale !== undefined && method.isReadOnly === true && !hasLeader(deps.status())) {
       stale(staleNote(deps.status(), deps.clock.monotonic()));
-      return callLocal({ ...deps, handlers: deps.ownCopy }, name, request, options);
+      return () => callLocal({ ...deps, handlers: deps.ownCopy }, name, request, options);
     }
     const status = await awaitLeader(deps);
-    try {
-      return await (status.isLeader
-        ? callLocal(deps, name, request, options)
-        : callRemote(deps, status, name, request, options));
-    } catch (error) {
-      const retry = hadNoEffect(error) || (isReadOnly && isTransient(error));
-      if (!retry || attempt >= attemptsMax) throw error;
-      // The known leader is gone: give the other managers time to notice it, too.
-      await sleep(deps.clock, electionPollMs * 2 ** attempt);
-    }
-  }
-}
-
-function isTransient(error: unknown): boolean {
-  return isShoalError(error, 'unavailable') || isShoalError(error, 'unknown');
+    return status.isLeader
+      ? () => callLocal(deps, name, request, options)
+      : () => callRemote(deps, status, name, request, options);
+  });
 }
 
 async function callLocal(
@@ -167,7 +154,7 @@ export function routeControl(deps: ControlRouteDeps): ControlClient {
   const names = Object.keys(ControlService.methods) as MethodName[];
   const calls = names.map((name) => [
     name,
-    (request: unknown, options: CallOptions = {}) => callLeader(deps, name, request, options),
+    (request: unknown, options: CallOptions = {}) => callControl(deps, name, request, options),
   ]);
   return Object.fromEntries(calls) as ControlClient;
 }

@@ -16,6 +16,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
+import { askManagers } from '#lib/rpc/leader/leader-client';
 import type { StartMode } from '#manager/raft/types';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
@@ -35,7 +36,6 @@ import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
 import { readKernelFile, readProcNet, readResolvConf } from './kernel-files.ts';
-import { askManagers } from './leader-client.ts';
 import {
   announceLeave,
   fetchLockSettings,

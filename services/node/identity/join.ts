@@ -3,12 +3,12 @@
  * certificate for a new key. Nothing else is sent before the digest matches.
  */
 import { ShoalError } from '#lib/errors';
+import { askManagers, type ManagersDeps } from '#lib/rpc/leader/leader-client';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { parseToken } from '#manager/ca/join-token';
 import { caServerName } from '#manager/ca/node-certificate';
 import type { NodeSpecAvailability } from '#proto/gen/swarm';
-import { askManagers, type ManagersDeps } from '../leader-client.ts';
 import { type CaCall, fetchRoot, requestCertificate } from './ca-client.ts';
 import { type Material, materialOf } from './material.ts';
 

@@ -8,13 +8,13 @@ import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { askManagers } from '#lib/rpc/leader/leader-client';
 import { Wakeup } from '#lib/signal';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { chainProblem } from '#lib/tls/verify';
 import { caServerName } from '#manager/ca/node-certificate';
 import { type NodeRole, NodeSpecAvailability } from '#proto/gen/swarm';
-import { askManagers } from '../leader-client.ts';
 import {
   type CertificateRequest,
   certificateFrom,

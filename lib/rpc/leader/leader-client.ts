@@ -25,6 +25,10 @@ export interface ManagersOptions {
 const roundPause = { firstMs: 100, capMs: 2_000 };
 /** Ends a chain of followers that redirect to each other. */
 const redirectsMax = 3;
+/** Attempts per request, for leaders that change meanwhile. */
+const attemptsMax = 4;
+/** Gives the other managers time to notice that the leader is gone. It doubles with each attempt. */
+const lostLeaderPauseMs = 50;
 
 /** Refusals that every manager would repeat, now and later. */
 const finalCodes: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
@@ -41,6 +45,34 @@ export function hadNoEffect(error: unknown): boolean {
   return error.details.sent === 'no' || 'leader' in error.details;
 }
 
+/** The leader that the manager at `address` has named in its refusal. */
+export function redirectOf(error: unknown, address: string): string | undefined {
+  const leader = isShoalError(error, 'unavailable') ? error.details.leader : undefined;
+  return leader === '' || leader === address ? undefined : leader;
+}
+
+/**
+ * For managers, which learn the leader from Raft: `choose` returns a call of the present leader.
+ * A write is sent again only if it had no effect, a read also if its outcome is unknown.
+ */
+export async function callKnownLeader<R>(
+  clock: Clock,
+  { isReadOnly }: { readonly isReadOnly?: boolean },
+  choose: () => Promise<() => Promise<R>>,
+): Promise<R> {
+  for (let attempt = 1; ; attempt++) {
+    const call = await choose();
+    try {
+      return await call();
+    } catch (error) {
+      const isTransient = isShoalError(error, 'unavailable') || isShoalError(error, 'unknown');
+      const mayRepeat = hadNoEffect(error) || (isReadOnly === true && isTransient);
+      if (!mayRepeat || attempt >= attemptsMax) throw error;
+      await sleep(clock, lostLeaderPauseMs * 2 ** (attempt - 1));
+    }
+  }
+}
+
 /**
  * Tries each manager once and returns the first result of `attempt(address)`; undefined if all have
  * failed. `onFailure` is called with each error, and throws if no other manager may be called.
@@ -48,7 +80,7 @@ export function hadNoEffect(error: unknown): boolean {
 export async function callLeader<R>(
   addresses: readonly string[],
   attempt: (address: string) => Promise<R>,
-  onFailure: (error: ShoalError, address: string) => void,
+  onFailure?: (error: ShoalError, address: string) => void,
 ): Promise<Answer<R> | undefined> {
   for (const first of addresses) {
     let address: string | undefined = first;
@@ -57,8 +89,8 @@ export async function callLeader<R>(
         return { answer: await attempt(address) };
       } catch (error) {
         if (!isShoalError(error)) throw error;
-        onFailure(error, address);
-        address = error.details.leader === address ? undefined : error.details.leader;
+        onFailure?.(error, address);
+        address = redirectOf(error, address);
       }
     }
   }
