@@ -12,7 +12,7 @@ import { renderEntries } from '../../logs/render.ts';
 import { logQueryOf } from '../container/logs.ts';
 import type { RouteDeps } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
-import { callOptions, controlOf } from './control.ts';
+import { callOptions } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 /** Time for the last lines before `until` to come from their nodes. */
@@ -57,7 +57,7 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
 
 async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
-  const control = controlOf(backend);
+  const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
   const query = queryOf(linesOf(deps, request), service.id);
   const logs = new ClusterLogs(query, { ...deps, agentOf: (nodeId) => backend.agentOf(nodeId) });
@@ -90,7 +90,9 @@ async function removedServiceLogs(
   const wanted = request.param('id');
   const listings = [false, true].map((removed) => {
     const filters = ListTasksRequestFilters.create({ removed });
-    return controlOf(backend).listTasks(ListTasksRequest.create({ filters }), callOptions(request));
+    return backend.swarm
+      .control()
+      .listTasks(ListTasksRequest.create({ filters }), callOptions(request));
   });
   const tasks = (await Promise.all(listings))
     .flatMap((listing) => listing.tasks)
@@ -105,7 +107,7 @@ async function removedServiceLogs(
 
 async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
-  const task: Task = await resolveTask(controlOf(backend), request, request.param('id'));
+  const task: Task = await resolveTask(backend.swarm.control(), request, request.param('id'));
   if (!keepsLog(task)) throw noLog();
   const query = queryOf(linesOf(deps, request), undefined);
   const logs = new ClusterLogs(query, { ...deps, agentOf: (nodeId) => backend.agentOf(nodeId) });
