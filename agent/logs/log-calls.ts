@@ -1,5 +1,4 @@
 /** Lets managers read the logs of this node's tasks, merged in the order of time. */
-
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Merge } from '#lib/merge/merge';

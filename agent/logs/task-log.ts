@@ -1,5 +1,4 @@
 /** The log of one task as a source of a merge. */
-
 import { sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';

@@ -1,5 +1,4 @@
 /** The limits of container logs, together because they depend on each other. */
-
 import { assert } from '#lib/assert';
 import type { PacerOptions } from '#lib/pace/pacer';
 import { isRemoteLogDriver, type LogSettings } from '#proto/model/logging/log-driver';

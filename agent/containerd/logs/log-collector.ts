@@ -3,7 +3,6 @@
  * small batches, one container after the other, so that a container with much output delays neither
  * the other logs nor the agent.
  */
-
 import { watch } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';

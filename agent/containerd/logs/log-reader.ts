@@ -2,7 +2,6 @@
  * Reads a container's rotated log, filtered by stream, time and count, and follows it if asked to.
  * A reader that is slower than the rotation continues with the oldest remaining file.
  */
-
 import type { LogLine, LogQuery } from '../types.ts';
 import { Cursor } from './cursor.ts';
 import { type FrameHead, type FrameStream, forEachFrame, renderFrameTime } from './frame.ts';

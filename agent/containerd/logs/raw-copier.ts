@@ -2,6 +2,7 @@
  * Copies a stream of a container's raw output into its rotated log, in batches of limited size. It
  * adds timestamps and frees the disk space of what it has copied.
  */
+
 import { execFile } from 'node:child_process';
 import { type FileHandle, open } from 'node:fs/promises';
 import { promisify } from 'node:util';

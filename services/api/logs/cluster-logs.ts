@@ -1,5 +1,4 @@
 /** The logs of tasks on any nodes, merged in the order of time. Follows the tasks of a service. */
-
 import { Merge } from '#lib/merge/merge';
 import type { Commit } from '#manager/store/types';
 import { createLogSelection, type LogSelection } from '#proto/gen/shoal';

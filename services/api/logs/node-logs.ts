@@ -2,7 +2,6 @@
  * The logs of one node's tasks as a source of a merge. A broken stream is opened again and continues
  * after the last line of each task.
  */
-
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';

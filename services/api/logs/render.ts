@@ -1,4 +1,5 @@
 /** Writes lines of logs as the stock client expects them. */
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { endOfLine, type LineRun, timeOfLine } from '#proto/model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';
@@ -89,6 +90,7 @@ export function renderRuns<T extends StreamRun>(
     writeRun(target.subarray(at, at + bytes), run, details, format);
     at += bytes;
   }
+  countSpentBuffer(target);
   return target;
 }
 
