@@ -82,7 +82,7 @@ async function peakMb({ cluster, leader, rateMs }: Setting): Promise<number> {
 }
 
 async function follow(setting: Setting, follower: Follower): Promise<Record<string, number>> {
-  const { cluster } = setting;
+  const { cluster, leader } = setting;
   const first = await follower.catchUp();
   const began = performance.now();
   const usedBefore = systemMs(cluster);
@@ -96,7 +96,8 @@ async function follow(setting: Setting, follower: Follower): Promise<Record<stri
   const stalledMemory = await peakMb(setting);
   follower.client.stdout.resume();
   await follower.catchUp();
-  return { followRate, followDelay, followCpu, followMemory, stalledMemory };
+  const resumedMemory = (await cluster.memoryBytes(leader)) / 1e6;
+  return { followRate, followDelay, followCpu, followMemory, stalledMemory, resumedMemory };
 }
 
 export const followedLogs: Measurement = {

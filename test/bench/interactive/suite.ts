@@ -27,6 +27,7 @@ const metrics: readonly Metric[] = [
   { id: 'unfollowedMemory', what: '  manager memory, before', unit: 'MB' },
   { id: 'followMemory', what: '  manager memory, client reads', unit: 'MB' },
   { id: 'stalledMemory', what: '  manager memory, client stalls', unit: 'MB' },
+  { id: 'resumedMemory', what: '  manager memory, client caught up', unit: 'MB' },
 ];
 
 const measurements = [execs, remoteExecs, containerLogs, serviceLogs, followedLogs];
