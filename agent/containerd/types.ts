@@ -4,6 +4,7 @@
  */
 import type { FileHandle } from 'node:fs/promises';
 import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { NodeAccess } from './access.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
 import type { ImageConfig } from './registry/image-config.ts';
 
@@ -88,7 +89,7 @@ export interface ResourceRequest {
   readonly memoryReservationBytes?: number;
 }
 
-export interface ContainerRequest {
+export interface ContainerRequest extends NodeAccess {
   readonly id: string;
   /** The name for display: `web.1.<task id>`. */
   readonly name: string;
