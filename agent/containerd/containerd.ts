@@ -19,6 +19,8 @@ import { EventFeed, type EventFeedListener } from './connection/event-feed.ts';
 import { ContainerdContainers } from './containers/containers.ts';
 import { ImageMounts } from './containers/image-mounts.ts';
 import { ImageUsers } from './containers/users.ts';
+import { ContainerdContent } from './content/content.ts';
+import type { ImageContent } from './content/types.ts';
 import { PrivateContainerd, type PrivateContainerdDeps } from './daemon/daemon.ts';
 import { ContainerdImages } from './images/images.ts';
 import { ImageViews } from './images/view.ts';
@@ -83,6 +85,7 @@ export interface ContainerdRuntimeDeps {
 
 export class ContainerdRuntime implements Runtime {
   readonly images: Images;
+  readonly content: ImageContent;
   readonly containers: Containers;
   readonly registries: Registries;
   readonly features: RuntimeFeatures;
@@ -108,6 +111,7 @@ export class ContainerdRuntime implements Runtime {
     this.#stopping = stopping;
     this.daemon = daemon;
     this.images = parts.images;
+    this.content = parts.content;
     this.registries = parts.registries;
     this.features = parts.features;
     this.#client = parts.client;
@@ -188,6 +192,7 @@ export class ContainerdRuntime implements Runtime {
 
 /** The components of a runtime, created before it. */
 interface Parts {
+  readonly content: ImageContent;
   readonly images: Images;
   readonly registries: Registries;
   readonly features: RuntimeFeatures;
@@ -219,7 +224,7 @@ async function createParts(
   deps: ContainerdRuntimeDeps & { readonly connection: Connection; readonly shims: ShimExits },
   signal: AbortSignal,
 ): Promise<Parts> {
-  const { dataRoot, execRoot, cgroupParent = '/shoal' } = options;
+  const { dataRoot, execRoot } = options;
   const platform = nodePlatform(arch());
   const snapshotter = options.snapshotter ?? (await chooseSnapshotter(deps.connection));
   const { info, cgroups, warnings } = await probeNode(platform.architecture, '/', loadWithParser);
@@ -244,15 +249,6 @@ async function createParts(
   const originOf = (id: string) => findLogOrigin(id, deps.connection, hostname());
   const forwarders = createForwarders({ ...deps, logs, originOf }, signal);
   const users = new ImageUsers(views);
-  const containersOptions = {
-    snapshotter,
-    cgroupParent,
-    execFolder: join(dataRoot, 'exec-output'),
-    pipeFolder: join(execRoot, 'process-pipes'),
-    rootMountPoint: join(execRoot, 'container-files'),
-    startsMax: options.startsMax ?? startsMaxDefault,
-    execsMax: execsMaxDefault,
-  };
   const { store } = images;
   const imageDeps = { ...deps, store, views };
   const imageMounts = new ImageMounts({ snapshotter }, imageDeps);
@@ -269,30 +265,20 @@ async function createParts(
   };
   let emit: (event: RuntimeEvent) => void = () => {};
   const containers = new ContainerdContainers(
-    containersOptions,
+    containersOptionsOf(options, snapshotter),
     containersDeps,
     (id, exit) => emit({ kind: 'exit', id, exit }),
     signal,
   );
   return {
     images,
+    content: new ContainerdContent({ ...imageDeps, platform, snapshotter }),
     features: { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings },
     registries: new RegistryQueries(registries, registryAccess),
     client,
     logs,
     forwarders,
-    feedListener: {
-      onCreate: (id) => emit({ kind: 'create', id }),
-      onStart: (id) => emit({ kind: 'start', id }),
-      onOpen: async () => {
-        await containers.reconcile();
-        emit({ kind: 'reconnected' });
-      },
-      onOom: (id) => {
-        containers.recordOom(id);
-        emit({ kind: 'oom', id });
-      },
-    },
+    feedListener: feedListenerOf(containers, (event) => emit(event)),
     createContainers: (listener) => {
       emit = listener;
       return containers;
@@ -300,6 +286,40 @@ async function createParts(
     reconcile: async () => {
       await containers.reconcile();
       await containers.adoptProcesses();
+    },
+  };
+}
+
+function containersOptionsOf(
+  options: ContainerdRuntimeOptions,
+  snapshotter: string,
+): ConstructorParameters<typeof ContainerdContainers>[0] {
+  const { dataRoot, execRoot, cgroupParent = '/shoal' } = options;
+  return {
+    snapshotter,
+    cgroupParent,
+    execFolder: join(dataRoot, 'exec-output'),
+    pipeFolder: join(execRoot, 'process-pipes'),
+    rootMountPoint: join(execRoot, 'container-files'),
+    startsMax: options.startsMax ?? startsMaxDefault,
+    execsMax: execsMaxDefault,
+  };
+}
+
+function feedListenerOf(
+  containers: ContainerdContainers,
+  emit: (event: RuntimeEvent) => void,
+): EventFeedListener {
+  return {
+    onCreate: (id) => emit({ kind: 'create', id }),
+    onStart: (id) => emit({ kind: 'start', id }),
+    onOpen: async () => {
+      await containers.reconcile();
+      emit({ kind: 'reconnected' });
+    },
+    onOom: (id) => {
+      containers.recordOom(id);
+      emit({ kind: 'oom', id });
     },
   };
 }

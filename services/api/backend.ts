@@ -16,6 +16,7 @@ import type { CallOptions, Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/store/types';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
+import type { LocalRegistry } from '#services/registry/local-registry';
 
 /** State of a node's membership in a swarm, in Docker's terms. */
 export type LocalNodeState = 'inactive' | 'pending' | 'active' | 'error' | 'locked';
@@ -225,6 +226,7 @@ export interface Backend {
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;
+  readonly localRegistry: Pick<LocalRegistry, 'open'>;
   readonly standalone: StandaloneContainers;
   /** All containers of this node. */
   readonly containers: NodeContainers;

@@ -32,6 +32,7 @@ import { readKernelFile, readProcNet, readResolvConf } from '../node/kernel-file
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
+import { LocalRegistry } from '../registry/local-registry.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
 import { type Flags, inheritedSockets } from './process/flags.ts';
 import { socketGroupId } from './process/group.ts';
@@ -57,6 +58,7 @@ export class Daemon {
   #unmounter: VolumeUnmounter | undefined;
   #localNetworks: LocalNetworks | undefined;
   #swarm: SwarmBackend | undefined;
+  #localRegistry: LocalRegistry | undefined;
   #api: ApiServer | undefined;
 
   constructor(flags: Flags, deps: DaemonDeps) {
@@ -73,20 +75,7 @@ export class Daemon {
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
     const version = await readVersion();
-    const machine = await readMachine(
-      {
-        idPath: paths.daemonId,
-        dataRoot,
-        version,
-        gitCommit: '',
-        labels: this.#flags.labels,
-        debug: this.#flags.logLevel === 'debug',
-        startedAtMs: clock.now(),
-        warnings: [],
-        registries,
-      },
-      random,
-    );
+    const machine = await this.#readMachine(version);
     const runtime = await ContainerdRuntime.open(
       {
         dataRoot,
@@ -145,7 +134,8 @@ export class Daemon {
       },
     );
     this.#swarm = swarm;
-    const parts = { ...this.#deps, runtime, standalone };
+    this.#localRegistry = new LocalRegistry({ ...this.#deps, content: runtime.content });
+    const parts = { ...this.#deps, runtime, standalone, localRegistry: this.#localRegistry };
     const backend = makeBackend(swarm, parts, machine, volumes, localNetworks);
     this.#api = new ApiServer(
       {
@@ -157,6 +147,25 @@ export class Daemon {
     );
     await this.#api.start();
     await swarm.resume();
+  }
+
+  #readMachine(version: string): Promise<EngineInfo> {
+    const { clock, random } = this.#deps;
+    const { dataRoot, execRoot, registries } = this.#flags;
+    return readMachine(
+      {
+        idPath: pathsOf(dataRoot, execRoot).daemonId,
+        dataRoot,
+        version,
+        gitCommit: '',
+        labels: this.#flags.labels,
+        debug: this.#flags.logLevel === 'debug',
+        startedAtMs: clock.now(),
+        warnings: [],
+        registries,
+      },
+      random,
+    );
   }
 
   async #chooseSockets(groupId: number | undefined): Promise<ApiSockets> {
@@ -191,6 +200,7 @@ export class Daemon {
   async stop(containersEndWithinMs?: number): Promise<void> {
     const graces = this.#stopGracePeriods();
     await this.#api?.stop();
+    await this.#localRegistry?.close();
     await this.#swarm?.stop();
     await this.#localNetworks?.close();
     await this.#standalone?.stop();
@@ -227,11 +237,12 @@ function labelsOf(labels: readonly string[]): Record<string, string> {
 interface ContainerParts extends Pick<DaemonDeps, 'clock' | 'random' | 'log'> {
   readonly runtime: ContainerdRuntime;
   readonly standalone: Standalone;
+  readonly localRegistry: LocalRegistry;
 }
 
 function makeBackend(
   swarm: SwarmBackend,
-  { runtime, standalone, clock, random, log }: ContainerParts,
+  { runtime, standalone, localRegistry, clock, random, log }: ContainerParts,
   machine: EngineInfo,
   volumes: LocalVolumes,
   localNetworks: LocalNetworks,
@@ -252,6 +263,7 @@ function makeBackend(
     }),
     standalone,
     registries: runtime.registries,
+    localRegistry,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),
       detach: (id) => attachmentsOf(swarm).detach(id),

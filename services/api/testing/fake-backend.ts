@@ -106,6 +106,9 @@ export class FakeBackend implements Backend {
   bridgeAddresses: BridgeAddresses | undefined;
   registrySettings = registrySettings();
   registries: Registries = silentRegistries;
+  localRegistry: Backend['localRegistry'] = {
+    open: async () => ({ address: '127.0.0.1:1', username: 'shoal', password: 'secret' }),
+  };
   networks: NetworkReports = { verifications: () => reject('no reports') };
   /** The agents of nodes, by node id. */
   readonly agents = new Map<string, Client<typeof AgentService>>();

@@ -1,4 +1,4 @@
-/** `shoal info` and `shoal version`: properties of this node. */
+/** `shoal info`, `shoal version` and `shoal registry`: properties of this node. */
 import type { Command } from 'commander';
 import type { NodeJson } from '../../parse/json.ts';
 import { ApiError, type Client, staleHeader } from '../client.ts';
@@ -97,6 +97,18 @@ async function version(context: Context, own: string, format: string | undefined
   if (nodes !== undefined) context.print(`Nodes:\n${renderVersions(nodes)}`);
 }
 
+function registryCommand(context: Context): Command {
+  return new ShoalCommand('registry')
+    .description("Show address and login of the registry that serves this node's images")
+    .option('-f, --format <string>', 'Format output: "json" or a template')
+    .examples("shoal registry --format '{{.Username}}:{{.Password}}'")
+    .action(async (flags: { format?: string }) => {
+      const login = await context.client().post<Record<string, string>>('/shoal/v1/registry');
+      if (flags.format !== undefined) return printObject(context, login, flags.format);
+      for (const [name, value] of Object.entries(login)) context.print(`${name}: ${value}\n`);
+    });
+}
+
 export function systemCommands(context: Context, own: string): Command[] {
   const info = new ShoalCommand('info')
     .description('Display information about this node')
@@ -112,5 +124,5 @@ export function systemCommands(context: Context, own: string): Command[] {
     .option('-f, --format <string>', 'Format output: "json" or a template')
     .examples("shoal version --format '{{.Server.Version}}'")
     .action((flags: { format?: string }) => version(context, own, flags.format));
-  return [info, versions, eventsCommand(context)];
+  return [info, versions, eventsCommand(context), registryCommand(context)];
 }

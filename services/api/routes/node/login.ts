@@ -1,4 +1,4 @@
-/** `/auth`: checks credentials with a registry. */
+/** `/auth` checks credentials with a registry; `/shoal/v1/registry` returns those of the node's. */
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -24,6 +24,15 @@ async function login({ backend, clock }: RouteDeps, request: ApiRequest): Promis
   return json({ Status: 'Login Succeeded', IdentityToken: identityToken });
 }
 
+async function openRegistry({ backend }: RouteDeps): Promise<Answer> {
+  const { address, username, password } = await backend.localRegistry.open();
+  return json({ Address: address, Username: username, Password: password });
+}
+
 export function loginRoutes(deps: RouteDeps): readonly Route[] {
-  return [{ verb: 'POST', pattern: '/auth', handle: (request) => login(deps, request) }];
+  return [
+    { verb: 'POST', pattern: '/auth', handle: (request) => login(deps, request) },
+    // Not GET: proxies that give read-only access to the socket let that pass.
+    { verb: 'POST', pattern: '/shoal/v1/registry', handle: () => openRegistry(deps) },
+  ];
 }
