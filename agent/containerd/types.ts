@@ -161,6 +161,8 @@ export interface ContainerInfo {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly image: string;
+  /** The id that `image` had when the container was created. */
+  readonly imageId?: string | undefined;
   readonly state: ContainerState;
   readonly pid: number;
   readonly createdAt: string;
@@ -284,7 +286,21 @@ export interface Images {
    * image has no such directory. Errors: not_found (image), unavailable (disk full, timeout).
    */
   copyOut(reference: string, path: string, target: string, signal: AbortSignal): Promise<boolean>;
-  remove(reference: string): Promise<{ untagged: readonly string[]; deleted: readonly string[] }>;
+  /**
+   * Gives an image another name, in full form. An image that had the name stays without it. Errors:
+   * not_found.
+   */
+  tag(reference: string, name: string): Promise<void>;
+  /**
+   * Removes a name or, for an id, all names. The image goes with its last name, unless `keepsImage`.
+   * Errors: not_found.
+   */
+  remove(reference: string, keepsImage?: boolean): Promise<RemovedImage>;
+}
+
+export interface RemovedImage {
+  readonly untagged: readonly string[];
+  readonly deleted: readonly string[];
 }
 
 export interface Containers {

@@ -180,7 +180,6 @@ describe('API server', () => {
     const cases: readonly [string, string, RegExp][] = [
       ['PUT', '/volumes/x', /cluster volumes are not available yet/],
       ['POST', '/build', /images are not built here/],
-      ['POST', '/images/a/b/tag', /cannot be renamed/],
     ];
     for (const [method, path, message] of cases) {
       const { status, text } = await harness.call(method, path);

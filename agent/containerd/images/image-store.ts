@@ -3,6 +3,7 @@
  * configurations, and adds and removes records.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { KeyedMutex } from '#lib/keyed-mutex';
 import type { CallOptions } from '#lib/rpc/types';
 import { createImage, type Image } from '#proto/gen/containerd/images';
 import { createDescriptor, type Descriptor } from '#proto/gen/containerd/types';
@@ -11,10 +12,11 @@ import { type Connection, callDeadlineMs } from '../connection/connection.ts';
 import { type ImageConfig, parseImageConfig } from '../registry/image-config.ts';
 import { type BlobDescriptor, mediaTypes, parseManifest } from '../registry/manifest.ts';
 import { choosePlatform, type Platform } from '../registry/platform.ts';
-import type { ImageInfo } from '../types.ts';
+import type { ImageInfo, RemovedImage } from '../types.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
-import { fullName, matchImages } from './match.ts';
+import { fullName, isIdOf, matchImages, repositoryOf } from './match.ts';
+import { planNaming } from './naming.ts';
 
 /** The immutable data of an image: its digest determines all of it. */
 export interface ImageDetails {
@@ -32,6 +34,7 @@ const importedLabel = 'shoal/imported';
 /** Adds the digest of the record's target, which is also set when `digest` is empty. */
 export interface LocalImage extends ImageInfo {
   readonly targetDigest: string;
+  readonly target: Descriptor;
 }
 
 export type ImageOrigin = 'registry' | 'import';
@@ -52,6 +55,7 @@ export class ImageStore {
   readonly #connection: Connection;
   readonly #content: ContentStore;
   readonly #details = new Map<string, Promise<ImageDetails>>();
+  readonly #changes = new KeyedMutex();
 
   constructor(options: ImageStoreOptions, connection: Connection) {
     this.#options = options;
@@ -76,8 +80,11 @@ export class ImageStore {
     return matchImages(reference, await this.list())[0];
   }
 
-  async findAll(reference: string): Promise<readonly LocalImage[]> {
-    return matchImages(reference, await this.list());
+  /** Errors: not_found. */
+  async require(reference: string): Promise<LocalImage> {
+    const image = await this.find(reference);
+    if (image === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);
+    return image;
   }
 
   /** Errors: not_found if the content of the image is gone. */
@@ -94,8 +101,54 @@ export class ImageStore {
     return loading;
   }
 
-  /** Creates or replaces the record `name`, which refers to a manifest or index. */
-  async put(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
+  /**
+   * Creates or replaces the record `name`, which refers to a manifest or index. `name` is the id for
+   * an image without a name. An image that had the name stays: see naming.ts.
+   */
+  put(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
+    return this.#change(() => this.#put(name, target, origin));
+  }
+
+  tag(reference: string, name: string): Promise<void> {
+    return this.#change(async () => {
+      const image = await this.require(reference);
+      if ((await this.#get(name))?.configDigest === image.configDigest) return;
+      // Only the repository that the image came from is known to have its digest.
+      const isSame = repositoryOf(name) === repositoryOf(image.name);
+      await this.#put(name, image.target, isSame ? originOf(image) : 'import');
+    });
+  }
+
+  remove(reference: string, keepsImage: boolean): Promise<RemovedImage> {
+    return this.#change(async () => {
+      const image = await this.require(reference);
+      const id = image.configDigest;
+      const records = (await this.list()).filter(({ configDigest }) => configDigest === id);
+      const names = records.map(({ name }) => name).filter((name) => name !== id);
+      const untagged = isIdOf(image, reference) ? names : [image.name];
+      const isLast = untagged.length === names.length;
+      if (isLast && keepsImage) await this.#write(id, image.target, 'import');
+      const isGone = isLast && !keepsImage;
+      const doomed = isGone ? records.map(({ name }) => name) : untagged;
+      for (const name of doomed) await this.delete(name, isGone && name === doomed.at(-1));
+      return { untagged, deleted: isGone ? [id] : [] };
+    });
+  }
+
+  /** Changes run one at a time, because each depends on the other records. */
+  #change<T>(work: () => Promise<T>): Promise<T> {
+    return this.#changes.run('records', work);
+  }
+
+  async #put(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
+    const id = (await this.#info(createImage({ name, target })))?.configDigest ?? '';
+    const { keep, writes, dropsId } = planNaming(await this.list(), name, id);
+    if (keep !== undefined) await this.#write(keep.name, keep.target, originOf(keep));
+    if (writes) await this.#write(name, target, origin);
+    if (dropsId) await this.delete(id, false);
+  }
+
+  async #write(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
     const { images } = this.#connection.clients;
     const labels: Record<string, string> = origin === 'import' ? { [importedLabel]: 'true' } : {};
     const image = createImage({ name, target, labels });
@@ -134,13 +187,15 @@ export class ImageStore {
 
   /** Returns undefined if the record has no image for this platform; other clients create such. */
   async #info(image: Image): Promise<LocalImage | undefined> {
-    const digest = image.target?.digest ?? '';
+    const { target = createDescriptor() } = image;
+    const { digest } = target;
     try {
       const { config, configDigest, layerBytes } = await this.details(digest);
       return {
         name: image.name,
         digest: image.labels[importedLabel] === undefined ? digest : '',
         targetDigest: digest,
+        target,
         configDigest,
         sizeBytes: layerBytes.reduce((sum, size) => sum + size, 0),
         createdAt: config.createdAt,
@@ -195,6 +250,10 @@ export class ImageStore {
       throw error;
     }
   }
+}
+
+function originOf({ digest }: ImageInfo): ImageOrigin {
+  return digest === '' ? 'import' : 'registry';
 }
 
 /** Returns the descriptor for an image record. */

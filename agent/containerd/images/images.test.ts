@@ -13,7 +13,7 @@ import {
   type StoredFile,
 } from './archive-plan.ts';
 import { chainIds, manifestLabels } from './layers.ts';
-import { matchImages, summarizeImages } from './match.ts';
+import { matchImages } from './match.ts';
 
 const hex = (digit: string): string => `sha256:${digit.repeat(64)}`;
 
@@ -81,15 +81,6 @@ describe('match', () => {
     twins.push(info('b:1', hex('2'), `sha256:abcd2${'0'.repeat(59)}`));
     assert.deepEqual(matchImages('abcd', twins), []);
   });
-  it('summary → one entry per id with all tags and digests', () => {
-    const [first] = summarizeImages(images);
-    assert.deepEqual(first?.repoTags, ['docker.io/library/web:1', 'reg.io/web:1']);
-    assert.deepEqual(first?.repoDigests, [
-      `docker.io/library/web@${hex('1')}`,
-      `reg.io/web@${hex('1')}`,
-    ]);
-    assert.equal(summarizeImages(images).length, 3);
-  });
 });
 
 function stored(content: string, compression: Compression = 'none'): StoredFile {
@@ -107,19 +98,15 @@ function archive(files: Record<string, StoredFile>, links: Record<string, string
 
 describe('imported image', () => {
   const imported = info('docker.io/library/web:1', '', hex('a'));
-  it('no digest → no RepoDigests, found by name and id but not by digest', () => {
+  it('no digest → found by name and id but not by digest', () => {
     assert.deepEqual(matchImages(`web@${hex('1')}`, [imported]), []);
     assert.deepEqual(matchImages('web@sha256:', [imported]), []);
     assert.equal(matchImages('web:1', [imported])[0], imported);
     assert.equal(matchImages('aaaa', [imported])[0], imported);
-    assert.deepEqual(summarizeImages([imported])[0]?.repoDigests, []);
   });
   it('also pulled under another name → only that name has the digest', () => {
     const pulled = info('reg.io/web:1', hex('1'), hex('a'));
     assert.equal(matchImages(`web@${hex('1')}`, [imported, pulled])[0], pulled);
-    assert.deepEqual(summarizeImages([imported, pulled])[0]?.repoDigests, [
-      `reg.io/web@${hex('1')}`,
-    ]);
   });
 });
 

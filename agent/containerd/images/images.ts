@@ -15,7 +15,14 @@ import type { ImageSource } from '../registry/registry.ts';
 import type { RegistrySettings } from '../registry/settings.ts';
 import type { RegistryCircuitBreaker } from '../registry/transport/circuit-breaker.ts';
 import type { Fetch } from '../registry/transport/http.ts';
-import type { ImageInfo, Images, PullOptions, PullProgress, RegistryAuth } from '../types.ts';
+import type {
+  ImageInfo,
+  Images,
+  PullOptions,
+  PullProgress,
+  RegistryAuth,
+  RemovedImage,
+} from '../types.ts';
 import { copyOut } from './copy-out.ts';
 import { ImageStore } from './image-store.ts';
 import { importArchive } from './import.ts';
@@ -112,37 +119,18 @@ export class ContainerdImages implements Images {
     target: string,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const image = await this.store.find(reference);
-    if (image === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);
+    const image = await this.store.require(reference);
     const { chainId } = await this.store.details(image.targetDigest);
     const copy = (root: string): Promise<boolean> => copyOut(root, path, target, signal);
     return (await this.#deps.views.withRoot(chainId, copy)) ?? false;
   }
 
-  async remove(
-    reference: string,
-  ): Promise<{ untagged: readonly string[]; deleted: readonly string[] }> {
-    const matches = await this.store.findAll(reference);
-    const [first] = matches;
-    if (first === undefined) {
-      throw new ShoalError('not_found', `No such image: ${reference}`);
-    }
-    // A name removes only that name, an id removes all names of the image.
-    const named = matches.filter((image) => image.name === first.name);
-    const byName = this.#isName(reference, first);
-    const removed = byName ? named : matches;
-    for (const image of removed) await this.store.delete(image.name, true);
-    const rest = await this.store.list();
-    const isGone = !rest.some((image) => image.configDigest === first.configDigest);
-    return {
-      untagged: removed.map((image) => image.name),
-      deleted: isGone ? [first.configDigest] : [],
-    };
+  tag(reference: string, name: string): Promise<void> {
+    return this.store.tag(reference, name);
   }
 
-  #isName(reference: string, image: ImageInfo): boolean {
-    if (image.configDigest.startsWith(reference)) return false;
-    return !image.configDigest.startsWith(`sha256:${reference}`);
+  remove(reference: string, keepsImage = false): Promise<RemovedImage> {
+    return this.store.remove(reference, keepsImage);
   }
 
   #startPull(key: string, requested: PullRequest): SharedPull {

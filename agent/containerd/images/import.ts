@@ -4,11 +4,11 @@ import type { Clients } from '../connection/connection.ts';
 import { parseImageConfig } from '../registry/image-config.ts';
 import type { Platform } from '../registry/platform.ts';
 import { type ArchivedImage, planArchive } from './archive-plan.ts';
-import { readArchive } from './archive-read.ts';
 import { ContentStore } from './content-store.ts';
 import { type ImageStore, targetOf } from './image-store.ts';
 import { configLabels, manifestLabels } from './layers.ts';
 import { type LeaseDeps, withLease } from './lease.ts';
+import { readArchive } from './transfer/archive-read.ts';
 import { unpackLayers } from './unpack.ts';
 
 export interface LoadDeps extends LeaseDeps {

@@ -1,6 +1,6 @@
 /**
  * Finds local images by a user's reference: a short or full name with a tag or digest, an image id
- * or a prefix of one. Also groups images by id for `docker images`.
+ * or a prefix of one.
  */
 import { isShoalError } from '#lib/errors';
 import {
@@ -31,15 +31,15 @@ export function fullName(reference: string): string | undefined {
   return parsed === undefined ? undefined : referenceName(parsed);
 }
 
-function repositoryOf(name: string): string {
+/** Returns the name without tag and digest. */
+export function repositoryOf(name: string): string {
   const parsed = tryParse(name);
   return parsed === undefined ? '' : repositoryName(parsed);
 }
 
 function matchByName<T extends ImageInfo>(wanted: ImageReference, images: readonly T[]): T[] {
-  if (wanted.digest === '') {
-    return images.filter((image) => image.name === referenceName(wanted));
-  }
+  const exact = images.filter((image) => image.name === referenceName(wanted));
+  if (exact.length > 0 || wanted.digest === '') return exact;
   // A digest identifies the image, even if it was pulled under another name. Prefer the same name.
   const same = images.filter((image) => image.digest === wanted.digest);
   const repository = repositoryName(wanted);
@@ -70,34 +70,12 @@ export function matchImages<T extends ImageInfo>(
   return new Set(byId.map((image) => image.configDigest)).size > 1 ? [] : byId;
 }
 
-/** An image with all its names, as Docker's API lists it. */
-export interface ImageSummary {
-  readonly info: ImageInfo;
-  readonly repoTags: readonly string[];
-  readonly repoDigests: readonly string[];
+/** Whether `reference`, which found `image`, is an id and not a name. */
+export function isIdOf(image: ImageInfo, reference: string): boolean {
+  return fullName(reference) !== image.name && idPrefixPattern.test(reference);
 }
 
-/** Groups images by id. Names are in full form, with `docker.io/library/`. */
-export function summarizeImages(images: readonly ImageInfo[]): readonly ImageSummary[] {
-  const byId = new Map<string, ImageInfo[]>();
-  for (const image of images) {
-    const group = byId.get(image.configDigest) ?? [];
-    group.push(image);
-    byId.set(image.configDigest, group);
-  }
-  return [...byId.values()].flatMap((group) => {
-    const [info] = group;
-    if (info === undefined) return [];
-    const tags = group.filter((image) => tryParse(image.name)?.tag && !image.name.includes('@'));
-    const digests = group
-      .filter((image) => image.digest !== '' && repositoryOf(image.name) !== '')
-      .map((image) => `${repositoryOf(image.name)}@${image.digest}`);
-    return [
-      {
-        info,
-        repoTags: tags.map((image) => image.name).sort(),
-        repoDigests: [...new Set(digests)].sort(),
-      },
-    ];
-  });
+/** False for a record that is named by a digest or by the image's id. */
+export function isTagged({ name, configDigest }: ImageInfo): boolean {
+  return name !== configDigest && !name.includes('@');
 }

@@ -191,6 +191,11 @@ export class FakeRuntime implements Runtime {
         if (info === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);
         return this.#copyOut(info.name, path, target);
       },
+      tag: async (reference, name) => {
+        const info = this.#find(reference);
+        if (info === undefined) throw new ShoalError('not_found', `No such image: ${reference}`);
+        this.#images.set(name, { ...info, name, digest: '' });
+      },
       remove: async (reference) => {
         const info = this.#find(reference);
         if (info === undefined) {

@@ -43,6 +43,7 @@ function bench() {
     },
     importArchive: async () => [],
     copyOut: async () => false,
+    tag: async () => {},
     remove: async () => ({ untagged: [], deleted: [] }),
   };
   const clock = new FakeClock();

@@ -35,6 +35,20 @@ export function fullImageName(name: string, tag: string): string {
   return imageReferenceText(reference);
 }
 
+/** The full name for a new tag. Throws `invalid_argument`, also for a digest. */
+export function newTagName(repository: string, tag: string): string {
+  const name = fullImageName(repository, tag);
+  const refuse = (why: string): never => {
+    throw new ShoalError(
+      'invalid_argument',
+      `cannot name an image ${shortImageName(name)}: ${why}`,
+    );
+  };
+  if (name.includes('@')) refuse('give a tag, not a digest');
+  if (shortImageName(name).startsWith('sha256:')) refuse('the name looks like an image id');
+  return name;
+}
+
 /** An image with every name that it has on this node. */
 export interface NamedImage {
   readonly info: ImageInfo;

@@ -26,11 +26,6 @@ const unsupported: readonly UnsupportedRoute[] = [
     pattern: '/images/search',
     why: "searching is not available: use the registry's own page",
   },
-  {
-    verb: 'POST',
-    pattern: '/images/{name*}/tag',
-    why: 'images cannot be renamed here: load or pull them under the name you need',
-  },
   { verb: 'POST', pattern: '/images/{name*}/push', why: noBuild },
   { verb: 'GET', pattern: '/images/get', why: noSave },
   { verb: 'GET', pattern: '/images/{name*}/get', why: noSave },

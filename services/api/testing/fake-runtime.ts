@@ -97,6 +97,10 @@ export class FakeRuntime implements Runtime {
     copyOut: async () => {
       throw new ShoalError('internal', 'the API never copies out of images');
     },
+    tag: async (reference, name) => {
+      const image = must(await this.images.find(reference), 'the image is there');
+      this.imageFacts.push({ ...image, name, digest: '' });
+    },
     remove: async (reference) => {
       const doomed = this.imageFacts.filter(
         ({ name, configDigest }) => name === reference || configDigest === reference,

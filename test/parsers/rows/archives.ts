@@ -5,8 +5,8 @@ import {
   planArchive,
   type StoredFile,
 } from '#agent/containerd/images/archive-plan';
-import { readArchive } from '#agent/containerd/images/archive-read';
 import type { BlobWrite, OpenSource } from '#agent/containerd/images/content-store';
+import { readArchive } from '#agent/containerd/images/transfer/archive-read';
 import { nodePlatform } from '#agent/containerd/registry/platform';
 import { sha256Digest } from '#agent/containerd/registry/registry';
 import type { Parse, ParserRow } from '../row.ts';

@@ -12,8 +12,8 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
+import { checkPlatform } from '../image/find-image.ts';
 import { parseUntil } from '../network/prune.ts';
-import { checkPlatform } from '../node/find-image.ts';
 import { emit, graceParam } from './containers.ts';
 import { requireContainer } from './find.ts';
 

@@ -13,8 +13,8 @@ import type { Route } from '../../http/router.ts';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
 import type { RouteDeps } from '../deps.ts';
+import { findImage } from '../image/find-image.ts';
 import { registryAuth } from '../registry-auth.ts';
-import { findImage } from './find-image.ts';
 
 /** Media type of an image for several platforms. */
 const indexType = 'application/vnd.oci.image.index.v1+json';

@@ -182,7 +182,7 @@ describe('images', () => {
     const used = await harness.call('DELETE', '/images/busybox');
     assert.equal(used.status, 409);
     assert.match(used.text, /unable to remove busybox:latest .* web.1.t1/);
-    const forced = await harness.call('DELETE', '/images/busybox?force=1');
+    const forced = await harness.call('DELETE', '/images/bbbbbbbb?force=1');
     assert.match(forced.text, /cannot be forced/);
     const gone = await harness.call('DELETE', '/images/localhost:5000/team/app:1.2');
     assert.deepEqual(gone.value, [

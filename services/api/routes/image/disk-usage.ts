@@ -12,7 +12,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { localNetworkIds } from '../network/local.ts';
-import { volumeBytes, volumeJson, volumeUsers } from './volumes.ts';
+import { volumeBytes, volumeJson, volumeUsers } from '../node/volumes.ts';
 
 /** Sizes of a container. This reads all its files, so it is only for clients that ask for it. */
 export async function sizesJson(

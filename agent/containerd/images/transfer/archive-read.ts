@@ -8,9 +8,9 @@ import type { Readable } from 'node:stream';
 import { extract, type Header } from 'tar-stream';
 import { ShoalError } from '#lib/errors';
 import { compressionOf, decompress } from '#lib/files/decompress';
-import { documentBytesMax } from '../registry/manifest.ts';
-import type { ArchiveFiles, Compression, StoredFile } from './archive-plan.ts';
-import type { BlobSource, ContentStore } from './content-store.ts';
+import { documentBytesMax } from '../../registry/manifest.ts';
+import type { ArchiveFiles, Compression, StoredFile } from '../archive-plan.ts';
+import type { BlobSource, ContentStore } from '../content-store.ts';
 
 export interface ArchiveLimits {
   /** Limit of files, links and directories, counting repeated names. */

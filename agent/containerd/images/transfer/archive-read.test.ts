@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { type Header, pack } from 'tar-stream';
+import type { BlobWrite, OpenSource } from '../content-store.ts';
 import { readArchive } from './archive-read.ts';
-import type { BlobWrite, OpenSource } from './content-store.ts';
 
 type Entry = Partial<Header> & { readonly name: string; readonly content?: string | Buffer };
 

@@ -1,0 +1,81 @@
+/** Removes images: `docker rmi` and `docker image prune`. */
+import type { ImageInfo } from '#agent/containerd/types';
+import { isShoalError } from '#lib/errors';
+import { groupImages, shortImageName } from '../../convert/image.ts';
+import { type Answer, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { RouteDeps } from '../deps.ts';
+import { layerUsage } from './disk-usage.ts';
+import { emitImageEvent } from './events.ts';
+import { requireImage } from './find-image.ts';
+import { imageFilter } from './image-filters.ts';
+import { planRemoval } from './removal-plan.ts';
+import { containersByImage, imagesOfTasks } from './users.ts';
+
+const pruneFilterKeys = ['dangling', 'label', 'label!', 'until'] as const;
+
+type Change = { readonly Untagged: string } | { readonly Deleted: string };
+
+/** `reference` is one of the image's names, or its id to remove all of them. */
+async function removeImage(
+  deps: RouteDeps,
+  reference: string,
+  { configDigest: id, labels, name }: ImageInfo,
+  keepsImage = false,
+): Promise<readonly Change[]> {
+  try {
+    const { untagged, deleted } = await deps.backend.runtime.images.remove(reference, keepsImage);
+    for (const tag of untagged) emitImageEvent(deps, 'untag', id, tag, labels);
+    if (deleted.length > 0) emitImageEvent(deps, 'delete', id, name, labels);
+    return [
+      ...untagged.map((tag) => ({ Untagged: shortImageName(tag) })),
+      ...deleted.map((digest) => ({ Deleted: digest })),
+    ];
+  } catch (error) {
+    // Another request has removed it in the meantime.
+    if (isShoalError(error, 'not_found')) return [];
+    throw error;
+  }
+}
+
+export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { images, containers } = deps.backend.runtime;
+  const wanted = request.param('name');
+  const found = await requireImage(deps.backend, wanted);
+  const all = await images.list();
+  const { names, keepsImage } = planRemoval({
+    wanted,
+    found,
+    force: request.flag('force'),
+    records: all.filter(({ configDigest }) => configDigest === found.configDigest),
+    users: containersByImage(await containers.list(), all).get(found.configDigest) ?? [],
+  });
+  const changes: Change[] = [];
+  for (const name of names) changes.push(...(await removeImage(deps, name, found, keepsImage)));
+  return json(changes);
+}
+
+/** Removes unused images without a tag; with `dangling=false` also those with a tag. */
+export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend, events } = deps;
+  const filters = request.filters(pruneFilterKeys);
+  const dangling = filters.flag('dangling') === false ? undefined : true;
+  const isChosen = await imageFilter(deps, filters, dangling);
+  const records = await backend.runtime.images.list();
+  // Read last, to include every user that has found an image on this node until now.
+  const users = containersByImage(await backend.runtime.containers.list(), records);
+  const used = new Set([...users.keys(), ...imagesOfTasks(backend.tasks(), records)]);
+  const all = groupImages(records);
+  const rest = new Set(all);
+  const changes: Change[] = [];
+  for (const image of all) {
+    const { info } = image;
+    if (used.has(info.configDigest) || !isChosen(image)) continue;
+    changes.push(...(await removeImage(deps, info.configDigest, info)));
+    rest.delete(image);
+  }
+  const reclaimed = layerUsage(all).total - layerUsage([...rest]).total;
+  const attributes = { reclaimed: String(reclaimed) };
+  events.emit({ type: 'image', action: 'prune', id: '', attributes, scope: 'local' });
+  return json({ ImagesDeleted: changes.length === 0 ? null : changes, SpaceReclaimed: reclaimed });
+}

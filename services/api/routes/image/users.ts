@@ -1,0 +1,44 @@
+/** Finds the containers and tasks that use images. */
+import { matchImages } from '#agent/containerd/images/match';
+import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
+import { MountType, type Task } from '#proto/gen/swarm';
+
+function idsOf(references: readonly string[], images: readonly ImageInfo[]): readonly string[] {
+  return references.flatMap((reference) => matchImages(reference, images)[0]?.configDigest ?? []);
+}
+
+/** The id of the container's own image. Its name may refer to another image by now. */
+export function imageIdOf(container: ContainerInfo, images: readonly ImageInfo[]): string {
+  return container.imageId ?? idsOf([container.image], images)[0] ?? '';
+}
+
+/** For each image id, the containers that were made from the image or mount it. */
+export function containersByImage(
+  containers: readonly ContainerInfo[],
+  images: readonly ImageInfo[],
+): ReadonlyMap<string, readonly ContainerInfo[]> {
+  const users = new Map<string, ContainerInfo[]>();
+  for (const container of containers) {
+    const { mounts } = container.request;
+    const mounted = mounts.filter(({ type }) => type === 'image').map(({ source }) => source);
+    for (const id of new Set([imageIdOf(container, images), ...idsOf(mounted, images)])) {
+      const known = users.get(id) ?? [];
+      known.push(container);
+      users.set(id, known);
+    }
+  }
+  return users;
+}
+
+/** The ids of the images that tasks name. A task may not have a container yet. */
+export function imagesOfTasks(
+  tasks: readonly Task[],
+  images: readonly ImageInfo[],
+): readonly string[] {
+  const names = tasks.flatMap(({ spec }) => {
+    const { image = '', mounts = [] } = spec?.container ?? {};
+    const mounted = mounts.filter(({ type }) => type === MountType.IMAGE);
+    return [image, ...mounted.map(({ source }) => source)];
+  });
+  return idsOf([...new Set(names)], images);
+}
