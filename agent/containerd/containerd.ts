@@ -23,6 +23,7 @@ import { ContainerdContent } from './content/content.ts';
 import type { ImageContent } from './content/types.ts';
 import { PrivateContainerd, type PrivateContainerdDeps } from './daemon/daemon.ts';
 import { ContainerdImages } from './images/images.ts';
+import { createImageTransfers, type ImageTransfers } from './images/transfer/transfers.ts';
 import { ImageViews } from './images/view.ts';
 import { type ForwardersDeps, LogForwarders } from './log-drivers/forwarders.ts';
 import { sharedLookup } from './log-drivers/links/shared-lookup.ts';
@@ -86,6 +87,7 @@ export interface ContainerdRuntimeDeps {
 export class ContainerdRuntime implements Runtime {
   readonly images: Images;
   readonly content: ImageContent;
+  readonly imageTransfers: ImageTransfers;
   readonly containers: Containers;
   readonly registries: Registries;
   readonly features: RuntimeFeatures;
@@ -112,6 +114,7 @@ export class ContainerdRuntime implements Runtime {
     this.daemon = daemon;
     this.images = parts.images;
     this.content = parts.content;
+    this.imageTransfers = parts.imageTransfers;
     this.registries = parts.registries;
     this.features = parts.features;
     this.#client = parts.client;
@@ -196,6 +199,7 @@ interface Parts {
   readonly images: Images;
   readonly registries: Registries;
   readonly features: RuntimeFeatures;
+  readonly imageTransfers: ImageTransfers;
   readonly client: RegistryClient;
   readonly logs: LogCollector;
   readonly forwarders: LogForwarders;
@@ -274,6 +278,12 @@ async function createParts(
     images,
     content: new ContainerdContent({ ...imageDeps, platform, snapshotter }),
     features: { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings },
+    imageTransfers: createImageTransfers(registries, {
+      ...imageDeps,
+      ...registryAccess,
+      platform,
+      snapshotter,
+    }),
     registries: new RegistryQueries(registries, registryAccess),
     client,
     logs,

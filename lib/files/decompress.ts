@@ -1,5 +1,6 @@
-/** Recognizes compressed data by their first bytes, and decompresses gzip. */
-import { Readable } from 'node:stream';
+/** Recognizes compressed data by their first bytes, and decompresses them. */
+import { spawn } from 'node:child_process';
+import { PassThrough, pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 
 const magics: readonly (readonly [name: string, start: readonly number[]])[] = [
@@ -15,9 +16,34 @@ export function compressionOf(start: Uint8Array): string {
   return found?.[0] ?? 'none';
 }
 
+/** Node.js has only gzip. For the other formats, this runs the program of the same name. */
+function decompressWith(program: string, data: Readable): Readable {
+  const child = spawn(program, ['-d', '-c', '-q'], { stdio: ['pipe', 'pipe', 'ignore'] });
+  const output = new PassThrough();
+  data.on('error', (error) => {
+    // The program closes its input early if it gives up; its exit code tells.
+    if (child.stdin.writable) output.destroy(error);
+  });
+  pipeline(data, child.stdin, () => {});
+  child.stdout.pipe(output, { end: false });
+  child.on('error', (cause) => {
+    const advice = `install ${program} on this node, or unpack it first`;
+    output.destroy(new Error(`it is compressed with ${program}: ${advice}`, { cause }));
+  });
+  child.on('close', (code) => {
+    if (code === 0) output.end();
+    else output.destroy(new Error(`its ${program} data are damaged`));
+  });
+  output.on('close', () => {
+    child.stdout.destroy();
+    if (child.pid !== undefined) child.kill('SIGKILL');
+  });
+  return output;
+}
+
 /**
- * Returns the data as a stream, decompressed if they are gzipped. Throws if they are compressed in
- * another way. Never ends the iterator of `data` early.
+ * Returns the data as a decompressed stream. Read it to its end or destroy it. Never ends the
+ * iterator of `data` early.
  */
 export async function decompress(data: AsyncIterable<Uint8Array>): Promise<Readable> {
   const iterator = data[Symbol.asyncIterator]();
@@ -34,7 +60,7 @@ export async function decompress(data: AsyncIterable<Uint8Array>): Promise<Reada
   );
   const format = compressionOf(start);
   if (format === 'none') return whole;
-  if (format !== 'gzip') throw new Error(`it is compressed with ${format}: unpack it first`);
+  if (format !== 'gzip') return decompressWith(format, whole);
   const gunzip = createGunzip();
   whole.on('error', (error) => gunzip.destroy(error));
   return whole.pipe(gunzip);

@@ -2,9 +2,11 @@
  * What the API server needs from the daemon. Every method fails with a `ShoalError`, whose code
  * decides the HTTP status.
  */
+
 import type { Duplex } from 'node:stream';
 import type { NodeContainers } from '#agent/container/containers';
 import type { Requester } from '#agent/container/exec-record';
+import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import type { Registries, Runtime } from '#agent/containerd/types';
 import type { ContainerStatus } from '#agent/local/container-status';
@@ -226,6 +228,7 @@ export interface Backend {
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;
+  readonly imageTransfers: ImageTransfers;
   readonly localRegistry: Pick<LocalRegistry, 'open'>;
   readonly standalone: StandaloneContainers;
   /** All containers of this node. */

@@ -263,6 +263,7 @@ function makeBackend(
     }),
     standalone,
     registries: runtime.registries,
+    imageTransfers: runtime.imageTransfers,
     localRegistry,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),

@@ -143,6 +143,7 @@ const publicFiles = new Set([
   'agent/containerd/content/types.ts',
   'agent/containerd/images/layers.ts',
   'agent/containerd/images/match.ts',
+  'agent/containerd/images/transfer/transfers.ts',
   'agent/containerd/registry/auth/authorization.ts',
   'agent/containerd/registry/auth/credentials.ts',
   'agent/containerd/registry/manifest.ts',

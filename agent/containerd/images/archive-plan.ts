@@ -6,10 +6,12 @@ import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import {
   type BlobDescriptor,
+  describeBlob,
   layersMax,
   type ManifestDocument,
   mediaTypes,
   parseManifest,
+  renderManifest,
 } from '../registry/manifest.ts';
 import { choosePlatform, type Platform, platformText } from '../registry/platform.ts';
 import { parseReference, referenceName } from '../registry/reference.ts';
@@ -84,28 +86,6 @@ function jsonAt(archive: ArchiveFiles, path: string): unknown {
   }
 }
 
-function descriptor(mediaType: string, file: StoredFile): BlobDescriptor {
-  const { digest, size } = file;
-  return { mediaType, digest, size, annotations: {}, platform: undefined };
-}
-
-/** Keeps only fields of the specification, in a fixed order, so that the digest is reproducible. */
-function renderManifest(config: BlobDescriptor, layers: readonly BlobDescriptor[]): Buffer {
-  const plain = ({ mediaType, digest, size }: BlobDescriptor): object => ({
-    mediaType,
-    digest,
-    size,
-  });
-  return Buffer.from(
-    JSON.stringify({
-      schemaVersion: 2,
-      mediaType: mediaTypes.ociManifest,
-      config: plain(config),
-      layers: layers.map(plain),
-    }),
-  );
-}
-
 function normalizeName(name: string): string {
   return referenceName(parseReference(name));
 }
@@ -123,12 +103,12 @@ function planDockerEntry(archive: ArchiveFiles, entry: DockerEntry): ArchivedIma
   if (typeof entry?.Config !== 'string') refuse('an entry of manifest.json has no Config');
   const configFile = fileAt(archive, entry.Config);
   const configBytes = documentOf(configFile, entry.Config);
-  const config = descriptor(mediaTypes.ociConfig, configFile);
+  const config = describeBlob(mediaTypes.ociConfig, configFile);
   const paths = textsOf(entry.Layers);
   if (paths.length > layersMax) refuse(`${entry.Config} has more than ${layersMax} layers`);
   const layers = paths.map((path) => {
     const file = fileAt(archive, path);
-    return descriptor(layerTypes[file.compression], file);
+    return describeBlob(layerTypes[file.compression], file);
   });
   const manifestBytes = renderManifest(config, layers);
   return {

@@ -3,11 +3,9 @@ import { ShoalError } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
 import { type Clients, callDeadlineMs } from '../connection/connection.ts';
 import { type BlobDescriptor, mediaTypes } from '../registry/manifest.ts';
-import { sha256Digest } from '../registry/registry.ts';
 import type { CommitRequest } from '../types.ts';
-import type { ArchivedImage } from './archive-plan.ts';
 import { ContentStore } from './content-store.ts';
-import { type LoadDeps, loadImage } from './import.ts';
+import { createImage, type LoadDeps } from './import.ts';
 import { withLease } from './lease.ts';
 
 /** The digest of an archive without files. */
@@ -111,25 +109,12 @@ export function commitContainer(
     const base = JSON.parse((await content.readDocument(imageId)).toString('utf8'));
     const created = new Date(deps.clock.now()).toISOString();
     const document = committedConfig(base, request, isEmpty ? undefined : diffId, created);
-    const configBytes = Buffer.from(JSON.stringify(document));
-    const digest = sha256Digest(configBytes);
-    const size = configBytes.length;
-    const write = { ref: `shoal-${digest}`, size, digest, labels: {} };
-    await content.writeBytes(configBytes, write, signal);
-    const mediaType = mediaTypes.ociConfig;
-    const config = { mediaType, digest, size, annotations: {}, platform: undefined };
-    const parts = { config, configBytes, layers: isEmpty ? layers : [...layers, blob] };
-    const names = request.name === '' ? [] : [request.name];
-    await loadImage({ names, ...parts, ...manifestOf(parts) }, clients, deps, signal);
-    return digest;
+    const parts = { name: request.name, layers: isEmpty ? layers : [...layers, blob] };
+    return createImage(
+      { ...parts, config: { ...document, parent: imageId } },
+      clients,
+      deps,
+      signal,
+    );
   });
-}
-
-function manifestOf({ config, layers }: Pick<ArchivedImage, 'config' | 'layers'>) {
-  const plain = ({ mediaType, digest, size }: BlobDescriptor) => ({ mediaType, digest, size });
-  const manifestType = mediaTypes.ociManifest;
-  const manifest = { schemaVersion: 2, mediaType: manifestType, config: plain(config) };
-  const text = JSON.stringify({ ...manifest, layers: layers.map(plain) });
-  const manifestBytes = Buffer.from(text);
-  return { manifestBytes, manifestType, manifestDigest: sha256Digest(manifestBytes) };
 }

@@ -22,6 +22,8 @@ import { planNaming } from './naming.ts';
 export interface ImageDetails {
   readonly config: ImageConfig;
   readonly configDigest: string;
+  /** For an index, that of the manifest that this node uses. */
+  readonly manifestDigest: string;
   readonly layers: readonly BlobDescriptor[];
   readonly chainId: string;
   /** The disk usage of each layer. */
@@ -222,6 +224,7 @@ export class ImageStore {
     return {
       config,
       configDigest: document.config.digest,
+      manifestDigest: digest,
       layers: document.layers,
       chainId: chain.at(-1) ?? '',
       layerBytes: await Promise.all(chain.map((key) => this.snapshotBytes(key, layerOptions))),

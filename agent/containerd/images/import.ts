@@ -2,7 +2,14 @@
 
 import type { Clients } from '../connection/connection.ts';
 import { parseImageConfig } from '../registry/image-config.ts';
+import {
+  type BlobDescriptor,
+  describeBlob,
+  mediaTypes,
+  renderManifest,
+} from '../registry/manifest.ts';
 import type { Platform } from '../registry/platform.ts';
+import { sha256Digest } from '../registry/registry.ts';
 import { type ArchivedImage, planArchive } from './archive-plan.ts';
 import { ContentStore } from './content-store.ts';
 import { type ImageStore, targetOf } from './image-store.ts';
@@ -44,6 +51,37 @@ export async function loadImage(
   const target = targetOf(manifestType, digest, size);
   for (const name of names) await deps.store.put(name, target, 'import');
   return names;
+}
+
+export interface NewImage {
+  /** Empty for none. */
+  readonly name: string;
+  /** The configuration document. */
+  readonly config: object;
+  readonly layers: readonly BlobDescriptor[];
+}
+
+/** Makes an image of layers that are in the content store, and returns its id. */
+export async function createImage(
+  { name, config: document, layers }: NewImage,
+  clients: Clients,
+  deps: LoadDeps,
+  signal: AbortSignal,
+): Promise<string> {
+  const configBytes = Buffer.from(JSON.stringify(document));
+  const digest = sha256Digest(configBytes);
+  const write = { ref: `shoal-${digest}`, size: configBytes.length, digest, labels: {} };
+  await new ContentStore(clients).writeBytes(configBytes, write, signal);
+  const config = describeBlob(mediaTypes.ociConfig, write);
+  const manifestBytes = renderManifest(config, layers);
+  const manifest = {
+    manifestBytes,
+    manifestType: mediaTypes.ociManifest,
+    manifestDigest: sha256Digest(manifestBytes),
+  };
+  const names = name === '' ? [] : [name];
+  await loadImage({ names, config, configBytes, layers, ...manifest }, clients, deps, signal);
+  return digest;
 }
 
 /** Returns the loaded names. Errors: invalid_argument (not an archive), data_loss (damaged). */

@@ -15,10 +15,13 @@ export interface LeaseDeps {
   readonly random: Random;
 }
 
+/** Adds an existing blob, and all that it refers to, to a lease. */
+export type Hold = (digest: string) => Promise<unknown>;
+
 /** Runs `action` with clients whose new blobs and snapshots are protected until it ends. */
 export async function withLease<T>(
   deps: LeaseDeps,
-  action: (clients: Clients) => Promise<T>,
+  action: (clients: Clients, hold: Hold) => Promise<T>,
 ): Promise<T> {
   const { leases } = deps.connection.clients;
   const id = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`;
@@ -27,8 +30,13 @@ export async function withLease<T>(
     { id, labels: { 'containerd.io/gc.expire': expires } },
     { deadlineMs: callDeadlineMs },
   );
+  const hold: Hold = (digest) =>
+    leases.addResource(
+      { id, resource: { id: digest, type: 'content' } },
+      { deadlineMs: callDeadlineMs },
+    );
   try {
-    return await action(deps.connection.withLease(id));
+    return await action(deps.connection.withLease(id), hold);
   } finally {
     await leases.delete({ id, sync: false }, { deadlineMs: callDeadlineMs });
   }

@@ -20,6 +20,8 @@ export interface ImageStep {
 export interface ImageConfig extends ImageDefaults {
   readonly platform: Platform;
   readonly createdAt: string;
+  /** The id of the image that this one was made from; empty if the builder did not record it. */
+  readonly parent: string;
   readonly author: string;
   readonly comment: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -49,6 +51,7 @@ export function parseImageConfig(bytes: Uint8Array, what: string): ImageConfig {
       variant: asText(json.variant),
     },
     createdAt: asText(json.created) || createdAtDefault,
+    parent: asText(json.parent),
     author: asText(json.author),
     comment: asText(json.comment),
     labels: asTextMap(config.Labels),

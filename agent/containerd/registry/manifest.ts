@@ -73,7 +73,7 @@ export function parseJson(bytes: Uint8Array, what: string): Json {
   }
 }
 
-function platformOf(value: unknown): Platform {
+export function platformOf(value: unknown): Platform {
   const json = asObject(value);
   return {
     os: asText(json.os),
@@ -115,4 +115,31 @@ export function parseManifest(bytes: Uint8Array, what: string): ManifestDocument
     config: parseDescriptor(json.config, what),
     layers: json.layers.map((entry) => parseDescriptor(entry, what)),
   };
+}
+
+const ociTypes: ReadonlyMap<string, string> = new Map([
+  [mediaTypes.dockerConfig, mediaTypes.ociConfig],
+  [mediaTypes.dockerLayer, mediaTypes.ociLayer],
+  [mediaTypes.dockerLayerGzip, mediaTypes.ociLayerGzip],
+]);
+
+export function describeBlob(
+  mediaType: string,
+  { digest, size }: Pick<BlobDescriptor, 'digest' | 'size'>,
+): BlobDescriptor {
+  return { mediaType, digest, size, annotations: {}, platform: undefined };
+}
+
+/**
+ * Returns an OCI manifest. Its fields have a fixed order, so that the digest is reproducible. Some
+ * tools refuse Docker's media types in it.
+ */
+export function renderManifest(config: BlobDescriptor, layers: readonly BlobDescriptor[]): Buffer {
+  const plain = ({ mediaType, digest, size }: BlobDescriptor): object => ({
+    mediaType: ociTypes.get(mediaType) ?? mediaType,
+    digest,
+    size,
+  });
+  const head = { schemaVersion: 2, mediaType: mediaTypes.ociManifest };
+  return Buffer.from(JSON.stringify({ ...head, config: plain(config), layers: layers.map(plain) }));
 }

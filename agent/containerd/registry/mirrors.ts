@@ -7,16 +7,16 @@ import { isShoalError } from '#lib/errors';
 import type { RegistryAuth } from '../types.ts';
 import { hubDomain, mirrorEndpoint, resolveEndpoint } from './endpoint.ts';
 import type { ImageReference } from './reference.ts';
-import { type BlobPart, type FetchedManifest, type ImageSource, Repository } from './registry.ts';
+import { type BlobPart, type FetchedManifest, Repository, type TaggedSource } from './registry.ts';
 import type { RegistrySettings } from './settings.ts';
 import type { Fetch } from './transport/http.ts';
 
-class MirroredRepository implements ImageSource {
-  readonly #registry: ImageSource;
+class MirroredRepository implements TaggedSource {
+  readonly #registry: TaggedSource;
   /** The mirrors that are not known to be down. */
-  #mirrors: readonly ImageSource[];
+  #mirrors: readonly TaggedSource[];
 
-  constructor(mirrors: readonly ImageSource[], registry: ImageSource) {
+  constructor(mirrors: readonly TaggedSource[], registry: TaggedSource) {
     this.#mirrors = mirrors;
     this.#registry = registry;
   }
@@ -37,8 +37,12 @@ class MirroredRepository implements ImageSource {
     return this.#first(signal, (source) => source.document(digest, signal));
   }
 
+  tags(signal: AbortSignal): Promise<readonly string[]> {
+    return this.#first(signal, (source) => source.tags(signal));
+  }
+
   /** Ignores errors from mirrors and reports only those of the registry itself. */
-  async #first<T>(signal: AbortSignal, ask: (source: ImageSource) => Promise<T>): Promise<T> {
+  async #first<T>(signal: AbortSignal, ask: (source: TaggedSource) => Promise<T>): Promise<T> {
     for (const mirror of this.#mirrors) {
       try {
         return await ask(mirror);
@@ -60,7 +64,7 @@ export function openRepository(
   auth: RegistryAuth | undefined,
   settings: Pick<RegistrySettings, 'insecure' | 'mirrors'>,
   deps: { readonly fetch: Fetch },
-): ImageSource {
+): TaggedSource {
   const { insecure, mirrors } = settings;
   const endpoint = resolveEndpoint(reference.domain, insecure);
   const registry = new Repository(reference, auth, endpoint, deps);

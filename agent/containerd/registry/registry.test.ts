@@ -211,8 +211,8 @@ it('token request: identity token → sent as refresh token, without the passwor
     registry: 'reg.test',
   });
   assert.equal(request.method, 'POST');
-  assert.match(request.body ?? '', /refresh_token=idt/);
-  assert.match(request.body ?? '', /scope=z/);
+  assert.match(String(request.body), /refresh_token=idt/);
+  assert.match(String(request.body), /scope=z/);
   assert.equal(request.headers.authorization, undefined);
 });
 

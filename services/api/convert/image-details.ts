@@ -29,14 +29,14 @@ function configJson({ config, healthcheck, labels, volumes }: ImageInfo) {
   };
 }
 
-export function imageJson({ info, tags, digests }: NamedImage) {
+export function imageJson({ info, tags, digests, parent }: NamedImage) {
   const { config } = info;
   const { variant } = config.platform;
   return {
     Id: info.configDigest,
     RepoTags: tags,
     RepoDigests: digests,
-    Parent: '',
+    Parent: parent?.info.configDigest ?? '',
     Comment: config.comment,
     Created: info.createdAt === '' ? zeroTimeText : info.createdAt,
     DockerVersion: '',
@@ -53,22 +53,28 @@ export function imageJson({ info, tags, digests }: NamedImage) {
 }
 
 /**
- * The steps that built the image, newest first, as `docker history` prints them. Only the last step
- * has an id, which is the image's.
+ * The steps that built the image, newest first, as `docker history` prints them. A step has an id
+ * if it is the last one of the image or of an ancestor on this node.
  */
-export function historyJson({ info, tags }: NamedImage) {
+export function historyJson(image: NamedImage) {
+  const { info } = image;
   const { history, diffIds } = info.config;
   const sizes = [...info.layerBytes];
   // Some builders do not record the steps.
   const blank = { createdAt: info.createdAt, createdBy: '', comment: '', isEmpty: false };
   const steps = history.length === 0 ? diffIds.map(() => blank) : history;
+  const bySteps = new Map<number, NamedImage>();
+  for (let at = image.parent; at !== undefined; at = at.parent) {
+    bySteps.set(at.info.config.history.length, at);
+  }
+  bySteps.set(steps.length, image);
   const oldestFirst = steps.map((step, index) => {
-    const isImage = index === steps.length - 1;
+    const result = bySteps.get(index + 1);
     return {
-      Id: isImage ? info.configDigest : '<missing>',
+      Id: result?.info.configDigest ?? '<missing>',
       Created: parseRfc3339(step.createdAt)?.seconds ?? 0,
       CreatedBy: step.createdBy,
-      Tags: isImage && tags.length > 0 ? tags : null,
+      Tags: orNull(result?.tags ?? []),
       Size: step.isEmpty ? 0 : (sizes.shift() ?? 0),
       Comment: step.comment,
     };

@@ -25,14 +25,19 @@ export function shortImageName(name: string): string {
   return reference === undefined ? name : familiarImageText(reference);
 }
 
-/** The full name under which the runtime keeps the image. Throws `invalid_argument`. */
+/**
+ * The full name under which the runtime keeps the image. `tag` is a tag or digest, and replaces that
+ * of `name`. Throws `invalid_argument`.
+ */
 export function fullImageName(name: string, tag: string): string {
-  const joined = tag === '' ? name : `${name}${tag.includes(':') ? '@' : ':'}${tag}`;
-  const reference = parseImageReference(joined);
-  if (tag !== '' && reference.tag === undefined && reference.digest === undefined) {
+  const reference = parseImageReference(name);
+  if (tag === '') return imageReferenceText(reference);
+  const part = tag.includes(':') ? { digest: tag } : { tag };
+  const joined = parseImageReference(familiarImageText({ ...reference, ...part }));
+  if (joined.tag === undefined && joined.digest === undefined) {
     throw new ShoalError('invalid_argument', `invalid tag format: ${JSON.stringify(tag)}`);
   }
-  return imageReferenceText(reference);
+  return imageReferenceText(joined);
 }
 
 /** The full name for a new tag. Throws `invalid_argument`, also for a digest. */
@@ -54,6 +59,8 @@ export interface NamedImage {
   readonly info: ImageInfo;
   readonly tags: readonly string[];
   readonly digests: readonly string[];
+  /** The image that this one was made from, if it is on this node. */
+  readonly parent?: NamedImage | undefined;
 }
 
 function tagOf(info: ImageInfo): string | undefined {
@@ -82,17 +89,26 @@ export function groupImages(images: readonly ImageInfo[]): readonly NamedImage[]
     if (group === undefined) groups.set(image.configDigest, [image]);
     else group.push(image);
   }
-  return [...groups.values()].flatMap((group) => {
+  // An id is a hash over the parent's id, so parents form no cycle.
+  const named = (id: string): NamedImage | undefined => {
+    const group = groups.get(id) ?? [];
     const [info] = group;
-    if (info === undefined) return [];
-    return [{ info, tags: distinct(group.map(tagOf)), digests: distinct(group.map(digestOf)) }];
-  });
+    if (info === undefined) return undefined;
+    const parent = named(info.config.parent);
+    return {
+      info,
+      tags: distinct(group.map(tagOf)),
+      digests: distinct(group.map(digestOf)),
+      parent,
+    };
+  };
+  return [...groups.keys()].flatMap((id) => named(id) ?? []);
 }
 
-export function imageSummaryJson({ info, tags, digests }: NamedImage) {
+export function imageSummaryJson({ info, tags, digests, parent }: NamedImage) {
   return {
     Id: info.configDigest,
-    ParentId: '',
+    ParentId: parent?.info.configDigest ?? '',
     RepoTags: tags,
     RepoDigests: digests,
     Created: parseRfc3339(info.createdAt)?.seconds ?? 0,

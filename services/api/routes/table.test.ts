@@ -53,7 +53,7 @@ test('unsupported routes: → a reason; a plugin → not found, so that a search
     }
     return 'answered';
   };
-  assert.match(await outcome('GET', '/images/get'), /^unimplemented: images cannot be saved/);
+  assert.match(await outcome('POST', '/plugins/pull'), /^unimplemented: plugins are not/);
   assert.match(
     await outcome('GET', '/plugins/a/b:1/json'),
     /^not_found: plugin "a\/b:1" not found/,

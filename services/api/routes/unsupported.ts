@@ -16,19 +16,10 @@ const noClusterVolumes =
   'cluster volumes are not available yet: use volumes of the nodes or bind mounts';
 const noBuild =
   'images are not built here: build them elsewhere, then "docker pull" or "docker load"';
-const noSave = 'images cannot be saved here: take them from their registry';
 const noPlugins = 'plugins are not available: volumes and networks are built in';
 
 const unsupported: readonly UnsupportedRoute[] = [
   { verb: 'POST', pattern: '/build', why: noBuild },
-  {
-    verb: 'GET',
-    pattern: '/images/search',
-    why: "searching is not available: use the registry's own page",
-  },
-  { verb: 'POST', pattern: '/images/{name*}/push', why: noBuild },
-  { verb: 'GET', pattern: '/images/get', why: noSave },
-  { verb: 'GET', pattern: '/images/{name*}/get', why: noSave },
   { verb: 'PUT', pattern: '/volumes/{name}', why: noClusterVolumes },
   { verb: 'GET', pattern: '/plugins/privileges', why: noPlugins },
   { verb: 'POST', pattern: '/plugins/pull', why: noPlugins },

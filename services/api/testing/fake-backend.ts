@@ -2,6 +2,7 @@
  * A fake daemon for tests of the API server: a cluster of one manager with the real store and
  * control service.
  */
+
 import { NodeContainers } from '#agent/container/containers';
 import type { Requester } from '#agent/container/exec-record';
 import { registrySettings } from '#agent/containerd/registry/settings';
@@ -33,6 +34,7 @@ import type {
   SwarmMembership,
   VolumeInfo,
 } from '../backend.ts';
+import { FakeImageTransfers } from './fake-image-transfers.ts';
 import { FakeRuntime } from './fake-runtime.ts';
 import { FakeStandalone } from './fake-standalone.ts';
 import { fakeVolumes } from './fake-volumes.ts';
@@ -106,6 +108,7 @@ export class FakeBackend implements Backend {
   bridgeAddresses: BridgeAddresses | undefined;
   registrySettings = registrySettings();
   registries: Registries = silentRegistries;
+  imageTransfers = new FakeImageTransfers();
   localRegistry: Backend['localRegistry'] = {
     open: async () => ({ address: '127.0.0.1:1', username: 'shoal', password: 'secret' }),
   };

@@ -8,6 +8,7 @@ import type { Readable } from 'node:stream';
 import { extract, type Header } from 'tar-stream';
 import { ShoalError } from '#lib/errors';
 import { compressionOf, decompress } from '#lib/files/decompress';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { documentBytesMax } from '../../registry/manifest.ts';
 import type { ArchiveFiles, Compression, StoredFile } from '../archive-plan.ts';
 import type { BlobSource, ContentStore } from '../content-store.ts';
@@ -43,8 +44,11 @@ function layerCompression(start: Uint8Array): Compression {
 const looksLikeJson = (start: Uint8Array): boolean =>
   /^\s*[{[]/.test(Buffer.from(start.subarray(0, 64)).toString('latin1'));
 
-/** Stores and hashes one file. If it looks like JSON, its content is returned, too. */
-async function storeFile(
+/**
+ * Stores and hashes one file. `size` is 0 if it is not known. The content of a small file that looks
+ * like JSON is returned, too.
+ */
+export async function storeFile(
   body: AsyncIterable<Uint8Array>,
   size: number,
   ref: string,
@@ -54,14 +58,17 @@ async function storeFile(
   const hash = createHash('sha256');
   const chunks: Uint8Array[] = [];
   let start: Uint8Array | undefined;
+  let read = 0;
   let isDocument = false;
   const tee = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of body) {
       if (start === undefined) {
         start = chunk.subarray(0, 8);
-        isDocument = size <= documentBytesMax && looksLikeJson(chunk);
+        isDocument = size > 0 && size <= documentBytesMax && looksLikeJson(chunk);
       }
       hash.update(chunk);
+      read += chunk.length;
+      countSpentBuffer(chunk);
       if (isDocument) chunks.push(chunk);
       yield chunk;
     }
@@ -70,10 +77,11 @@ async function storeFile(
   const existed = await content.write({ ref, size, digest: '', labels: {} }, open, signal);
   const digest = `sha256:${hash.digest('hex')}`;
   // The blob existed. Writing it again with its digest adds it to our lease.
-  if (existed) await content.write({ ref: `${ref}-again`, size, digest, labels: {} }, open, signal);
+  if (existed)
+    await content.write({ ref: `${ref}-again`, size: read, digest, labels: {} }, open, signal);
   return {
     digest,
-    size,
+    size: read,
     compression: layerCompression(start ?? new Uint8Array(0)),
     bytes: isDocument ? Buffer.concat(chunks) : undefined,
   };
@@ -157,6 +165,7 @@ export async function readArchive(
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new ShoalError('invalid_argument', `the image archive cannot be read: ${why}`, { cause });
   } finally {
+    source?.destroy();
     signal.removeEventListener('abort', stop);
   }
   return collector;

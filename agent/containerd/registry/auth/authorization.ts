@@ -24,6 +24,8 @@ export interface AuthorizationInput {
   readonly scope: string;
   /** The image or registry that error messages name. */
   readonly subject: string;
+  /** `pull` by default. */
+  readonly action?: 'pull' | 'push';
   readonly insecure: boolean;
   readonly registry: string;
   /** Whether to request an identity token, which replaces the password in later logins. */
@@ -51,7 +53,10 @@ export function tokenRequest(challenge: Challenge, input: AuthorizationInput): H
   const { auth, insecure, registry } = input;
   const realm = challenge.parameters.realm ?? '';
   const service = challenge.parameters.service ?? '';
-  const scope = challenge.parameters.scope ?? input.scope;
+  const scopes = new Set((challenge.parameters.scope ?? input.scope).split(' ').filter(Boolean));
+  // The requests of a push share their token, so each token must allow uploads.
+  if (input.action === 'push') scopes.add(input.scope);
+  const scope = [...scopes].join(' ');
   const url = URL.canParse(realm) ? new URL(realm) : undefined;
   if (url?.protocol !== 'https:' && url?.protocol !== 'http:') {
     throw new ShoalError(
@@ -71,7 +76,7 @@ export function tokenRequest(challenge: Challenge, input: AuthorizationInput): H
     return { url: url.href, method: 'POST', headers, body: form.toString(), insecure, registry };
   }
   if (service !== '') url.searchParams.set('service', service);
-  if (scope !== '') url.searchParams.set('scope', scope);
+  for (const each of scopes) url.searchParams.append('scope', each);
   if (input.wantsIdentity === true) {
     url.searchParams.set('offline_token', 'true');
     url.searchParams.set('client_id', clientId);
@@ -83,14 +88,15 @@ export function tokenRequest(challenge: Challenge, input: AuthorizationInput): H
 
 /** Uses the text of Docker's error, because clients look for it. */
 export function accessDeniedError(
-  { auth, subject }: Pick<AuthorizationInput, 'auth' | 'subject'>,
+  { auth, subject, action }: Pick<AuthorizationInput, 'action' | 'auth' | 'subject'>,
   cause?: unknown,
 ): ShoalError {
   const hasCredentials = auth?.username || auth?.identityToken || auth?.registryToken;
   const why = hasCredentials
     ? 'the registry does not accept the given credentials'
     : 'no credentials were given';
-  const message = `${accessDenied} for ${subject}, repository does not exist or may require 'docker login': ${why}`;
+  const start = action === 'push' ? 'push access denied' : accessDenied;
+  const message = `${start} for ${subject}, repository does not exist or may require 'docker login': ${why}`;
   return new ShoalError('unauthenticated', message, { cause });
 }
 

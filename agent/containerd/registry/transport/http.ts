@@ -2,6 +2,7 @@
  * The HTTP client for registries, with proxies, the operator's certificates, timeouts, and
  * redirects that do not send credentials to other hosts.
  */
+import { Readable } from 'node:stream';
 import type { Agent, Dispatcher, ProxyAgent } from 'undici';
 import { ignoreRejection } from '#lib/signal';
 import type { RegistrySettings } from '../settings.ts';
@@ -14,6 +15,8 @@ import { proxyFor } from './proxy.ts';
 const connectWaitMsMax = 10_000;
 /** A registry that has not answered by then counts as down, so that a deployment does not hang. */
 const answerWaitMsMax = 15_000;
+/** A registry verifies and moves an upload before it answers. */
+const uploadWaitMsMax = 300_000;
 /** The longest pause within a response body. */
 const bodyPauseMsMax = 30_000;
 /** Requests of a pull follow each other quickly, so connections are kept only for this long. */
@@ -29,9 +32,10 @@ const lookupsMax = 2;
 
 export interface HttpRequest {
   readonly url: string;
-  readonly method?: 'GET' | 'HEAD' | 'POST';
+  readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT';
   readonly headers: Readonly<Record<string, string>>;
-  readonly body?: string;
+  /** A function opens a stream, again for each redirect. */
+  readonly body?: string | Uint8Array | (() => AsyncIterable<Uint8Array>);
   /** Whether to accept any certificate. */
   readonly insecure: boolean;
   /** The registry's name in image names. Its certificates apply, even if `url` has another host. */
@@ -121,9 +125,12 @@ export class RegistryClient {
         dispatcher,
         method: request.method ?? 'GET',
         headers: { 'user-agent': 'shoal', ...request.headers },
-        body: request.body ?? null,
+        body:
+          typeof request.body === 'function'
+            ? Readable.from(request.body(), { objectMode: false })
+            : (request.body ?? null),
         signal,
-        headersTimeout: answerWaitMsMax,
+        headersTimeout: request.method === 'PUT' ? uploadWaitMsMax : answerWaitMsMax,
         bodyTimeout: bodyPauseMsMax,
       });
       return {

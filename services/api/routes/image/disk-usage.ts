@@ -4,6 +4,7 @@
  */
 import { chainIds } from '#agent/containerd/images/layers';
 import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
+import { ShoalError } from '#lib/errors';
 import type { Backend } from '../../backend.ts';
 import { containerSummaryJson } from '../../convert/container.ts';
 import { groupImages, imageSummaryJson, type NamedImage } from '../../convert/image.ts';
@@ -13,6 +14,7 @@ import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { localNetworkIds } from '../network/local.ts';
 import { volumeBytes, volumeJson, volumeUsers } from '../node/volumes.ts';
+import { containersByImage, imageIdOf } from './users.ts';
 
 /** Sizes of a container. This reads all its files, so it is only for clients that ask for it. */
 export async function sizesJson(
@@ -50,21 +52,33 @@ export function layerUsage(images: readonly NamedImage[]) {
   };
 }
 
-async function usage({ backend, clock }: RouteDeps, { signal }: ApiRequest): Promise<Answer> {
+const objectTypes = ['container', 'image', 'volume', 'build-cache'];
+
+/** Clients leave out the types that they do not need, because counting files takes long. */
+function wantedTypes(request: ApiRequest): ReadonlySet<string> {
+  const types = request.texts('type');
+  const unknown = types.find((type) => !objectTypes.includes(type));
+  if (unknown === undefined) return new Set(types.length === 0 ? objectTypes : types);
+  const message = `unknown object type: ${unknown}: want one of ${objectTypes.join(', ')}`;
+  throw new ShoalError('invalid_argument', message);
+}
+
+async function usage({ backend, clock }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { signal } = request;
+  const types = wantedTypes(request);
   const [info, containers, volumes] = await Promise.all([
     backend.runtime.images.list(),
     backend.runtime.containers.list(),
-    backend.volumes(),
+    types.has('volume') ? backend.volumes() : [],
   ]);
-  const images = groupImages(info);
+  const images = types.has('image') ? groupImages(info) : [];
   const layers = layerUsage(images);
-  const byName = new Map(info.map((image) => [image.name, image]));
-  const users = (id: string): number =>
-    containers.filter(({ image }) => byName.get(image)?.configDigest === id).length;
+  const byId = new Map(info.map((image) => [image.configDigest, image]));
+  const users = containersByImage(containers, info);
   const localIds = localNetworkIds(backend);
   const Containers: object[] = [];
-  for (const container of containers) {
-    const image = byName.get(container.image);
+  for (const container of types.has('container') ? containers : []) {
+    const image = byId.get(imageIdOf(container, info));
     const agentStatus = backend.agentStatus(container.id);
     Containers.push({
       ...containerSummaryJson(container, image, clock.now(), agentStatus, localIds),
@@ -76,8 +90,10 @@ async function usage({ backend, clock }: RouteDeps, { signal }: ApiRequest): Pro
     LayersSize: layers.total,
     Images: images.map((image) => ({
       ...imageSummaryJson(image),
+      // Clients before API 1.44 compute the reclaimable space from this.
+      VirtualSize: image.info.sizeBytes,
       SharedSize: layers.shared(image),
-      Containers: users(image.info.configDigest),
+      Containers: users.get(image.info.configDigest)?.length ?? 0,
     })),
     Containers,
     Volumes: await Promise.all(

@@ -1,10 +1,13 @@
 /** Finds a local image by name, digest, id or id prefix. */
+import { isTagged, repositoryOf } from '#agent/containerd/images/match';
+import { platformOf } from '#agent/containerd/registry/manifest';
 import { isImageFor, parsePlatform, platformText } from '#agent/containerd/registry/platform';
 import type { ImageInfo } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { imageReferenceText } from '#proto/model/image-reference';
 import type { Backend } from '../../backend.ts';
 import { groupImages, imageReferenceOf, type NamedImage } from '../../convert/image.ts';
+import type { ApiRequest } from '../../http/request.ts';
 
 /**
  * Undefined if the image is not on this node. Names come first: `cafe` may be a name and an id
@@ -46,7 +49,27 @@ export async function checkPlatform(
 /** The image with all its names. */
 export async function withNames(backend: Backend, info: ImageInfo): Promise<NamedImage> {
   const all = await backend.runtime.images.list();
-  const same = all.filter(({ configDigest }) => configDigest === info.configDigest);
-  const [group] = groupImages(same.length === 0 ? [info] : same);
+  const group = groupImages(all).find((image) => image.info.configDigest === info.configDigest);
   return group ?? { info, tags: [], digests: [] };
+}
+
+/** All tags of a repository on this node. Empty unless `name` is a bare repository. */
+export async function tagsOfRepository(
+  backend: Backend,
+  name: string,
+): Promise<readonly ImageInfo[]> {
+  const reference = imageReferenceOf(name);
+  if (reference === undefined || (reference.tag ?? reference.digest) !== undefined) return [];
+  const all = await backend.runtime.images.list();
+  return all.filter((image) => isTagged(image) && repositoryOf(image.name) === repositoryOf(name));
+}
+
+/** The platform of a push or save, which is sent as JSON. Empty if there is none. */
+export function platformParam(request: ApiRequest): string {
+  try {
+    return platformText(platformOf(JSON.parse(request.text('platform') || '{}')));
+  } catch (cause) {
+    const want = 'want JSON such as {"os":"linux","architecture":"arm64"}';
+    throw new ShoalError('invalid_argument', `invalid platform: ${want}`, { cause });
+  }
 }

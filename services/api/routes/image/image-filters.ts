@@ -17,17 +17,33 @@ function globExpression(pattern: string): (name: string) => boolean {
   return linearPattern(`^${source}$`, 'filter reference');
 }
 
-/** A pattern without a tag matches every tag. */
-function matchesReference(image: NamedImage, matches: (name: string) => boolean): boolean {
-  return [...image.tags, ...image.digests].some((name) => {
-    const at = name.indexOf('@');
-    const untagged = at >= 0 ? name.slice(0, at) : name.slice(0, name.lastIndexOf(':'));
-    return matches(name) || matches(untagged);
-  });
+/**
+ * The images that have a name like one of the patterns, with only these names. A pattern without a
+ * tag matches every tag.
+ */
+export function withMatchingNames(
+  images: readonly NamedImage[],
+  patterns: readonly string[],
+): readonly NamedImage[] {
+  if (patterns.length === 0) return images;
+  const tests = patterns.map(globExpression);
+  const isWanted = (name: string): boolean => {
+    const repository = name.slice(0, name.lastIndexOf(name.includes('@') ? '@' : ':'));
+    return tests.some((matches) => matches(name) || matches(repository));
+  };
+  return images
+    .map((image) => ({
+      ...image,
+      tags: image.tags.filter(isWanted),
+      digests: image.digests.filter(isWanted),
+    }))
+    .filter(({ tags, digests }) => tags.length + digests.length > 0);
 }
 
-const createdMs = ({ createdAt }: ImageInfo): number =>
-  (parseRfc3339(createdAt)?.seconds ?? 0) * 1000;
+function createdMs({ createdAt }: ImageInfo): number {
+  const { seconds = 0, nanos = 0 } = parseRfc3339(createdAt) ?? {};
+  return seconds * 1000 + nanos / 1e6;
+}
 
 /**
  * Combines the filters into one test. Throws `not_found` if an image that a filter names does not
@@ -45,7 +61,6 @@ export async function imageFilter(
   const before = await timesOf('before');
   const since = await timesOf('since');
   const until = filters.get('until').map((text) => parseUntil(text, clock.now()));
-  const references = filters.get('reference').map(globExpression);
   return (image) => {
     const { info, tags } = image;
     const atMs = createdMs(info);
@@ -54,8 +69,7 @@ export async function imageFilter(
       filters.allowsLabels(info.labels) &&
       !(filters.has('label!') && filters.allowsLabels(info.labels, 'label!')) &&
       [...before, ...until].every((limitMs) => atMs < limitMs) &&
-      since.every((limitMs) => atMs > limitMs) &&
-      (references.length === 0 || references.some((matches) => matchesReference(image, matches)))
+      since.every((limitMs) => atMs > limitMs)
     );
   };
 }

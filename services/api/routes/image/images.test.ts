@@ -57,7 +57,7 @@ describe('images', () => {
       [{ before: ['middle:1'] }, ['old:1']],
       [{ since: ['middle:1'] }, ['new:1']],
       [{ since: ['old:1'], before: ['new:1'] }, ['middle:1']],
-      [{ until: ['24h'] }, ['old:1', 'middle:1']],
+      [{ until: ['24h'] }, ['middle:1', 'old:1']],
       [{ until: ['2025-03-01T00:00:00Z'] }, ['old:1']],
     ];
     for (const [wanted, names] of cases) {
@@ -341,10 +341,10 @@ describe('images', () => {
     });
   });
 
-  test('pull: no name, malformed name, malformed credentials → 501, 400, 400', async () => {
+  test('pull: no name, malformed name, malformed credentials → 400', async () => {
     const call = (query: string, headers = {}) =>
       harness.call('POST', `/images/create?${query}`, { headers });
-    assert.equal((await call('fromSrc=-')).status, 501);
+    assert.equal((await call('')).status, 400);
     assert.equal((await call('fromImage=UPPER')).status, 400);
     const broken = await call('fromImage=alpine', { 'x-registry-auth': 'bm8' });
     assert.equal(broken.status, 400);

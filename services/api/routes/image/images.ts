@@ -1,67 +1,39 @@
-/**
- * `/images`: lists, inspects, loads and removes the images of this node. See pull.ts for pulling.
- */
-import { isShoalError } from '#lib/errors';
-import { groupImages, imageSummaryJson, newTagName, shortImageName } from '../../convert/image.ts';
+/** `/images`: the routes for the images of this node; lists, inspects and tags them. */
+import { groupImages, imageSummaryJson, newTagName } from '../../convert/image.ts';
 import { historyJson, imageJson } from '../../convert/image-details.ts';
-import { type Answer, empty, json, jsonLine, stream } from '../../http/answer.ts';
+import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
+import { importFiles, load, save } from './archives.ts';
+import { layerUsage } from './disk-usage.ts';
 import { emitImageEvent } from './events.ts';
 import { requireImage, withNames } from './find-image.ts';
-import { imageFilter } from './image-filters.ts';
-import { errorLine, pull } from './pull.ts';
+import { imageFilter, withMatchingNames } from './image-filters.ts';
+import { pull } from './pull.ts';
+import { push } from './push.ts';
 import { prune, remove } from './remove.ts';
+import { search } from './search.ts';
 
 const filterKeys = ['before', 'dangling', 'label', 'label!', 'reference', 'since', 'until'];
 
 async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(filterKeys);
+  // Clients before API 1.41 send a name as a parameter of its own.
+  const patterns = [...filters.get('reference'), ...request.texts('filter').filter(Boolean)];
   const isChosen = await imageFilter(deps, filters, filters.flag('dangling'));
   const images = groupImages(await deps.backend.runtime.images.list());
-  return json(images.filter(isChosen).map(imageSummaryJson));
+  const layers = request.flag('shared-size') ? layerUsage(images) : undefined;
+  const summaries = withMatchingNames(images.filter(isChosen), patterns).map((image) => ({
+    ...imageSummaryJson(image),
+    SharedSize: layers?.shared(image) ?? -1,
+  }));
+  return json(summaries.sort((a, b) => b.Created - a.Created));
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const info = await requireImage(backend, request.param('name'));
   return json(imageJson(await withNames(backend, info)));
-}
-
-/** Reports an invalid archive in a line of the answer, where Docker's clients look for errors. */
-async function load(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  try {
-    return stream(linesOf(await loadArchive(deps, request)));
-  } catch (error) {
-    if (!isShoalError(error) || request.signal.aborted) throw error;
-    return stream(linesOf([errorLine(error.message)]));
-  }
-}
-
-async function loadArchive(
-  { backend, events }: RouteDeps,
-  request: ApiRequest,
-): Promise<readonly string[]> {
-  const names = await backend.runtime.images.importArchive(request.body, request.signal);
-  for (const name of names) {
-    const info = await backend.runtime.images.find(name);
-    events.emit({
-      type: 'image',
-      action: 'load',
-      id: info?.configDigest ?? name,
-      attributes: { name: shortImageName(name) },
-      scope: 'local',
-    });
-  }
-  // Quiet clients get these lines, too: they only opt out of progress, and there is none here.
-  return names.map((name) => {
-    const what = name.startsWith('sha256:') ? 'Loaded image ID' : 'Loaded image';
-    return jsonLine({ stream: `${what}: ${shortImageName(name)}\n` });
-  });
-}
-
-async function* linesOf(lines: readonly string[]): AsyncGenerator<string> {
-  yield* lines;
 }
 
 async function tag(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -88,7 +60,23 @@ export function imageRoutes(deps: RouteDeps): readonly Route[] {
       handle: () => json({ CachesDeleted: null, SpaceReclaimed: 0 }),
     },
     { verb: 'POST', pattern: '/images/load', handle: (request) => load(deps, request) },
-    { verb: 'POST', pattern: '/images/create', handle: (request) => pull(deps, request) },
+    {
+      verb: 'POST',
+      pattern: '/images/create',
+      handle: (request) => (request.text('fromImage') === '' ? importFiles : pull)(deps, request),
+    },
+    { verb: 'GET', pattern: '/images/search', handle: (request) => search(deps, request) },
+    {
+      verb: 'GET',
+      pattern: '/images/get',
+      handle: (request) => save(deps, request, request.texts('names')),
+    },
+    {
+      verb: 'GET',
+      pattern: '/images/{name*}/get',
+      handle: (request) => save(deps, request, [request.param('name')]),
+    },
+    { verb: 'POST', pattern: '/images/{name*}/push', handle: (request) => push(deps, request) },
     {
       verb: 'GET',
       pattern: '/images/{name*}/json',

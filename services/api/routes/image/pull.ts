@@ -1,146 +1,70 @@
-/**
- * Pulls an image and reports progress as JSON lines. An error before the first line is a plain HTTP
- * error. Later errors are lines, because the status has been sent.
- */
+/** `docker pull`: pulls one image, or all tags of a repository. */
 import { accessDenied } from '#agent/containerd/registry/auth/authorization';
-import type { ImageInfo, PullProgress } from '#agent/containerd/types';
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { Wakeup } from '#lib/signal';
 import { parseImageReference } from '#proto/model/image-reference';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
-import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import { type Answer, jsonLine } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { progressPeriodMs } from '../../limits.ts';
 import type { RouteDeps } from '../deps.ts';
 import { registryAuth } from '../registry-auth.ts';
+import { emitImageEvent } from './events.ts';
 import { findImage } from './find-image.ts';
+import { progressAnswer, withProgress } from './progress.ts';
 
-/** Holds the newest progress of each layer until the client reads it. */
-class ProgressBuffer {
-  readonly #clock: Clock;
-  readonly #waiting = new Map<string, PullProgress>();
-  readonly #shown = new Map<string, { status: string; atMs: number }>();
-  readonly wakeup = new Wakeup();
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  post(progress: PullProgress): void {
-    const shown = this.#shown.get(progress.id);
-    const nowMs = this.#clock.monotonic();
-    const shownRecently =
-      shown?.status === progress.status && nowMs - shown.atMs < progressPeriodMs;
-    if (shownRecently && progress.current !== progress.total) return;
-    this.#shown.set(progress.id, { status: progress.status, atMs: nowMs });
-    this.#waiting.set(progress.id, progress);
-    this.wakeup.signal();
-  }
-
-  /** Whether there is progress that the client has not read. */
-  get pending(): boolean {
-    return this.#waiting.size > 0;
-  }
-
-  take(): readonly PullProgress[] {
-    const taken = [...this.#waiting.values()];
-    this.#waiting.clear();
-    return taken;
-  }
-}
-
-function progressLine({ id, status, current, total }: PullProgress): string {
-  const detail = {
-    ...(current === undefined ? {} : { current }),
-    ...(total === undefined ? {} : { total }),
-  };
-  return jsonLine({ status, progressDetail: detail, id });
-}
-
-/** An error after the status has been sent. */
-export function errorLine(message: string): string {
-  return jsonLine({ errorDetail: { message }, error: message });
-}
-
-type Outcome = { readonly image: ImageInfo } | { readonly error: unknown };
-
-interface ActivePull {
-  readonly name: string;
-  readonly progress: ProgressBuffer;
-  readonly before: ImageInfo | undefined;
-  /** Never rejects. */
-  readonly done: Promise<Outcome>;
-  outcome: Outcome | undefined;
-}
-
-async function* progressLines(active: ActivePull, signal: AbortSignal): AsyncGenerator<string> {
-  const reference = parseImageReference(active.name);
-  const id = reference.tag ?? reference.digest ?? '';
-  yield jsonLine({ status: `Pulling from ${reference.path}`, id });
-  for (;;) {
-    for (const progress of active.progress.take()) yield progressLine(progress);
-    if (active.outcome !== undefined && !active.progress.pending) break;
-    await active.progress.wakeup.wait(signal);
-    if (signal.aborted) return;
-  }
-  const outcome = active.outcome;
-  if ('error' in outcome) {
-    const { error } = outcome;
-    const message = isShoalError(error) ? error.message : explain(error);
-    yield errorLine(message);
-    return;
-  }
-  const { digest } = outcome.image;
-  if (digest !== '') yield jsonLine({ status: `Digest: ${digest}` });
-  const same = active.before?.configDigest === outcome.image.configDigest;
-  const what = same ? 'Image is up to date' : 'Downloaded newer image';
-  yield jsonLine({ status: `Status: ${what} for ${shortImageName(active.name)}` });
-}
-
-function settle(active: ActivePull, outcome: Outcome): Outcome {
-  active.outcome = outcome;
-  active.progress.wakeup.signal();
-  return outcome;
-}
-
-function startPull(
-  { backend, clock, events }: RouteDeps,
+/** Returns whether the name refers to another image than before. */
+async function* pullOne(
+  deps: RouteDeps,
   request: ApiRequest,
   name: string,
-  before: ImageInfo | undefined,
-): ActivePull {
-  const buffer = new ProgressBuffer(clock);
+): AsyncGenerator<string, boolean> {
+  const { backend, clock } = deps;
   const { signal } = request;
   const platform = request.text('platform');
-  const pulling = backend.runtime.images.pull(
-    name,
-    registryAuth(request),
-    signal,
-    (progress) => buffer.post(progress),
-    platform === '' ? {} : { platform },
+  const options = platform === '' ? {} : { platform };
+  const before = await findImage(backend, name);
+  const progress = withProgress(clock, signal, (onProgress) =>
+    backend.runtime.images.pull(name, registryAuth(request), signal, onProgress, options),
   );
-  const active: ActivePull = {
-    name,
-    progress: buffer,
-    before,
-    outcome: undefined,
-    done: pulling.then(
-      (image) => {
-        const id = shortImageName(name);
-        events.emit({
-          type: 'image',
-          action: 'pull',
-          id,
-          attributes: { name: id },
-          scope: 'local',
-        });
-        return settle(active, { image });
-      },
-      (error: unknown) => settle(active, { error }),
-    ),
-  };
-  return active;
+  // Until there is progress, an error can still be sent with its own HTTP status.
+  let step = await progress.next();
+  const { path, tag, digest } = parseImageReference(name);
+  yield jsonLine({ status: `Pulling from ${path}`, id: tag ?? digest ?? '' });
+  for (; !step.done; step = await progress.next()) yield step.value;
+  const image = step.value;
+  emitImageEvent(deps, 'pull', shortImageName(name), name, image.labels);
+  if (image.digest !== '') yield jsonLine({ status: `Digest: ${image.digest}` });
+  return before?.configDigest !== image.configDigest;
+}
+
+/** Without a list of tags this is `latest`, whose pull tells whether the repository exists. */
+async function allNames(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  repository: string,
+): Promise<readonly string[]> {
+  let tags: readonly string[] = [];
+  try {
+    tags = await backend.imageTransfers.tags(repository, registryAuth(request), request.signal);
+  } catch (error) {
+    if (!isShoalError(error, 'not_found')) throw error;
+  }
+  return (tags.length === 0 ? ['latest'] : tags).map((tag) => fullImageName(repository, tag));
+}
+
+async function* pullLines(
+  deps: RouteDeps,
+  request: ApiRequest,
+  name: string,
+): AsyncGenerator<string, void> {
+  const image = request.text('fromImage');
+  const { tag, digest } = parseImageReference(image);
+  const isAll = (tag ?? digest ?? request.text('tag')) === '';
+  let isNewer = false;
+  for (const each of isAll ? await allNames(deps, request, image) : [name]) {
+    if (yield* pullOne(deps, request, each)) isNewer = true;
+  }
+  const what = isNewer ? 'Downloaded newer image' : 'Image is up to date';
+  yield jsonLine({ status: `Status: ${what} for ${shortImageName(isAll ? image : name)}` });
 }
 
 /**
@@ -158,26 +82,12 @@ function withoutChallenge(error: unknown, name: string): unknown {
 }
 
 export async function pull(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const image = request.text('fromImage');
-  if (image === '') {
-    throw new ShoalError(
-      'unimplemented',
-      'importing an image from a plain file system is not available: use "docker load" with an ' +
-        'archive made by "docker save", or pull with fromImage',
-    );
+  const name = fullImageName(request.text('fromImage'), request.text('tag'));
+  try {
+    return await progressAnswer(pullLines(deps, request, name));
+  } catch (cause) {
+    if (isShoalError(cause) || request.signal.aborted) throw withoutChallenge(cause, name);
+    const message = `pulling ${shortImageName(name)} failed: ${explain(cause)}`;
+    throw new ShoalError('internal', message, { cause });
   }
-  const name = fullImageName(image, request.text('tag'));
-  const before = await findImage(deps.backend, name);
-  const active = startPull(deps, request, name, before);
-  // Until there is progress, an error can still be sent with its own HTTP status.
-  await Promise.race([active.done, active.progress.wakeup.wait(request.signal)]);
-  if (!active.progress.pending && active.outcome !== undefined && 'error' in active.outcome) {
-    const error = withoutChallenge(active.outcome.error, name);
-    throw isShoalError(error) || request.signal.aborted
-      ? error
-      : new ShoalError('internal', `pulling ${shortImageName(name)} failed: ${explain(error)}`, {
-          cause: error,
-        });
-  }
-  return stream(progressLines(active, request.signal));
 }

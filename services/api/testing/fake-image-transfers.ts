@@ -1,0 +1,40 @@
+/** Image transfers that only record what was asked. */
+
+import { text } from 'node:stream/consumers';
+import type { ImportRequest } from '#agent/containerd/images/transfer/import-files';
+import type { PushedImage } from '#agent/containerd/images/transfer/push';
+import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
+import type { SearchResult } from '#agent/containerd/registry/search';
+
+export class FakeImageTransfers implements ImageTransfers {
+  readonly pushes: string[] = [];
+  readonly imports: (ImportRequest & { readonly files: string })[] = [];
+  remoteTags: readonly string[] = [];
+  searchResults: readonly SearchResult[] = [];
+
+  async push(name: string): Promise<PushedImage> {
+    this.pushes.push(name);
+    return { digest: 'sha256:pushed', size: 7 };
+  }
+
+  async *save(references: readonly string[]): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(references.join(' '));
+  }
+
+  async importFiles(archive: AsyncIterable<Uint8Array>, request: ImportRequest): Promise<string> {
+    this.imports.push({ ...request, files: await text(archive) });
+    return 'sha256:imported';
+  }
+
+  async *download(url: string): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(url);
+  }
+
+  async tags(): Promise<readonly string[]> {
+    return this.remoteTags;
+  }
+
+  async search(): Promise<readonly SearchResult[]> {
+    return this.searchResults;
+  }
+}
