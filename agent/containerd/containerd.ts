@@ -311,6 +311,7 @@ function containersOptionsOf(
     execFolder: join(dataRoot, 'exec-output'),
     pipeFolder: join(execRoot, 'process-pipes'),
     rootMountPoint: join(execRoot, 'container-files'),
+    sharedMemoryFolder: join(execRoot, 'shared-memory'),
     startsMax: options.startsMax ?? startsMaxDefault,
     execsMax: execsMaxDefault,
   };

@@ -74,7 +74,14 @@ export interface Ulimit {
   readonly hard: number;
 }
 
-/** Zero means "no limit" everywhere. */
+/** A limit for one block device: a weight, or bytes or operations per second. */
+export interface DiskLimit {
+  readonly path: string;
+  readonly kind: 'weight' | 'readBytes' | 'writeBytes' | 'reads' | 'writes';
+  readonly value: number;
+}
+
+/** Zero means "no limit" unless a field says otherwise. */
 export interface ResourceRequest {
   readonly nanoCpus: number;
   readonly memoryBytes: number;
@@ -87,6 +94,17 @@ export interface ResourceRequest {
   readonly cpusetCpus?: string;
   /** Memory that the kernel tries to leave to the container when memory is short. */
   readonly memoryReservationBytes?: number;
+  /** The NUMA nodes whose memory the container may use, in the form of `cpusetCpus`. */
+  readonly cpusetMems?: string;
+  /** From 0, which avoids swapping, to 100; absent for the node's value. */
+  readonly swappiness?: number;
+  readonly isOomKillDisabled?: boolean;
+  /** Real-time processes may run for `realtimeRuntimeUs` in each period. */
+  readonly realtimePeriodUs?: number;
+  readonly realtimeRuntimeUs?: number;
+  /** The weight relative to other containers when disks are busy: 10 to 1,000. */
+  readonly ioWeight?: number;
+  readonly disks?: readonly DiskLimit[];
 }
 
 export interface ContainerRequest extends NodeAccess {
@@ -434,6 +452,7 @@ export interface RuntimeFeatures {
   /** The available cgroup controllers: `memory`, `cpu`, `pids` and so on. */
   readonly controllers: ReadonlySet<string>;
   readonly hasSwapLimit: boolean;
+  readonly hasIoWeight: boolean;
   readonly hasSeccomp: boolean;
   readonly hasAppArmor: boolean;
   /** Problems that the operator should know of. */

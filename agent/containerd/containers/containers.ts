@@ -13,6 +13,9 @@ import { commitContainer } from '../images/commit.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from '../process.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
+import { cdiDirectories } from '../run-spec/cdi.ts';
+import { SharedMemory } from '../run-spec/shared-memory.ts';
+import { storeRunSpec } from '../run-spec/store.ts';
 import type {
   AttachOptions,
   CommitRequest,
@@ -52,6 +55,7 @@ export class ContainerdContainers implements Containers {
   readonly #processes: ExecProcesses;
   readonly #control: TaskControl;
   readonly #roots: ContainerRoots;
+  readonly #sharedMemory: SharedMemory;
   readonly #snapshotter: string;
   /** A starting container keeps a processor busy: more at once would only delay each of them. */
   readonly #starts: Limiter;
@@ -70,9 +74,27 @@ export class ContainerdContainers implements Containers {
     this.#deps = deps;
     this.#snapshotter = options.snapshotter;
     this.#records = new RecordStore(deps.connection);
-    this.#exits = new ExitWatcher(deps, this.#records, onExit, signal);
+    const sharedMemory = new SharedMemory(options.sharedMemoryFolder);
+    this.#sharedMemory = sharedMemory;
+    const handleExit = (id: string, exit: ExitStatus): void => {
+      sharedMemory.release(id).catch((error: unknown) => {
+        deps.logger.warn('cannot release shared memory', { id, reason: explain(error) });
+      });
+      onExit(id, exit);
+    };
+    this.#exits = new ExitWatcher(deps, this.#records, handleExit, signal);
     this.#creation = new Creator(options, deps, this.#records);
-    this.#start = new Starter(deps, this.#records, this.#exits);
+    const runDeps = {
+      ...deps,
+      cdiDirectories,
+      sharedMemory,
+      inspect: (id: string) => this.inspect(id),
+    };
+    this.#start = new Starter(
+      { ...deps, storeRunSpec: (request) => storeRunSpec(request, runDeps) },
+      this.#records,
+      this.#exits,
+    );
     this.#ending = new Stopper(options, deps, this.#records, this.#exits);
     this.#exec = new ExecRunner(options, deps);
     this.#processes = new ExecProcesses(
@@ -121,6 +143,7 @@ export class ContainerdContainers implements Containers {
 
   async remove(id: string, keptLogMs = 0): Promise<void> {
     await this.#removals.run(() => this.#ending.remove(id, keptLogMs));
+    await this.#sharedMemory.release(id);
     this.#mounts.delete(id);
   }
 

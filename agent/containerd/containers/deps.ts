@@ -25,6 +25,8 @@ export interface ContainersOptions {
   readonly pipeFolder: string;
   /** A directory for private mounts of the files of containers. */
   readonly rootMountPoint: string;
+  /** The directory for the /dev/shm that containers share. */
+  readonly sharedMemoryFolder: string;
   /** Limit of concurrent starts, and also of concurrent removals. */
   readonly startsMax: number;
   /** Limit of concurrent exec commands, such as health checks. */

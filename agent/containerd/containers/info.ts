@@ -28,6 +28,7 @@ export function containerInfo(record: ContainerRecord, task: Process | undefined
     name: request.name,
     labels: request.labels,
     image: request.image,
+    ...(record.imageId ? { imageId: record.imageId } : {}),
     state,
     pid: isAlive ? (task?.pid ?? 0) : 0,
     createdAt: record.createdAt,

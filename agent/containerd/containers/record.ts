@@ -31,6 +31,7 @@ export interface StoredRecord {
 
 /** The record together with the state from its labels. */
 export interface ContainerRecord extends StoredRecord {
+  readonly imageId?: string | undefined;
   readonly createdAt: string;
   readonly startedAt: string | undefined;
   readonly exit: ExitStatus | undefined;
@@ -56,6 +57,7 @@ export function parseRecord(container: Container): ContainerRecord | undefined {
     return {
       ...record,
       request: { ...record.request, name },
+      imageId: container.labels[imageLabel],
       createdAt: isoTime(container.createdAt) ?? new Date(0).toISOString(),
       startedAt: container.labels[startedLabel] || undefined,
       exit: exit ? (JSON.parse(exit) as ExitStatus) : undefined,

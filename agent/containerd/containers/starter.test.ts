@@ -113,7 +113,7 @@ async function withFixture(
   const records = new RecordStore(deps.connection);
   const stopping = new AbortController();
   const exits = new ExitWatcher(deps, records, () => {}, stopping.signal);
-  const starter = new Starter(deps, records, exits);
+  const starter = new Starter({ ...deps, storeRunSpec: async () => {} }, records, exits);
   // Recording an exit reads real files, so the timeouts of `stop` must not fire meanwhile.
   const stoppedClock = { ...instantClock, schedule: () => ({ cancel: () => {} }) };
   const stopper = new Stopper(

@@ -10,6 +10,7 @@ import type { Mount } from '#proto/gen/containerd/types';
 import { noLogDriver } from '#proto/model/logging/log-driver';
 import { stdinPath } from '../logs/container-log.ts';
 import { isFifo } from '../processes/fifo.ts';
+import { needsRunSpec } from '../run-spec/run-spec.ts';
 import type { ContainerRequest } from '../types.ts';
 import type { ContainersDeps } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
@@ -56,12 +57,16 @@ function usesPipes({ tty, openStdin, isRestartable }: ContainerRequest, hasClien
   return hasClients || (tty && (openStdin || isRestartable === true));
 }
 
+export interface StarterDeps extends ContainersDeps {
+  storeRunSpec(request: ContainerRequest): Promise<void>;
+}
+
 export class Starter {
-  readonly #deps: ContainersDeps;
+  readonly #deps: StarterDeps;
   readonly #records: RecordStore;
   readonly #exits: ExitWatcher;
 
-  constructor(deps: ContainersDeps, records: RecordStore, exits: ExitWatcher) {
+  constructor(deps: StarterDeps, records: RecordStore, exits: ExitWatcher) {
     this.#deps = deps;
     this.#records = records;
     this.#exits = exits;
@@ -83,15 +88,14 @@ export class Starter {
   async #start(id: string, mounts: () => Promise<readonly Mount[]>): Promise<{ pid: number }> {
     const record = await this.#records.get(id);
     const isRepeatable = record.request.isRestartable === true || record.exit?.isUnknown === true;
-    const { forwarders } = this.#deps;
     if (record.exit !== undefined && isRepeatable) {
-      await forwarders.requireSocket(record.request.log);
+      await this.#prepare(record);
       await this.#recreateTask(record, mounts);
     } else if (record.exit !== undefined || record.startedAt !== undefined) {
       const running = await this.#findStarted(record);
       if (running !== undefined) return running;
     } else {
-      await forwarders.requireSocket(record.request.log);
+      await this.#prepare(record);
       // There may have been runs before a failed start: continue their log.
       if (record.request.isRestartable === true) await this.#deps.logs.reopen(id);
       await this.#createMarkedTask(record, mounts);
@@ -106,6 +110,15 @@ export class Starter {
       if (!isUncertain(error)) await this.#exits.deleteTask(id);
       throw explainFailure(record, error);
     }
+  }
+
+  /** A failure here leaves the state of the container as it is. */
+  async #prepare({ request, exit }: ContainerRecord): Promise<void> {
+    await this.#deps.forwarders.requireSocket(request.log);
+    if (!needsRunSpec(request)) return;
+    // The end of the previous run releases its shared memory.
+    if (exit !== undefined) await this.#exits.settled(request.id);
+    await this.#records.changing(request.id, this.#deps.storeRunSpec(request));
   }
 
   /** Meanwhile there is a start mark but no task, which must not count as a lost container. */

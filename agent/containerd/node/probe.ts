@@ -1,6 +1,7 @@
 /** Detects, once at startup, what this node offers containers: kernel features, limits, an init. */
 import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { capabilityNames } from '#proto/model/kernel/names';
 import {
   type CgroupMounts,
   mountOf,
@@ -105,6 +106,24 @@ async function hasSwapLimit(root: string, mounts: CgroupMounts): Promise<boolean
   return exists(join(folder, own, 'memory.swap.max'));
 }
 
+/** Whether a hierarchy of cgroup v1 has one of these files. */
+async function hasV1File(
+  root: string,
+  mount: string | undefined,
+  names: readonly string[],
+): Promise<boolean> {
+  if (mount === undefined) return false;
+  return (await Promise.all(names.map((name) => exists(join(root, mount, name))))).includes(true);
+}
+
+/** `status` is the content of /proc/self/status. */
+function withheldCapabilities(status: string): readonly string[] {
+  const bounding = BigInt(`0x${/^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
+  return capabilityNames
+    .filter((_name, number) => ((bounding >> BigInt(number)) & 1n) === 0n)
+    .map((name) => `CAP_${name}`);
+}
+
 export interface NodeProbe {
   readonly info: HostCapabilities;
   readonly cgroups: CgroupMounts;
@@ -121,17 +140,25 @@ export async function probeNode(
   const read = (path: string): Promise<string> => readFile(join(root, path), 'utf8');
   const cgroups = parseCgroupMounts(await read('proc/self/mountinfo'));
   const appArmor = await ensureAppArmor(root, loadProfile);
+  const status = await read('proc/self/status');
+  const controllers = await readControllers(root, cgroups);
+  const weightFiles = ['blkio.weight', 'blkio.bfq.weight'];
   const info: HostCapabilities = {
     architecture,
     cgroupVersion: cgroups.version,
-    controllers: await readControllers(root, cgroups),
+    controllers,
     hasSwapLimit: await hasSwapLimit(root, cgroups),
+    hasIoWeight:
+      controllers.has('io') ||
+      (await hasV1File(root, cgroups.controllers.get('blkio'), weightFiles)),
+    hasRealtimeLimit: await hasV1File(root, cgroups.controllers.get('cpu'), ['cpu.rt_runtime_us']),
     ulimitCeilings: ulimitCeilings(
       await read('proc/self/limits'),
-      await read('proc/self/status'),
+      status,
       Number(await read('proc/sys/fs/nr_open')),
     ),
     capabilityLast: Number(await read('proc/sys/kernel/cap_last_cap')),
+    withheldCapabilities: withheldCapabilities(status),
     initPath: await findInit(root),
     hasSeccomp: await exists(join(root, 'proc/sys/kernel/seccomp/actions_avail')),
     appArmorProfile: appArmor.profile,

@@ -6,7 +6,7 @@
  *   <folder>/<container>.<process>/stdin, stdout, stderr
  */
 import { mkdirSync, rmSync } from 'node:fs';
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep, within } from '#lib/clock';
@@ -16,7 +16,6 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
-import { capabilityNames } from '#proto/model/kernel/names';
 import { sighup } from '#proto/model/kernel/signals';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
 import { jsonAny, typeUrls } from '../connection/values.ts';
@@ -29,7 +28,9 @@ import type {
   ProcessRequest,
   TerminalSize,
 } from '../process.ts';
+import { allCapabilities } from '../spec/capabilities.ts';
 import { renderExecProcess } from '../spec/exec-process.ts';
+import type { HostCapabilities } from '../spec/host-capabilities.ts';
 import { emptyUserDatabase, type UserDatabase } from '../spec/user.ts';
 import { BulkPipes } from './bulk-pipes.ts';
 import { isFifo, PipeEnds } from './fifo.ts';
@@ -51,6 +52,7 @@ const nullDevice = '/dev/null';
 const callOptions = { deadlineMs: callDeadlineMs };
 
 export interface ExecProcessesDeps {
+  readonly info: HostCapabilities;
   readonly connection: Connection;
   readonly records: RecordStore;
   readonly clock: Clock;
@@ -275,7 +277,7 @@ export class ExecProcesses {
     }
     const users = request.user === '' ? emptyUserDatabase : await usersOf(task.pid);
     const { groups } = record.request;
-    const capabilities = request.isPrivileged ? await ownCapabilities() : [];
+    const capabilities = request.isPrivileged ? allCapabilities(this.#deps.info) : [];
     return renderExecProcess(observed.spec(), request, { users, groups, capabilities });
   }
 
@@ -309,16 +311,6 @@ export class ExecProcesses {
 function withoutNull({ stdout, stderr }: Pipes): Partial<Record<OutputStream, string>> {
   const isPipe = (path: string): boolean => path !== '' && path !== nullDevice;
   return { ...(isPipe(stdout) ? { stdout } : {}), ...(isPipe(stderr) ? { stderr } : {}) };
-}
-
-/** The most that this process can give: its own bounding set. */
-async function ownCapabilities(): Promise<readonly string[]> {
-  const [, digits = '0'] =
-    /^CapBnd:\s*([0-9a-f]+)$/m.exec(await readFile('/proc/self/status', 'utf8')) ?? [];
-  const set = BigInt(`0x${digits}`);
-  return capabilityNames
-    .filter((_name, number) => ((set >> BigInt(number)) & 1n) === 1n)
-    .map((name) => `CAP_${name}`);
 }
 
 /** Reads the files of the running container, which may differ from those of its image. */

@@ -1,6 +1,7 @@
 /** Linux capabilities of a container: Docker's default set plus and minus those of the request. */
 import { ShoalError } from '#lib/errors';
 import { capabilityName, capabilityNames } from '#proto/model/kernel/names';
+import type { HostCapabilities } from './host-capabilities.ts';
 import type { OciCapabilities } from './oci.ts';
 
 /** Docker's default set. */
@@ -47,6 +48,15 @@ export function resolveCapabilities(
       return defaults.has(name) && !dropped.has('ALL') && !dropped.has(name);
     })
     .map((name) => `CAP_${name}`);
+}
+
+/** All capabilities that the node can give. */
+export function allCapabilities({
+  capabilityLast,
+  withheldCapabilities,
+}: HostCapabilities): readonly string[] {
+  const known = resolveCapabilities(['ALL'], [], capabilityLast);
+  return known.filter((name) => !withheldCapabilities.includes(name));
 }
 
 /** The inheritable set stays empty, as in Docker since 20.10.14 (CVE-2022-24769). */

@@ -33,7 +33,7 @@ export const plainExecContext: ExecProcessContext = {
 };
 
 /** Later entries take precedence, and a bare `KEY` removes a variable. */
-function mergeEnv(inherited: readonly string[], added: readonly string[]): string[] {
+export function mergeEnv(inherited: readonly string[], added: readonly string[]): string[] {
   const merged = new Map<string, string>();
   for (const entry of [...inherited, ...added]) {
     const [key = ''] = entry.split('=', 1);

@@ -8,10 +8,16 @@ export interface HostCapabilities {
   readonly controllers: ReadonlySet<string>;
   /** Whether the kernel can limit swap. If not, a container with a swap limit would not start. */
   readonly hasSwapLimit: boolean;
+  /** Whether the kernel can divide the time of disks by weights. */
+  readonly hasIoWeight: boolean;
+  /** Whether cgroups have budgets for real-time processes, which only version 1 can. */
+  readonly hasRealtimeLimit: boolean;
   /** The highest possible ulimits by Docker's names. A missing name has no ceiling. */
   readonly ulimitCeilings: Readonly<Record<string, number>>;
   /** The number of the kernel's last capability. */
   readonly capabilityLast: number;
+  /** Capabilities outside the daemon's bounding set, as on a node that is itself a container. */
+  readonly withheldCapabilities: readonly string[];
   /** The path of a small init such as tini; undefined if the node has none. */
   readonly initPath: string | undefined;
   readonly hasSeccomp: boolean;

@@ -127,7 +127,8 @@ describe('sysctls: only in the container’s own namespaces', () => {
   ];
   for (const [name, hasOwnNetwork, isAllowed] of cases) {
     it(`${name}, own network: ${hasOwnNetwork} → ${isAllowed ? 'set' : 'refused'}`, () => {
-      const render = () => renderSysctls({ [name]: '1' }, hasOwnNetwork);
+      const render = () =>
+        renderSysctls({ [name]: '1' }, { netnsPath: hasOwnNetwork ? '/run/netns/a' : '' });
       if (isAllowed) assert.equal(render()[name], '1');
       else assert.throws(render, withCode('invalid_argument'));
     });

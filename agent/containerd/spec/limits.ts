@@ -5,8 +5,9 @@
  */
 import { ShoalError } from '#lib/errors';
 import { sysctlOwner, ulimitNames } from '#proto/model/kernel/names';
-import type { ResourceRequest, Ulimit } from '../types.ts';
+import type { ContainerRequest, ResourceRequest, Ulimit } from '../types.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
+import { hasOwnNamespace } from './namespaces.ts';
 import type { OciDeviceRule, OciResources, OciRlimit } from './oci.ts';
 
 /** The kernel's default scheduling period; Docker uses the same for NanoCPUs. */
@@ -33,42 +34,54 @@ const devices: readonly OciDeviceRule[] = [
   { allow: true, type: 'c', major: 136, access: 'rwm' },
 ];
 
+type LimitSupport = Pick<
+  HostCapabilities,
+  'cgroupVersion' | 'controllers' | 'hasSwapLimit' | 'hasIoWeight'
+>;
+
+/** The controller has another name in each version of cgroups. */
+export function hasIoController({ controllers }: LimitSupport): boolean {
+  return controllers.has('io') || controllers.has('blkio');
+}
+
 /**
  * Returns a warning for each limit that this node's kernel does not support. Docker ignores them,
  * too.
  */
-export function ignoredLimits(
-  request: ResourceRequest,
-  { controllers, hasSwapLimit }: Pick<HostCapabilities, 'controllers' | 'hasSwapLimit'>,
-): readonly string[] {
-  const ignored: string[] = [];
-  const why = (controller: string): string =>
-    `this node's kernel has no ${controller} controller (see /proc/cgroups)`;
-  if (request.memoryBytes > 0 && !controllers.has('memory')) {
-    ignored.push(`the memory limit is ignored: ${why('memory')}`);
-  } else if (request.memorySwapBytes > 0 && !hasSwapLimit) {
-    ignored.push("the swap limit is ignored: this node's kernel does not count swap");
-  }
-  if (request.nanoCpus > 0 && !controllers.has('cpu')) {
-    ignored.push(`the processor limit is ignored: ${why('cpu')}`);
-  }
-  if ((request.cpuShares ?? 0) > 0 && !controllers.has('cpu')) {
-    ignored.push(`the processor weight is ignored: ${why('cpu')}`);
-  }
-  if (request.cpusetCpus && !controllers.has('cpuset')) {
-    ignored.push(`the choice of processors is ignored: ${why('cpuset')}`);
-  }
-  if ((request.memoryReservationBytes ?? 0) > 0 && !controllers.has('memory')) {
-    ignored.push(`the memory reservation is ignored: ${why('memory')}`);
-  }
-  if (request.pids > 0 && !controllers.has('pids')) {
-    ignored.push(`the limit of processes is ignored: ${why('pids')}`);
-  }
-  return ignored;
+export function ignoredLimits(request: ResourceRequest, info: LimitSupport): readonly string[] {
+  const unless = (isSupported: boolean, lack: string): string =>
+    isSupported ? '' : `this node's kernel ${lack}`;
+  const needs = (name: string, isThere = info.controllers.has(name)): string =>
+    unless(isThere, `has no ${name} controller (see /proc/cgroups)`);
+  const needsV1 = needs('memory') || unless(info.cgroupVersion === 1, 'uses cgroup v2');
+  const { disks = [] } = request;
+  const hasSwap = request.memorySwapBytes > 0 && info.controllers.has('memory');
+  const hasWeight = request.ioWeight || disks.some(({ kind }) => kind === 'weight');
+  const hasRate = disks.some(({ kind }) => kind !== 'weight');
+  const limits: readonly (readonly [name: string, wanted: unknown, obstacle: string])[] = [
+    ['the memory limit', request.memoryBytes > 0, needs('memory')],
+    ['the swap limit', hasSwap, unless(info.hasSwapLimit, 'does not count swap')],
+    ['the processor limit', request.nanoCpus > 0, needs('cpu')],
+    ['the processor weight', request.cpuShares, needs('cpu')],
+    ['the choice of processors', request.cpusetCpus, needs('cpuset')],
+    ['the choice of memory nodes', request.cpusetMems, needs('cpuset')],
+    ['the memory reservation', request.memoryReservationBytes, needs('memory')],
+    ['the limit of processes', request.pids > 0, needs('pids')],
+    ['the swappiness', request.swappiness !== undefined, needsV1],
+    ['disabling the OOM killer', request.isOomKillDisabled, needsV1],
+    ['the I/O weight', hasWeight, unless(info.hasIoWeight, 'has no I/O scheduler with weights')],
+    ['the I/O limit', hasRate, needs('blkio', hasIoController(info))],
+  ];
+  return limits
+    .filter(([, wanted, obstacle]) => wanted && obstacle !== '')
+    .map(([name, , obstacle]) => `${name} is ignored: ${obstacle}`);
 }
 
-function renderMemory(request: ResourceRequest, info: HostCapabilities): OciResources['memory'] {
-  if (request.memoryBytes <= 0 || !info.controllers.has('memory')) return undefined;
+function renderMemoryLimit(
+  request: ResourceRequest,
+  info: HostCapabilities,
+): OciResources['memory'] {
+  if (request.memoryBytes <= 0) return undefined;
   if (!info.hasSwapLimit) return { limit: request.memoryBytes };
   const swap = request.memorySwapBytes === 0 ? request.memoryBytes * 2 : request.memorySwapBytes;
   if (swap !== -1 && swap < request.memoryBytes) {
@@ -80,32 +93,58 @@ function renderMemory(request: ResourceRequest, info: HostCapabilities): OciReso
   return { limit: request.memoryBytes, swap };
 }
 
-function renderCpu(
-  request: ResourceRequest,
-  { controllers }: HostCapabilities,
-): OciResources['cpu'] {
-  const { nanoCpus, cpuShares = 0, cpusetCpus = '' } = request;
+function renderMemory(request: ResourceRequest, info: HostCapabilities): OciResources['memory'] {
+  if (!info.controllers.has('memory')) return undefined;
+  const { memoryReservationBytes: reservation = 0, swappiness, isOomKillDisabled } = request;
+  const isV1 = info.cgroupVersion === 1;
+  const memory = {
+    ...renderMemoryLimit(request, info),
+    ...(reservation > 0 ? { reservation } : {}),
+    ...(isV1 && swappiness !== undefined ? { swappiness } : {}),
+    ...(isV1 && isOomKillDisabled ? { disableOOMKiller: true } : {}),
+  };
+  return Object.keys(memory).length === 0 ? undefined : memory;
+}
+
+/** A missing budget is refused, as in Docker: real-time programs depend on it. */
+function renderRealtime(request: ResourceRequest, info: HostCapabilities): OciResources['cpu'] {
+  const { realtimePeriodUs: realtimePeriod, realtimeRuntimeUs: realtimeRuntime } = request;
+  if ((realtimePeriod || realtimeRuntime) && !info.hasRealtimeLimit) {
+    throw new ShoalError(
+      'failed_precondition',
+      "this node's cgroups have no real-time budgets: leave out --cpu-rt-period and --cpu-rt-runtime",
+    );
+  }
+  return {
+    ...(realtimePeriod ? { realtimePeriod } : {}),
+    ...(realtimeRuntime ? { realtimeRuntime } : {}),
+  };
+}
+
+function renderCpu(request: ResourceRequest, info: HostCapabilities): OciResources['cpu'] {
+  const { controllers } = info;
+  const { nanoCpus, cpuShares = 0, cpusetCpus = '', cpusetMems = '' } = request;
   const quota = Math.max(cpuQuotaUsMin, Math.round((nanoCpus * cpuPeriodUs) / 1e9));
   const hasCpu = controllers.has('cpu');
   const cpu = {
     ...(hasCpu && nanoCpus > 0 ? { quota, period: cpuPeriodUs } : {}),
     ...(hasCpu && cpuShares > 0 ? { shares: cpuShares } : {}),
     ...(cpusetCpus !== '' && controllers.has('cpuset') ? { cpus: cpusetCpus } : {}),
+    ...(cpusetMems !== '' && controllers.has('cpuset') ? { mems: cpusetMems } : {}),
+    ...renderRealtime(request, info),
   };
   return Object.keys(cpu).length === 0 ? undefined : cpu;
 }
 
 export function renderResources(request: ResourceRequest, info: HostCapabilities): OciResources {
-  const limit = renderMemory(request, info);
-  const { memoryReservationBytes: reservation = 0 } = request;
-  const hasReservation = reservation > 0 && info.controllers.has('memory');
-  const memory = hasReservation ? { ...limit, reservation } : limit;
+  const memory = renderMemory(request, info);
   const cpu = renderCpu(request, info);
   const hasPids = request.pids > 0 && info.controllers.has('pids');
   return {
     devices,
     ...(memory === undefined ? {} : { memory }),
     ...(cpu === undefined ? {} : { cpu }),
+    ...(request.ioWeight && info.hasIoWeight ? { blockIO: { weight: request.ioWeight } } : {}),
     ...(hasPids ? { pids: { limit: request.pids } } : {}),
   };
 }
@@ -119,7 +158,7 @@ export function renderResourceChange(
   before: Omit<OciResources, 'devices'>,
   after: Omit<OciResources, 'devices'>,
 ): Omit<OciResources, 'devices'> {
-  const { cpu, memory, pids } = after;
+  const { cpu, memory, pids, blockIO } = after;
   const hadQuota = before.cpu?.quota !== undefined && cpu?.quota === undefined;
   const hadPids = before.pids !== undefined && pids === undefined;
   const unlimited = -1;
@@ -128,6 +167,7 @@ export function renderResourceChange(
     ...(cpu === undefined && !hadQuota
       ? {}
       : { cpu: { ...cpu, ...(hadQuota ? { quota: unlimited, period: cpuPeriodUs } : {}) } }),
+    ...(blockIO === undefined ? {} : { blockIO }),
     ...(pids === undefined && !hadPids ? {} : { pids: pids ?? { limit: unlimited } }),
   };
 }
@@ -177,9 +217,6 @@ export function renderRlimits(
   }));
 }
 
-/** Allowed, because it belongs to the UTS namespace, and every container has its own. */
-const domainnameSysctl = 'kernel.domainname';
-
 /** Docker's defaults: containers can use ports below 1024 and ping without privileges. */
 const networkDefaults = {
   'net.ipv4.ip_unprivileged_port_start': '0',
@@ -189,17 +226,19 @@ const networkDefaults = {
 /** Refuses sysctls outside the container's own namespaces, because they would change the node. */
 export function renderSysctls(
   sysctls: Readonly<Record<string, string>>,
-  hasOwnNetwork: boolean,
+  request: Pick<ContainerRequest, 'namespaces' | 'netnsPath'>,
 ): Readonly<Record<string, string>> {
+  const { namespaces, netnsPath } = request;
   for (const name of Object.keys(sysctls)) {
     const owner = sysctlOwner(name);
-    const isOwn = owner === 'ipc' || name === domainnameSysctl;
-    if (isOwn || (owner === 'network' && hasOwnNetwork)) continue;
+    const isHostNetwork = owner === 'network' && netnsPath === '';
+    if (owner !== 'node' && namespaces?.[owner] !== 'host' && !isHostNetwork) continue;
+    const shared = isHostNetwork ? 'host networking' : `its ${owner} namespace`;
     throw new ShoalError(
       'invalid_argument',
-      `sysctl ${name} is ${owner === 'network' ? "the node's in host networking" : 'not namespaced'}: ` +
+      `sysctl ${name} is ${owner === 'node' ? 'not namespaced' : `the node's in ${shared}`}: ` +
         'a container may not set it; set it on the node',
     );
   }
-  return hasOwnNetwork ? { ...networkDefaults, ...sysctls } : sysctls;
+  return hasOwnNamespace(request, 'network') ? { ...networkDefaults, ...sysctls } : sysctls;
 }

@@ -3,6 +3,7 @@
  * requested mount replaces a default mount with the same target.
  */
 import { ShoalError } from '#lib/errors';
+import type { NodeAccess } from '../access.ts';
 import type { MountRequest } from '../types.ts';
 import type { OciLinux, OciMount } from './oci.ts';
 
@@ -43,13 +44,30 @@ const defaults: readonly OciMount[] = [
     source: 'mqueue',
     options: ['nosuid', 'noexec', 'nodev'],
   },
-  {
-    destination: '/dev/shm',
-    type: 'tmpfs',
-    source: 'shm',
-    options: ['nosuid', 'noexec', 'nodev', 'mode=1777', 'size=65536k'],
-  },
 ];
+
+export function shmOptions(bytes: number | undefined): readonly string[] {
+  return ['nosuid', 'noexec', 'nodev', 'mode=1777', `size=${bytes || '65536k'}`];
+}
+
+/** A /dev/shm that the container shares with others. */
+export function shmBind(source: string): OciMount {
+  return { destination: '/dev/shm', type: 'bind', source, options: ['rbind', 'rprivate'] };
+}
+
+function defaultsFor(access: NodeAccess): readonly OciMount[] {
+  const { isPrivileged = false, hasWritableCgroups = isPrivileged, namespaces } = access;
+  const mounts = defaults.map((mount) => {
+    const isWritable = mount.type === 'cgroup' ? hasWritableCgroups : isPrivileged;
+    return isWritable
+      ? { ...mount, options: mount.options.filter((each) => each !== 'ro') }
+      : mount;
+  });
+  if (namespaces?.ipc === 'none') return mounts;
+  if (namespaces?.ipc === 'host') return [...mounts, shmBind('/dev/shm')];
+  const options = shmOptions(access.shmBytes);
+  return [...mounts, { destination: '/dev/shm', type: 'tmpfs', source: 'shm', options }];
+}
 
 /** The path of the init program in the container, the same as with Docker. */
 export const initTarget = '/sbin/docker-init';
@@ -112,10 +130,10 @@ function depth(mount: OciMount): number {
   return mount.destination.split('/').filter((part) => part !== '').length;
 }
 
-/** Sorts parents before children, because a mount hides earlier mounts below its target. */
 export function renderMounts(
   requests: readonly MountRequest[],
   initPath: string | undefined,
+  access: NodeAccess = {},
 ): readonly OciMount[] {
   const wanted = requests.map(renderMount);
   if (initPath !== undefined) {
@@ -126,8 +144,21 @@ export function renderMounts(
       options: ['bind', 'ro', 'rprivate'],
     });
   }
+  // The node's /dev comes with its own terminals and shared memory.
+  const hasDev = wanted.some(({ destination, type }) => destination === '/dev' && type === 'bind');
+  const kept = defaultsFor(access).filter(
+    ({ destination }) => !(hasDev && destination.startsWith('/dev/')),
+  );
+  return replaceMounts(kept, wanted);
+}
+
+/** Sorts parents before children, because a mount hides earlier mounts below its target. */
+export function replaceMounts(
+  mounts: readonly OciMount[],
+  wanted: readonly OciMount[],
+): readonly OciMount[] {
   const taken = new Set(wanted.map((mount) => mount.destination));
-  const kept = defaults.filter((mount) => !taken.has(mount.destination));
+  const kept = mounts.filter((mount) => !taken.has(mount.destination));
   return [...kept, ...wanted]
     .map((mount, index) => ({ mount, index, depth: depth(mount) }))
     .sort((a, b) => a.depth - b.depth || a.index - b.index)

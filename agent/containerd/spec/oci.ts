@@ -73,19 +73,55 @@ export interface OciDeviceRule {
   readonly access: string;
 }
 
+export interface OciDevice {
+  readonly path: string;
+  /** A character device, a block device or a named pipe. */
+  readonly type: 'c' | 'b' | 'p';
+  readonly major: number;
+  readonly minor: number;
+  readonly fileMode?: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+export interface OciHook {
+  readonly path: string;
+  readonly args?: readonly string[];
+  readonly env?: readonly string[];
+  /** In seconds. */
+  readonly timeout?: number;
+}
+
+type PerDisk<Value extends string> = readonly Readonly<Record<'major' | 'minor' | Value, number>>[];
+
+export interface OciBlockIo {
+  readonly weight?: number;
+  readonly weightDevice?: PerDisk<'weight'>;
+  readonly throttleReadBpsDevice?: PerDisk<'rate'>;
+  readonly throttleWriteBpsDevice?: PerDisk<'rate'>;
+  readonly throttleReadIOPSDevice?: PerDisk<'rate'>;
+  readonly throttleWriteIOPSDevice?: PerDisk<'rate'>;
+}
+
 export interface OciResources {
   readonly devices: readonly OciDeviceRule[];
   readonly memory?: {
     readonly limit?: number;
     readonly swap?: number;
     readonly reservation?: number;
+    readonly swappiness?: number;
+    readonly disableOOMKiller?: boolean;
   };
   readonly cpu?: {
     readonly quota?: number;
     readonly period?: number;
     readonly shares?: number;
     readonly cpus?: string;
+    readonly mems?: string;
+    readonly realtimePeriod?: number;
+    readonly realtimeRuntime?: number;
   };
+  readonly blockIO?: OciBlockIo;
   readonly pids?: { readonly limit: number };
 }
 
@@ -97,6 +133,7 @@ export interface OciNamespace {
 export interface OciLinux {
   readonly cgroupsPath: string;
   readonly namespaces: readonly OciNamespace[];
+  readonly devices?: readonly OciDevice[];
   readonly resources: OciResources;
   readonly sysctl: Readonly<Record<string, string>>;
   readonly maskedPaths: readonly string[];
@@ -113,5 +150,7 @@ export interface OciSpec {
   readonly hostname?: string;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly mounts: readonly OciMount[];
+  /** By the moment at which they run, such as `createContainer`. */
+  readonly hooks?: Readonly<Record<string, readonly OciHook[]>>;
   readonly linux: OciLinux;
 }

@@ -86,10 +86,53 @@ function renderDefault(architecture: string, capabilities: readonly string[]): O
   };
 }
 
-function parseProfile(text: string): OciSeccomp {
-  let profile: Partial<OciSeccomp> | null;
+interface RuleCondition {
+  readonly caps?: readonly string[] | null;
+  readonly arches?: readonly string[] | null;
+}
+
+/** Docker's format of profiles adds conditions, which the runtime would ignore. */
+interface ProfileRule extends Partial<OciSyscallRule> {
+  readonly action: string;
+  readonly name?: string;
+  readonly includes?: RuleCondition | null;
+  readonly excludes?: RuleCondition | null;
+}
+
+interface Profile extends Omit<OciSeccomp, 'syscalls'> {
+  readonly archMap?: readonly {
+    readonly architecture: string;
+    readonly subArchitectures?: readonly string[] | null;
+  }[];
+  readonly syscalls: readonly ProfileRule[];
+}
+
+/** Keeps the rules and architectures that apply to this container. */
+function renderProfile(
+  { archMap, ...profile }: Profile,
+  architecture: string,
+  capabilities: readonly string[],
+): OciSeccomp {
+  const has = (name: string): boolean => capabilities.includes(name);
+  const syscalls = profile.syscalls.flatMap(({ includes, excludes, name, ...rule }) => {
+    const isExcluded = excludes?.arches?.includes(architecture) || excludes?.caps?.some(has);
+    const isForNode = !includes?.arches?.length || includes.arches.includes(architecture);
+    if (isExcluded || !isForNode || !(includes?.caps ?? []).every(has)) return [];
+    return [{ ...rule, names: name ? [name] : (rule.names ?? []) }];
+  });
+  const own = archMap?.find((each) => each.architecture === architectures[architecture]?.[0]);
+  if (own === undefined) return { ...profile, syscalls };
+  return {
+    ...profile,
+    architectures: [own.architecture, ...(own.subArchitectures ?? [])],
+    syscalls,
+  };
+}
+
+function parseProfile(text: string): Profile {
+  let profile: Partial<Profile> | null;
   try {
-    profile = JSON.parse(text) as Partial<OciSeccomp> | null;
+    profile = JSON.parse(text) as Partial<Profile> | null;
   } catch (cause) {
     throw new ShoalError('invalid_argument', 'the seccomp profile is not JSON', { cause });
   }
@@ -118,5 +161,11 @@ export function renderSeccomp(
   if (profile === 'default' || profile === '') {
     return renderDefault(info.architecture, capabilities);
   }
-  return parseProfile(profile);
+  try {
+    return renderProfile(parseProfile(profile), info.architecture, capabilities);
+  } catch (cause) {
+    if (!(cause instanceof TypeError)) throw cause;
+    const message = 'the seccomp profile has a malformed entry in syscalls or archMap';
+    throw new ShoalError('invalid_argument', message, { cause });
+  }
 }

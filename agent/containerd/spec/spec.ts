@@ -1,11 +1,13 @@
 /**
  * Renders the OCI runtime spec of a container from the request, the image's defaults and the
- * capabilities of the node. The same input always gives the same text.
+ * capabilities of the node. The same input always gives the same text. `run-spec/` adds devices and
+ * the namespaces of other containers at each start.
  */
+import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { ContainerRequest } from '../types.ts';
-import { renderCapabilities, resolveCapabilities } from './capabilities.ts';
+import { allCapabilities, renderCapabilities, resolveCapabilities } from './capabilities.ts';
 import {
   type ImageDefaults,
   mergeCommandLine,
@@ -15,6 +17,7 @@ import {
 import type { HostCapabilities } from './host-capabilities.ts';
 import { renderResources, renderRlimits, renderSysctls } from './limits.ts';
 import { initTarget, renderMounts, rootPropagationOf } from './mounts.ts';
+import { hasOwnNamespace, renderNamespaces } from './namespaces.ts';
 import type { OciLinux, OciProcess, OciRlimit, OciSpec } from './oci.ts';
 import { renderSeccomp } from './seccomp.ts';
 import { resolveUser, type UserDatabase } from './user.ts';
@@ -69,7 +72,7 @@ function initOf({ request, info }: SpecInput): string | undefined {
 /** Returns `unconfined`, the name of a profile, or undefined if the node has no AppArmor. */
 function appArmorOf({ request, info }: SpecInput): string | undefined {
   if (info.appArmorProfile === undefined) return undefined;
-  return request.appArmorProfile || info.appArmorProfile;
+  return request.appArmorProfile || (request.isPrivileged ? 'unconfined' : info.appArmorProfile);
 }
 
 function renderProcess(input: SpecInput, capabilities: readonly string[]): OciProcess {
@@ -92,46 +95,56 @@ function renderProcess(input: SpecInput, capabilities: readonly string[]): OciPr
   };
 }
 
+function renderProtectedPaths({
+  request,
+  info,
+}: SpecInput): Pick<OciLinux, 'maskedPaths' | 'readonlyPaths'> {
+  if (request.isPrivileged) return { maskedPaths: [], readonlyPaths: [] };
+  const masked = request.maskedPaths ?? maskedPaths;
+  return {
+    maskedPaths: masked.length === 0 ? [] : [...masked, ...info.thermalPaths],
+    readonlyPaths: request.readonlyPaths ?? readonlyPaths,
+  };
+}
+
 function renderLinux(input: SpecInput, capabilities: readonly string[]): OciLinux {
-  const { request, info, cgroupParent } = input;
-  const hasOwnNetwork = request.netnsPath !== '';
-  const seccomp = renderSeccomp(request.seccompProfile, capabilities, info);
+  const { request, info } = input;
+  const { seccompProfile, isPrivileged, cgroupParent = input.cgroupParent } = request;
+  const isUnfiltered = isPrivileged && (seccompProfile === 'default' || seccompProfile === '');
+  const seccomp = isUnfiltered ? undefined : renderSeccomp(seccompProfile, capabilities, info);
   const rootfsPropagation = rootPropagationOf(request.mounts);
   return {
-    cgroupsPath: `${cgroupParent}/${request.id}`,
-    namespaces: [
-      { type: 'pid' },
-      { type: 'ipc' },
-      { type: 'uts' },
-      { type: 'mount' },
-      ...(hasOwnNetwork ? [{ type: 'network', path: request.netnsPath }] : []),
-      // With v1, containers see the node's hierarchies read-only, as with Docker.
-      ...(info.cgroupVersion === 2 ? [{ type: 'cgroup' }] : []),
-    ],
+    cgroupsPath: posix.join(cgroupParent, request.id),
+    namespaces: renderNamespaces(request, info.cgroupVersion),
     resources: renderResources(request.resources, info),
-    sysctl: renderSysctls(request.sysctls, hasOwnNetwork),
-    maskedPaths: [...maskedPaths, ...info.thermalPaths],
-    readonlyPaths,
+    sysctl: renderSysctls(request.sysctls, request),
+    ...renderProtectedPaths(input),
     ...(rootfsPropagation === undefined ? {} : { rootfsPropagation }),
     ...(seccomp === undefined ? {} : { seccomp }),
   };
 }
 
+/** `ALL` stands for those that the node can give. One that is named is never left out. */
+function capabilitiesOf({ request, info }: SpecInput): readonly string[] {
+  const { capabilityAdd, capabilityDrop, isPrivileged } = request;
+  const wanted = resolveCapabilities(capabilityAdd, capabilityDrop, info.capabilityLast);
+  if (isPrivileged) return allCapabilities(info);
+  const hasAll = capabilityAdd.some((name) => name.toUpperCase() === 'ALL');
+  return hasAll ? allCapabilities(info).filter((name) => wanted.includes(name)) : wanted;
+}
+
 /** Errors: invalid_argument (the request), failed_precondition (the node does not support it). */
 export function renderSpec(input: SpecInput): OciSpec {
-  const { request, info } = input;
-  const capabilities = resolveCapabilities(
-    request.capabilityAdd,
-    request.capabilityDrop,
-    info.capabilityLast,
-  );
+  const { request } = input;
+  const capabilities = capabilitiesOf(input);
+  const hasHostname = request.hostname !== '' && hasOwnNamespace(request, 'uts');
   return {
     ociVersion,
     process: renderProcess(input, capabilities),
     root: { path: 'rootfs', readonly: request.readOnlyRoot },
-    ...(request.hostname === '' ? {} : { hostname: request.hostname }),
+    ...(hasHostname ? { hostname: request.hostname } : {}),
     ...(request.annotations === undefined ? {} : { annotations: request.annotations }),
-    mounts: renderMounts(request.mounts, initOf(input)),
+    mounts: renderMounts(request.mounts, initOf(input), request),
     linux: renderLinux(input, capabilities),
   };
 }

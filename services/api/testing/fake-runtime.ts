@@ -25,6 +25,7 @@ export class FakeRuntime implements Runtime {
     cgroupVersion: 2,
     controllers: new Set(['cpu', 'cpuset', 'io', 'memory', 'pids']),
     hasSwapLimit: true,
+    hasIoWeight: true,
     hasSeccomp: true,
     hasAppArmor: false,
     warnings: [],

@@ -1,0 +1,39 @@
+/** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
+import { explain, ShoalError } from '#lib/errors';
+import { createContainer } from '#proto/gen/containerd/containers';
+import { createFieldMask } from '#proto/gen/google';
+import { type Connection, callDeadlineMs } from '../connection/connection.ts';
+import { jsonAny, textOf, typeUrls } from '../connection/values.ts';
+import type { OciSpec } from '../spec/oci.ts';
+import { specJson } from '../spec/spec.ts';
+import type { ContainerRequest } from '../types.ts';
+import { type RunSpecDeps, resolveRunSpec } from './run-spec.ts';
+
+/** Each run starts from this spec, so that nothing of an earlier run's devices remains. */
+const baseExtension = 'shoal.base-spec';
+const callOptions = { deadlineMs: callDeadlineMs };
+
+/** Errors: failed_precondition, and those of containerd. */
+export async function storeRunSpec(
+  request: ContainerRequest,
+  deps: RunSpecDeps & { readonly connection: Connection },
+): Promise<void> {
+  const { id, name } = request;
+  const { containers } = deps.connection.clients;
+  const { container: stored } = await containers.get({ id }, callOptions);
+  const base = textOf(stored?.extensions[baseExtension] ?? stored?.spec);
+  let spec: OciSpec;
+  try {
+    spec = await resolveRunSpec(JSON.parse(base) as OciSpec, request, deps);
+  } catch (error) {
+    const message = `container ${name} cannot be started: ${explain(error)}`;
+    throw new ShoalError('failed_precondition', message);
+  }
+  const container = createContainer({
+    id,
+    spec: jsonAny(typeUrls.spec, specJson(spec)),
+    extensions: { [baseExtension]: jsonAny(typeUrls.spec, base) },
+  });
+  const updateMask = createFieldMask({ paths: ['spec', `extensions.${baseExtension}`] });
+  await containers.update({ container, updateMask }, callOptions);
+}
