@@ -55,7 +55,18 @@ export function recordOf(
 }
 
 /** As in Docker: the short id by default, and the node's hostname in the node's own network. */
-function hostnameOf(id: string, { place }: StandaloneRequest, options: CreationOptions): string {
+function hostnameOf(
+  id: string,
+  { place, access }: StandaloneRequest,
+  options: CreationOptions,
+): string {
+  if (access?.namespaces?.uts === 'host') {
+    const isBorrowed = access.namespaces.network !== undefined;
+    if (isBorrowed || ['', options.nodeHostname()].includes(place.hostname))
+      return options.nodeHostname();
+    const message = "conflicting options: with --uts host the container has the node's hostname";
+    throw new ShoalError('invalid_argument', message);
+  }
   if (place.hostname !== '') return place.hostname;
   return place.kind === 'host' ? options.nodeHostname() : id.slice(0, 12);
 }
@@ -65,12 +76,6 @@ export async function requireImage(runtime: Runtime, reference: string): Promise
   const image = await runtime.images.find(reference);
   if (image !== undefined) return image;
   throw new ShoalError('not_found', `No such image: ${reference}`);
-}
-
-function shmMount({ shmBytes = 0 }: StandaloneRequest): readonly MountRequest[] {
-  if (shmBytes === 0) return [];
-  const options = ['mode=1777', `size=${shmBytes}`];
-  return [{ type: 'tmpfs', source: 'shm', target: '/dev/shm', options, isInternal: true }];
 }
 
 /** Pure: the image and the mounts have been looked up or created before. */
@@ -85,7 +90,7 @@ export function containerRequestOf(
   const healthcheck = mergeHealthcheck(request.healthcheck, image.healthcheck);
   const access = request.readOnlyRoot ? 'ro' : 'rw';
   const taken = new Set(mounts.map(({ target }) => target));
-  const files = [...etcMounts(etcDirectory(options, id), access), ...shmMount(request)];
+  const files = etcMounts(etcDirectory(options, id), access);
   const { image: imageText, labels, command, args, env, workingDirectory, user, groups } = request;
   return {
     id,
@@ -123,6 +128,8 @@ export function containerRequestOf(
     ...(request.appArmorProfile === undefined ? {} : { appArmorProfile: request.appArmorProfile }),
     oomScoreAdj: request.oomScoreAdj,
     netnsPath: netnsPathOf(options, id, place.kind),
+    ...request.access,
+    ...(request.shmBytes ? { shmBytes: request.shmBytes } : {}),
     isRestartable: true,
   };
 }
@@ -142,13 +149,21 @@ export async function createContainer(
     const reason = `No such image: ${reference}: pull it first`;
     throw new ShoalError('invalid_argument', `invalid mount config for type "image": ${reason}`);
   };
+  const { borrowedMounts = [] } = request;
+  const borrowed = new Set(borrowedMounts.map(({ target }) => join(target, '.')));
   const input = {
     mounts: request.mounts,
-    imageVolumes: image.volumes,
+    imageVolumes: image.volumes.filter((path) => !borrowed.has(join('/', path, '.'))),
     taskId: record.id,
     context: undefined,
   };
   const mounts = await prepareMounts(input, mountDepsOf(image, deps, signal, findImage));
-  const wanted = containerRequestOf(record, request, image, mounts, options);
+  const wanted = containerRequestOf(
+    record,
+    request,
+    image,
+    [...borrowedMounts, ...mounts],
+    options,
+  );
   await deps.runtime.containers.create(wanted);
 }

@@ -9,7 +9,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { AttachedClients } from '../container/attached.ts';
 import { exitCodeOfFailure } from '../container/exit-codes.ts';
-import { startWithVolumes } from '../container/mounts/mounts.ts';
+import { removeAnonymousVolumes, startWithVolumes } from '../container/mounts/mounts.ts';
 import type { ContainerInfo, Runtime } from '../containerd/types.ts';
 import type { LocalVolumes } from '../volumes/volumes.ts';
 import { type CreationOptions, etcDirectory } from './creation.ts';
@@ -232,7 +232,7 @@ export class ContainerReconciler {
     this.health.end(id);
     await runtime.containers.remove(id);
     if (this.node !== undefined) await this.networking.takeDown(id, this.node);
-    if (removal === 'with volumes') await volumes.removeOwnedBy(id);
+    if (removal === 'with volumes') await removeAnonymousVolumes(id, { runtime, volumes });
     await rm(etcDirectory(this.#options, id), { recursive: true, force: true });
     await this.records.remove(id);
     this.presence.changed(id);

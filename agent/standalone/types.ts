@@ -4,8 +4,9 @@
  */
 import type { HealthConfig, Mount } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { NodeAccess } from '../containerd/access.ts';
 import type { TerminalSize } from '../containerd/process.ts';
-import type { ResourceRequest, Ulimit } from '../containerd/types.ts';
+import type { MountRequest, ResourceRequest, Ulimit } from '../containerd/types.ts';
 import type { PortRequest } from '../network/host-ports.ts';
 import type { ContainerDns } from '../network/resolver/resolv-conf.ts';
 
@@ -76,6 +77,9 @@ export interface StandaloneRequest {
   /** Undefined for the check of the image. */
   readonly healthcheck: HealthConfig | undefined;
   readonly mounts: readonly Mount[];
+  /** Mounts of other containers, with targets that `mounts` does not have. */
+  readonly borrowedMounts?: readonly MountRequest[];
+  readonly access?: NodeAccess;
   readonly resources: ResourceRequest;
   readonly ulimits: readonly Ulimit[];
   readonly sysctls: Readonly<Record<string, string>>;

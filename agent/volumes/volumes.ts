@@ -358,10 +358,10 @@ export class LocalVolumes {
     return failures;
   }
 
-  /** Removes the anonymous volumes of a task. */
-  async removeOwnedBy(taskId: string): Promise<void> {
-    for (const volume of await this.list()) {
-      if (volume.ownerTaskId === taskId) await this.remove(volume.name, []);
+  /** Removes the anonymous volumes of a task, except those that `isUsed` by other containers. */
+  async removeOwnedBy(taskId: string, isUsed?: (name: string) => Promise<boolean>): Promise<void> {
+    for (const { name, ownerTaskId } of await this.list()) {
+      if (ownerTaskId === taskId && !(await isUsed?.(name))) await this.remove(name, []);
     }
   }
 

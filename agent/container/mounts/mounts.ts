@@ -206,6 +206,17 @@ export async function startWithVolumes<T>(
   });
 }
 
+/** Call after the removal of a container. Volumes that it lent with `--volumes-from` stay. */
+export function removeAnonymousVolumes(
+  ownerId: string,
+  { runtime, volumes }: { readonly runtime: Runtime; readonly volumes: LocalVolumes },
+): Promise<void> {
+  return volumes.removeOwnedBy(ownerId, async (name) => {
+    const all = await runtime.containers.list();
+    return all.some(({ request }) => request.mounts.some(({ volume }) => volume === name));
+  });
+}
+
 function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume'): void {
   const refusal = subpathRefusal(subpath, where);
   if (refusal !== undefined) throw invalid(mount, refusal);

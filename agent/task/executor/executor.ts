@@ -23,7 +23,12 @@ import {
 } from '../../container/health/health.ts';
 import { type ProberDeps, probeUntilChange } from '../../container/health/prober.ts';
 import { etcMounts, readNodeResolvConf, writeEtcFiles } from '../../container/mounts/etc-files.ts';
-import { mountDepsOf, prepareMounts, startWithVolumes } from '../../container/mounts/mounts.ts';
+import {
+  mountDepsOf,
+  prepareMounts,
+  removeAnonymousVolumes,
+  startWithVolumes,
+} from '../../container/mounts/mounts.ts';
 import type {
   ContainerInfo,
   Healthcheck,
@@ -265,7 +270,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     await network.detach(containerId);
     this.#checks.delete(containerId);
     this.#health.delete(containerId);
-    await volumes.removeOwnedBy(taskId);
+    await removeAnonymousVolumes(taskId, { runtime, volumes });
     await this.#secretFiles.remove(containerId);
     await rm(this.#directory(containerId), { recursive: true, force: true });
   }

@@ -3,7 +3,6 @@ import type {
   ContainerInfo,
   ContainerRequest,
   ContainerState,
-  Healthcheck,
   ImageInfo,
 } from '#agent/containerd/types';
 import { isRestarting } from '#agent/standalone/next-step';
@@ -22,7 +21,13 @@ import {
 } from './container-network.ts';
 import { humanDuration } from './human-time.ts';
 import { shortImageName } from './image.ts';
-import { configWithImage, defaultHostConfig, type JsonObject } from './run/inspect-config.ts';
+import { accessJson } from './run/access.ts';
+import {
+  configWithImage,
+  defaultHostConfig,
+  healthcheckJson,
+  type JsonObject,
+} from './run/inspect-config.ts';
 
 function msOf(time: string | undefined): number {
   const parsed = time === undefined ? undefined : parseRfc3339(time);
@@ -78,6 +83,11 @@ export function statusText(
   }
 }
 
+/** A container that uses the network of another one is on no network itself. */
+function borrowedNetwork({ request }: ContainerInfo): { Networks?: Record<string, never> } {
+  return request.namespaces?.network === undefined ? {} : { Networks: {} };
+}
+
 export const unknownStatus: AgentStatus = { health: undefined, network: undefined };
 
 export function containerSummaryJson(
@@ -100,8 +110,8 @@ export function containerSummaryJson(
     Labels: info.labels,
     State: state,
     Status: statusText(info, nowMs, health, state),
-    HostConfig: { NetworkMode: networkModeOf(agentStatus) },
-    NetworkSettings: { Networks: networksJson(agentStatus, localIds) },
+    HostConfig: { NetworkMode: info.request.namespaces?.network ?? networkModeOf(agentStatus) },
+    NetworkSettings: { Networks: networksJson(agentStatus, localIds), ...borrowedNetwork(info) },
     Mounts: mountsJson(info.request, agentStatus.standalone),
   };
 }
@@ -165,18 +175,6 @@ function configJson(
   };
 }
 
-/** The healthcheck as Docker shows it, with durations in nanoseconds. */
-export function healthcheckJson(check: Healthcheck) {
-  return {
-    Test: check.test,
-    Interval: check.intervalMs * 1e6,
-    Timeout: check.timeoutMs * 1e6,
-    StartPeriod: check.startPeriodMs * 1e6,
-    StartInterval: check.startIntervalMs * 1e6,
-    Retries: check.retries,
-  };
-}
-
 function hostConfigJson(
   request: ContainerRequest,
   agentStatus: AgentStatus,
@@ -188,6 +186,7 @@ function hostConfigJson(
   const { name = 'no', retriesMax = 0 } = standalone?.restart ?? {};
   return {
     ...defaultHostConfig(cgroupVersion),
+    ...accessJson(request),
     Binds: bindsOf(request),
     NetworkMode: networkModeOf(agentStatus),
     PortBindings:
@@ -250,18 +249,16 @@ export function containerJson(info: ContainerInfo, context: InspectContext) {
     Platform: 'linux',
     MountLabel: '',
     ProcessLabel: '',
-    AppArmorProfile: '',
+    AppArmorProfile: request.appArmorProfile ?? '',
     ExecIDs: execIds.length === 0 ? null : execIds,
     HostConfig: hostConfigJson(request, agentStatus, cgroupVersion),
     GraphDriver: { Name: 'overlayfs', Data: null },
     Mounts: mountsJson(request, agentStatus.standalone),
     Config: configJson(info, image, agentStatus),
-    NetworkSettings: networkSettingsJson(
-      info,
-      agentStatus,
-      localIds,
-      exposedPortsOf(agentStatus, image),
-    ),
+    NetworkSettings: {
+      ...networkSettingsJson(info, agentStatus, localIds, exposedPortsOf(agentStatus, image)),
+      ...borrowedNetwork(info),
+    },
   };
 }
 

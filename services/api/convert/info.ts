@@ -1,6 +1,8 @@
 /** The answers to `docker info` and `docker version`. */
+
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import { maskPassword } from '#agent/containerd/registry/transport/proxy';
+import { cdiDirectories } from '#agent/containerd/run-spec/cdi';
 import type { RuntimeFeatures } from '#agent/containerd/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
@@ -48,7 +50,7 @@ function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[
 }
 
 /** Resources that the kernel can limit. Clients warn about the others. */
-function limitsJson({ controllers, hasSwapLimit }: RuntimeFeatures) {
+function limitsJson({ controllers, hasSwapLimit, cgroupVersion }: RuntimeFeatures) {
   return {
     MemoryLimit: controllers.has('memory'),
     SwapLimit: hasSwapLimit,
@@ -58,7 +60,8 @@ function limitsJson({ controllers, hasSwapLimit }: RuntimeFeatures) {
     CPUSet: controllers.has('cpuset'),
     PidsLimit: controllers.has('pids'),
     IPv4Forwarding: true,
-    OomKillDisable: false,
+    OomKillDisable: cgroupVersion === 1 && controllers.has('memory'),
+    CDISpecDirs: cdiDirectories,
     LiveRestoreEnabled: true,
     ExperimentalBuild: false,
   };

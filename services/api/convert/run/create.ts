@@ -13,12 +13,16 @@ import {
 import { stopContainerDefaultMs } from '../../limits.ts';
 import { type Codec, invalidJson } from '../codec.ts';
 import { healthcheck, ulimit } from '../spec/container-spec.ts';
-import { flag, int32, int64, list, text, textMap, uint32, uint64 } from '../values.ts';
-import { inspectConfigOf } from './inspect-config.ts';
+import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
+import { accessOf } from './access.ts';
+import { inspectConfigOf, resetsEntrypoint } from './inspect-config.ts';
 import { mountsOf } from './mounts.ts';
 import { networkSettingsOf } from './network-settings.ts';
+import { borrowedMountsOf, joinedPeer, type Peers, refuseNetworkSettings } from './peers.ts';
 import { Reader } from './reader.ts';
-import { refuseUnsupported, unsupportedError } from './unsupported.ts';
+import { resourcesOf } from './resources.ts';
+import { securityOf } from './security.ts';
+import { refuseUnsupported } from './unsupported.ts';
 
 const texts = list(text);
 const msPerSecond = 1_000;
@@ -35,11 +39,9 @@ export interface CreateContext {
   /** Undefined if the image is not on this node. The container is then refused. */
   readonly image: ImageInfo | undefined;
   readonly cgroupVersion: string;
+  /** The containers of `peerNamesOf` that exist. */
+  readonly peers?: Peers;
 }
-
-const cpuPeriodDefault = 100_000;
-/** As in Docker: with less, hardly any program starts. */
-const memoryBytesMin = 6 * 1024 * 1024;
 
 export function restartOf(host: Reader): RestartPolicy {
   const policy = host.object('RestartPolicy');
@@ -63,94 +65,35 @@ export function restartOf(host: Reader): RestartPolicy {
   }
 }
 
-interface Security {
-  readonly noNewPrivileges: boolean;
-  readonly seccompProfile: string;
-  readonly appArmorProfile?: string;
-}
-
 /**
- * Options that request what every container has: the default AppArmor profile, no SELinux label.
+ * An entrypoint that is empty, or one empty word, removes the image's entrypoint. Only the first
+ * keeps the image's command.
  */
-const defaultSecurityOptions: ReadonlySet<string> = new Set([
-  'apparmor=docker-default',
-  'label=disable',
-]);
-
-/** Options are `KEY=VALUE`, or `KEY:VALUE` from old clients. */
-function securityOf(host: Reader): Security {
-  let security: Security = { noNewPrivileges: false, seccompProfile: 'default' };
-  for (const option of host.get('SecurityOpt', texts, [])) {
-    const [, key = '', value = ''] = /^([^=:]*)[=:]?(.*)/s.exec(option) ?? [];
-    if (key === 'no-new-privileges' && ['', 'true', 'false'].includes(value)) {
-      security = { ...security, noNewPrivileges: value !== 'false' };
-    } else if (key === 'seccomp') {
-      security = { ...security, seccompProfile: value === 'builtin' ? 'default' : value };
-    } else if (key === 'apparmor' && value === 'unconfined') {
-      security = { ...security, appArmorProfile: value };
-    } else if (!defaultSecurityOptions.has(`${key}=${value}`)) {
-      throw unsupportedError(host.path('SecurityOpt'), `option "${option}" is not supported`);
-    }
-  }
-  return security;
-}
-
-/** An entrypoint of one empty word removes the image's entrypoint. */
-function commandOf(config: Reader): {
-  readonly command: readonly string[];
-  args: readonly string[];
-} {
+function commandOf(
+  config: Reader,
+  image: ImageInfo | undefined,
+): Pick<StandaloneRequest, 'command' | 'args'> {
   const entrypoint = config.get('Entrypoint', command, []);
   const args = config.get('Cmd', command, []);
-  const isReset = entrypoint.length === 1 && entrypoint[0] === '';
-  if (!isReset) return { command: entrypoint, args };
-  if (args.length > 0) return { command: args, args: [] };
+  if (!resetsEntrypoint(config)) return { command: entrypoint, args };
+  const line = args.length + entrypoint.length === 0 ? (image?.config.cmd ?? []) : args;
+  // Without the image, the creation fails in a way that makes the client pull it.
+  if (line.length > 0 || (image === undefined && entrypoint.length === 0))
+    return { command: line, args: [] };
   throw new ShoalError(
     'invalid_argument',
     'no command specified: give one, or leave out --entrypoint',
   );
 }
 
+/** The longest time that a timer takes, nearly 25 days. It stands for "no limit". */
+const stopGraceMsMax = 2 ** 31 - 1;
+
 function stopGraceMsOf(config: Reader): number {
   const seconds = config.get('StopTimeout', int32, stopContainerDefaultMs / msPerSecond);
-  if (seconds >= 0) return seconds * msPerSecond;
+  if (seconds === -1) return stopGraceMsMax;
+  if (seconds >= 0) return Math.min(seconds * msPerSecond, stopGraceMsMax);
   throw invalidJson(config.path('StopTimeout'), `want seconds, got ${seconds}`);
-}
-
-/**
- * The CPU limit, given as a number of CPUs or as a quota per period. The kernel has one limit for
- * both.
- */
-function nanoCpusOf(host: Reader): number {
-  const nanoCpus = host.get('NanoCpus', uint64, 0);
-  const quota = host.get('CpuQuota', int64, 0);
-  const period = host.get('CpuPeriod', uint64, 0);
-  if (nanoCpus > 0 && (quota > 0 || period > 0)) {
-    throw invalidJson(host.path('NanoCpus'), 'give --cpus, or --cpu-quota and --cpu-period');
-  }
-  return quota > 0 ? Math.round((quota / (period || cpuPeriodDefault)) * 1e9) : nanoCpus;
-}
-
-export function resourcesOf(host: Reader): StandaloneRequest['resources'] {
-  const cpusetCpus = host.get('CpusetCpus', text, '');
-  if (!/^(\d+(-\d+)?(,\d+(-\d+)?)*)?$/.test(cpusetCpus)) {
-    throw invalidJson(host.path('CpusetCpus'), `"${cpusetCpus}": want processors such as 0-2,4`);
-  }
-  const memoryBytes = host.get('Memory', uint64, 0);
-  if (memoryBytes > 0 && memoryBytes < memoryBytesMin) {
-    throw new ShoalError('invalid_argument', 'Minimum memory limit allowed is 6MB');
-  }
-  const cpuShares = host.get('CpuShares', uint64, 0);
-  const memoryReservationBytes = host.get('MemoryReservation', uint64, 0);
-  return {
-    nanoCpus: nanoCpusOf(host),
-    memoryBytes,
-    memorySwapBytes: host.get('MemorySwap', int64, 0),
-    pids: Math.max(0, host.get('PidsLimit', int64, 0)),
-    ...(cpuShares === 0 ? {} : { cpuShares }),
-    ...(cpusetCpus === '' ? {} : { cpusetCpus }),
-    ...(memoryReservationBytes === 0 ? {} : { memoryReservationBytes }),
-  };
 }
 
 /** `[height, width]`; zeros stand for the default size. */
@@ -173,6 +116,33 @@ function logOf(host: Reader): { readonly log?: LogSettings } {
   return { log: logSettingsOf(Driver.create({ name, options })) };
 }
 
+function confinementOf(
+  host: Reader,
+  peers: Peers,
+): Pick<StandaloneRequest, 'noNewPrivileges' | 'seccompProfile' | 'appArmorProfile' | 'access'> {
+  const { noNewPrivileges, seccompProfile, appArmorProfile, ...paths } = securityOf(host);
+  return {
+    noNewPrivileges,
+    seccompProfile,
+    ...(appArmorProfile === undefined ? {} : { appArmorProfile }),
+    access: { ...accessOf(host, peers), ...paths },
+  };
+}
+
+/** A container that uses the network of another one is on no network itself. */
+function placeOf(
+  config: Reader,
+  host: Reader,
+  image: ImageInfo | undefined,
+  peers: Peers,
+): StandaloneRequest['place'] {
+  const owner = joinedPeer(host, 'NetworkMode', peers);
+  if (owner === undefined) return networkSettingsOf(config, host, image?.config.exposedPorts ?? []);
+  refuseNetworkSettings(config, host, owner);
+  const isolated = new Reader({ NetworkMode: 'none' }, 'HostConfig');
+  return networkSettingsOf(new Reader({ Hostname: owner.hostname }, ''), isolated, []);
+}
+
 /** The image named in the body. Throws `invalid_argument` if there is none. */
 export function imageNameOf(body: unknown): string {
   const image = new Reader(body, '').get('Image', text, '');
@@ -187,8 +157,8 @@ export function createRequestOf(
 ): StandaloneRequest {
   const config = new Reader(body, '');
   const host = config.object('HostConfig');
-  refuseUnsupported(config, context.cgroupVersion);
-  refuseUnsupported(host, context.cgroupVersion);
+  refuseUnsupported(config);
+  refuseUnsupported(host);
   const image = imageNameOf(body);
   const restart = restartOf(host);
   const autoRemove = host.get('AutoRemove', flag, false);
@@ -198,13 +168,14 @@ export function createRequestOf(
       "can't create 'AutoRemove' container with restart policy: choose one of the two",
     );
   }
+  const { peers = new Map() } = context;
   const check = config.raw('Healthcheck');
   const annotations = host.get('Annotations', textMap, {});
   const request = {
     name,
     image,
     labels: { ...context.image?.labels, ...config.get('Labels', textMap, {}) },
-    ...commandOf(config),
+    ...commandOf(config, context.image),
     env: config.get('Env', texts, []),
     workingDirectory: config.get('WorkingDir', text, ''),
     user: config.get('User', text, ''),
@@ -217,7 +188,7 @@ export function createRequestOf(
     stopSignal: config.get('StopSignal', text, ''),
     stopGraceMs: stopGraceMsOf(config),
     healthcheck: check === undefined ? undefined : healthcheck.decode(check, 'Healthcheck'),
-    mounts: mountsOf(config, host),
+    ...mountsOf(config, host, borrowedMountsOf(host, peers)),
     resources: resourcesOf(host),
     ulimits: host.get('Ulimits', list(ulimit), []).map(({ name: of, soft, hard }) => {
       return { name: of, soft, hard };
@@ -225,12 +196,12 @@ export function createRequestOf(
     sysctls: host.get('Sysctls', textMap, {}),
     capabilityAdd: host.get('CapAdd', texts, []),
     capabilityDrop: host.get('CapDrop', texts, []),
-    ...securityOf(host),
+    ...confinementOf(host, peers),
     oomScoreAdj: host.get('OomScoreAdj', int32, 0),
     shmBytes: host.get('ShmSize', uint64, 0),
     ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
     ...logOf(host),
-    place: networkSettingsOf(config, host, context.image?.config.exposedPorts ?? []),
+    place: placeOf(config, host, context.image, peers),
     restart,
     autoRemove,
   };

@@ -3,15 +3,16 @@
  * image and the defaults. Clients can send them back to create the same container again.
  */
 import { maskedPaths, readonlyPaths } from '#agent/containerd/spec/spec';
-import type { ImageInfo } from '#agent/containerd/types';
+import type { Healthcheck, ImageInfo } from '#agent/containerd/types';
 import type { ShownContainer, StandaloneRequest } from '#agent/standalone/types';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
 import { text } from '../values.ts';
+import { isolationJson } from './access.ts';
 import type { Reader } from './reader.ts';
-import { cgroupModeOf, isUnset } from './unsupported.ts';
+import { cgroupModeOf, isUnset, withoutUnset } from './unsupported.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
-type ImageDefaults = Pick<ImageInfo, 'config' | 'labels' | 'volumes'>;
+type ImageDefaults = Pick<ImageInfo, 'config' | 'labels' | 'volumes' | 'healthcheck'>;
 
 /** The part of a request that the image may complete. Empty values were not set. */
 export interface RequestedConfig {
@@ -33,16 +34,13 @@ function keySet(keys: readonly string[]): JsonObject {
   return Object.fromEntries(keys.map((key) => [key, {}]));
 }
 
-/** A variable without a value removes the image's variable of that name and is not shown. */
+/** A variable without a value removes the image's variable of that name. */
 function environmentOf(
   env: readonly string[],
   image: ImageDefaults | undefined,
 ): readonly string[] {
   const own = new Set(env.map(keyOf));
-  return [
-    ...env.filter((entry) => entry.includes('=')),
-    ...(image?.config.env ?? []).filter((entry) => !own.has(keyOf(entry))),
-  ];
+  return [...env, ...(image?.config.env ?? []).filter((entry) => !own.has(keyOf(entry)))];
 }
 
 export function configWithImage(requested: RequestedConfig, image: ImageDefaults | undefined) {
@@ -76,8 +74,36 @@ export function configWithImage(requested: RequestedConfig, image: ImageDefaults
 /** Fields that are shown as they were sent. The image has no part in them. */
 const echoedFields = [
   ...['Domainname', 'AttachStdin', 'AttachStdout', 'AttachStderr', 'StdinOnce', 'Image'],
-  ...['StopTimeout', 'Healthcheck', 'Tty', 'OpenStdin'],
+  ...['StopTimeout', 'Tty', 'OpenStdin'],
 ] as const;
+
+/** Whether the body asks to run without the image's entrypoint. */
+export function resetsEntrypoint(config: Reader): boolean {
+  const sent = config.raw('Entrypoint');
+  return Array.isArray(sent) && sent.length <= 1 && !sent[0];
+}
+
+/** The healthcheck as Docker shows it, with durations in nanoseconds. */
+export function healthcheckJson(check: Healthcheck) {
+  return {
+    Test: check.test,
+    Interval: check.intervalMs * 1e6,
+    Timeout: check.timeoutMs * 1e6,
+    StartPeriod: check.startPeriodMs * 1e6,
+    StartInterval: check.startIntervalMs * 1e6,
+    Retries: check.retries,
+  };
+}
+
+const healthFields = ['Test', 'Interval', 'Timeout', 'StartPeriod', 'StartInterval', 'Retries'];
+
+/** The image's check completes the requested one field by field. */
+function mergedHealthcheck(config: Reader, image: ImageDefaults | undefined): JsonObject {
+  const inherited = image?.healthcheck && withoutUnset(healthcheckJson(image.healthcheck));
+  return withoutUnset({
+    Healthcheck: { ...inherited, ...sentFields(config.object('Healthcheck'), healthFields) },
+  });
+}
 
 function sentConfig(config: Reader, request: StandaloneRequest, image: ImageDefaults | undefined) {
   const shown: JsonObject = configWithImage(
@@ -92,15 +118,24 @@ function sentConfig(config: Reader, request: StandaloneRequest, image: ImageDefa
   return {
     ...shown,
     ...sentFields(config, echoedFields),
+    ...(resetsEntrypoint(config) ? { Entrypoint: [], Cmd: request.command } : {}),
+    ...mergedHealthcheck(config, image),
     ...union('ExposedPorts'),
     ...union('Volumes'),
   };
 }
 
+/** Fields in which zero or false is a choice. */
+const optionalFields = new Set(['StopTimeout', 'Init']);
+
 /** The given fields, as far as they were set. */
 function sentFields(reader: Reader, names: readonly string[]): JsonObject {
   const sent = names.map((name) => [name, reader.raw(name)] as const);
-  return Object.fromEntries(sent.filter(([, value]) => !isUnset(value)));
+  return Object.fromEntries(
+    sent.filter(([name, value]) =>
+      optionalFields.has(name) ? value !== undefined : !isUnset(value),
+    ),
+  );
 }
 
 /** What `docker inspect` shows of a new container for as long as it exists. */
@@ -116,6 +151,7 @@ export function inspectConfigOf(
       ...defaultHostConfig(cgroupVersion),
       ...sentFields(host, hostFields),
       ...resolvedHostFields(host, request),
+      ...isolationJson(request.access ?? {}),
     },
   };
 }

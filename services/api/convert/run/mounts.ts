@@ -1,5 +1,7 @@
 /** Converts mounts, which Docker's clients request in three ways, to one form. */
 import { posix } from 'node:path';
+import type { MountRequest } from '#agent/containerd/types';
+import type { StandaloneRequest } from '#agent/standalone/types';
 import {
   createMount,
   createMountBindOptions,
@@ -74,8 +76,13 @@ const normalizedTarget = (target: string): string => posix.join(target, '.');
 /**
  * All mounts of a container. Throws `invalid_argument` if two have the same target. An anonymous
  * volume gives way to any other mount, because clients also list the targets of mounts as volumes.
+ * The `offered` mounts of other containers give way to the container's own.
  */
-export function mountsOf(config: Reader, host: Reader): readonly Mount[] {
+export function mountsOf(
+  config: Reader,
+  host: Reader,
+  offered: readonly MountRequest[],
+): Pick<StandaloneRequest, 'mounts' | 'borrowedMounts'> {
   const binds = host.get('Binds', list(text), []);
   const all = [
     ...binds.map((bind, index) => parseBind(bind, `${host.path('Binds')}[${index}]`)),
@@ -89,8 +96,14 @@ export function mountsOf(config: Reader, host: Reader): readonly Mount[] {
     }
     targets.add(normalizedTarget(target));
   }
-  const anonymous = anonymousVolumes(config.raw('Volumes'));
-  return [...all, ...anonymous.filter(({ target }) => !targets.has(normalizedTarget(target)))];
+  const isFree = ({ target }: { readonly target: string }): boolean =>
+    !targets.has(normalizedTarget(target));
+  const borrowedMounts = offered.filter(isFree);
+  for (const { target } of borrowedMounts) targets.add(normalizedTarget(target));
+  return {
+    mounts: [...all, ...anonymousVolumes(config.raw('Volumes')).filter(isFree)],
+    borrowedMounts,
+  };
 }
 
 /** `{"/path": {}}`: an anonymous volume for each path. */

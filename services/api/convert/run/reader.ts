@@ -1,5 +1,6 @@
 /** Reads fields of a JSON body that has no protobuf message. Errors name the path of the field. */
-import { type Codec, type Input, inputOf, pathOf } from '../codec.ts';
+import { type Codec, type Input, inputOf, invalidJson, pathOf } from '../codec.ts';
+import { text } from '../values.ts';
 
 export class Reader {
   readonly #input: Input;
@@ -20,6 +21,18 @@ export class Reader {
 
   object(name: string): Reader {
     return new Reader(this.raw(name), this.path(name));
+  }
+
+  objects(name: string): readonly Reader[] {
+    const values = this.raw(name) ?? [];
+    if (!Array.isArray(values)) throw invalidJson(this.path(name), 'want a list');
+    return values.map((value, index) => new Reader(value, `${this.path(name)}[${index}]`));
+  }
+
+  absolutePath(name: string, absent = ''): string {
+    const value = this.get(name, text, '') || absent;
+    if (value.startsWith('/')) return value;
+    throw invalidJson(this.path(name), `"${value}": want an absolute path`);
   }
 
   raw(name: string): unknown {

@@ -1,15 +1,27 @@
 /** Applies the body of `POST /containers/{id}/update` to the settings of a container. */
+import { isDeepStrictEqual } from 'node:util';
 import type { ChangeableSettings } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
-import { resourcesOf, restartOf } from './create.ts';
+import { restartOf } from './create.ts';
 import type { JsonObject } from './inspect-config.ts';
 import { Reader } from './reader.ts';
+import { diskFields, resourcesOf } from './resources.ts';
 import { isUnset, refuseUnsupported } from './unsupported.ts';
 
 /** Zero and empty values leave the setting as it is, as in Docker. */
 const changeableFields = [
   ...['CpuPeriod', 'CpuQuota', 'CpuShares', 'CpusetCpus', 'NanoCpus'],
   ...['Memory', 'MemoryReservation', 'MemorySwap'],
+  ...['CpusetMems', 'CpuRealtimePeriod', 'CpuRealtimeRuntime', 'BlkioWeight'],
+];
+/** The runtime cannot change these in a running container. */
+const fixedFields = [
+  ...Object.keys(diskFields),
+  'Devices',
+  'DeviceCgroupRules',
+  'DeviceRequests',
+  'OomKillDisable',
+  'MemorySwappiness',
 ];
 
 /** The limits as they were sent, for containers of earlier versions, which did not store that. */
@@ -59,15 +71,20 @@ function swapOf(before: JsonObject, changes: JsonObject): JsonObject {
   );
 }
 
+function refuseFixed(sent: Reader, before: JsonObject): void {
+  for (const name of fixedFields) {
+    const value = sent.raw(name);
+    if (isUnset(value) || value === -1 || isDeepStrictEqual(value, before[name])) continue;
+    throw new ShoalError('unimplemented', `${name} cannot be changed: create the container again`);
+  }
+}
+
 /** Errors: invalid_argument, unimplemented; failed_precondition if settings contradict. */
-export function changeSettings(
-  body: unknown,
-  now: ChangeableSettings,
-  cgroupVersion: string,
-): ChangeableSettings {
+export function changeSettings(body: unknown, now: ChangeableSettings): ChangeableSettings {
   const sent = new Reader(body, '');
-  refuseUnsupported(sent, cgroupVersion);
+  refuseUnsupported(sent);
   const before = now.shown?.hostConfig ?? limitsJson(now);
+  refuseFixed(sent, before);
   const changes = sentChanges(sent);
   const asked = { ...before, ...withoutOldCpus(changes), ...swapOf(before, changes), ...changes };
   const host = new Reader(asked, '');

@@ -5,8 +5,12 @@
 import { ignoredLimits } from '#agent/containerd/spec/limits';
 import type { ContainerInfo } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { StandaloneContainers } from '../../backend.ts';
+import type { Backend, StandaloneContainers } from '../../backend.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
+import { type Peer, type Peers, peerNamesOf } from '../../convert/run/peers.ts';
+import { Reader } from '../../convert/run/reader.ts';
+import { obsoleteLimits } from '../../convert/run/resources.ts';
+import { ignoredSecurityOptions } from '../../convert/run/security.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -35,13 +39,33 @@ async function requireStandalone(
   );
 }
 
+async function findPeers(backend: Backend, body: unknown): Promise<Peers> {
+  const peers = new Map<string, Peer>();
+  for (const name of peerNamesOf(body)) {
+    try {
+      peers.set(name, (await requireContainer(backend, name)).request);
+    } catch (error) {
+      // The conversion reports it, with the field that names the container.
+      if (!isShoalError(error, 'not_found')) throw error;
+    }
+  }
+  return peers;
+}
+
 async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const body = await requiredJson(request);
   const image = await backend.runtime.images.find(imageNameOf(body));
   const { cgroupVersion } = backend.machine();
-  const wanted = createRequestOf(body, request.text('name'), { image, cgroupVersion });
+  const peers = await findPeers(backend, body);
+  const wanted = createRequestOf(body, request.text('name'), { image, cgroupVersion, peers });
   await checkPlatform(backend, wanted.image, request.text('platform'));
-  const Warnings = ignoredLimits(wanted.resources, backend.runtime.features);
+  const { features } = backend.runtime;
+  const host = new Reader(body, '').object('HostConfig');
+  const Warnings = [
+    ...ignoredLimits(wanted.resources, features),
+    ...obsoleteLimits(host),
+    ...ignoredSecurityOptions(host, features.hasAppArmor),
+  ];
   return json({ Id: await backend.standalone.create(wanted), Warnings }, 201);
 }
 

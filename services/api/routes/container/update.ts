@@ -1,6 +1,8 @@
 /** `POST /containers/{id}/update`: changes limits and restart policy of a standalone container. */
 import { ignoredLimits } from '#agent/containerd/spec/limits';
 import { ShoalError } from '#lib/errors';
+import { Reader } from '../../convert/run/reader.ts';
+import { obsoleteLimits } from '../../convert/run/resources.ts';
 import { changeSettings } from '../../convert/run/update.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -23,12 +25,12 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
         `containers with "docker service update --limit-memory … ${service}"`,
     );
   }
-  const { cgroupVersion } = backend.machine();
   const { resources } = await orConflict(
-    backend.standalone.update(container.id, (now) => changeSettings(body, now, cgroupVersion)),
+    backend.standalone.update(container.id, (now) => changeSettings(body, now)),
   );
   emit(deps, 'update', container);
-  return json({ Warnings: ignoredLimits(resources, backend.runtime.features) });
+  const ignored = ignoredLimits(resources, backend.runtime.features);
+  return json({ Warnings: [...ignored, ...obsoleteLimits(new Reader(body, ''))] });
 }
 
 export function updateRoutes(deps: RouteDeps): readonly Route[] {

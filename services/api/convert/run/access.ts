@@ -1,0 +1,172 @@
+/** Converts what a container may use of its node, in both directions. */
+import { posix } from 'node:path';
+import type {
+  GpuRequest,
+  NamespaceKind,
+  NamespaceMode,
+  NodeAccess,
+} from '#agent/containerd/access';
+import {
+  type DeviceMapping,
+  isCdiName,
+  isDevicePermissions,
+  parseDeviceRule,
+} from '#proto/model/kernel/devices';
+import { invalidJson } from '../codec.ts';
+import { flag, int32, list, text } from '../values.ts';
+import { joinedPeer, type Peers } from './peers.ts';
+import type { Reader } from './reader.ts';
+import { withoutUnset } from './unsupported.ts';
+
+const texts = list(text);
+
+/** The field of each namespace, and its values besides `container:NAME`. */
+const namespaceFields: readonly (readonly [NamespaceKind, string, readonly NamespaceMode[]])[] = [
+  ['pid', 'PidMode', ['host']],
+  ['ipc', 'IpcMode', ['private', 'shareable', 'none', 'host']],
+  ['uts', 'UTSMode', ['host']],
+  ['cgroup', 'CgroupnsMode', ['private', 'host']],
+  ['network', 'NetworkMode', []],
+];
+
+function namespacesOf(host: Reader, peers: Peers): NonNullable<NodeAccess['namespaces']> {
+  const namespaces: Partial<Record<NamespaceKind, NamespaceMode>> = {};
+  for (const [kind, field, modes] of namespaceFields) {
+    const peer = joinedPeer(host, field, peers);
+    const sent = host.get(field, text, '');
+    const mode = modes.find((each) => each === sent);
+    if (peer !== undefined) namespaces[kind] = `container:${peer.id}`;
+    else if (mode !== undefined) namespaces[kind] = mode;
+    else if (sent !== '' && kind !== 'network') {
+      const wants = `${modes.join(', ')} or container:NAME`;
+      throw invalidJson(host.path(field), `invalid mode "${sent}": want ${wants}`);
+    }
+  }
+  return namespaces;
+}
+
+function deviceOf(device: Reader): DeviceMapping {
+  const source = device.absolutePath('PathOnHost');
+  const target = device.absolutePath('PathInContainer', source);
+  const permissions = device.get('CgroupPermissions', text, '') || 'rwm';
+  if (isDevicePermissions(permissions)) return { source, target, permissions };
+  throw invalidJson(device.path('CgroupPermissions'), `"${permissions}": want any of r, w and m`);
+}
+
+function cdiNamesOf(request: Reader): readonly string[] {
+  const names = request.get('DeviceIDs', texts, []);
+  const wrong = names.find((name) => !isCdiName(name));
+  if (wrong === undefined) return names;
+  throw invalidJson(request.path('DeviceIDs'), `"${wrong}": want VENDOR/CLASS=NAME`);
+}
+
+const driverParts = ['compute', 'compat32', 'graphics', 'utility', 'video', 'display'];
+const gpuCapabilities = new Set(['gpu', 'nvidia', 'amd', ...driverParts]);
+
+/** `Capabilities` lists alternatives; the first one that GPUs can satisfy counts. */
+function gpuOf(request: Reader): GpuRequest {
+  const driver = request.get('Driver', text, '');
+  const count = request.get('Count', int32, 0);
+  const ids = request.get('DeviceIDs', texts, []);
+  if (count !== 0 && ids.length > 0) {
+    throw invalidJson(request.path('Count'), 'give a number of devices or their ids, not both');
+  }
+  const choices = request.get('Capabilities', list(texts), []);
+  const chosen = choices.find((names) => names.every((name) => gpuCapabilities.has(name)));
+  if (chosen === undefined && (choices.length > 0 || driver === '')) {
+    const reason = `no device driver has ${JSON.stringify(choices)}: ask for "gpu" or a CDI device`;
+    throw invalidJson(request.path('Capabilities'), reason);
+  }
+  return {
+    driver,
+    count,
+    ids,
+    capabilities: (chosen ?? []).filter((name) => driverParts.includes(name)),
+  };
+}
+
+function devicesOf(host: Reader): NodeAccess {
+  const requests = host.objects('DeviceRequests');
+  const isCdi = (request: Reader): boolean => request.raw('Driver') === 'cdi';
+  const devices = host.objects('Devices');
+  // Clients that do not know CDI send its names as paths.
+  const nameOf = (device: Reader): string => device.get('PathOnHost', text, '');
+  const deviceRules = host.get('DeviceCgroupRules', texts, []);
+  for (const rule of deviceRules) parseDeviceRule(rule);
+  return {
+    devices: devices.filter((device) => !isCdiName(nameOf(device))).map(deviceOf),
+    deviceRules,
+    cdiDevices: [
+      ...devices.map(nameOf).filter(isCdiName),
+      ...requests.filter(isCdi).flatMap(cdiNamesOf),
+    ],
+    gpus: requests.filter((request) => !isCdi(request)).map(gpuOf),
+  };
+}
+
+/** systemd keeps the slice `a-b.slice` in `a.slice`. */
+function cgroupParentOf(host: Reader): string {
+  const parent = host.get('CgroupParent', text, '');
+  if (parent.split('/').includes('..') || /\p{Cc}/u.test(parent)) {
+    const reason = `${JSON.stringify(parent)}: want a path without "..", or the name of a slice`;
+    throw invalidJson(host.path('CgroupParent'), reason);
+  }
+  const words = /^([^/-][^/]*)\.slice$/.exec(parent)?.[1]?.split('-');
+  const slices = words?.map((_, index) => `${words.slice(0, index + 1).join('-')}.slice`);
+  return parent && posix.join('/', ...(slices ?? [parent]));
+}
+
+export function accessOf(host: Reader, peers: Peers): NodeAccess {
+  const has = (field: string): boolean => host.raw(field) !== undefined;
+  return {
+    ...withoutUnset({
+      isPrivileged: host.get('Privileged', flag, false),
+      ...devicesOf(host),
+      namespaces: namespacesOf(host, peers),
+      cgroupParent: cgroupParentOf(host),
+    }),
+    // Here an empty list is a request: nothing is protected.
+    ...(has('MaskedPaths') ? { maskedPaths: host.get('MaskedPaths', texts, []) } : {}),
+    ...(has('ReadonlyPaths') ? { readonlyPaths: host.get('ReadonlyPaths', texts, []) } : {}),
+  };
+}
+
+/** The fields of `HostConfig` for namespaces and protected paths, where they are not the default. */
+export function isolationJson(access: NodeAccess): Readonly<Record<string, unknown>> {
+  const { namespaces = {}, isPrivileged, maskedPaths, readonlyPaths } = access;
+  return {
+    ...withoutUnset(
+      Object.fromEntries(namespaceFields.map(([kind, field]) => [field, namespaces[kind]])),
+    ),
+    ...(maskedPaths && { MaskedPaths: maskedPaths }),
+    ...(readonlyPaths && { ReadonlyPaths: readonlyPaths }),
+    ...(isPrivileged ? { Privileged: true, MaskedPaths: null, ReadonlyPaths: null } : {}),
+  };
+}
+
+/** The fields of `HostConfig` for the container of a task, which has no request of a client. */
+export function accessJson(access: NodeAccess): Readonly<Record<string, unknown>> {
+  const { devices = [], cdiDevices = [], gpus = [] } = access;
+  const cdi = { Driver: 'cdi', Count: 0, DeviceIDs: cdiDevices, Capabilities: null };
+  return {
+    ...isolationJson(access),
+    ...withoutUnset({
+      ShmSize: access.shmBytes,
+      DeviceCgroupRules: access.deviceRules,
+      Devices: devices.map(({ source, target, permissions }) => ({
+        PathOnHost: source,
+        PathInContainer: target,
+        CgroupPermissions: permissions,
+      })),
+      DeviceRequests: [
+        ...gpus.map(({ driver, count, ids, capabilities }) => ({
+          Driver: driver,
+          Count: count,
+          DeviceIDs: ids,
+          Capabilities: [[...capabilities, 'gpu']],
+        })),
+        ...(cdiDevices.length === 0 ? [] : [cdi]),
+      ],
+    }),
+  };
+}

@@ -1,0 +1,49 @@
+/** Converts `--security-opt`. */
+import type { NodeAccess } from '#agent/containerd/access';
+import { invalidJson } from '../codec.ts';
+import { list, text } from '../values.ts';
+import type { Reader } from './reader.ts';
+
+interface Security
+  extends Pick<NodeAccess, 'maskedPaths' | 'readonlyPaths' | 'hasWritableCgroups'> {
+  readonly noNewPrivileges: boolean;
+  readonly seccompProfile: string;
+  readonly appArmorProfile?: string;
+}
+
+/** Options are `KEY=VALUE`, or `KEY:VALUE` from old clients. */
+function optionOf(option: string, path: string): Partial<Security> {
+  const [, key = '', value = ''] = /^([^=:]*)[=:]?(.*)/s.exec(option) ?? [];
+  const isFlag = ['', 'true', 'false'].includes(value);
+  if (key === 'no-new-privileges' && isFlag) return { noNewPrivileges: value !== 'false' };
+  if (key === 'writable-cgroups' && isFlag) return { hasWritableCgroups: value !== 'false' };
+  if (key === 'seccomp') return { seccompProfile: value === 'builtin' ? 'default' : value };
+  if (key === 'apparmor' && value !== '') return { appArmorProfile: value };
+  if (key === 'systempaths' && value === 'unconfined')
+    return { maskedPaths: [], readonlyPaths: [] };
+  if (key === 'label' && /^(?:disable$|nested$|(?:user|role|type|level|filetype):)/.test(value))
+    return {};
+  throw invalidJson(
+    path,
+    `invalid option "${option}": want no-new-privileges, seccomp=PROFILE, apparmor=PROFILE, ` +
+      'label=LABEL, systempaths=unconfined or writable-cgroups',
+  );
+}
+
+export function securityOf(host: Reader): Security {
+  const options = host.get('SecurityOpt', list(text), []);
+  const security: Security = { noNewPrivileges: false, seccompProfile: 'default' };
+  for (const option of options) Object.assign(security, optionOf(option, host.path('SecurityOpt')));
+  return security;
+}
+
+/** A warning for each option that asks for a confinement that this node does not apply. */
+export function ignoredSecurityOptions(host: Reader, hasAppArmor: boolean): readonly string[] {
+  return host.get('SecurityOpt', list(text), []).flatMap((option) => {
+    const ignored = `the security option ${option} is ignored`;
+    if (/^label[=:](?!disable$)/.test(option))
+      return `${ignored}: containers get no SELinux labels`;
+    const hasProfile = /^apparmor[=:](?!unconfined$)/.test(option);
+    return hasProfile && !hasAppArmor ? `${ignored}: this node has no AppArmor` : [];
+  });
+}
