@@ -178,10 +178,10 @@ export class ContainerFiles {
 
   /** Undefined if the container's user is the default one: then the archive decides, as in Docker. */
   async #ownerOf(
-    { request, image }: ContainerInfo,
+    { request, image, imageId = image }: ContainerInfo,
     root: ContainerRoot,
   ): Promise<Owner | undefined> {
-    const user = request.user || (await this.#deps.runtime.images.find(image))?.config.user;
+    const user = request.user || (await this.#deps.runtime.images.find(imageId))?.config.user;
     if (!user) return undefined;
     const passwd = await readText(root.directory, '/etc/passwd');
     const group = await readText(root.directory, '/etc/group');

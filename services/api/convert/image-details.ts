@@ -1,8 +1,8 @@
 /** The details of one image, for `docker image inspect` and `docker history`. */
 import type { ImageInfo } from '#agent/containerd/types';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
-import { healthcheckJson } from './container.ts';
 import type { NamedImage } from './image.ts';
+import { healthcheckJson } from './run/inspect-config.ts';
 
 const orNull = (values: readonly string[]): readonly string[] | null =>
   values.length === 0 ? null : values;

@@ -153,7 +153,7 @@ export function dockerRun(): void {
       [run('--network', 'closed', 'busybox', 'true'), /^network closed not manually attachable/],
       [run('--network', 'nope', 'busybox', 'true'), /^network nope not found/],
       [run('--name', 'debug', 'busybox', 'true'), /^Conflict\. The container name "\/debug" is/],
-      [run('--privileged', 'busybox', 'true'), /^HostConfig\.Privileged is not available.*cap-add/],
+      [run('--runtime=nvidia', 'busybox', 'true'), /^HostConfig\.Runtime is not available.*--gpus/],
       [run('--restart', 'always', 'busybox'), /conflict|AutoRemove|--restart/i],
       [run('busybox', 'nope'), /executable file not found/],
       [mustFail('w1', 'rm', 'debug'), /^cannot remove container "\/debug": container is running/],

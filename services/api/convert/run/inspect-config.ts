@@ -157,13 +157,8 @@ export function inspectConfigOf(
 }
 
 /** Fields of which Docker shows the resulting value, not the requested one. */
-function resolvedHostFields(
-  host: Reader,
-  { resources, restart, ...request }: StandaloneRequest,
-): JsonObject {
+function resolvedHostFields(host: Reader, { resources, restart }: StandaloneRequest): JsonObject {
   const { memoryBytes, memorySwapBytes } = resources;
-  const capabilities = (names: readonly string[]) =>
-    listOrNull(names.map((name) => name.toUpperCase().replace(/^(?!CAP_|ALL$)/, 'CAP_')));
   const log = host.object('LogConfig');
   const swappiness = host.raw('MemorySwappiness');
   return {
@@ -172,8 +167,6 @@ function resolvedHostFields(
       Config: log.raw('Config') ?? {},
     },
     RestartPolicy: { Name: restart.name, MaximumRetryCount: restart.retriesMax },
-    CapAdd: capabilities(request.capabilityAdd),
-    CapDrop: capabilities(request.capabilityDrop),
     MemorySwap: memorySwapBytes === 0 ? memoryBytes * 2 : memorySwapBytes,
     MemorySwappiness: swappiness === -1 || swappiness === undefined ? null : swappiness,
   };

@@ -13,7 +13,7 @@ function created(HostConfig: object): ChangeableSettings {
 }
 
 function change(now: ChangeableSettings, body: object): ChangeableSettings {
-  return changeSettings(body, now, '2');
+  return changeSettings(body, now);
 }
 
 function refusal(now: ChangeableSettings, body: object): string {
@@ -84,6 +84,6 @@ describe('update of a container', () => {
     const { shown: _, ...old } = created({ Memory: 64 * MB });
     const { resources, shown } = change(old, { PidsLimit: 7 });
     assert.deepEqual([resources, shown], [{ ...plain, memoryBytes: 64 * MB, pids: 7 }, undefined]);
-    assert.match(refusal(old, { BlkioWeight: 300 }), /^unimplemented: BlkioWeight/);
+    assert.match(refusal(old, { OomKillDisable: true }), /^unimplemented: OomKillDisable/);
   });
 });

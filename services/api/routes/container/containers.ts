@@ -1,7 +1,7 @@
 /** `/containers`: lists, inspects, stops and kills the containers of this node. */
 
 import type { WaitCondition } from '#agent/container/containers';
-import type { ContainerInfo } from '#agent/containerd/types';
+import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -49,13 +49,16 @@ async function list({ backend, clock }: RouteDeps, request: ApiRequest): Promise
   const localIds = localNetworkIds(backend);
   const agentStatusOf = (id: string) => backend.agentStatus(id);
   const containers = await backend.runtime.containers.list();
-  const images = new Map((await backend.runtime.images.list()).map((image) => [image.name, image]));
+  const images = new Map<string, ImageInfo>();
+  for (const image of await backend.runtime.images.list()) {
+    images.set(image.name, image).set(image.configDigest, image);
+  }
   const context = { containers, images, agentStatusOf, localIds };
   const nowMs = clock.now();
   const listed: object[] = [];
   for (const container of selectContainers(context, request, backend)) {
     const agentStatus = agentStatusOf(container.id);
-    const image = images.get(container.image);
+    const image = images.get(container.imageId ?? container.image);
     const summary = containerSummaryJson(container, image, nowMs, agentStatus, localIds);
     const sizes = request.flag('size')
       ? await sizesJson(backend, container, image, request.signal)
@@ -67,7 +70,7 @@ async function list({ backend, clock }: RouteDeps, request: ApiRequest): Promise
 
 /** What `inspect` shows, and the container's image if it still exists. */
 export async function inspected(backend: Backend, container: ContainerInfo) {
-  const image = await backend.runtime.images.find(container.image);
+  const image = await backend.runtime.images.find(container.imageId ?? container.image);
   const agentStatus = backend.agentStatus(container.id);
   const localIds = localNetworkIds(backend);
   const { cgroupVersion } = backend.machine();

@@ -39,7 +39,18 @@ function nameTest(value: string): Test {
   return ({ name }) => matches(name) || matches(`/${name}`);
 }
 
-function matchesAncestor({ image }: ContainerInfo, value: string): boolean {
+/** The value names the container's image, by any of its names or by its id. */
+function matchesAncestor(
+  { image, imageId }: ContainerInfo,
+  value: string,
+  images: FilterContext['images'],
+): boolean {
+  const hex = /^(?:sha256:)?([0-9a-f]{4,64})$/.exec(value)?.[1];
+  if (hex !== undefined && imageId?.startsWith(`sha256:${hex}`)) return true;
+  const names = [value, `${value}:latest`].map(shortImageName);
+  for (const { name, configDigest } of images.values()) {
+    if (configDigest === imageId && names.includes(shortImageName(name))) return true;
+  }
   return (
     shortImageName(image) === shortImageName(value) ||
     shortImageName(image).split(/[:@]/, 1)[0] === value
@@ -74,7 +85,7 @@ function createdAt(containers: readonly ContainerInfo[], wanted: string): string
 /** What the filters need besides the container itself. */
 export interface FilterContext {
   readonly containers: readonly ContainerInfo[];
-  /** Images by name. */
+  /** Images by name and by id. */
   readonly images: ReadonlyMap<string, ImageInfo>;
   readonly agentStatusOf: (id: string) => AgentStatus;
   readonly localIds: LocalNetworkIds;
@@ -103,14 +114,17 @@ export function containerFilter(
     const agentStatus = agentStatusOf(id);
     const state = stateOf(container, agentStatus);
     const ports = (): readonly Port[] =>
-      portsJson(agentStatus.network, exposedPortsOf(agentStatus, images.get(container.image)));
+      portsJson(
+        agentStatus.network,
+        exposedPortsOf(agentStatus, images.get(container.imageId ?? container.image)),
+      );
     return (
       filters.allows('id', (value) => id.startsWith(value)) &&
       any(names, (test) => test(container)) &&
       filters.allows('health', (value) => value === (agentStatus.health?.status ?? 'none')) &&
       filters.allows('status', (value) => value === state) &&
       filters.allows('exited', (value) => state === 'exited' && exit?.code === Number(value)) &&
-      filters.allows('ancestor', (value) => matchesAncestor(container, value)) &&
+      filters.allows('ancestor', (value) => matchesAncestor(container, value, images)) &&
       (isTask === undefined || isTask === Object.hasOwn(container.labels, taskIdLabel)) &&
       before.every((time) => container.createdAt < time) &&
       since.every((time) => container.createdAt > time) &&
