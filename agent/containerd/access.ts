@@ -45,6 +45,9 @@ export interface NodeAccess {
   readonly cgroupParent?: string;
 }
 
+/** A device of a later directory replaces one of the same name. */
+export const cdiDirectories: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
+
 const peerPrefix = 'container:';
 
 /** The container that a mode names; undefined for other modes. */

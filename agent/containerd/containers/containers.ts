@@ -8,12 +8,12 @@ import { Limiter } from '#lib/limiter';
 import type { Mount } from '#proto/gen/containerd/types';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
 import { shownAttributes } from '#proto/model/logging/log-origin';
+import { cdiDirectories } from '../access.ts';
 import { ContainerRoots } from '../files/container-roots.ts';
 import { commitContainer } from '../images/commit.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from '../process.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
-import { cdiDirectories } from '../run-spec/cdi.ts';
 import { SharedMemory } from '../run-spec/shared-memory.ts';
 import { storeRunSpec } from '../run-spec/store.ts';
 import type {

@@ -3,13 +3,11 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { readTextFile } from '#lib/text/text-file';
+import { cdiDirectories } from '../access.ts';
 import type { OciUser } from '../spec/oci.ts';
 import { type CdiEdits, type CdiNode, type CdiSpec, parseCdiSpec } from './cdi-spec.ts';
 import { requireDevice, unlessAbsent } from './device-nodes.ts';
 import type { GrantedDevice, SpecEdits } from './edits.ts';
-
-/** A device of a later directory replaces one of the same name. */
-export const cdiDirectories: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
 
 export interface CdiCatalog {
   /** By name: the edits that the devices of its file share, and its own. */

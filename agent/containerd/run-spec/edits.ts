@@ -25,19 +25,19 @@ function rulesOf({ node: { type, major, minor }, permissions }: GrantedDevice): 
 /** A device, variable or mount replaces an earlier one of the same name. */
 export function applyEdits(spec: OciSpec, edits: SpecEdits): OciSpec {
   const { devices = [], env = [], mounts = [], additionalGids = [] } = edits;
-  const { process, linux } = spec;
+  const { process: main, linux } = spec;
   const nodes = [...(linux.devices ?? []), ...devices.map(({ node }) => node)];
   const hooks = { ...spec.hooks };
   for (const { hookName, ...hook } of edits.hooks ?? []) {
     hooks[hookName] = [...(hooks[hookName] ?? []), hook];
   }
-  const gids = new Set([...process.user.additionalGids, ...additionalGids]);
+  const gids = new Set([...main.user.additionalGids, ...additionalGids]);
   return {
     ...spec,
     process: {
-      ...process,
-      env: mergeEnv(process.env, env),
-      user: { ...process.user, additionalGids: [...gids] },
+      ...main,
+      env: mergeEnv(main.env, env),
+      user: { ...main.user, additionalGids: [...gids] },
     },
     mounts: replaceMounts(spec.mounts, mounts),
     hooks,

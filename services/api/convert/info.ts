@@ -1,8 +1,8 @@
 /** The answers to `docker info` and `docker version`. */
 
+import { cdiDirectories } from '#agent/containerd/access';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import { maskPassword } from '#agent/containerd/registry/transport/proxy';
-import { cdiDirectories } from '#agent/containerd/run-spec/cdi';
 import type { RuntimeFeatures } from '#agent/containerd/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
