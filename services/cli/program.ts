@@ -10,7 +10,8 @@ import { containerCommands } from './commands/container/lists.ts';
 import { resourceCommands } from './commands/container/resources.ts';
 import { runCommands } from './commands/container/run.ts';
 import { doctorCommand } from './commands/doctor.ts';
-import { imageCommand } from './commands/image.ts';
+import { diskCommand } from './commands/image/disk.ts';
+import { imageCommand } from './commands/image/image.ts';
 import { networkCommand } from './commands/network/network.ts';
 import { nodeCommand } from './commands/node/node.ts';
 import { configCommand, secretCommand } from './commands/secret/secret.ts';
@@ -65,6 +66,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   for (const command of ofContainers.flatMap((make) => make(shared))) program.addCommand(command);
   program.addCommand(imageCommand(shared));
   program.addCommand(volumeCommand(shared));
+  program.addCommand(diskCommand(shared));
   for (const command of systemCommands(shared, version)) program.addCommand(command);
   program.addCommand(doctorCommand(shared));
   program.addCommand(completionCommand(shared, program));

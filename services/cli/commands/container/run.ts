@@ -8,7 +8,7 @@ import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
-import { pull } from '../image.ts';
+import { pull } from '../image/registry.ts';
 import { attachUser } from './attach.ts';
 import { type ContainerFlags, type CreateBody, createBody } from './request.ts';
 import { requireKeyboard } from './session.ts';

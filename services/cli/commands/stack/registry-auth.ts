@@ -14,6 +14,7 @@ const dockerHub = 'https://index.docker.io/v1/';
 
 function registryOf(image: string): string {
   const [first = '', ...rest] = image.split('/');
+  if (/^(?:index\.)?docker\.io$/.test(first)) return dockerHub;
   return rest.length > 0 && /[.:]|^localhost$/.test(first) ? first : dockerHub;
 }
 
@@ -46,7 +47,7 @@ export async function registryHeaders(
   if (store) {
     throw new Error(
       `the login at ${registry} is in the credential store "${store}", which shoal does not read: ` +
-        'use "docker stack deploy"',
+        'use the docker command',
     );
   }
   const login = Object.hasOwn(auths, registry) ? auths[registry] : undefined;

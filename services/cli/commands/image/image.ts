@@ -1,15 +1,17 @@
 /** `shoal image`: manages the images of this node. */
-import { createReadStream } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
 import type { Command } from 'commander';
-import { filtersParameter, linesOf } from '../client.ts';
-import { collect } from '../collect.ts';
-import { ShoalCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { ago, humanSize, shortId } from '../output/human.ts';
-import { type Column, type ListOptions, renderList } from '../output/list.ts';
-import { forEachName } from './each.ts';
-import { type InspectFlags, inspectNames } from './inspect.ts';
+import { filtersParameter } from '../../client.ts';
+import { collect } from '../../collect.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ago, ellipsis, humanSize, shortId } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { forEachName } from '../each.ts';
+import { type InspectFlags, inspectNames } from '../inspect.ts';
+import { addArchiveCommands } from './archives.ts';
+import { imagePath } from './names.ts';
+import { type PruneFlags, pruneImages, type RemovedJson, removedLine } from './prune.ts';
+import { addRegistryCommands } from './registry.ts';
 
 interface ImageJson {
   readonly Id: string;
@@ -24,14 +26,11 @@ interface Row {
   readonly tag: string;
 }
 
-interface MessageJson {
-  readonly stream?: string;
-  readonly status?: string;
-  readonly id?: string;
-  readonly error?: string;
-}
-
 const msPerSecond = 1000;
+
+function age(nowMs: number, seconds: number): string {
+  return ago(nowMs, new Date(seconds * msPerSecond).toISOString());
+}
 
 function rowsOf(image: ImageJson): Row[] {
   const tags = image.RepoTags?.length ? image.RepoTags : ['<none>:<none>'];
@@ -42,8 +41,7 @@ function rowsOf(image: ImageJson): Row[] {
 }
 
 function columns(nowMs: number, full: boolean): Column<Row>[] {
-  const created = ({ image }: Row): string =>
-    ago(nowMs, new Date(image.Created * msPerSecond).toISOString());
+  const created = ({ image }: Row): string => age(nowMs, image.Created);
   return [
     { head: 'REPOSITORY', name: 'Repository', cell: ({ repository }) => repository },
     { head: 'TAG', name: 'Tag', cell: ({ tag }) => tag },
@@ -69,48 +67,36 @@ async function list(context: Context, name: string | undefined, flags: ListFlags
   context.print(renderList(rows, columns(context.nowMs(), full), idOf, flags));
 }
 
-/** Slashes in an image name separate path segments and are not escaped. */
-function imagePath(name: string): string {
-  return `/images/${name.split('/').map(encodeURIComponent).join('/')}`;
+interface StepJson {
+  readonly Id: string;
+  readonly Created: number;
+  readonly CreatedBy: string;
+  readonly Size: number;
+  readonly Comment: string;
 }
 
-/** Prints the messages of a progress stream. Throws the first error in it. */
-async function showMessages(context: Context, answer: IncomingMessage, quiet: boolean) {
-  for await (const line of linesOf(answer)) {
-    if (line.trim() === '') continue;
-    const message: MessageJson = JSON.parse(line);
-    if (message.error !== undefined) throw new Error(message.error);
-    if (quiet) continue;
-    const text =
-      message.stream ?? `${message.id ? `${message.id}: ` : ''}${message.status ?? ''}\n`;
-    context.print(text);
-  }
-}
+/** As in Docker. */
+const commandCharsMax = 45;
 
-async function load(context: Context, flags: { input?: string; quiet?: boolean }): Promise<void> {
-  const stream = flags.input === undefined ? context.input() : createReadStream(flags.input);
-  const answer = await context.client().open('POST', '/images/load', {
-    query: { quiet: flags.quiet === true ? '1' : '0' },
-    headers: { 'content-type': 'application/x-tar' },
-    stream,
-  });
-  await showMessages(context, answer, false);
-}
-
-export async function pull(
+async function history(
   context: Context,
   name: string,
-  flags: { readonly quiet?: boolean },
+  flags: ListOptions & { readonly trunc: boolean },
 ): Promise<void> {
-  const isWhole = /[:@]/.test(name.slice(name.lastIndexOf('/') + 1));
-  const query = { fromImage: name, tag: isWhole ? undefined : 'latest' };
-  const answer = await context.client().open('POST', '/images/create', { query });
-  await showMessages(context, answer, flags.quiet === true);
-}
-
-interface RemovedJson {
-  readonly Untagged?: string;
-  readonly Deleted?: string;
+  const steps = await context.client().get<StepJson[]>(`${imagePath(name)}/history`);
+  const idOf = ({ Id }: StepJson): string => shortId(Id, !flags.trunc);
+  const commandOf = ({ CreatedBy }: StepJson): string => {
+    const line = CreatedBy.replaceAll(/\s/g, ' ');
+    return flags.trunc ? ellipsis(line, commandCharsMax) : line;
+  };
+  const stepColumns: Column<StepJson>[] = [
+    { head: 'IMAGE', name: 'ID', cell: idOf },
+    { head: 'CREATED', name: 'CreatedSince', cell: (step) => age(context.nowMs(), step.Created) },
+    { head: 'CREATED BY', name: 'CreatedBy', cell: commandOf },
+    { head: 'SIZE', name: 'Size', cell: ({ Size }) => humanSize(Size) },
+    { head: 'COMMENT', name: 'Comment', cell: ({ Comment }) => Comment },
+  ];
+  context.print(renderList(steps, stepColumns, idOf, flags));
 }
 
 async function remove(
@@ -121,10 +107,7 @@ async function remove(
   const query = { force: flags.force === true ? '1' : undefined };
   await forEachName(names, async (name) => {
     const removed = await context.client().delete<RemovedJson[]>(imagePath(name), query);
-    for (const { Untagged, Deleted } of removed) {
-      if (Untagged !== undefined) context.print(`Untagged: ${Untagged}\n`);
-      if (Deleted !== undefined) context.print(`Deleted: ${Deleted}\n`);
-    }
+    for (const entry of removed) context.print(`${removedLine(entry)}\n`);
   });
 }
 
@@ -151,32 +134,31 @@ function addListing(image: ShoalCommand, context: Context): void {
         context.client().get(`${imagePath(name)}/json`),
       ),
     );
-}
-
-function addTransfers(image: ShoalCommand, context: Context): void {
   image
-    .command('load')
-    .description('Load images from a tar archive or STDIN')
-    .option('-i, --input <string>', 'Read from tar archive file, instead of STDIN')
-    .option('-q, --quiet', 'Suppress the load output')
-    .examples('shoal image load -i images.tar', 'docker save app:1 | shoal image load')
-    .action((flags) => load(context, flags));
-  image
-    .command('pull')
-    .description('Download an image from a registry')
-    .argument('<name>')
-    .option('-q, --quiet', 'Suppress verbose output')
-    .examples('shoal image pull nginx:1.27')
-    .action(async (name: string, flags: { quiet?: boolean }) => {
-      await pull(context, name, flags);
-      if (flags.quiet === true) context.print(`${name}\n`);
-    });
+    .command('history')
+    .description('Show the steps that built an image')
+    .argument('<image>')
+    .option('-q, --quiet', 'Only show image IDs')
+    .option('--no-trunc', 'Do not truncate output')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal image history nginx')
+    .action((name: string, flags) => history(context, name, flags));
 }
 
 export function imageCommand(context: Context): Command {
   const image = new ShoalCommand('image').description('Manage the images of this node');
   addListing(image, context);
-  addTransfers(image, context);
+  addRegistryCommands(image, context);
+  addArchiveCommands(image, context);
+  image
+    .command('tag')
+    .description('Give an image another name')
+    .argument('<source>')
+    .argument('<target>')
+    .examples('shoal image tag app:1 registry.example.com/app:1')
+    .action(async (source: string, repo: string) => {
+      await context.client().post(`${imagePath(source)}/tag`, { query: { repo } });
+    });
   image
     .command('rm')
     .description('Remove one or more images')
@@ -184,5 +166,13 @@ export function imageCommand(context: Context): Command {
     .option('-f, --force', 'Remove an image even if a stopped container uses it')
     .examples('shoal image rm nginx:1.27')
     .action((names: string[], flags: { force?: boolean }) => remove(context, names, flags));
+  image
+    .command('prune')
+    .description('Remove unused images')
+    .option('-a, --all', 'Also remove unused images that have a tag')
+    .option('--filter <filter>', 'Only remove matching images (label, until)', collect, [])
+    .option('-f, --force', 'Do not prompt for confirmation')
+    .examples('shoal image prune --all --filter until=168h')
+    .action((flags: PruneFlags) => pruneImages(context, flags));
   return image;
 }

@@ -1,0 +1,82 @@
+/** `shoal image prune` and `shoal system prune`. */
+import { filtersParameter } from '../../client.ts';
+import type { Context } from '../../context.ts';
+import { humanSize } from '../../output/human.ts';
+import { confirms } from '../confirm.ts';
+
+export interface PruneFlags {
+  readonly all?: boolean;
+  readonly force?: boolean;
+  readonly volumes?: boolean;
+  readonly filter: readonly string[];
+}
+
+export interface RemovedJson {
+  readonly Untagged?: string;
+  readonly Deleted?: string;
+}
+
+type Kind = 'Containers' | 'Networks' | 'Volumes' | 'Images' | 'Caches';
+
+type PrunedJson = { readonly SpaceReclaimed?: number } & {
+  readonly [K in Kind as `${K}Deleted`]?: readonly (string | RemovedJson)[] | null;
+};
+
+interface Step {
+  readonly kind: Kind;
+  readonly path: string;
+  /** For the question. */
+  readonly what: string;
+  /** Replaces the user's filters. */
+  readonly query?: Readonly<Record<string, string | undefined>>;
+}
+
+export function removedLine(entry: string | RemovedJson): string {
+  if (typeof entry === 'string') return entry;
+  return entry.Untagged === undefined ? `Deleted: ${entry.Deleted}` : `Untagged: ${entry.Untagged}`;
+}
+
+function imageStep({ all = false, filter }: PruneFlags): Step {
+  const what = all ? 'images that no container uses' : 'unused images without a tag';
+  const query = { filters: filtersParameter([...filter, `dangling=${!all}`]) };
+  return { kind: 'Images', path: '/images/prune', what, query };
+}
+
+async function prune(context: Context, steps: readonly Step[], flags: PruneFlags): Promise<void> {
+  const warning = ['This will remove:', ...steps.map(({ what }) => `  - ${what}`)].join('\n');
+  if (flags.force !== true && !(await confirms(context, warning))) return;
+  const filters = filtersParameter(flags.filter);
+  let bytes = 0;
+  for (const { kind, path, query = { filters } } of steps) {
+    const pruned = await context.client().post<PrunedJson>(path, { query });
+    const lines = (pruned[`${kind}Deleted`] ?? []).map(removedLine);
+    if (lines.length > 0) context.print(`Deleted ${kind}:\n${lines.join('\n')}\n\n`);
+    bytes += pruned.SpaceReclaimed ?? 0;
+  }
+  context.print(`Total reclaimed space: ${humanSize(bytes)}\n`);
+}
+
+export function pruneImages(context: Context, flags: PruneFlags): Promise<void> {
+  return prune(context, [imageStep(flags)], flags);
+}
+
+/** Containers go first, because they keep the other objects in use. */
+export function pruneSystem(context: Context, flags: PruneFlags): Promise<void> {
+  const { all = false, volumes = false, filter } = flags;
+  if (volumes && filter.some((text) => text.startsWith('until='))) {
+    throw new Error('the filter "until" does not apply to volumes: leave out --volumes');
+  }
+  const query = { all: String(all), filters: filtersParameter(filter) };
+  const steps: readonly Step[] = [
+    { kind: 'Containers', path: '/containers/prune', what: 'stopped containers' },
+    { kind: 'Networks', path: '/networks/prune', what: 'unused networks' },
+    { kind: 'Volumes', path: '/volumes/prune', what: 'unused anonymous volumes' },
+    imageStep(flags),
+    { kind: 'Caches', path: '/build/prune', what: 'the build cache', query },
+  ];
+  return prune(
+    context,
+    steps.filter(({ kind }) => volumes || kind !== 'Volumes'),
+    flags,
+  );
+}

@@ -1,0 +1,113 @@
+/** `shoal image pull`, `push` and `search`. They use the credentials of `docker login`. */
+
+import { explain } from '#lib/errors';
+import { filtersParameter } from '../../client.ts';
+import { collect } from '../../collect.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ellipsis } from '../../output/human.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { registryHeaders } from '../stack/registry-auth.ts';
+import { showMessages } from './messages.ts';
+import { imagePath, tagParameter } from './names.ts';
+
+interface TransferFlags {
+  readonly quiet?: boolean;
+  readonly allTags?: boolean;
+  readonly platform?: string;
+}
+
+/** A login that cannot be read is only a warning, because many registries need none. */
+async function loginHeaders(context: Context, name: string): Promise<Record<string, string>> {
+  try {
+    return await registryHeaders(context, name);
+  } catch (error) {
+    context.note(`Continuing without a login: ${explain(error)}\n`);
+    return {};
+  }
+}
+
+export async function pull(context: Context, name: string, flags: TransferFlags): Promise<void> {
+  const query = {
+    fromImage: name,
+    tag: tagParameter(name, flags.allTags),
+    platform: flags.platform,
+  };
+  const headers = await loginHeaders(context, name);
+  const answer = await context.client().open('POST', '/images/create', { query, headers });
+  await showMessages(context, answer, flags.quiet === true);
+}
+
+async function push(context: Context, name: string, flags: TransferFlags): Promise<void> {
+  const query = { tag: tagParameter(name, flags.allTags) };
+  const headers = await loginHeaders(context, name);
+  const answer = await context.client().open('POST', `${imagePath(name)}/push`, { query, headers });
+  await showMessages(context, answer, flags.quiet === true);
+}
+
+interface FoundJson {
+  readonly name: string;
+  readonly description: string;
+  readonly star_count: number;
+  readonly is_official: boolean;
+}
+
+interface SearchFlags extends ListOptions {
+  readonly filter: readonly string[];
+  readonly limit?: string;
+  readonly trunc: boolean;
+}
+
+/** As in Docker. */
+const descriptionCharsMax = 45;
+
+async function search(context: Context, term: string, flags: SearchFlags): Promise<void> {
+  const query = { term, limit: flags.limit, filters: filtersParameter(flags.filter) };
+  const headers = await loginHeaders(context, term);
+  const found = await context.client().get<FoundJson[]>('/images/search', query, headers);
+  const describe = ({ description }: FoundJson): string => {
+    const line = description.replaceAll(/\s+/g, ' ');
+    return flags.trunc ? ellipsis(line, descriptionCharsMax) : line;
+  };
+  const columns: Column<FoundJson>[] = [
+    { head: 'NAME', name: 'Name', cell: ({ name }) => name },
+    { head: 'DESCRIPTION', name: 'Description', cell: describe },
+    { head: 'STARS', name: 'StarCount', cell: (row) => String(row.star_count) },
+    { head: 'OFFICIAL', name: 'IsOfficial', cell: (row) => (row.is_official ? '[OK]' : '') },
+  ];
+  context.print(renderList(found, columns, ({ name }) => name, flags));
+}
+
+export function addRegistryCommands(image: ShoalCommand, context: Context): void {
+  const action = (transfer: typeof pull) => async (name: string, flags: TransferFlags) => {
+    await transfer(context, name, flags);
+    if (flags.quiet === true) context.print(`${name}\n`);
+  };
+  image
+    .command('pull')
+    .description('Download an image from a registry')
+    .argument('<name>')
+    .option('-a, --all-tags', 'Download all tags of the repository')
+    .option('--platform <string>', 'Download the image for this platform')
+    .option('-q, --quiet', 'Suppress verbose output')
+    .examples('shoal image pull nginx:1.27')
+    .action(action(pull));
+  image
+    .command('push')
+    .description('Upload an image to a registry')
+    .argument('<name>')
+    .option('-a, --all-tags', 'Upload all tags of the repository')
+    .option('-q, --quiet', 'Suppress verbose output')
+    .examples('shoal image push registry.example.com/app:1')
+    .action(action(push));
+  image
+    .command('search')
+    .description('Search a registry for images')
+    .argument('<term>')
+    .option('-f, --filter <filter>', 'Filter output (is-official, stars)', collect, [])
+    .option('--limit <int>', 'Maximum number of results')
+    .option('--no-trunc', 'Do not truncate output')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal image search --filter stars=100 nginx')
+    .action((term: string, flags: SearchFlags) => search(context, term, flags));
+}
