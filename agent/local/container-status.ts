@@ -3,7 +3,7 @@
 import type { HealthReport } from '../container/health/health.ts';
 import type { ContainerNetwork } from '../network/attachment/container-networking.ts';
 import type { TaskAttachment } from '../network/container-networks.ts';
-import { gatewayAddress } from '../network/names.ts';
+import { hostAddress } from '../network/names.ts';
 import type { PublishedPort } from '../network/types.ts';
 
 export interface ContainerStatus {
@@ -16,6 +16,7 @@ export interface ContainerStatus {
         readonly kind: 'own' | 'host' | 'none';
         /** On the gateway network; empty if the container is not on it. */
         readonly address: string;
+        /** The address at which the container reaches the node. */
         readonly gateway: string;
         /** Absent if the node has no IPv6. */
         readonly address6?: string;
@@ -29,9 +30,7 @@ export interface ContainerStatus {
 export function networkStatus({ networking, address, ports }: TaskAttachment) {
   const { kind, networks } = networking;
   const gateway =
-    kind === 'own'
-      ? { address: address.v4, gateway: gatewayAddress }
-      : { address: '', gateway: '' };
+    kind === 'own' ? { address: address.v4, gateway: hostAddress } : { address: '', gateway: '' };
   const ipv6 = kind === 'own' && address.v6 !== undefined ? { address6: address.v6 } : {};
   return { kind, ...gateway, ...ipv6, overlays: networks, ports };
 }

@@ -62,7 +62,7 @@ export async function loadLocalBlock(
 }
 
 /** Returns none if resolv.conf cannot be read. */
-function nameservers({ readResolvConf, log }: SavedBlockDeps): readonly string[] {
+export function nameservers({ readResolvConf, log }: SavedBlockDeps): readonly string[] {
   try {
     return parseResolvConf(readResolvConf()).nameservers;
   } catch (error) {

@@ -400,11 +400,11 @@ export class ContainerNetworks {
         return bareAttachment(containerId, networking.kind, netnsPath);
       }
       case 'own': {
-        const { isInternal, isBridged = false, taskId } = networking;
+        const { isInternal, isBridged = false, hardware, taskId } = networking;
         const source = taskId === '' ? 'local' : 'cluster';
         const attachment = await this.#gateway.attach(
           containerId,
-          { isInternal, isBridged },
+          { isInternal, isBridged, hardware },
           source,
           this.#mesh.addressOf(taskId),
         );

@@ -17,6 +17,8 @@ export interface PortRequest {
   readonly targetPort: number;
   /** Zero asks for any free port. */
   readonly publishedPort: number;
+  /** Asks for any free port from `publishedPort` to this one. */
+  readonly publishedPortMax?: number;
   /** The node's address on which the port answers; absent for all. */
   readonly hostIp?: string;
 }
@@ -49,10 +51,8 @@ export class HostPorts {
       const host = canonical(request.hostIp);
       const isFree = (key: string): boolean =>
         !busy.has(key) && !isClaimed(newClaims, key, host) && !isClaimed(this.#claims, key, host);
-      const publishedPort =
-        request.publishedPort === 0
-          ? pickPort(request.protocol, isFree, random)
-          : request.publishedPort;
+      const isFixed = request.publishedPort !== 0 && request.publishedPortMax === undefined;
+      const publishedPort = isFixed ? request.publishedPort : pickPort(request, isFree, random);
       const key = keyOf(request.protocol, publishedPort);
       const claim = { owner, key, host };
       this.#rejectIfTaken(claim, busy.get(key), isClaimed(newClaims, key, host));
@@ -130,19 +130,20 @@ export function keyOf(protocol: TransportProtocol, port: number): string {
 }
 
 function pickPort(
-  protocol: TransportProtocol,
+  { protocol, publishedPort, publishedPortMax = dynamicPortMax }: PortRequest,
   isFree: (key: string) => boolean,
   random: Random,
 ): number {
-  const count = dynamicPortMax - dynamicPortMin + 1;
+  const first = publishedPort || dynamicPortMin;
+  const count = publishedPortMax - first + 1;
   const start = random.integer(count);
   for (let tried = 0; tried < count; tried++) {
-    const port = dynamicPortMin + ((start + tried) % count);
+    const port = first + ((start + tried) % count);
     if (isFree(keyOf(protocol, port))) return port;
   }
   throw new ShoalError(
     'resource_exhausted',
-    `all ${protocol} ports from ${dynamicPortMin} to ${dynamicPortMax} of the node are in use`,
+    `all ${protocol} ports from ${first} to ${publishedPortMax} of the node are in use`,
   );
 }
 
@@ -158,7 +159,9 @@ export function areSatisfied(
         port.protocol === request.protocol &&
         port.targetPort === request.targetPort &&
         port.hostIp === request.hostIp &&
-        (request.publishedPort === 0 || request.publishedPort === port.publishedPort),
+        (request.publishedPort === 0 ||
+          (port.publishedPort >= request.publishedPort &&
+            port.publishedPort <= (request.publishedPortMax ?? request.publishedPort))),
     ),
   );
 }

@@ -28,6 +28,12 @@ export const containerInterface = 'eth0';
 export const hostTable = 'shoal';
 export const sandboxTable = 'gateway';
 
+/** The link groups of the node's interfaces on bridge networks, by which its rules match them. */
+export const bridgeGroup = 0x73_68_01;
+export const internalBridgeGroup = 0x73_68_02;
+/** In the sandbox, marks packets between containers that share a bridge network. */
+export const neighbourMark = '0x02000000';
+
 /** The port of the node's DNS resolver. Containers on internal networks reach it, too. */
 export const resolverPort = 10053;
 
@@ -62,6 +68,10 @@ export function sandboxName(namespacePrefix: string): string {
 /** The namespace of an overlay network. Network ids differ in their first characters. */
 export function overlayNamespace(namespacePrefix: string, networkId: string): string {
   return `${namespacePrefix}n-${shortId(networkId)}`;
+}
+
+export function bridgeNamespace(namespacePrefix: string, networkId: string): string {
+  return `${namespacePrefix}b-${shortId(networkId)}`;
 }
 
 export function containerNamespace(namespacePrefix: string, containerId: string): string {

@@ -19,8 +19,7 @@ import {
 import type { RunCommand } from './command.ts';
 import { NetworkExecutor } from './executor.ts';
 import { areSatisfied, HostPorts, type PortRequest } from './host-ports.ts';
-import type { ReadProcNet } from './listeners.ts';
-import { listListeners } from './listeners.ts';
+import { listListeners, type ReadProcNet } from './listeners.ts';
 import {
   addressPair,
   containerInterface,
@@ -38,6 +37,7 @@ import type {
   AddressPair,
   DesiredGateway,
   Endpoint,
+  EndpointOptions,
   GatewayMesh,
   NetworkSettings,
   NetworkStep,
@@ -195,11 +195,11 @@ export class NodeNetwork {
    */
   attach(
     containerId: string,
-    reach: Partial<Reach> = {},
+    options: Partial<EndpointOptions> = {},
     source: AddressSource = 'cluster',
     former?: string,
   ): Promise<Attachment> {
-    const all = { isInternal: false, isBridged: false, ...reach };
+    const all = { isInternal: false, isBridged: false, ...options };
     const take: TakeAddress = () => this.#addresses.take(source, former);
     return this.#mutex.run(shortId(containerId), () => this.#attach(containerId, all, take));
   }
@@ -301,7 +301,7 @@ export class NodeNetwork {
     return [...problems, ...repaired];
   }
 
-  async #attach(containerId: string, reach: Reach, take: TakeAddress): Promise<Attachment> {
+  async #attach(containerId: string, own: EndpointOptions, take: TakeAddress): Promise<Attachment> {
     const id = shortId(containerId);
     const known = this.#endpoints.get(id);
     if (known !== undefined) return this.#attachmentOf(known);
@@ -311,7 +311,7 @@ export class NodeNetwork {
       containerId,
       address: addressPair(v4, this.#options.hasIpv6),
       ports: leftover?.ports ?? [],
-      ...reach,
+      ...own,
       pid: undefined,
     };
     this.#busy.add(id);

@@ -122,12 +122,25 @@ ${ownPorts6}
     type nat hook postrouting priority srcnat; policy accept;
     oifname "up0" ip6 saddr ::1 masquerade
     iifname "up0" oifname "up0" masquerade
+    iifgroup 7563265 oifname "up0" masquerade
     iifname "up0" oifname != "up0" masquerade
   }
   chain forward {
     type filter hook forward priority 0; policy accept;
+    iifgroup 7563265 ct status dnat accept
+    iifgroup 7563265-7563266 reject
+    oifgroup 7563265 ct status dnat accept
+    oifgroup 7563265-7563266 reject
     oifname "up0" ct status dnat accept
     oifname "up0" ct state new reject
+  }
+  chain bridges {
+    type filter hook prerouting priority mangle; policy accept;
+    iifgroup != 7563265-7563266 accept
+    ct status dnat accept
+    icmpv6 type { nd-router-advert, nd-redirect } drop
+    ip6 saddr fe80::/10 accept
+    fib saddr . iif oif missing drop
   }
 }
 add element ip6 shoal tcp_ports { 8080 : ${twin} . 80 }
@@ -147,6 +160,7 @@ table ip6 gateway {
   chain forward {
     type filter hook forward priority 0; policy accept;
     iifname "v-*" oifname "v-*" ip6 saddr @bridged ip6 daddr @bridged accept
+    iifname "v-*" oifname "v-*" meta mark 0x02000000 accept
     iifname "v-*" oifname { "v-*", "vx*" } ct state new reject
     iifname "v-*" oifname "upl" ip6 saddr @closed ct state new reject
   }

@@ -136,12 +136,23 @@ table ip shoal {
     type nat hook postrouting priority srcnat; policy accept;
     oifname "up0" ip saddr 127.0.0.0/8 masquerade
     iifname "up0" oifname "up0" masquerade
+    iifgroup 7563265 oifname "up0" masquerade
     iifname "up0" oifname != "up0" masquerade
   }
   chain forward {
     type filter hook forward priority 0; policy accept;
+    iifgroup 7563265 ct status dnat accept
+    iifgroup 7563265-7563266 reject
+    oifgroup 7563265 ct status dnat accept
+    oifgroup 7563265-7563266 reject
     oifname "up0" ct status dnat accept
     oifname "up0" ct state new reject
+  }
+  chain bridges {
+    type filter hook prerouting priority mangle; policy accept;
+    iifgroup != 7563265-7563266 accept
+    ct status dnat accept
+    fib saddr . iif oif missing drop
   }
 }
 add element ip shoal tcp_ports { 8080 : 10.240.4.7 . 80 }
@@ -163,6 +174,7 @@ table ip gateway {
   chain forward {
     type filter hook forward priority 0; policy accept;
     iifname "v-*" oifname "v-*" ip saddr @bridged ip daddr @bridged accept
+    iifname "v-*" oifname "v-*" meta mark 0x02000000 accept
     iifname "v-*" oifname { "v-*", "vx*" } ct state new reject
     iifname "v-*" oifname "upl" ip saddr @closed ct state new reject
   }

@@ -7,6 +7,7 @@
 import { ipBlockHas, parseIp, requireIpv4Block } from '#lib/ip/ip-block';
 import { gatewayAddress6Of, gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
 import { hardwareAddress } from '#proto/model/network';
+import { ownAddress } from './addresses/address-pool.ts';
 import * as names from './names.ts';
 import {
   renderHostPorts,
@@ -64,6 +65,7 @@ export function planSandbox(
       `link set ${names.hostLink} up`,
       `address replace ${names.hostAddress}/${names.uplinkPrefixLength} dev ${names.hostLink}`,
       ...(desired.hasIpv6 ? hostLines6 : []),
+      ...bridgeAddressLines(desired, hasUplink ? observed.host.addresses : []),
       ...hostRoutes(desired).map((route) => `route replace ${route} via ${nextHopOf(route)}`),
       ...staleRoutes(desired, observed.host).map((route) => `route delete ${route}`),
     ]),
@@ -74,6 +76,7 @@ export function planSandbox(
       `address replace ${names.gatewayAddress}/32 dev lo`,
       `route replace default via ${names.hostAddress} dev ${names.uplink}`,
       ...(desired.hasIpv6 ? sandboxLines6 : []),
+      ...bridgeAddresses(desired).map((own) => `route replace ${own} via ${names.hostAddress}`),
       // Without these routes, packets to an unused address would bounce between node and sandbox.
       ...unreachableBlocks(desired).map((block) => `route replace unreachable ${block}`),
     ]),
@@ -107,7 +110,7 @@ export function planAttach(
   const namespace = names.containerNamespace(settings.namespacePrefix, endpoint.containerId);
   const link = names.linkName(endpoint.containerId);
   const { v4: address, v6 } = endpoint.address;
-  const hardware = hardwareAddress(address);
+  const hardware = endpoint.hardware ?? hardwareAddress(address);
   return [
     ...ipStep(undefined, observed.hasNamespace ? [] : [namespaceLine(namespace, endpoint.pid)]),
     ...ipStep(sandbox, [
@@ -130,6 +133,11 @@ export function planAttach(
             `neighbour replace ${v6} lladdr ${hardware} dev ${link} nud permanent`,
           ]),
     ]),
+    // The container may have had another MAC address when the link was created.
+    ...ipStep(
+      namespace,
+      observed.hasLink ? [`link set ${names.containerInterface} address ${hardware}`] : [],
+    ),
     ...planContainerSide(endpoint, settings),
   ];
 }
@@ -216,6 +224,8 @@ export function isSandboxComplete(desired: DesiredGateway, observed: ObservedGat
     (!desired.hasIpv6 || isSandboxComplete6(host, sandbox)) &&
     unreachableBlocks(desired).every((block) => hasUnreachable(sandbox, block)) &&
     hostRoutes(desired).every((route) => hasRoute(host, route, nextHopOf(route))) &&
+    bridgeAddresses(desired).every((own) => hasRoute(sandbox, own, names.hostAddress)) &&
+    bridgeAddressLines(desired, host.addresses).length === 0 &&
     staleRoutes(desired, host).length === 0
   );
 }
@@ -331,6 +341,24 @@ function hostRoutes(desired: DesiredGateway): string[] {
     ? [...subnets.map(gatewaySubnet6Of), ...oldAddresses.map(gatewayAddress6Of)]
     : [];
   return [...subnets, ...oldAddresses, ...routes6];
+}
+
+/** The node has the first address of its own block: many setups expect it at 172.17.0.1. */
+function bridgeAddresses({ localBlock }: DesiredGateway): string[] {
+  return localBlock === undefined ? [] : [ownAddress(requireIpv4Block(localBlock))];
+}
+
+/** Adds that address if the node lacks it, and removes those of earlier blocks. */
+function bridgeAddressLines(desired: DesiredGateway, observed: Iterable<string>): string[] {
+  const wanted = bridgeAddresses(desired).map((address) => `${address}/32`);
+  const present = [...observed].flatMap((text) => {
+    const [device, address = ''] = text.split(' ');
+    return device === names.hostLink && address.endsWith('/32') ? [address] : [];
+  });
+  return [
+    ...wanted.filter((each) => !present.includes(each)).map((each) => `replace ${each}`),
+    ...present.filter((each) => !wanted.includes(each)).map((each) => `delete ${each}`),
+  ].map((change) => `address ${change} dev ${names.hostLink}`);
 }
 
 function nextHopOf(route: string): string {

@@ -6,10 +6,13 @@
 import { isIPv6 } from 'node:net';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import {
+  bridgeGroup,
   gatewayAddress,
   hostAddress,
   hostLink,
   hostTable,
+  internalBridgeGroup,
+  neighbourMark,
   queriesPerSecondMax,
   resolverPort,
   sandboxTable,
@@ -148,19 +151,45 @@ function hostTableOf(desired: DesiredGateway, family: Family): string {
     '    type nat hook postrouting priority srcnat; policy accept;',
     `    oifname "${hostLink}" ${name} saddr ${family.localhost} ${sourceNat}`,
     `    iifname "${hostLink}" oifname "${hostLink}" ${sourceNat}`,
+    `    iifgroup ${bridgeGroup} oifname "${hostLink}" ${sourceNat}`,
     `    iifname "${hostLink}" oifname != "${hostLink}" masquerade`,
     '  }',
     '  chain forward {',
     '    type filter hook forward priority 0; policy accept;',
     ...spoofingRules(mesh, family),
+    ...bridgeIsolation,
     `    oifname "${hostLink}" ct status dnat accept`,
     `    oifname "${hostLink}" ct state new reject`,
     '  }',
     ...inputChain(mesh, family),
+    ...bridgeSourceChain(family),
     '}',
     ...hostElements(desired, family),
     '',
   ].join('\n');
+}
+
+/** The node routes nothing from or to a bridge network, except to its own published ports. */
+const bridgeIsolation = ['iifgroup', 'oifgroup'].flatMap((direction) => [
+  `    ${direction} ${bridgeGroup} ct status dnat accept`,
+  `    ${direction} ${bridgeGroup}-${internalBridgeGroup} reject`,
+]);
+
+/** Containers on bridge networks must not pass for other machines, or for the node's router. */
+function bridgeSourceChain(family: Family): string[] {
+  const rules6 = [
+    '    icmpv6 type { nd-router-advert, nd-redirect } drop',
+    '    ip6 saddr fe80::/10 accept',
+  ];
+  return [
+    '  chain bridges {',
+    '    type filter hook prerouting priority mangle; policy accept;',
+    `    iifgroup != ${bridgeGroup}-${internalBridgeGroup} accept`,
+    '    ct status dnat accept',
+    ...(family === ipv6 ? rules6 : []),
+    '    fib saddr . iif oif missing drop',
+    '  }',
+  ];
 }
 
 /**
@@ -240,7 +269,7 @@ function addElements(table: string, name: string, elements: readonly string[]): 
 
 /**
  * The tables in the sandbox. Through the gateway network, containers cannot reach other containers
- * on any node, except those of network `bridge` on the same node. Containers on internal networks
+ * on any node, except those that share a bridge network with them. Containers on internal networks
  * reach only the resolver.
  */
 export function renderSandboxTable(desired: DesiredGateway): string {
@@ -257,6 +286,7 @@ export function renderSandboxTable(desired: DesiredGateway): string {
         '    type filter hook forward priority 0; policy accept;',
         `    iifname "v-*" oifname "v-*" ${family.name} saddr @bridged ` +
           `${family.name} daddr @bridged accept`,
+        `    iifname "v-*" oifname "v-*" meta mark ${neighbourMark} accept`,
         '    iifname "v-*" oifname { "v-*", "vx*" } ct state new reject',
         `    iifname "v-*" oifname "${uplink}" ${family.name} saddr @closed ct state new reject`,
         '  }',

@@ -28,8 +28,13 @@ export interface Reach {
   readonly isBridged: boolean;
 }
 
+export interface EndpointOptions extends Reach {
+  /** The container's MAC address; absent to derive it from its IP address. */
+  readonly hardware?: string | undefined;
+}
+
 /** One container on the gateway network. */
-export interface Endpoint extends Reach {
+export interface Endpoint extends EndpointOptions {
   readonly containerId: string;
   readonly address: AddressPair;
   readonly ports: readonly PublishedPort[];

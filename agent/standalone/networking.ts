@@ -2,6 +2,7 @@
  * The networks of standalone containers. A container has its networks before its process starts and
  * keeps them while it is up. For each overlay network it has an attachment from the managers.
  */
+
 import { type Clock, sleep, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -9,7 +10,13 @@ import { ignoreRejection } from '#lib/signal';
 import type { Network } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
 import { isActive, isTerminal } from '#proto/model/task-state';
-import { readNodeResolvConf, writeEtcFiles } from '../container/mounts/etc-files.ts';
+import type { Bridges } from '../bridge/bridges.ts';
+import { settingsOf } from '../bridge/options.ts';
+import {
+  readNodeResolvConf,
+  replaceOwnAddress,
+  writeEtcFiles,
+} from '../container/mounts/etc-files.ts';
 import type { ContainerNetworks } from '../network/container-networks.ts';
 import {
   parseResolvConf,
@@ -19,12 +26,10 @@ import {
 import type { Reach } from '../network/types.ts';
 import type { AssignedTask } from '../worker/worker.ts';
 import { connectedPollMs, connectedWaitMs, leaveWaitMs } from './limits.ts';
-import {
-  isOnBridge,
-  type NetworkSettings,
-  type StandaloneRecord,
-  type WantedNetwork,
-} from './types.ts';
+import { localNamesOf } from './networks/local-names.ts';
+import { type BridgeStatus, bridgesOf, endpointRequestOf } from './networks/on-bridges.ts';
+import type { Records } from './records.ts';
+import { isOnBridge, type StandaloneRecord, type WantedNetwork } from './types.ts';
 
 export interface AttachmentRequest extends WantedNetwork {
   readonly containerId: string;
@@ -51,6 +56,8 @@ export interface NodeNetworking {
 export interface NetworkingDeps {
   readonly clock: Clock;
   readonly log: Logger;
+  readonly bridges: Bridges;
+  readonly records: Pick<Records, 'get' | 'all'>;
 }
 
 /** The attachments of a container that have not ended yet. */
@@ -92,8 +99,8 @@ function attachmentTo(
 }
 
 /**
- * Whether the container is on internal networks only, or on none. An unknown network counts as
- * internal, because it may turn out to be.
+ * Whether neither `bridge` nor a swarm network gives the container a way out. An unknown network
+ * counts as internal, because it may turn out to be.
  */
 export function isInternalOnly(
   record: StandaloneRecord,
@@ -105,10 +112,6 @@ export function isInternalOnly(
     const attachment = attachmentTo(node, record.id, wanted.target);
     return attachment === undefined || networkOf(attachment)?.spec?.internal === true;
   });
-}
-
-function reachOf(record: StandaloneRecord, node: Pick<NodeNetworking, 'tasks'>): Reach {
-  return { isInternal: isInternalOnly(record, node), isBridged: isOnBridge(record.place) };
 }
 
 /** The networks of the container for which there is no attachment yet. */
@@ -133,12 +136,12 @@ export class Networking {
 
   /** Sets up all that must exist before the process starts. Idempotent, even after a failure. */
   async bringUp(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
-    const { id, name, place } = record;
     await this.#attach(record, node);
-    for (const wanted of place.networks) await this.connect(record, wanted, node);
-    await node.network.setReach(id, reachOf(record, node));
+    await this.#joinBridges(record, node);
+    for (const wanted of record.place.networks) await this.connect(record, wanted, node);
+    await node.network.setReach(record.id, this.#reachOf(record, node));
     await this.#writeFiles(record, node);
-    await node.network.publish(id, name, portsOf(place));
+    await this.#publish(record, node);
   }
 
   /**
@@ -147,8 +150,8 @@ export class Networking {
    */
   async adopt(record: StandaloneRecord, node: NodeNetworking, pid: number): Promise<void> {
     await this.#attach(record, node);
-    await node.network.publish(record.id, record.name, portsOf(record.place));
     node.network.started(record.id, pid);
+    await this.networksChanged(record, node);
   }
 
   /**
@@ -194,15 +197,26 @@ export class Networking {
   }
 
   /** Applies a change of the container's networks to its outgoing traffic, neighbours and ports. */
-  async networksChanged(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
-    const { id, name, place } = record;
-    if (place.kind !== 'own' || node.network.find(id) === undefined) return;
-    await node.network.setReach(id, reachOf(record, node));
-    await node.network.publish(id, name, portsOf(place));
+  async networksChanged(record: StandaloneRecord, node: NodeNetworking | undefined): Promise<void> {
+    const { id, place, phase } = record;
+    await this.#leaveBridges(id, place.bridges ?? []);
+    if (place.kind !== 'own' || phase === 'down' || node?.network.find(id) === undefined) return;
+    await this.#joinBridges(record, node);
+    await node.network.setReach(id, this.#reachOf(record, node));
+    await this.#publish(record, node);
+  }
+
+  /** Points the hostname to the address that the container has after a change of its networks. */
+  async updateHosts(record: StandaloneRecord, node: NodeNetworking | undefined): Promise<void> {
+    if (record.place.kind !== 'own' || node?.network.find(record.id) === undefined) return;
+    const address = this.#ownAddress(record, node);
+    await replaceOwnAddress(this.#folderOf(record.id), { ...record.place, address });
   }
 
   /** Removes everything that the container has on the network. Idempotent. */
-  async takeDown(id: string, node: NodeNetworking): Promise<void> {
+  async takeDown(id: string, node: NodeNetworking | undefined): Promise<void> {
+    await this.#leaveBridges(id, []);
+    if (node === undefined) return;
     const leaving = attachmentsOf(node, id).map(({ task }) =>
       this.#releaseAttachment(task.id, node),
     );
@@ -224,34 +238,92 @@ export class Networking {
   }
 
   async #attach(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
-    const { kind, dns } = record.place;
+    const { kind, dns, defaultEndpoint } = record.place;
+    const { bridges, records } = this.#deps;
+    const addressOf = (id: string): string | undefined => node.network.find(id)?.address.v4;
     await node.network.attach(record.id, {
       taskId: '',
       kind,
       networks: [],
-      ...reachOf(record, node),
+      ...this.#reachOf(record, node),
       nameservers: dns.nameservers,
+      hardware: defaultEndpoint?.hardware,
+      localNames: () => {
+        const now = records.get(record.id);
+        return now && localNamesOf(now, { bridges, addressOf, records: () => records.all() });
+      },
     });
   }
 
-  async #writeFiles({ id, place }: StandaloneRecord, node: NodeNetworking): Promise<void> {
-    const attachment = node.network.find(id);
-    const overlay = attachment?.networking.networks[0]?.addresses[0];
+  async #joinBridges(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { bridges } = this.#deps;
+    const { id, place } = record;
+    const gatewayAddress = node.network.find(id)?.address.v4 ?? '';
+    for (const wanted of place.bridges ?? []) {
+      await bridges.join(wanted.target, endpointRequestOf(record, wanted, gatewayAddress));
+    }
+    await bridges.containerSide.configureDefault(id, place.defaultEndpoint ?? {});
+  }
+
+  async #leaveBridges(id: string, kept: readonly WantedNetwork[]): Promise<void> {
+    const { bridges } = this.#deps;
+    for (const network of bridges.networksOf(id)) {
+      if (!kept.some(({ target }) => target === network.name)) await bridges.leave(network.id, id);
+    }
+  }
+
+  /** The container's first bridge network that is not internal. */
+  #openBridge(record: StandaloneRecord): BridgeStatus | undefined {
+    return bridgesOf(record, this.#deps.bridges).find(
+      ({ network }) => network?.isInternal === false,
+    );
+  }
+
+  #reachOf(record: StandaloneRecord, node: NodeNetworking): Reach {
+    const isInternal = isInternalOnly(record, node) && this.#openBridge(record) === undefined;
+    return { isInternal, isBridged: isOnBridge(record.place) };
+  }
+
+  /** As in Docker, a container that has only internal bridge networks, or none, publishes nothing. */
+  async #publish(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { id, name, place } = record;
+    const bridge = isOnBridge(place) ? undefined : this.#openBridge(record);
+    if (place.bridges !== undefined) {
+      const tcp = place.ports.filter(({ protocol }) => protocol === 'tcp');
+      const targets = [...new Set(tcp.map(({ targetPort }) => targetPort))];
+      await this.#deps.bridges.containerSide.setPortTarget(
+        id,
+        targets,
+        bridge?.endpoint?.addresses[0],
+      );
+    }
+    const hostIp = bridge?.network && settingsOf(bridge.network).hostIp;
+    const ports = place.ports.map((port) => (hostIp === undefined ? port : { hostIp, ...port }));
+    const isReachable = isOnBridge(place) || place.networks.length > 0 || bridge !== undefined;
+    await node.network.publish(id, name, isReachable ? ports : []);
+  }
+
+  /** The address of the container's hostname. */
+  #ownAddress(record: StandaloneRecord, node: NodeNetworking): string {
+    const attachment = node.network.find(record.id);
+    const bridge = this.#openBridge(record) ?? bridgesOf(record, this.#deps.bridges)[0];
+    const first = bridge?.endpoint ?? attachment?.networking.networks[0];
+    const address = isOnBridge(record.place) ? undefined : first?.addresses[0];
+    return address ?? attachment?.address.v4 ?? '';
+  }
+
+  async #writeFiles(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { id, place } = record;
     const fromNode = parseResolvConf(await readNodeResolvConf());
     const render = place.kind === 'own' ? renderResolvConf : renderHostResolvConf;
     await writeEtcFiles(this.#folderOf(id), {
       hostname: place.hostname,
       ...(place.domainname ? { domainname: place.domainname } : {}),
-      address: overlay ?? attachment?.address.v4 ?? '',
+      address: this.#ownAddress(record, node),
       hosts: place.hosts,
       resolvConf: render(place.dns, fromNode),
     });
   }
-}
-
-/** A container without any network cannot be reached, so its ports are not published. */
-function portsOf(place: NetworkSettings): NetworkSettings['ports'] {
-  return isOnBridge(place) || place.networks.length > 0 ? place.ports : [];
 }
 
 function reasonOf({ status }: AssignedTask): string {

@@ -140,7 +140,9 @@ export function markStopped(phase: StandaloneRecord['phase']) {
   };
 }
 
-export type NetworksChange = Partial<Pick<NetworkSettings, 'networks' | 'isOnBridge'>>;
+export type NetworksChange = Partial<
+  Pick<NetworkSettings, 'networks' | 'bridges' | 'isOnBridge' | 'defaultEndpoint'>
+>;
 
 /** The container stays on or off the node's own network unless the change says otherwise. */
 export function withNetworks(change: NetworksChange) {

@@ -2,11 +2,13 @@
  * Carries out the next steps of standalone containers. The caller must hold the container's lock.
  * Every step can be repeated after a crash.
  */
+
 import { rm } from 'node:fs/promises';
 import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { Bridges } from '../bridge/bridges.ts';
 import { AttachedClients } from '../container/attached.ts';
 import { exitCodeOfFailure } from '../container/exit-codes.ts';
 import { removeAnonymousVolumes, startWithVolumes } from '../container/mounts/mounts.ts';
@@ -16,6 +18,7 @@ import { type CreationOptions, etcDirectory } from './creation.ts';
 import { HealthWatch } from './health-watch.ts';
 import { idlePeriodMs, outputWaitMs } from './limits.ts';
 import { missingNetworks, Networking, type NodeNetworking } from './networking.ts';
+import { withBridges } from './networks/on-bridges.ts';
 import {
   afterExit,
   afterFailure,
@@ -31,6 +34,7 @@ import { Waits } from './waits.ts';
 export interface ContainerReconcilerDeps {
   readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
+  readonly bridges: Bridges;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -65,7 +69,7 @@ export class ContainerReconciler {
     this.records = records;
     this.#deps = deps;
     this.#listener = listener;
-    this.networking = new Networking((id) => etcDirectory(options, id), deps);
+    this.networking = new Networking((id) => etcDirectory(options, id), { ...deps, records });
     this.health = new HealthWatch(deps);
     this.clients = new AttachedClients(deps.runtime);
     this.presence = new Presence(
@@ -82,11 +86,13 @@ export class ContainerReconciler {
       const info = await runtime.containers.inspect(id);
       if (isAlive(info)) this.health.begin(info);
       const { node } = this;
+      // After a reboot, the addresses on bridge networks are all that is left to release.
+      const hasAddresses = !isAlive(info) && this.#deps.bridges.networksOf(id).length > 0;
       const step = nextStep({
         record,
         info,
         hasNetwork: node !== undefined && (node.isMember || !needsSwarm(record.place)),
-        isAttached: node?.network.find(id) !== undefined,
+        isAttached: hasAddresses || node?.network.find(id) !== undefined,
         lacksNetwork: node !== undefined && missingNetworks(record, node).length > 0,
         nowMs: clock.now(),
       });
@@ -117,7 +123,7 @@ export class ContainerReconciler {
       case 'note exit':
         return this.recordExit(id, info);
       case 'release':
-        return this.networking.takeDown(id, this.requireNode());
+        return this.networking.takeDown(id, this.node);
       case 'give up':
         return this.markDown(id);
       case 'start':
@@ -154,6 +160,13 @@ export class ContainerReconciler {
 
   async bringUp(id: string): Promise<void> {
     const node = this.requireNode();
+    // A bridge network may have been created after the container.
+    await this.changeRecord(id, (record) => {
+      const place = record.hasStarted
+        ? record.place
+        : withBridges(record.place, this.#deps.bridges);
+      return place === record.place ? record : { ...record, place };
+    });
     await this.networking.bringUp(this.requireRecord(id), node);
     await this.changeRecord(id, (record) => ({ ...record, hasStarted: true, error: '' }));
     const { pid } = await startWithVolumes(id, this.#deps, () =>
@@ -175,7 +188,7 @@ export class ContainerReconciler {
     });
     this.clients.notStarted(id);
     if (this.requireRecord(id).autoRemove) return this.remove(id);
-    if (this.node !== undefined) await this.networking.takeDown(id, this.node);
+    await this.networking.takeDown(id, this.node);
   }
 
   /** Stops the container if it runs, and records its exit. */
@@ -231,7 +244,7 @@ export class ContainerReconciler {
     const { runtime, volumes } = this.#deps;
     this.health.end(id);
     await runtime.containers.remove(id);
-    if (this.node !== undefined) await this.networking.takeDown(id, this.node);
+    await this.networking.takeDown(id, this.node);
     if (removal === 'with volumes') await removeAnonymousVolumes(id, { runtime, volumes });
     await rm(etcDirectory(this.#options, id), { recursive: true, force: true });
     await this.records.remove(id);

@@ -2,6 +2,7 @@
  * Standalone containers: those that users create on this node with `docker run`. Each request is
  * saved first. A loop per container then carries it out, and continues after a crash.
  */
+
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { within } from '#lib/clock';
@@ -20,20 +21,14 @@ import { type CreationOptions, createContainer, recordOf, requireImage } from '.
 import { containersMax, leaveGraceMsMax, offlineWaitMs } from './limits.ts';
 import { checkName, makeName, nameConflict } from './names.ts';
 import type { NodeNetworking } from './networking.ts';
-import {
-  afterDaemonStart,
-  afterStartByUser,
-  isRestarting,
-  markStopped,
-  type NetworksChange,
-  withNetworks,
-} from './next-step.ts';
+import { Connections } from './networks/connections.ts';
+import { refuseBridgeSettings, withBridges } from './networks/on-bridges.ts';
+import { afterDaemonStart, afterStartByUser, isRestarting, markStopped } from './next-step.ts';
 import type { Presence } from './presence.ts';
 import { ContainerReconciler, type ContainerReconcilerDeps, isAlive } from './reconciler.ts';
-import { Records } from './records.ts';
+import { openRecords, type Records } from './records.ts';
 import {
   type ChangeableSettings,
-  isOnBridge,
   needsSwarm,
   type StandaloneRecord,
   type StandaloneRequest,
@@ -44,8 +39,6 @@ export interface StandaloneDeps extends ContainerReconcilerDeps {
   readonly random: Random;
 }
 
-/** The name under which users know the node's own network. */
-const bridgeName = 'bridge';
 /** Signals that are meant to end a container, besides its own stop signal. */
 const endSignals = ['SIGKILL', 'SIGTERM'];
 
@@ -53,6 +46,7 @@ export class Standalone {
   readonly #options: CreationOptions;
   readonly #deps: StandaloneDeps;
   readonly #reconciler: ContainerReconciler;
+  readonly #connections: Connections;
   readonly #mutex = new KeyedMutex();
   readonly #loops = new Map<string, ReconcileLoop>();
   /** The names of containers that are being created. */
@@ -69,11 +63,12 @@ export class Standalone {
       onDue: (id) => this.#loops.get(id)?.wake(),
       onRemoved: (id, info) => this.#handleRemoval(id, info),
     });
+    this.#connections = new Connections(this.#reconciler, deps.bridges);
   }
 
   /** Loads the records of an earlier run and continues from there. */
   static async open(options: CreationOptions, deps: StandaloneDeps): Promise<Standalone> {
-    const records = await Records.open(join(options.dataRoot, 'standalone'), deps.log);
+    const records = await openRecords(join(options.dataRoot, 'standalone'), deps.log);
     for (const { id } of records.all()) await records.change(id, afterDaemonStart);
     const standalone = new Standalone(options, deps, records);
     standalone.#startLoops();
@@ -175,9 +170,11 @@ export class Standalone {
       const message = `this node has ${containersMax} standalone containers: remove some first`;
       throw new ShoalError('resource_exhausted', message);
     }
+    const place = withBridges(request.place, this.#deps.bridges);
+    place.networks.forEach(refuseBridgeSettings);
     const id = Buffer.from(random.bytes(32)).toString('hex');
     return this.#withName(id, request.name, async (name) => {
-      const record = recordOf(id, name, request, this.#options);
+      const record = recordOf(id, name, { ...request, place }, this.#options);
       await this.#mutex.run(id, async () => {
         await this.#reconciler.records.add(record);
         try {
@@ -327,6 +324,7 @@ export class Standalone {
       this.#mutex.run(id, async () => {
         await this.#deps.runtime.containers.rename(id, name);
         await this.#reconciler.changeRecord(id, (record) => ({ ...record, name }));
+        await this.#connections.apply(id);
       }),
     );
   }
@@ -357,53 +355,15 @@ export class Standalone {
 
   /** Adds a network: at once if the container is up, otherwise at its next start. */
   connect(id: string, wanted: WantedNetwork): Promise<void> {
-    return this.#mutex.run(id, async () => {
-      const { record } = await this.#get(id);
-      const { place, name } = record;
-      if (place.kind !== 'own') {
-        const message = `container ${name} is in network ${place.kind} and cannot join another one`;
-        throw new ShoalError('failed_precondition', message);
-      }
-      const isBridge = wanted.target === bridgeName;
-      const isThere = isBridge
-        ? isOnBridge(place)
-        : place.networks.some(({ target }) => target === wanted.target);
-      if (isThere) {
-        const message = `endpoint with name ${name} already exists in network ${wanted.target}`;
-        throw new ShoalError('already_exists', message);
-      }
-      if (isBridge) return this.#changeNetworks(id, { isOnBridge: true });
-      if (record.phase === 'up') {
-        await this.#reconciler.networking.connect(record, wanted, this.#reconciler.requireNode());
-      }
-      await this.#changeNetworks(id, { networks: [...place.networks, wanted] });
-    });
+    return this.#mutex.run(id, () => this.#connections.connect(id, wanted));
   }
 
   disconnect(id: string, target: string): Promise<void> {
-    return this.#mutex.run(id, async () => {
-      const { record } = await this.#get(id);
-      const { place, name } = record;
-      if (target === bridgeName && isOnBridge(place)) {
-        return this.#changeNetworks(id, { isOnBridge: false });
-      }
-      const { networking, node } = this.#reconciler;
-      const matches = await networking.disconnect(record, target, node);
-      const remaining = place.networks.filter((wanted) => !matches(wanted.target));
-      if (remaining.length === place.networks.length) {
-        const message = `container ${name} is not connected to network ${target}`;
-        throw new ShoalError('failed_precondition', message);
-      }
-      await this.#changeNetworks(id, { networks: remaining });
-    });
+    return this.#mutex.run(id, () => this.#connections.disconnect(id, target));
   }
 
-  /** Records the changed networks and applies them. */
-  async #changeNetworks(id: string, change: NetworksChange): Promise<void> {
-    await this.#reconciler.changeRecord(id, withNetworks(change));
-    const { node, networking } = this.#reconciler;
-    if (node === undefined) return;
-    await networking.networksChanged(this.#reconciler.requireRecord(id), node);
+  unlink(id: string, alias: string): Promise<void> {
+    return this.#mutex.run(id, () => this.#connections.unlink(id, alias));
   }
 
   #startLoop(id: string): void {

@@ -2,8 +2,10 @@
  * Standalone containers: the request for one, and the record that the node keeps besides the
  * runtime's own, so that it manages the container again after a crash.
  */
+
 import type { HealthConfig, Mount } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { InterfaceSettings } from '../bridge/types.ts';
 import type { NodeAccess } from '../containerd/access.ts';
 import type { TerminalSize } from '../containerd/process.ts';
 import type { MountRequest, ResourceRequest, Ulimit } from '../containerd/types.ts';
@@ -16,8 +18,24 @@ export interface RestartPolicy {
   readonly retriesMax: number;
 }
 
-/** A swarm network for the container. */
-export interface WantedNetwork {
+/** The name under which users know the node's own network. */
+export const defaultBridgeName = 'bridge';
+
+/** Another name for a container, which only the linking container knows. */
+export interface Link {
+  readonly name: string;
+  readonly alias: string;
+}
+
+/** Optional settings of the container on one network. */
+export interface EndpointSettings extends InterfaceSettings {
+  readonly links?: readonly Link[];
+  /** Orders the bridge networks: hostname and published ports lead to the highest. */
+  readonly priority?: number;
+}
+
+/** A network for the container. */
+export interface WantedNetwork extends EndpointSettings {
   /** A name, an id, or the beginning of an id. */
   readonly target: string;
   readonly aliases: readonly string[];
@@ -29,7 +47,12 @@ export interface WantedNetwork {
 export interface NetworkSettings {
   /** `host`: the node's own network. `none`: only a loopback device. */
   readonly kind: 'own' | 'host' | 'none';
+  /** Networks of the swarm. In a request, also bridge networks. */
   readonly networks: readonly WantedNetwork[];
+  /** Bridge networks of this node, by name. */
+  readonly bridges?: readonly WantedNetwork[];
+  /** The settings on the network `bridge`. */
+  readonly defaultEndpoint?: EndpointSettings;
   /**
    * Whether the container is on the node's own network, which users know as `bridge`. Absent in
    * records of earlier versions: there, containers without other networks are on it.

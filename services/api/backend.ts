@@ -4,12 +4,14 @@
  */
 
 import type { Duplex } from 'node:stream';
+import type { Bridges } from '#agent/bridge/bridges';
 import type { NodeContainers } from '#agent/container/containers';
 import type { Requester } from '#agent/container/exec-record';
 import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import type { Registries, Runtime } from '#agent/containerd/types';
 import type { ContainerStatus } from '#agent/local/container-status';
+import type { BridgeStatus } from '#agent/standalone/networks/on-bridges';
 import type { Standalone } from '#agent/standalone/standalone';
 import type { StandaloneRecord } from '#agent/standalone/types';
 import type { VolumeArchives } from '#agent/volumes/volume-archives';
@@ -156,6 +158,8 @@ export interface EngineInfo {
 export interface AgentStatus extends ContainerStatus {
   /** Set for standalone containers, which do not belong to a task. */
   readonly standalone?: StandaloneRecord;
+  /** The bridge networks of a standalone container. */
+  readonly bridges?: readonly BridgeStatus[];
 }
 
 /** Standalone containers: those that `docker run` and `docker create` make on this node. */
@@ -171,6 +175,7 @@ export type StandaloneContainers = Pick<
   | 'wait'
   | 'connect'
   | 'disconnect'
+  | 'unlink'
   | 'find'
   | 'onRemoved'
 >;
@@ -233,6 +238,11 @@ export interface Backend {
   readonly standalone: StandaloneContainers;
   /** All containers of this node. */
   readonly containers: NodeContainers;
+  /** The networks that users have created on this node alone. */
+  readonly bridges: Pick<
+    Bridges,
+    'list' | 'find' | 'create' | 'remove' | 'activeEndpoints' | 'onEvent'
+  >;
   readonly attachments: NetworkAttachments;
   /** Rejects with `unavailable` unless this node is a manager. */
   readonly networks: NetworkReports;

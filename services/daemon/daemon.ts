@@ -5,12 +5,15 @@
 
 import { chown } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import type { Bridges } from '#agent/bridge/bridges';
 import { NodeContainers } from '#agent/container/containers';
 import { ContainerdRuntime } from '#agent/containerd/containerd';
 import { LocalNetworks } from '#agent/local/local-networks';
+import { openBridges } from '#agent/local/open-bridges';
 import { savedLocalBlock } from '#agent/local/saved-block';
 import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import { hostAddress } from '#agent/network/names';
+import { bridgesOf } from '#agent/standalone/networks/on-bridges';
 import { Standalone } from '#agent/standalone/standalone';
 import { syncFileSystem } from '#agent/volumes/archive/sync';
 import { VolumeUnmounter } from '#agent/volumes/unmounter';
@@ -56,6 +59,7 @@ export class Daemon {
   #runtime: ContainerdRuntime | undefined;
   #standalone: Standalone | undefined;
   #unmounter: VolumeUnmounter | undefined;
+  #bridges: Bridges | undefined;
   #localNetworks: LocalNetworks | undefined;
   #swarm: SwarmBackend | undefined;
   #localRegistry: LocalRegistry | undefined;
@@ -92,11 +96,7 @@ export class Daemon {
       { directory: `${dataRoot}/volumes`, apiSocket: sockets.forContainers },
       { clock, runCommand },
     );
-    const standalone = await Standalone.open(
-      { dataRoot, netnsDirectory, namespacePrefix, nodeHostname: hostname },
-      { clock, random, log, runtime, volumes },
-    );
-    this.#standalone = standalone;
+    const { standalone, bridges } = await this.#openStandalone(runtime, volumes);
     this.#unmounter = VolumeUnmounter.start({ clock, random, log, runtime, volumes });
     const localNetworks = new LocalNetworks(
       { dataRoot, execRoot, netnsDirectory, namespacePrefix },
@@ -135,7 +135,13 @@ export class Daemon {
     );
     this.#swarm = swarm;
     this.#localRegistry = new LocalRegistry({ ...this.#deps, content: runtime.content });
-    const parts = { ...this.#deps, runtime, standalone, localRegistry: this.#localRegistry };
+    const parts = {
+      ...this.#deps,
+      runtime,
+      standalone,
+      bridges,
+      localRegistry: this.#localRegistry,
+    };
     const backend = makeBackend(swarm, parts, machine, volumes, localNetworks);
     this.#api = new ApiServer(
       {
@@ -166,6 +172,21 @@ export class Daemon {
       },
       random,
     );
+  }
+
+  async #openStandalone(
+    runtime: ContainerdRuntime,
+    volumes: LocalVolumes,
+  ): Promise<Pick<ContainerParts, 'standalone' | 'bridges'>> {
+    const options = { dataRoot: this.#flags.dataRoot, netnsDirectory, namespacePrefix };
+    const isUp = (id: string): boolean => this.#standalone?.presence.isUp(id) ?? true;
+    const bridges = await openBridges(options, { ...this.#deps, runCommand, readResolvConf, isUp });
+    this.#bridges = bridges;
+    this.#standalone = await Standalone.open(
+      { ...options, nodeHostname: hostname },
+      { ...this.#deps, runtime, volumes, bridges },
+    );
+    return { standalone: this.#standalone, bridges };
   }
 
   async #chooseSockets(groupId: number | undefined): Promise<ApiSockets> {
@@ -204,6 +225,7 @@ export class Daemon {
     await this.#swarm?.stop();
     await this.#localNetworks?.close();
     await this.#standalone?.stop();
+    await this.#bridges?.stop();
     await this.#unmounter?.stop();
     if (containersEndWithinMs !== undefined && this.#runtime !== undefined) {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
@@ -237,12 +259,13 @@ function labelsOf(labels: readonly string[]): Record<string, string> {
 interface ContainerParts extends Pick<DaemonDeps, 'clock' | 'random' | 'log'> {
   readonly runtime: ContainerdRuntime;
   readonly standalone: Standalone;
+  readonly bridges: Bridges;
   readonly localRegistry: LocalRegistry;
 }
 
 function makeBackend(
   swarm: SwarmBackend,
-  { runtime, standalone, localRegistry, clock, random, log }: ContainerParts,
+  { runtime, standalone, bridges, localRegistry, clock, random, log }: ContainerParts,
   machine: EngineInfo,
   volumes: LocalVolumes,
   localNetworks: LocalNetworks,
@@ -262,6 +285,7 @@ function makeBackend(
       own: standalone,
     }),
     standalone,
+    bridges,
     registries: runtime.registries,
     imageTransfers: runtime.imageTransfers,
     localRegistry,
@@ -279,7 +303,7 @@ function makeBackend(
       return {
         health: own === undefined ? around?.health : standalone.health(id),
         network: around?.network ?? localNetworks.networkStatus(id),
-        ...(own === undefined ? {} : { standalone: own }),
+        ...(own === undefined ? {} : { standalone: own, bridges: bridgesOf(own, bridges) }),
       };
     },
     machine: () => ({

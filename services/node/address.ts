@@ -79,7 +79,7 @@ function onlyAddress(interfaces: Interfaces, ignored: (name: string) => boolean)
 
 /** Shoal's own links carry container traffic; other nodes never reach this node through them. */
 function isOwnLink(name: string): boolean {
-  return name === 'lo' || name === 'up0' || name.startsWith('docker') || name.startsWith('veth');
+  return /^(lo$|up0$|docker|veth|br-[0-9a-f]{12}$)/.test(name);
 }
 
 /**

@@ -62,6 +62,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'lib',
     'proto/gen',
     'proto/model',
+    'agent/bridge',
     'agent/container',
     'agent/containerd',
     'agent/local',
@@ -155,8 +156,11 @@ const publicFiles = new Set([
   'agent/containerd/spec/limits.ts',
   'agent/containerd/spec/spec.ts',
   'agent/containerd/spec/user.ts',
+  'agent/network/addresses/local-block.ts',
   'agent/network/attachment/container-networking.ts',
   'agent/network/resolver/resolv-conf.ts',
+  'agent/network/resolver/types.ts',
+  'agent/standalone/networks/on-bridges.ts',
 ]);
 /** These put a node together from the parts of the agent, or use its probes. */
 const wiring = ['agent', 'agent/local', 'services/daemon', 'services/doctor', 'services/node'];

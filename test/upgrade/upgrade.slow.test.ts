@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Records } from '#agent/standalone/records';
+import { openRecords } from '#agent/standalone/records';
 import { replay } from '#agent/tables/apply';
 import { TablesJournal } from '#agent/tables/journal';
 import { loadTables } from '#agent/tables/table-file';
@@ -120,7 +120,7 @@ async function readNode(folder: string): Promise<unknown> {
   const journal = new TablesJournal(join(folder, 'network', 'tables.journal'));
   const replayed = [...replay(tables, await journal.read()).values()];
   await journal.close();
-  const records = await Records.open(join(folder, 'standalone'), strictLog);
+  const records = await openRecords(join(folder, 'standalone'), strictLog);
   const volumes = new LocalVolumes(
     { directory: join(folder, 'volumes') },
     { clock: new FakeClock() },

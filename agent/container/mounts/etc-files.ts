@@ -2,8 +2,10 @@
  * Renders and writes a container's /etc/hosts, /etc/hostname and /etc/resolv.conf. They are written
  * before each start, because the address may change when the node restarts.
  */
+
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readIfExists } from '#lib/durable-file';
 import { ShoalError } from '#lib/errors';
 import { hostGateway } from '#proto/model/network';
 import type { MountRequest } from '../../containerd/types.ts';
@@ -39,9 +41,13 @@ function hostLine(entry: string): string {
   return [address === hostGateway ? hostAddress : address, ...names].join('\t');
 }
 
+function ownNames(hostname: string, domainname: string): string {
+  return domainname === '' ? hostname : `${hostname}.${domainname} ${hostname}`;
+}
+
 export function renderHosts({ hostname, domainname = '', address, hosts }: EtcFilesInput): string {
   for (const name of [hostname, domainname]) requireHostname(name);
-  const names = domainname === '' ? hostname : `${hostname}.${domainname} ${hostname}`;
+  const names = ownNames(hostname, domainname);
   const lines = [
     '127.0.0.1\tlocalhost',
     '::1\tlocalhost ip6-localhost ip6-loopback',
@@ -69,6 +75,23 @@ export async function writeEtcFiles(directory: string, info: EtcFilesInput): Pro
     writeFile(join(directory, 'hostname'), `${info.hostname}\n`, { mode: 0o644 }),
     writeFile(join(directory, 'resolv.conf'), info.resolvConf, { mode: 0o644 }),
   ]);
+}
+
+/** Changes the address of the hostname, and keeps the lines that the container has added. */
+export async function replaceOwnAddress(
+  directory: string,
+  {
+    hostname,
+    domainname = '',
+    address,
+  }: Pick<EtcFilesInput, 'hostname' | 'domainname' | 'address'>,
+): Promise<void> {
+  const path = join(directory, 'hosts');
+  const lines = (await readIfExists(path))?.toString().split('\n') ?? [];
+  const names = `\t${ownNames(hostname, domainname)}`;
+  const index = lines.findLastIndex((line) => line.endsWith(names));
+  if (index < 0 || lines[index] === `${address}${names}`) return;
+  await writeFile(path, lines.with(index, `${address}${names}`).join('\n'));
 }
 
 /** The mounts that give a container these files. */

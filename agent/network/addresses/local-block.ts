@@ -33,10 +33,11 @@ export async function chooseLocalBlock(run: RunCommand, desired: BlockRequest): 
   return freeBlock(observed?.routes ?? [], desired);
 }
 
-export function freeBlock(
+/** Docker's default blocks, after the saved one, as far as they are free. */
+export function freeBlocks(
   routes: readonly ObservedRoute[],
   { saved, needed }: BlockRequest,
-): string {
+): string[] {
   const others = routes.filter(({ device }) => device !== hostLink);
   const reserved = needed.flatMap(blockOf);
   const taken = others.flatMap(({ destination }) => blockOf(destination)).filter(isPrivate);
@@ -46,8 +47,12 @@ export function freeBlock(
       block !== undefined && ![...taken, ...reserved].some((each) => ipBlocksOverlap(each, block))
     );
   };
-  const savedBlocks = saved !== undefined && parseIpBlock(saved) !== undefined ? [saved] : [];
-  const found = [...savedBlocks, ...candidates].find(isFree) ?? savedBlocks[0];
+  return [...(saved === undefined ? [] : [saved]), ...candidates].filter(isFree);
+}
+
+export function freeBlock(routes: readonly ObservedRoute[], request: BlockRequest): string {
+  const { saved = '' } = request;
+  const found = freeBlocks(routes, request)[0] ?? (parseIpBlock(saved) && saved);
   if (found !== undefined) return found;
   throw new ShoalError(
     'unavailable',
@@ -62,7 +67,7 @@ function isPrivate({ family, prefix }: IpBlock): boolean {
 }
 
 /** Empty for `default` and for an address with an interface: neither overlaps with our blocks. */
-function blockOf(text: string): IpBlock[] {
+export function blockOf(text: string): IpBlock[] {
   const block = blockAround(text.includes('/') ? text : `${text}/32`);
   return block === undefined ? [] : [block];
 }

@@ -2,6 +2,7 @@
  * Describes the networks that a container is to have. It holds everything that the managers said
  * about them.
  */
+import type { LocalNames } from '../resolver/types.ts';
 
 export interface ContainerNetwork {
   readonly networkId: string;
@@ -37,6 +38,10 @@ export interface ContainerNetworking {
   readonly isBridged?: boolean;
   /** DNS servers of a standalone container. Those of a task are in its spec. */
   readonly nameservers?: readonly string[];
+  /** The names that a standalone container knows at the moment, besides those of the swarm. */
+  readonly localNames?: () => LocalNames | undefined;
+  /** The MAC address that a standalone container wants on the gateway network. */
+  readonly hardware?: string | undefined;
 }
 
 /** The interface of the network with this index in the spec. `eth0` is the gateway network. */

@@ -31,7 +31,8 @@ export function resolve(
 ): Resolution {
   const known = client.networkIds.flatMap((id) => tables.table(id) ?? []);
   const isComplete = known.length === client.networkIds.length;
-  const networks = known
+  const local = client.localNames?.();
+  const networks = [...known, ...(local?.tables ?? [])]
     .filter(({ gateway }) => !gateway)
     .sort(byName)
     .map((table) => ({ table, names: namesOf(table) }));
@@ -46,7 +47,10 @@ export function resolve(
       ? outside
       : answer(isType(question, 'SRV') ? portRecords(service[1] ?? '', found, random) : []);
   }
-  const found = findName(name, client, networks);
+  const linked = local?.links.get(name);
+  const found =
+    (linked === undefined ? undefined : findName(linked, client, networks)) ??
+    findName(name, client, networks);
   return found === undefined ? outside : answer(addressRecords(question, found.entry, random));
 }
 

@@ -2,6 +2,7 @@
  * Runs the resolver in the agent: starts it as soon as the node has the address that containers
  * send queries to, and finds the container behind each client address.
  */
+
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -11,6 +12,7 @@ import { deferred } from '#lib/signal';
 import type { Task } from '#proto/gen/swarm';
 import { isNodeLocal } from '#proto/model/network';
 import { isActive } from '#proto/model/task-state';
+import type { ContainerNetworking } from '../attachment/container-networking.ts';
 import { gatewayAddress, shortId } from '../names.ts';
 import type { ResolvConf } from './resolv-conf.ts';
 import { Resolver, type ResolverOptions } from './resolver.ts';
@@ -29,9 +31,9 @@ export interface ClientAttachment {
   /** Only the short id for a container of an earlier run that is not attached again yet. */
   readonly containerId: string;
   readonly address: { readonly v4: string };
-  /** For a standalone container, whose `taskId` is empty: its DNS servers. */
+  /** For a standalone container, whose `taskId` is empty: its DNS servers and local names. */
   readonly networking?:
-    | { readonly taskId: string; readonly nameservers?: readonly string[] }
+    | Pick<ContainerNetworking, 'taskId' | 'nameservers' | 'localNames'>
     | undefined;
 }
 
@@ -159,7 +161,8 @@ export class NodeResolver {
           ? clientWithoutTask(networking?.nameservers ?? [], node)
           : clientOfTask(task, node);
       const networkIds = [...client.networkIds, ...connectedTo(all, containerId)];
-      return [[address.v4, { ...client, networkIds }] as const];
+      const localNames = networking?.localNames;
+      return [[address.v4, { ...client, networkIds, ...(localNames && { localNames }) }] as const];
     });
     this.#clients = new Map(entries);
     this.#indexedAtMs = clock.monotonic();

@@ -10,6 +10,16 @@ export interface DnsClient {
   readonly aliases: readonly string[];
   /** Addresses of the servers for all other names, in order. */
   readonly upstreams: readonly string[];
+  /** Only for standalone containers. Called for each question. */
+  readonly localNames?: () => LocalNames | undefined;
+}
+
+/** Names that the node keeps itself. */
+export interface LocalNames {
+  /** Of the container's bridge networks. */
+  readonly tables: readonly NetworkTable[];
+  /** From the alias of a link to the name that it stands for, in lower case. */
+  readonly links: ReadonlyMap<string, string>;
 }
 
 /** The node's newest tables. A table is immutable; a new one replaces it. */

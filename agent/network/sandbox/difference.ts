@@ -8,8 +8,8 @@ import { withoutLinks } from './state.ts';
 export interface StateDifference {
   /** Deletes links that must be replaced by others with the same name. Runs in the sandbox. */
   readonly deleteReplaced: readonly string[];
-  /** Creates tunnel links. Runs in the node's own namespace, where their sockets must be. */
-  readonly createTunnelLinks: readonly string[];
+  /** Creates links whose socket or other end must be in the node's own namespace. Runs there. */
+  readonly createFromNode: readonly string[];
   readonly add: readonly string[];
   /** IPv6 rules, apart because their lines do not tell the family. */
   readonly addRules6: readonly string[];
@@ -56,9 +56,12 @@ export function difference(
   const changedLinks = linkLines(base, to);
   return {
     deleteReplaced: replaced.map((name) => `link delete ${name}`),
-    createTunnelLinks: made.flatMap(([name, link]) => tunnelLine(name, link, sandbox)),
+    createFromNode: made.flatMap(([name, link]) => [
+      ...tunnelLine(name, link, sandbox),
+      ...nodeLine(name, link, sandbox),
+    ]),
     add: [
-      ...made.flatMap(([name, link]) => vethLine(name, link)),
+      ...made.flatMap(([name, link]) => creationLine(name, link)),
       ...changedLinks,
       ...addresses.map(addressLine),
       ...neighbourLines(base, to),
@@ -121,7 +124,14 @@ function tunnelLine(name: string, { tunnel, mtu }: LinkState, sandbox: string): 
   ];
 }
 
-function vethLine(name: string, { veth, mtu }: LinkState): string[] {
+function nodeLine(name: string, { nodeDevice, mtu }: LinkState, sandbox: string): string[] {
+  if (nodeDevice === undefined) return [];
+  const peer = `peer name ${name} mtu ${mtu} netns ${sandbox}`;
+  return [`link add name ${nodeDevice} mtu ${mtu} type veth ${peer}`];
+}
+
+function creationLine(name: string, { veth, mtu, isBridge }: LinkState): string[] {
+  if (isBridge === true) return [`link add ${name} mtu ${mtu} type bridge`];
   if (veth === undefined) return [];
   return [
     `link add ${name} mtu ${mtu} type veth peer name ${veth.device} mtu ${mtu} ` +
@@ -133,7 +143,10 @@ function linkLines(from: SandboxState, to: SandboxState): string[] {
   return [...to.links].flatMap(([name, link]) => {
     const before = from.links.get(name);
     const resized = before !== undefined && before.mtu !== link.mtu;
+    const joins = link.master !== undefined && before?.master !== link.master;
     return [
+      ...(joins ? [`link set ${name} master ${link.master}`] : []),
+      ...(joins && link.isIsolated ? [`link set ${name} type bridge_slave isolated on`] : []),
       ...(resized ? [`link set ${name} mtu ${link.mtu}`] : []),
       ...(before?.isUp === true ? [] : [`link set ${name} up`]),
     ];

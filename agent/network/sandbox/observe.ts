@@ -32,6 +32,7 @@ interface LinkJson {
   readonly ifname?: string;
   readonly flags?: readonly string[];
   readonly mtu?: number;
+  readonly master?: string;
   readonly address?: string;
   readonly linkinfo?: {
     readonly info_kind?: string;
@@ -137,8 +138,9 @@ function parseRules(rules: readonly RuleJson[]): ReadonlySet<string> {
   );
 }
 
-function parseLink({ flags, mtu, address, linkinfo }: LinkJson): LinkState {
+function parseLink({ flags, mtu, address, master, linkinfo }: LinkJson): LinkState {
   const state = { mtu: mtu ?? 0, isUp: flags?.includes('UP') === true };
+  if (master !== undefined) return { ...state, master };
   if (linkinfo?.info_kind !== 'vxlan') return state;
   const { id = 0, port = 0, local, local6 } = linkinfo.info_data ?? {};
   const tunnel = { vni: id, port, local: local ?? local6 ?? '', hardware: address ?? '' };

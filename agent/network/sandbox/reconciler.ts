@@ -60,7 +60,7 @@ export function planChanges(
   const filters = change.newTunnelLinks.map((name) => [`net.ipv4.conf.${name}.rp_filter`, '0']);
   const steps: NetworkStep[] = [
     { kind: 'ip', namespace: sandbox, lines: change.deleteReplaced },
-    { kind: 'ip', namespace: undefined, lines: change.createTunnelLinks },
+    { kind: 'ip', namespace: undefined, lines: change.createFromNode },
     { kind: 'ip', namespace: sandbox, lines: change.add },
     { kind: 'ip', namespace: sandbox, lines: change.addRules6, family: 6 },
     { kind: 'bridge', namespace: sandbox, lines: change.addTunnels },

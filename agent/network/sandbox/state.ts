@@ -24,6 +24,14 @@ export interface LinkState {
   readonly isUp: boolean;
   readonly tunnel?: Tunnel;
   readonly veth?: VethPair;
+  /** For a veth pair that leads to the node's own namespace: the name of that end. */
+  readonly nodeDevice?: string;
+  /** Whether to create a Linux bridge. It must come before its ports. */
+  readonly isBridge?: boolean;
+  /** The bridge of which the link is a port. */
+  readonly master?: string;
+  /** Isolated ports do not reach each other. Set together with `master`, and not compared. */
+  readonly isIsolated?: boolean;
 }
 
 export interface SandboxState {

@@ -1,4 +1,5 @@
 /** A node with standalone containers, whose daemon can crash at any time. */
+
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,6 +8,7 @@ import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { fakeBridges } from '../../bridge/testing/fake-bridges.ts';
 import { FakeRuntime } from '../../containerd/testing/fake.ts';
 import type { FakeProgram } from '../../containerd/testing/fake-container.ts';
 import { LocalVolumes } from '../../volumes/volumes.ts';
@@ -21,6 +23,7 @@ const waitMsMax = 20_000;
 class World {
   readonly clock = new FakeClock();
   readonly node = new FakeNode();
+  readonly bridges = fakeBridges({ isUp: (id) => this.standalone.presence.isUp(id) });
   readonly runtime: FakeRuntime;
   program: FakeProgram = {};
   readonly folder: string;

@@ -75,7 +75,7 @@ export function isEmpty({ subnet, range, gateway, reserved }: IPAMConfig): boole
   return subnet === '' && range === '' && gateway === '' && Object.keys(reserved).length === 0;
 }
 
-function validateIpam({ ipam, ipv6Enabled }: NetworkSpec): void {
+export function validateIpam({ ipam, ipv6Enabled }: NetworkSpec): void {
   if (ipam === undefined) return;
   const driver = ipam.driver?.name ?? '';
   if (driver !== '' && driver !== 'default') {

@@ -1,5 +1,8 @@
 /** The networks, addresses and ports of a container, as the API shows them. */
+import { createHash } from 'node:crypto';
+import { withPrefixes } from '#agent/bridge/endpoints';
 import type { ContainerInfo } from '#agent/containerd/types';
+import type { BridgeStatus } from '#agent/standalone/networks/on-bridges';
 import { isOnBridge, type StandaloneRecord, type WantedNetwork } from '#agent/standalone/types';
 import { hardwareAddress } from '#proto/model/network';
 import type { AgentStatus } from '../backend.ts';
@@ -93,23 +96,53 @@ export type LocalNetworkIds = Readonly<Record<string, string>>;
 
 /** All networks of a container. If it is not running, these are the networks it will join. */
 export function networksJson(agentStatus: AgentStatus, localIds: LocalNetworkIds) {
+  const bridges = (agentStatus.bridges ?? []).map(
+    (status) => [status.wanted.target, bridgeEndpointJson(status)] as const,
+  );
+  return { ...otherNetworksJson(agentStatus, localIds), ...Object.fromEntries(bridges) };
+}
+
+export function endpointId(networkId: string, containerId: string): string {
+  return createHash('sha256').update(`${networkId}/${containerId}`).digest('hex');
+}
+
+function bridgeEndpointJson({ wanted, network, endpoint }: BridgeStatus) {
+  const networkId = network?.id ?? '';
+  const requested = requestedEndpointJson(wanted);
+  if (network === undefined || endpoint === undefined) {
+    return { ...endpointJson({ networkId, gateways: [], addresses: [] }), ...requested };
+  }
+  const gateways = network.isInternal ? [] : network.pools.map(({ gateway }) => gateway);
+  const addresses = withPrefixes(network, endpoint.addresses);
+  return {
+    ...endpointJson({ networkId, gateways, addresses }),
+    ...requested,
+    EndpointID: endpointId(networkId, endpoint.containerId),
+    DNSNames: [...new Set([endpoint.containerName, ...endpoint.aliases])],
+  };
+}
+
+/** The predefined network of a container, and those of the swarm. */
+function otherNetworksJson(agentStatus: AgentStatus, localIds: LocalNetworkIds) {
   const { network, standalone } = agentStatus;
   if (network === undefined)
     return standalone === undefined ? {} : plannedNetworksJson(standalone, localIds);
   const { kind, address, address6, gateway, overlays } = network;
   const name = localNetworkOf(kind);
   const addresses = [address, address6 ?? ''].filter((text) => text !== '');
-  const nodeEndpoint = endpointJson({
-    networkId: localIds[name] ?? '',
-    gateways: [gateway],
-    addresses,
-  });
+  const nodeEndpoint = {
+    ...endpointJson({ networkId: localIds[name] ?? '', gateways: [gateway], addresses }),
+    ...requestedEndpointJson(standalone?.place.defaultEndpoint),
+  };
   const entries = overlays.map(({ networkId, networkName, addresses: assigned, lan }) => {
     const wanted = standalone?.place.networks.find(
       ({ target }) => target === networkName || networkId.startsWith(target),
     );
     const endpoint = endpointJson({ networkId, gateways: [], addresses: assigned, ...lan });
-    return [networkName, { ...endpoint, ...requestedEndpointJson(wanted) }] as const;
+    return [
+      networkName,
+      { ...endpoint, ...requestedEndpointJson(wanted), MacAddress: endpoint.MacAddress },
+    ] as const;
   });
   return Object.fromEntries([
     ...(isOnNodeNetwork(agentStatus) ? [[name, nodeEndpoint] as const] : []),
@@ -127,20 +160,30 @@ function isOnLocal({ place }: StandaloneRecord): boolean {
 }
 
 /** What the user requested for this network, so that clients can send it again. */
-function requestedEndpointJson(wanted: WantedNetwork | undefined) {
-  const { aliases = [], addresses = [] } = wanted ?? {};
+function requestedEndpointJson(wanted: Partial<WantedNetwork> = {}) {
+  const { aliases = [], addresses = [], linkLocalAddresses, hardware, links, priority } = wanted;
   const v4 = addresses.find((address) => !isV6(address));
   const v6 = addresses.find(isV6);
+  const ipam = {
+    ...(v4 === undefined ? {} : { IPv4Address: v4 }),
+    ...(v6 === undefined ? {} : { IPv6Address: v6 }),
+    ...(linkLocalAddresses === undefined ? {} : { LinkLocalIPs: linkLocalAddresses }),
+  };
   return {
     Aliases: aliases.length === 0 ? null : aliases,
-    IPAMConfig:
-      addresses.length === 0
-        ? null
-        : {
-            ...(v4 === undefined ? {} : { IPv4Address: v4 }),
-            ...(v6 === undefined ? {} : { IPv6Address: v6 }),
-          },
+    IPAMConfig: Object.keys(ipam).length === 0 ? null : ipam,
+    Links: links?.map(({ name, alias }) => `${name}:${alias}`) ?? null,
+    DriverOpts: wanted.driverOptions ?? null,
+    ...(hardware === undefined ? {} : { MacAddress: hardware }),
+    ...(priority === undefined ? {} : { GwPriority: priority }),
   };
+}
+
+/** `HostConfig.Links`: the links on the network `bridge`. */
+export function linksJson({ standalone }: AgentStatus): string[] | null {
+  const links = standalone?.place.defaultEndpoint?.links ?? [];
+  if (links.length === 0) return null;
+  return links.map(({ name, alias }) => `/${name}:/${standalone?.name}/${alias}`);
 }
 
 /** The networks that a container will join when it starts. */
@@ -148,7 +191,10 @@ function plannedNetworksJson(standalone: StandaloneRecord, localIds: LocalNetwor
   const { place } = standalone;
   const name = localNetworkOf(place.kind);
   const noAddresses = { gateways: [], addresses: [] };
-  const nodeEndpoint = endpointJson({ networkId: localIds[name] ?? '', ...noAddresses });
+  const nodeEndpoint = {
+    ...endpointJson({ networkId: localIds[name] ?? '', ...noAddresses }),
+    ...requestedEndpointJson(place.defaultEndpoint),
+  };
   const entries = place.networks.map((wanted) => {
     const endpoint = endpointJson({ networkId: '', ...noAddresses });
     return [wanted.target, { ...endpoint, ...requestedEndpointJson(wanted) }] as const;

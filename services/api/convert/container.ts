@@ -12,6 +12,7 @@ import { isObject } from './codec.ts';
 import { bindsOf, mountsJson } from './container-mounts.ts';
 import {
   type LocalNetworkIds,
+  linksJson,
   networkModeOf,
   networkSettingsJson,
   networksJson,
@@ -182,7 +183,9 @@ function hostConfigJson(
 ): JsonObject {
   const { resources } = request;
   const { network, standalone } = agentStatus;
-  if (standalone?.shown !== undefined) return standalone.shown.hostConfig;
+  if (standalone?.shown !== undefined) {
+    return { ...standalone.shown.hostConfig, Links: linksJson(agentStatus) };
+  }
   const { name = 'no', retriesMax = 0 } = standalone?.restart ?? {};
   return {
     ...defaultHostConfig(cgroupVersion),

@@ -1,10 +1,17 @@
 /**
  * Networks in Docker's two formats: as `/networks` shows them (with `Id`, not `ID`), and as tasks
- * carry copies of them. Also the predefined networks of every node.
+ * carry copies of them. Also the networks that a node has for itself.
  */
-import type { IPAMOptions, Network, NetworkAttachment, NetworkSpec } from '#proto/gen/swarm';
+import type { BridgeNetwork } from '#agent/bridge/types';
+import {
+  IPAMConfig,
+  type IPAMOptions,
+  type Network,
+  type NetworkAttachment,
+  type NetworkSpec,
+} from '#proto/gen/swarm';
 import { driverOf } from '#proto/model/network';
-import { rfc3339 } from '#proto/model/time';
+import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { ifSet, metaJson } from './meta.ts';
 import { ipamConfig } from './spec/network-spec.ts';
 
@@ -86,7 +93,10 @@ export function networkJson(network: Network) {
   };
 }
 
-export type NetworkJson = ReturnType<typeof networkJson> | ReturnType<typeof localNetworkJson>;
+export type NetworkJson =
+  | ReturnType<typeof networkJson>
+  | ReturnType<typeof localNetworkJson>
+  | ReturnType<typeof bridgeNetworkJson>;
 
 /** A predefined network, which every node has for itself. */
 export interface LocalNetwork {
@@ -119,5 +129,22 @@ export function localNetworkJson(network: LocalNetwork, createdAt: string) {
     Containers: {},
     Options: {},
     Labels: {},
+  };
+}
+
+export function bridgeNetworkJson(network: BridgeNetwork) {
+  const { pools, ipamOptions, createdAtMs } = network;
+  return {
+    ...localNetworkJson({ ...network, driver: 'bridge' }, rfc3339(timestampOfMs(createdAtMs))),
+    EnableIPv6: pools.length > 1,
+    IPAM: {
+      Driver: 'default',
+      Options: Object.keys(ipamOptions).length === 0 ? null : ipamOptions,
+      Config: pools.map((pool) => ipamConfig.encode(IPAMConfig.create(pool))),
+    },
+    Internal: network.isInternal,
+    Attachable: network.isAttachable,
+    Options: network.options,
+    Labels: network.labels,
   };
 }

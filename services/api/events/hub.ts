@@ -44,6 +44,7 @@ export class EventHub {
   #lastEmit: Promise<void> = Promise.resolve();
   #recent: ApiEvent[] = [];
   #unwatchRuntime: (() => void) | undefined;
+  #unwatchBridges: (() => void) | undefined;
   #unwatchRemovals: (() => void) | undefined;
   #unwatchSwarm: (() => void) | undefined;
   #timer: Timer | undefined;
@@ -54,6 +55,15 @@ export class EventHub {
 
   start(): void {
     this.#unwatchRuntime = this.#deps.backend.runtime.watch((event) => this.#onRuntime(event));
+    this.#unwatchBridges = this.#deps.backend.bridges.onEvent(
+      ({ action, network, containerId }) => {
+        const container = containerId === undefined ? {} : { container: containerId };
+        const attributes = { ...container, name: network.name, type: 'bridge' };
+        this.#emitInOrder(async () => {
+          return { type: 'network', action, id: network.id, attributes, scope: 'local' };
+        });
+      },
+    );
     this.#unwatchRemovals = this.#deps.backend.standalone.onRemoved((info) => {
       const attributes = containerAttributes(info);
       this.#emitInOrder(async () => {
@@ -64,6 +74,7 @@ export class EventHub {
   }
 
   stop(): void {
+    this.#unwatchBridges?.();
     this.#unwatchRemovals?.();
     this.#timer?.cancel();
     this.#unwatchRuntime?.();

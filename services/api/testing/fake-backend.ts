@@ -3,6 +3,7 @@
  * control service.
  */
 
+import { fakeBridges } from '#agent/bridge/testing/fake-bridges';
 import { NodeContainers } from '#agent/container/containers';
 import type { Requester } from '#agent/container/exec-record';
 import { registrySettings } from '#agent/containerd/registry/settings';
@@ -105,6 +106,7 @@ export class FakeBackend implements Backend {
   readonly runtime = new FakeRuntime();
   readonly store: MemoryStore;
   volumeFacts: VolumeInfo[] = [];
+  readonly bridges = fakeBridges();
   bridgeAddresses: BridgeAddresses | undefined;
   registrySettings = registrySettings();
   registries: Registries = silentRegistries;

@@ -59,6 +59,9 @@ export class FakeStandalone implements StandaloneContainers {
   disconnect: StandaloneContainers['disconnect'] = async (_id, target) => {
     await this.#record(`disconnect ${target}`);
   };
+  unlink: StandaloneContainers['unlink'] = async (_id, alias) => {
+    await this.#record(`unlink ${alias}`);
+  };
   find: StandaloneContainers['find'] = (id) => this.records.get(id);
   onRemoved: StandaloneContainers['onRemoved'] = (listener) => {
     this.listeners.add(listener);

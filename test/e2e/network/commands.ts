@@ -123,8 +123,8 @@ export function networkCommands(): void {
       /ipvlan networks are not .* macvlan/,
     );
     assert.match(
-      await make('-d', 'bridge'),
-      /networks of a single node are not available: use --driver/,
+      await make('-d', 'bridge', '--scope', 'swarm'),
+      /a bridge network belongs to one node: use --driver/,
     );
     assert.match(
       await make('--config-only'),

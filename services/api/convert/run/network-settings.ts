@@ -1,6 +1,7 @@
 /**
  * Converts the network settings of a container: its networks, published ports, host names and DNS.
  */
+
 import { isIP } from 'node:net';
 import type { NetworkSettings, WantedNetwork } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
@@ -9,56 +10,48 @@ import { hostGateway } from '#proto/model/network';
 import { validateLine } from '#proto/model/validate/common';
 import { invalidJson, isObject } from '../codec.ts';
 import { flag, list, text } from '../values.ts';
+import { checkPredefinedEndpoint, endpointOf, hardwareOf, linksOf } from './endpoint.ts';
 import { Reader } from './reader.ts';
-import { isUnset, unsupportedError } from './unsupported.ts';
+import { isUnset } from './unsupported.ts';
 
 const texts = list(text);
 const defaultNetworks = new Set(['', 'default', 'bridge']);
 const exclusiveNetworks = new Set(['host', 'none']);
-/** Endpoint settings of Docker that are not supported. */
-const unsupportedFields = ['Links', 'DriverOpts', 'GwPriority'] as const;
-/** MAC addresses that Docker and this node derive from an IP address. */
-const derivedMacPattern = /^02:(42|67):([0-9a-f]{2}(:|$)){4}$/i;
 const portMax = 65_535;
 
-export type RequestedEndpoint = Omit<WantedNetwork, 'target'>;
-
-export function endpointOf(raw: unknown, path: string): RequestedEndpoint {
-  const body = new Reader(raw, path);
-  const set = unsupportedFields.find((name) => !isUnset(body.raw(name)));
-  if (set !== undefined) throw unsupportedError(body.path(set), 'leave it out');
-  const hardware = body.get('MacAddress', text, '');
-  // Clients may copy a derived address from another container's inspect output. That is not a
-  // request.
-  if (hardware !== '' && !derivedMacPattern.test(hardware)) {
-    throw unsupportedError(body.path('MacAddress'), 'it follows from the address on the network');
-  }
-  const requests = body.object('IPAMConfig');
-  const addresses = [requests.get('IPv4Address', text, ''), requests.get('IPv6Address', text, '')];
-  return {
-    aliases: body.get('Aliases', texts, []),
-    addresses: addresses.filter((address) => address !== ''),
-  };
+/** The requested networks, predefined ones included. The one that `--network` names comes first. */
+function networksOf(config: Reader, host: Reader, mode: string): WantedNetwork[] {
+  const endpoints = config.object('NetworkingConfig').raw('EndpointsConfig');
+  const named = Object.entries(isObject(endpoints) ? endpoints : {}).map(([target, raw]) => {
+    const path = `NetworkingConfig.EndpointsConfig.${target}`;
+    const requested = endpointOf(raw, path);
+    if (isPredefined(target)) checkPredefinedEndpoint(requested, path);
+    return { target, ...requested };
+  });
+  // As in Docker, named networks replace the default one.
+  const first =
+    named.find(({ target }) => target === mode) ??
+    (defaultNetworks.has(mode) ? named[0] : undefined);
+  // Older clients send these settings of the first network outside its endpoint.
+  const outside = { ...hardwareOf(config), ...linksOf(host) };
+  return [
+    { target: mode, aliases: [], addresses: [], ...outside, ...first },
+    ...named.filter((each) => each !== first),
+  ];
 }
 
-/** The requested swarm networks; the one that `--network` names comes first. */
-function networksOf(config: Reader, mode: string): WantedNetwork[] {
-  const endpoints = config.object('NetworkingConfig').raw('EndpointsConfig');
-  const path = 'NetworkingConfig.EndpointsConfig';
-  const named = isObject(endpoints) ? Object.entries(endpoints) : [];
-  const requests = named.flatMap(([target, raw]) => {
-    const requested = endpointOf(raw, `${path}.${target}`);
-    if (!defaultNetworks.has(target) && !exclusiveNetworks.has(target))
-      return [{ target, ...requested }];
-    if (requested.aliases.length + requested.addresses.length === 0) return [];
-    const reason = 'aliases and addresses are only for swarm networks';
-    throw unsupportedError(`${path}.${target}`, reason);
-  });
-  const isOverlay = !defaultNetworks.has(mode) && !exclusiveNetworks.has(mode);
-  if (!isOverlay || requests.some(({ target }) => target === mode)) {
-    return requests.sort((a, b) => Number(b.target === mode) - Number(a.target === mode));
-  }
-  return [{ target: mode, aliases: [], addresses: [] }, ...requests];
+function isPredefined(name: string): boolean {
+  return defaultNetworks.has(name) || exclusiveNetworks.has(name);
+}
+
+/** Whether the container is on the network `bridge`, and its settings there. */
+function defaultBridgeOf(
+  requested: readonly WantedNetwork[],
+): Pick<NetworkSettings, 'isOnBridge' | 'defaultEndpoint'> {
+  const found = requested.find(({ target }) => defaultNetworks.has(target));
+  if (found === undefined) return { isOnBridge: false };
+  const { target: _target, aliases: _aliases, addresses: _addresses, ...defaultEndpoint } = found;
+  return { isOnBridge: true, ...(isUnset(defaultEndpoint) ? {} : { defaultEndpoint }) };
 }
 
 /** Converts `name:address` to `address name`. */
@@ -82,10 +75,12 @@ function portBindingOf(raw: unknown, path: string) {
   const binding = new Reader(raw, path);
   const port = binding.get('HostPort', text, '');
   const address = binding.get('HostIp', text, '');
-  const publishedPort = Number(port);
-  if (!/^\d*$/.test(port) || publishedPort > portMax) {
-    throw invalidJson(binding.path('HostPort'), `"${port}": want one port, or nothing for any`);
+  const [publishedPort = 0, last = publishedPort] = port.split('-').map(Number);
+  if (!/^(\d*|[1-9]\d*-\d+)$/.test(port) || last < publishedPort || last > portMax) {
+    const want = 'want one port, a range to choose from, or nothing for any';
+    throw invalidJson(binding.path('HostPort'), `"${port}": ${want}`);
   }
+  const range = last === publishedPort ? {} : { publishedPortMax: last };
   const ip = parseIp(address);
   if (address !== '' && ip === undefined) {
     throw invalidJson(binding.path('HostIp'), `"${address}" is not an IP address`);
@@ -93,7 +88,7 @@ function portBindingOf(raw: unknown, path: string) {
   // Use the canonical form, in which the node lists its own addresses.
   const hostIp = ip === undefined ? '' : formatIp(ip);
   const isEverywhere = ['', '0.0.0.0', '::'].includes(hostIp);
-  return { publishedPort, ...(isEverywhere ? {} : { hostIp }) };
+  return { publishedPort, ...range, ...(isEverywhere ? {} : { hostIp }) };
 }
 
 /** `-P`: publishes all exposed ports that are not published yet, each on any free port. */
@@ -149,20 +144,17 @@ export function networkSettingsOf(
   host: Reader,
   exposed: readonly string[],
 ): NetworkSettings {
-  const mode = host.get('NetworkMode', text, '');
-  if (mode.startsWith('container:')) {
-    throw unsupportedError(
-      host.path('NetworkMode'),
-      'containers cannot share the network of another container',
-    );
-  }
+  const isDisabled = config.get('NetworkDisabled', flag, false);
+  const mode = isDisabled ? 'none' : host.get('NetworkMode', text, '');
   const kind = mode === 'host' || mode === 'none' ? mode : 'own';
-  const networks = networksOf(config, mode);
+  const requested = isDisabled ? [] : networksOf(config, host, mode);
+  const networks = requested.filter(({ target }) => !isPredefined(target));
   const published = portsOf(host);
   const ports = [...published, ...exposedPortsToPublish(config, host, exposed, published)];
-  const endpoints = config.object('NetworkingConfig').raw('EndpointsConfig');
-  const isNamed =
-    isObject(endpoints) && Object.keys(endpoints).some((name) => defaultNetworks.has(name));
+  if (kind !== 'own' && (requested[0]?.links ?? requested[0]?.hardware) !== undefined) {
+    const message = `a container on network ${mode} cannot have links or a MAC address`;
+    throw new ShoalError('invalid_argument', message);
+  }
   if (kind !== 'own' && networks.length > 0) {
     const message = `a container on network ${mode} cannot join other networks: ${networks[0]?.target}`;
     throw new ShoalError('invalid_argument', message);
@@ -170,8 +162,7 @@ export function networkSettingsOf(
   return {
     kind,
     networks,
-    // As in Docker, named networks replace the default one.
-    isOnBridge: kind === 'own' && (isNamed || networks.length === 0),
+    ...defaultBridgeOf(kind === 'own' ? requested : []),
     ports: kind === 'own' ? ports : [],
     hostname: lineOf(config, 'Hostname'),
     domainname: lineOf(config, 'Domainname'),

@@ -2,6 +2,7 @@
  * Creates, starts and removes standalone containers. Services create and remove the
  * containers of tasks; all other routes serve both.
  */
+
 import { ignoredLimits } from '#agent/containerd/spec/limits';
 import type { ContainerInfo } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -17,6 +18,7 @@ import type { Route } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { checkPlatform } from '../image/find-image.ts';
+import { removeLink, withLinks } from '../network/links.ts';
 import { parseUntil } from '../network/prune.ts';
 import { emit, graceParam } from './containers.ts';
 import { requireContainer } from './find.ts';
@@ -66,7 +68,8 @@ async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
     ...obsoleteLimits(host),
     ...ignoredSecurityOptions(host, features.hasAppArmor),
   ];
-  return json({ Id: await backend.standalone.create(wanted), Warnings }, 201);
+  const Id = await backend.standalone.create(await withLinks(backend, wanted));
+  return json({ Id, Warnings }, 201);
 }
 
 async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -82,9 +85,7 @@ async function restart(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  if (request.flag('link')) {
-    throw new ShoalError('unimplemented', 'containers have no links: leave out --link');
-  }
+  if (request.flag('link')) return removeLink(deps, request);
   const { standalone, container } = await requireStandalone(deps, request);
   await standalone.remove(container.id, request.flag('force'), request.flag('v'));
   return empty(204);
@@ -133,6 +134,7 @@ export function standaloneRoutes(deps: RouteDeps): readonly Route[] {
     { verb: 'POST', pattern: '/containers/prune', handle: (request) => prune(deps, request) },
     { verb: 'POST', pattern: of('start'), handle: (request) => start(deps, request) },
     { verb: 'POST', pattern: of('restart'), handle: (request) => restart(deps, request) },
-    { verb: 'DELETE', pattern: '/containers/{id}', handle: (request) => remove(deps, request) },
+    // The name of a link contains a slash.
+    { verb: 'DELETE', pattern: '/containers/{id*}', handle: (request) => remove(deps, request) },
   ];
 }

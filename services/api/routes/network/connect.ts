@@ -1,9 +1,12 @@
 /**
  * `/networks/{id}/connect` and `/disconnect`: attaches a container of this node to more networks
- * than those of its service. The managers decide and assign the address. Any node may ask for its
- * own containers.
+ * than those of its service. For a swarm network, the managers decide and assign the address. Any
+ * node may ask for its own containers.
  */
+
 import type { ContainerInfo } from '#agent/containerd/types';
+import { refuseBridgeSettings } from '#agent/standalone/networks/on-bridges';
+import type { EndpointSettings } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
 import type { Task } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
@@ -11,7 +14,8 @@ import { taskIdLabel } from '#proto/model/task-name';
 import { isActive } from '#proto/model/task-state';
 import type { Backend, NetworkAttachments } from '../../backend.ts';
 import { inputOf } from '../../convert/codec.ts';
-import { endpointOf } from '../../convert/run/network-settings.ts';
+import { checkPredefinedEndpoint, endpointOf, hardwareOf } from '../../convert/run/endpoint.ts';
+import { Reader } from '../../convert/run/reader.ts';
 import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { Body, requiredJson } from '../body.ts';
@@ -19,12 +23,9 @@ import { requireContainer } from '../container/find.ts';
 import type { RouteDeps } from '../deps.ts';
 import { isPredefinedName, localNameOf } from './local.ts';
 
-function requireAttachments({ attachments, swarm }: Backend): NetworkAttachments {
-  if (swarm.membership().state !== 'active') {
-    const reason = 'containers can only be connected to swarm networks';
-    throw new ShoalError('unavailable', `this node is not in a swarm: ${reason}`);
-  }
-  return attachments;
+function requireAttachments({ attachments, swarm }: Backend, network: string): NetworkAttachments {
+  if (swarm.membership().state === 'active') return attachments;
+  throw new ShoalError('not_found', `network ${network} not found: this node is not in a swarm`);
 }
 
 async function containerOf(backend: Backend, body: Body): Promise<ContainerInfo> {
@@ -34,9 +35,19 @@ async function containerOf(backend: Backend, body: Body): Promise<ContainerInfo>
 }
 
 function emit(deps: RouteDeps, action: string, network: string, container: ContainerInfo): void {
+  // Bridge networks report their own events.
+  if (deps.backend.bridges.find(network) !== undefined) return;
   const type = network === 'bridge' ? 'bridge' : 'overlay';
   const attributes = { container: container.id, name: network, type };
   deps.events.emit({ type: 'network', action, id: network, attributes, scope: 'local' });
+}
+
+/** `Config.MacAddress` holds for the container's first network, also when it is connected again. */
+function configuredHardware(backend: Backend, id: string, target: string): EndpointSettings {
+  const { config, hostConfig } = backend.standalone.find(id)?.shown ?? {};
+  const mode = hostConfig?.NetworkMode === 'default' ? 'bridge' : hostConfig?.NetworkMode;
+  const isFirst = mode === (backend.bridges.find(target)?.name ?? target);
+  return isFirst ? hardwareOf(new Reader(config, 'Config')) : {};
 }
 
 export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -52,13 +63,22 @@ export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Prom
     const message = `container cannot be connected to ${target} network: ${why}`;
     throw new ShoalError('permission_denied', message);
   }
+  const isLocal = backend.bridges.find(target) !== undefined;
   if (isStandalone) {
-    if (target !== 'bridge') requireAttachments(backend);
-    await standalone.connect(container.id, { target, ...endpoint });
+    if (target === 'bridge') checkPredefinedEndpoint(endpoint, 'EndpointConfig');
+    else if (!isLocal) requireAttachments(backend, target);
+    const hardware = configuredHardware(backend, container.id, target);
+    await standalone.connect(container.id, { target, ...hardware, ...endpoint });
     emit(deps, 'connect', target, container);
     return empty(200);
   }
-  const attachments = requireAttachments(backend);
+  if (isLocal || endpoint.links !== undefined) {
+    const what = isLocal ? `join the bridge network ${target}` : 'have links';
+    const message = `container ${container.name} belongs to a service and cannot ${what}`;
+    throw new ShoalError('permission_denied', `${message}: use names on an overlay network`);
+  }
+  refuseBridgeSettings({ target, ...endpoint });
+  const attachments = requireAttachments(backend, target);
   if (container.state !== 'running' && container.state !== 'paused') {
     const message = `container ${container.name} is not running: nothing can be connected to it`;
     throw new ShoalError('failed_precondition', message);
@@ -120,7 +140,7 @@ export async function disconnectNetwork(deps: RouteDeps, request: ApiRequest): P
     emit(deps, 'disconnect', wanted, container);
     return empty(200);
   }
-  const attachments = requireAttachments(backend);
+  const attachments = requireAttachments(backend, wanted);
   const attachment = findAttachment(backend.tasks(), container, wanted);
   await attachments.detach(attachment.id);
   emit(deps, 'disconnect', wanted, container);

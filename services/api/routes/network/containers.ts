@@ -1,10 +1,12 @@
 /** The containers of this node on a network, as `docker network inspect` shows them. */
+import { withPrefixes } from '#agent/bridge/endpoints';
+import type { BridgeNetwork } from '#agent/bridge/types';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { Network } from '#proto/gen/swarm';
 import { hardwareAddress } from '#proto/model/network';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { AgentStatus, Backend } from '../../backend.ts';
-import { isOnNodeNetwork, localNetworkOf } from '../../convert/container-network.ts';
+import { endpointId, isOnNodeNetwork, localNetworkOf } from '../../convert/container-network.ts';
 import type { LocalNetworkJson } from './local.ts';
 
 type NetworkStatus = NonNullable<AgentStatus['network']>;
@@ -31,10 +33,14 @@ async function containersWhere(
     if (addresses === undefined) return [];
     const v4 = addresses.find((address) => !address.includes(':')) ?? '';
     const v6 = addresses.find((address) => address.includes(':')) ?? '';
+    const chosen =
+      v4 === agentStatus.network?.address
+        ? agentStatus.standalone?.place.defaultEndpoint
+        : undefined;
     const json = {
       Name: name,
       EndpointID: labels[taskIdLabel] ?? '',
-      MacAddress: v4 === '' ? '' : hardwareAddress(v4),
+      MacAddress: v4 === '' ? '' : (chosen?.hardware ?? hardwareAddress(v4)),
       IPv4Address: withPrefixLength(v4, subnets),
       IPv6Address: withPrefixLength(v6, subnets),
     };
@@ -59,4 +65,14 @@ export function containersOnLocalNetwork(backend: Backend, { Name, IPAM }: Local
     if (!isOnNodeNetwork(agentStatus) || localNetworkOf(kind) !== Name) return undefined;
     return address === '' ? [] : [address];
   });
+}
+
+export function containersOnBridge({ bridges }: Backend, network: BridgeNetwork) {
+  const entries = bridges.activeEndpoints(network).map((endpoint) => {
+    const { containerId, containerName: Name, hardware: MacAddress } = endpoint;
+    const [IPv4Address, IPv6Address = ''] = withPrefixes(network, endpoint.addresses);
+    const EndpointID = endpointId(network.id, containerId);
+    return [containerId, { Name, EndpointID, MacAddress, IPv4Address, IPv6Address }] as const;
+  });
+  return Object.fromEntries(entries);
 }

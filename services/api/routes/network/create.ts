@@ -1,4 +1,5 @@
-/** `POST /networks/create`: creates swarm networks and explains why others cannot be created. */
+/** `POST /networks/create`: creates networks of the swarm and bridge networks of this node. */
+import { nameTaken } from '#agent/bridge/new-network';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import {
@@ -7,7 +8,7 @@ import {
   IPAMConfigAddressFamily,
   type NetworkSpec,
 } from '#proto/gen/swarm';
-import { macvlanDriver, overlayDriver } from '#proto/model/network';
+import { macvlanDriver, networkName, overlayDriver } from '#proto/model/network';
 import { networkWarnings } from '#proto/model/validate/warnings';
 import { inputOf } from '../../convert/codec.ts';
 import { networkSpec } from '../../convert/spec/network-spec.ts';
@@ -16,22 +17,33 @@ import type { ApiRequest } from '../../http/request.ts';
 import { Body, requiredJson } from '../body.ts';
 import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
+import { reachableSwarmNetworks } from './find.ts';
 import { isPredefinedName } from './local.ts';
 
-export async function createNetwork({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+const bridgeDriver = 'bridge';
+
+export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend } = deps;
   const sent = await requiredJson(request);
   const body = new Body(inputOf(sent, ''));
   const spec = networkSpec.decode(sent, '');
   refuseUnsupported(body, spec);
   const driver = driverOf(body, spec);
   refuseScope(body, driver);
-  const control = backend.swarm.control();
   const { driverConfig } = spec;
   const wanted: NetworkSpec = {
     ...spec,
     ipv6Enabled: hasIpv6(body, spec),
     driverConfig: Driver.create({ ...driverConfig, name: driver }),
   };
+  const name = body.text('Name');
+  if (backend.bridges.find(name)?.name === name) throw nameTaken(name);
+  if (driver === bridgeDriver) {
+    const others = await reachableSwarmNetworks(deps, request);
+    if (others.some((other) => networkName(other) === name)) throw nameTaken(name);
+    return json({ Id: (await backend.bridges.create(wanted)).id, Warning: '' }, 201);
+  }
+  const control = backend.swarm.control();
   const query = CreateNetworkRequest.create({ spec: wanted });
   const { network } = await control.createNetwork(query, callOptions(request));
   const { id } = must(network, 'control returns the created network');
@@ -56,9 +68,8 @@ function unsupportedDriver(name: string, driver: string): ShoalError {
     case 'bridge':
       return new ShoalError(
         'unimplemented',
-        `network ${name}: networks of a single node are not available: use --driver overlay for ` +
-          'a swarm network; without a network, or with --network bridge, tasks can already reach ' +
-          'other hosts and publish ports',
+        `network ${name}: a bridge network belongs to one node: use --driver overlay for a ` +
+          'network of the swarm',
       );
     case 'host':
     case 'null': {
@@ -71,7 +82,7 @@ function unsupportedDriver(name: string, driver: string): ShoalError {
     default:
       return new ShoalError(
         'not_found',
-        `network ${name}: plugin "${driver}" not found: use overlay or macvlan`,
+        `network ${name}: plugin "${driver}" not found: use bridge, overlay or macvlan`,
       );
   }
 }
@@ -80,32 +91,31 @@ function unsupportedDriver(name: string, driver: string): ShoalError {
 function driverOf(body: Body, spec: NetworkSpec): string {
   const named = spec.driverConfig?.name ?? '';
   const isOfSwarm = body.text('Scope') === 'swarm' || spec.ingress;
-  const driver = named === '' && isOfSwarm ? overlayDriver : named;
+  const driver = named || (isOfSwarm ? overlayDriver : bridgeDriver);
+  if (driver === bridgeDriver && !isOfSwarm) return driver;
   if (driver === overlayDriver || driver === macvlanDriver) return driver;
-  throw unsupportedDriver(body.text('Name'), driver || 'bridge');
+  throw unsupportedDriver(body.text('Name'), driver);
 }
 
-/**
- * In Docker, macvlan networks are local unless requested otherwise; here all networks are the
- * swarm's.
- */
+/** In Docker, macvlan networks are local unless requested otherwise; here they are the swarm's. */
 function refuseScope(body: Body, driver: string): void {
   const scope = body.text('Scope');
-  if (scope === '' || scope === 'swarm') return;
+  const own = driver === bridgeDriver ? 'local' : 'swarm';
+  if (scope === '' || scope === own) return;
   const instead =
     driver === macvlanDriver
       ? ': leave out --scope, and restrict services to nodes with constraints'
       : '';
   throw new ShoalError(
     'invalid_argument',
-    `network ${body.text('Name')}: a network with driver ${driver} has scope swarm, ` +
+    `network ${body.text('Name')}: a network with driver ${driver} has scope ${own}, ` +
       `not ${scope}${instead}`,
   );
 }
 
 function refuseUnsupported(body: Body, spec: NetworkSpec): void {
   const name = body.text('Name');
-  if (isPredefinedName(name)) {
+  if (isPredefinedName(name) || (name === 'default' && driverOf(body, spec) === bridgeDriver)) {
     throw new ShoalError(
       'permission_denied',
       `operation is not permitted on predefined ${name} network`,
@@ -129,7 +139,7 @@ function refuseUnsupported(body: Body, spec: NetworkSpec): void {
   if (!hasIpv4) {
     throw new ShoalError(
       'unimplemented',
-      `network ${name}: swarm networks always have IPv4: leave out --ipv4=false`,
+      `network ${name}: networks always have IPv4: leave out --ipv4=false`,
     );
   }
 }

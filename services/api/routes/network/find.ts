@@ -1,5 +1,8 @@
 /** Finds networks: those of this node and, on managers, those of the swarm. */
+import type { BridgeNetwork } from '#agent/bridge/types';
+import { within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { ignoreRejection } from '#lib/signal';
 import {
   GetNetworkRequest,
   ListNetworksRequest,
@@ -8,7 +11,7 @@ import {
 } from '#proto/gen/swarm';
 import { isPredefined, networkName } from '#proto/model/network';
 import type { Backend } from '../../backend.ts';
-import { type NetworkJson, networkJson } from '../../convert/network.ts';
+import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, callOptions } from '../cluster/control.ts';
 import { resolve } from '../cluster/resolve.ts';
@@ -17,7 +20,11 @@ import { type LocalNetworkJson, localNetworks } from './local.ts';
 
 export type FoundNetwork =
   | { readonly scope: 'swarm'; readonly network: Network; readonly json: NetworkJson }
+  | { readonly scope: 'bridge'; readonly network: BridgeNetwork; readonly json: NetworkJson }
   | { readonly scope: 'local'; readonly json: LocalNetworkJson };
+
+/** Longer than an election takes. */
+const leaderWaitMs = 2_000;
 
 /**
  * Finds a swarm network by id, name or id prefix. Throws `not_found`, also for a network that will
@@ -79,6 +86,30 @@ export async function swarmNetworks(
   return networks.filter((network) => !isPredefined(network) && !network.pendingDelete);
 }
 
+/** None while the swarm has no leader, so that work on this node alone goes on. */
+export async function reachableSwarmNetworks(
+  deps: RouteDeps,
+  request: ApiRequest,
+): Promise<readonly Network[]> {
+  try {
+    const listed = ignoreRejection(swarmNetworks(deps, request));
+    return (await within(deps.clock, leaderWaitMs, listed)) ?? [];
+  } catch (error) {
+    if (isShoalError(error, 'unavailable')) return [];
+    throw error;
+  }
+}
+
+/** The predefined networks and the bridge networks. */
+function nodeNetworks(backend: Backend): FoundNetwork[] {
+  return [
+    ...localNetworks(backend).map((json) => ({ scope: 'local', json }) as const),
+    ...backend.bridges
+      .list()
+      .map((network) => ({ scope: 'bridge', network, json: bridgeNetworkJson(network) }) as const),
+  ];
+}
+
 /**
  * Finds a network by id, by name, then by id prefix. `scope` limits the search; empty means
  * everywhere. Throws `not_found`, or `invalid_argument` if a prefix matches several networks.
@@ -89,16 +120,16 @@ export async function findNetwork(
   wanted: string,
   scope: string,
 ): Promise<FoundNetwork> {
-  const locals = scope === '' || scope === 'local' ? localNetworks(deps.backend) : [];
-  const local = locals.find(({ Id, Name }) => Id === wanted || Name === wanted);
-  if (local !== undefined) return { scope: 'local', json: local };
-  const [prefixed, ...more] = locals.filter(({ Id }) => Id.startsWith(wanted));
+  const locals = scope === '' || scope === 'local' ? nodeNetworks(deps.backend) : [];
+  const local = locals.find(({ json }) => json.Id === wanted || json.Name === wanted);
+  if (local !== undefined) return local;
+  const [prefixed, ...more] = locals.filter(({ json }) => json.Id.startsWith(wanted));
   if (scope === '' || scope === 'swarm') {
     const network = await findInSwarm(deps, request, wanted, prefixed !== undefined);
     if (network !== undefined) return { scope: 'swarm', network, json: networkJson(network) };
   }
   if (prefixed === undefined) throw new ShoalError('not_found', notFound(deps, wanted));
-  if (more.length === 0) return { scope: 'local', json: prefixed };
+  if (more.length === 0) return prefixed;
   throw new ShoalError(
     'invalid_argument',
     `network ${wanted} is ambiguous (${more.length + 1} matches found)`,

@@ -139,8 +139,6 @@ describe('network routes', () => {
 
   test('create: unsupported → refused with an alternative', async () => {
     const cases: readonly [Readonly<Record<string, unknown>>, number, RegExp][] = [
-      [{ Name: 'n', Driver: 'bridge' }, 501, /use --driver overlay/],
-      [{ Name: 'n' }, 501, /use --driver overlay/],
       [{ Name: 'n', Driver: 'bridge', Scope: 'swarm' }, 501, /use --driver overlay/],
       [{ Name: 'n', Driver: 'macvlan' }, 400, /a macvlan network needs a parent/],
       [{ Name: 'n', ...lan, Scope: 'local' }, 400, /scope swarm, not local: leave out --scope/],

@@ -1,7 +1,7 @@
-/** `/networks`: swarm networks and the predefined networks of every node. */
+/** `/networks`: swarm networks, and the node's bridge networks and predefined networks. */
 import { ShoalError } from '#lib/errors';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
-import { type NetworkJson, networkJson } from '../../convert/network.ts';
+import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -9,10 +9,10 @@ import type { Route } from '../../http/router.ts';
 import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { connectNetwork, disconnectNetwork } from './connect.ts';
-import { containersOnLocalNetwork, containersOnNetwork } from './containers.ts';
+import { containersOnBridge, containersOnLocalNetwork, containersOnNetwork } from './containers.ts';
 import { createNetwork } from './create.ts';
 import { findNetwork, swarmNetworks } from './find.ts';
-import { localNetworks, withSubnet } from './local.ts';
+import { isPredefinedName, localNetworks, withSubnet } from './local.ts';
 import { pruneNetworks } from './prune.ts';
 import { clusterUsage, usedNetworks } from './usage.ts';
 import { verifyNetworks } from './verify.ts';
@@ -30,8 +30,8 @@ function matchesFilters(network: NetworkJson, filters: Filters): boolean {
   );
 }
 
-function typeOf({ Scope }: NetworkJson): string {
-  return Scope === 'local' ? 'builtin' : 'custom';
+function typeOf({ Scope, Name }: NetworkJson): string {
+  return Scope === 'local' && isPredefinedName(Name) ? 'builtin' : 'custom';
 }
 
 function checkType(filters: Filters): void {
@@ -50,15 +50,20 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const needsSwarm = filters.allows('scope', (value) => value === 'swarm');
   const swarm = needsSwarm ? (await swarmNetworks(deps, request)).map(networkJson) : [];
   const locals = localNetworks(deps.backend).map((each) => withSubnet(deps.backend, each));
-  const all = [...(await Promise.all(locals)), ...swarm].filter((each) =>
-    matchesFilters(each, filters),
-  );
+  const { bridges } = deps.backend;
+  const all = [
+    ...(await Promise.all(locals)),
+    ...bridges.list().map(bridgeNetworkJson),
+    ...swarm,
+  ].filter((each) => matchesFilters(each, filters));
   if (dangling === undefined) return json(all);
-  const customs = all.filter((network) => typeOf(network) === 'custom');
-  const used =
-    customs.length === 0
-      ? new Set<string>()
-      : await usedNetworks(deps.backend.swarm.control(), request);
+  const used = new Set([
+    ...bridges.list().flatMap((each) => (bridges.activeEndpoints(each).length > 0 ? each.id : [])),
+    // A worker knows only the networks of its tasks.
+    ...(swarm.length > 0 && deps.backend.swarm.membership().controlAvailable
+      ? await usedNetworks(deps.backend.swarm.control(), request)
+      : swarm.map(({ Id }) => Id)),
+  ]);
   // Predefined networks are never dangling: they exist whether they are used or not.
   const isDangling = (network: NetworkJson): boolean =>
     typeOf(network) === 'custom' && !network.Ingress && !used.has(network.Id);
@@ -72,6 +77,9 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (found.scope === 'local') {
     const network = await withSubnet(backend, found.json);
     return json({ ...network, Containers: await containersOnLocalNetwork(backend, network) });
+  }
+  if (found.scope === 'bridge') {
+    return json({ ...found.json, Containers: containersOnBridge(backend, found.network) });
   }
   const Containers = await containersOnNetwork(backend, found.network);
   if (!backend.swarm.membership().controlAvailable) return json({ ...found.json, Containers });
@@ -87,6 +95,10 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       'permission_denied',
       `${found.json.Name} is a pre-defined network and cannot be removed`,
     );
+  }
+  if (found.scope === 'bridge') {
+    await deps.backend.bridges.remove(found.network.id);
+    return empty(204);
   }
   const query = RemoveNetworkRequest.create({ networkId: found.network.id });
   await deps.backend.swarm.control().removeNetwork(query, callOptions(request));

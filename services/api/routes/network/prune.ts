@@ -1,12 +1,12 @@
-/** `POST /networks/prune`: removes unused swarm networks. */
+/** `POST /networks/prune`: removes unused networks of this node and of the swarm. */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { type Network, RemoveNetworkRequest } from '#proto/gen/swarm';
-import { networkName } from '#proto/model/network';
+import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
+import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { swarmNetworks } from './find.ts';
 import { usedNetworks } from './usage.ts';
@@ -31,29 +31,30 @@ export function parseUntil(text: string, nowMs: number): number {
   return nowMs - agoMs.reduce((sum, ms) => sum + ms, 0);
 }
 
-function matchesFilters({ spec, meta }: Network, filters: Filters, beforeMs: number): boolean {
-  const labels = spec?.annotations?.labels ?? {};
-  const createdMs = meta?.createdAt === undefined ? 0 : msOfTimestamp(meta.createdAt);
-  const isExcluded = filters.has('label!') && filters.allowsLabels(labels, 'label!');
-  return (
-    spec?.ingress !== true && filters.allowsLabels(labels) && !isExcluded && createdMs <= beforeMs
-  );
+function matchesFilters(network: NetworkJson, filters: Filters, beforeMs: number): boolean {
+  const { Labels, Created, Ingress } = network;
+  const isExcluded = filters.has('label!') && filters.allowsLabels(Labels, 'label!');
+  return !Ingress && filters.allowsLabels(Labels) && !isExcluded && Date.parse(Created) <= beforeMs;
 }
 
-/** False if the network has come into use or was removed in the meantime. */
-async function tryRemove(control: Control, request: ApiRequest, id: string): Promise<boolean> {
+/** False if the network is in use, which the code `inUse` says, or was removed in the meantime. */
+async function isRemoved(removal: Promise<unknown>, inUse: ShoalError['code']): Promise<boolean> {
   try {
-    await control.removeNetwork(
-      RemoveNetworkRequest.create({ networkId: id }),
-      callOptions(request),
-    );
+    await removal;
     return true;
   } catch (error) {
-    const isHarmless =
-      isShoalError(error, 'failed_precondition') || isShoalError(error, 'not_found');
-    if (isHarmless) return false;
+    if (isShoalError(error, inUse) || isShoalError(error, 'not_found')) return false;
     throw error;
   }
+}
+
+async function unusedSwarmNetworks(deps: RouteDeps, request: ApiRequest): Promise<NetworkJson[]> {
+  // A worker knows only the networks of its tasks, which are in use.
+  if (!deps.backend.swarm.membership().controlAvailable) return [];
+  const networks = await swarmNetworks(deps, request);
+  if (networks.length === 0) return [];
+  const used = await usedNetworks(deps.backend.swarm.control(), request);
+  return networks.filter(({ id }) => !used.has(id)).map(networkJson);
 }
 
 export async function pruneNetworks(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -61,16 +62,16 @@ export async function pruneNetworks(deps: RouteDeps, request: ApiRequest): Promi
   const [until] = filters.get('until');
   const nowMs = deps.clock.now();
   const beforeMs = until === undefined ? nowMs : parseUntil(until, nowMs);
-  // A worker knows only the networks of its tasks, which are in use.
-  if (!deps.backend.swarm.membership().controlAvailable) return json({ NetworksDeleted: null });
-  const networks = await swarmNetworks(deps, request);
-  if (networks.length === 0) return json({ NetworksDeleted: null });
-  const control = deps.backend.swarm.control();
-  const used = await usedNetworks(control, request);
+  const { bridges, swarm } = deps.backend;
+  const matches = (network: NetworkJson): boolean => matchesFilters(network, filters, beforeMs);
   const deleted: string[] = [];
-  for (const network of networks) {
-    if (used.has(network.id) || !matchesFilters(network, filters, beforeMs)) continue;
-    if (await tryRemove(control, request, network.id)) deleted.push(networkName(network));
+  for (const { Id, Name } of (await unusedSwarmNetworks(deps, request)).filter(matches)) {
+    const query = RemoveNetworkRequest.create({ networkId: Id });
+    const removal = swarm.control().removeNetwork(query, callOptions(request));
+    if (await isRemoved(removal, 'failed_precondition')) deleted.push(Name);
+  }
+  for (const { Id, Name } of bridges.list().map(bridgeNetworkJson).filter(matches)) {
+    if (await isRemoved(bridges.remove(Id), 'permission_denied')) deleted.push(Name);
   }
   return json({ NetworksDeleted: deleted.length === 0 ? null : deleted });
 }

@@ -134,7 +134,7 @@ function createCommand(context: Context): Command {
   return new ShoalCommand('create')
     .description('Create a network')
     .argument('<name>')
-    .option('-d, --driver <string>', 'Driver to manage the network (overlay, macvlan)', 'overlay')
+    .option('-d, --driver <string>', 'Network driver (overlay, macvlan, bridge)', 'overlay')
     .option('-o, --opt <map>', 'Driver options (overlay: encrypted; macvlan: parent=)', collect, [])
     .option('--label <list>', 'Set metadata on a network', collect, [])
     .option('--attachable', 'Enable manual container attachment')

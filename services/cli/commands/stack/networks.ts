@@ -49,8 +49,10 @@ export async function deployNetworks(
     const network = found.get(body.Name);
     if (network === undefined) {
       context.print(`Creating network ${body.Name}\n`);
+      // With the scope, the daemon refuses a bridge network, which no service could join.
+      const scope = body.Driver === 'bridge' ? { Scope: 'swarm' } : {};
       const { Id } = await attempt(`create network ${body.Name}`, () =>
-        context.client().post<{ Id: string }>('/networks/create', { body }),
+        context.client().post<{ Id: string }>('/networks/create', { body: { ...body, ...scope } }),
       );
       ids.set(body.Name, Id);
       continue;

@@ -1,0 +1,151 @@
+/** Checks the spec of a new bridge network against the node, and chooses its subnets. Pure. */
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import {
+  formatIp,
+  formatIpBlock,
+  type IpBlock,
+  type IpFamily,
+  ipBlockCovers,
+  ipBlocksOverlap,
+  parseIp,
+} from '#lib/ip/ip-block';
+import { IPAMConfig, type NetworkSpec } from '#proto/gen/swarm';
+import { invalid, validateLabels } from '#proto/model/validate/common';
+import { isEmpty, validateIpam } from '#proto/model/validate/network';
+import { blockOf, freeBlocks } from '../network/addresses/local-block.ts';
+import { hostLink } from '../network/names.ts';
+import type { ObservedNamespace } from '../network/types.ts';
+import { requireBlock } from './endpoints.ts';
+import { settingsOf, validateOptions } from './options.ts';
+import type { BridgeNetwork, BridgePool } from './types.ts';
+
+/** Each network has a namespace, which is compared with the kernel from time to time. */
+const networksMax = 1_000;
+const nameLengthMax = 255;
+/** Unspecified, loopback, link-local and multicast addresses. */
+const specialBlocks = [
+  ...['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/4'],
+  ...['::/64', 'fe80::/10', 'ff00::/8'],
+];
+
+export interface NodeFacts {
+  readonly networks: readonly BridgeNetwork[];
+  readonly host: ObservedNamespace;
+  /** The subnet of the predefined network `bridge`. */
+  readonly localBlock: string;
+  /** Addresses that the node must reach, which a chosen subnet must not hide. */
+  readonly needed: readonly string[];
+}
+
+export function newNetwork(
+  spec: NetworkSpec,
+  { id, createdAtMs }: Pick<BridgeNetwork, 'id' | 'createdAtMs'>,
+  node: NodeFacts,
+): BridgeNetwork {
+  const { name = '', labels = {} } = spec.annotations ?? {};
+  const options = spec.driverConfig?.options ?? {};
+  checkName(name, node.networks);
+  validateLabels('Labels', labels);
+  validateLabels('Options', options);
+  validateOptions(options, spec.ipv6Enabled);
+  validateIpam(spec);
+  if (node.networks.length >= networksMax) {
+    const message = `this node has ${networksMax} bridge networks: remove some first`;
+    throw new ShoalError('resource_exhausted', message);
+  }
+  const families: readonly IpFamily[] = spec.ipv6Enabled ? [4, 6] : [4];
+  const network: BridgeNetwork = {
+    id,
+    name,
+    createdAtMs,
+    isInternal: spec.internal,
+    isAttachable: spec.attachable,
+    labels,
+    options,
+    ipamOptions: spec.ipam?.driver?.options ?? {},
+    pools: families.map((family) => poolOf(configOf(spec, family, id, node))),
+    endpoints: [],
+  };
+  const { nodeDevice } = settingsOf(network);
+  if (nodeDevice !== hostLink && !node.host.links.has(nodeDevice)) return network;
+  const message = `network ${name}: the interface name ${nodeDevice} is taken: choose another`;
+  throw new ShoalError('already_exists', message);
+}
+
+function checkName(name: string, others: readonly BridgeNetwork[]): void {
+  if (name.trim() === '' || name.length > nameLengthMax || /[/\p{Cc}]/u.test(name)) {
+    const want = `want 1 to ${nameLengthMax} printable characters without a slash`;
+    throw invalid('Name', `${JSON.stringify(name)}: ${want}`);
+  }
+  if (others.some((other) => other.name === name)) throw nameTaken(name);
+}
+
+export function nameTaken(name: string): ShoalError {
+  return new ShoalError('already_exists', `network with name ${name} already exists`);
+}
+
+function configOf(spec: NetworkSpec, family: IpFamily, id: string, node: NodeFacts): IPAMConfig {
+  const [config, ...more] = (spec.ipam?.configs ?? []).filter(
+    (each) => !isEmpty(each) && requireBlock(each.subnet).family === family,
+  );
+  if (more.length > 0) throw invalid('IPAM.Config', `a bridge network has one IPv${family} subnet`);
+  if (config === undefined) {
+    return IPAMConfig.create({ subnet: family === 4 ? freeSubnet(node) : uniqueLocalSubnet(id) });
+  }
+  const owner = ownerOf(requireBlock(config.subnet), node);
+  if (owner === undefined) return config;
+  // Docker's text, followed by the reason.
+  throw new ShoalError(
+    'permission_denied',
+    'invalid pool request: Pool overlaps with other one on this address space: ' +
+      `${config.subnet} overlaps ${owner}: choose another subnet`,
+  );
+}
+
+/** Describes what uses addresses of the block. A wider route through a router does not count. */
+function ownerOf(block: IpBlock, { networks, host, localBlock }: NodeFacts): string | undefined {
+  const overlaps = (text: string): boolean =>
+    blockOf(text).some((other) => ipBlocksOverlap(other, block));
+  const network = networks.find(({ pools }) => pools.some(({ subnet }) => overlaps(subnet)));
+  if (network !== undefined) return `network ${network.name}`;
+  if (overlaps(localBlock)) return 'network bridge';
+  const special = specialBlocks.find(overlaps);
+  if (special !== undefined) return `the reserved addresses ${special}`;
+  const route = host.routes.find(({ destination, via, device }) =>
+    via === undefined || device === hostLink
+      ? overlaps(destination)
+      : blockOf(destination).some((other) => ipBlockCovers(block, other)),
+  );
+  return route && `the node's route to ${route.destination}`;
+}
+
+function freeSubnet(node: NodeFacts): string {
+  const found = freeBlocks(node.host.routes, node).find(
+    (subnet) => ownerOf(requireBlock(subnet), node) === undefined,
+  );
+  if (found !== undefined) return found;
+  throw new ShoalError(
+    'resource_exhausted',
+    'all predefined address pools have been fully subnetted: remove unused networks with ' +
+      '"docker network prune", or name a subnet with --subnet',
+  );
+}
+
+/** A subnet of fd00::/8 (RFC 4193). The network's id supplies the 56 random bits. */
+function uniqueLocalSubnet(id: string): string {
+  return formatIpBlock({ family: 6, first: BigInt(`0xfd${id.slice(0, 14)}`) << 64n, prefix: 64 });
+}
+
+function poolOf({ subnet, range, gateway, reserved }: IPAMConfig): BridgePool {
+  const block = requireBlock(subnet);
+  const canonical = (text: string): string => formatIp(must(parseIp(text), 'the spec is valid'));
+  return {
+    subnet: formatIpBlock(block),
+    range: range && formatIpBlock(requireBlock(range)),
+    gateway: gateway ? canonical(gateway) : formatIp({ ...block, value: block.first + 1n }),
+    reserved: Object.fromEntries(
+      Object.entries(reserved).map(([name, address]) => [name, canonical(address)]),
+    ),
+  };
+}

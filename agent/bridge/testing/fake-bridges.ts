@@ -1,0 +1,50 @@
+/** Bridge networks without disk and kernel. */
+import { nullLogger } from '#lib/log';
+import { seededRandom } from '#lib/random';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { Annotations, IPAMConfig, IPAMOptions, NetworkSpec } from '#proto/gen/swarm';
+import { Bridges, type BridgesDeps } from '../bridges.ts';
+import type { BridgeNetwork } from '../types.ts';
+
+const succeed = (): Promise<void> => Promise.resolve();
+
+export const idleSandboxes: BridgesDeps['sandboxes'] = {
+  doubt: () => undefined,
+  apply: succeed,
+  remove: succeed,
+  removeLeftovers: succeed,
+  configureDefault: succeed,
+  setPortTarget: succeed,
+};
+
+/** The node is on the LAN 172.19.0.0/24 and has a route to 10.0.0.0/8. */
+export function fakeBridges(changes: Partial<BridgesDeps> = {}): Bridges {
+  const saved = new Map<string, BridgeNetwork>();
+  const routes = [
+    { destination: '172.19.0.0/24', device: 'eth0', via: undefined, isUnreachable: false },
+    { destination: '10.0.0.0/8', device: 'eth0', via: '172.19.0.1', isUnreachable: false },
+  ];
+  const host = { links: new Map([['eth0', { isUp: true }]]), addresses: new Set<string>(), routes };
+  return new Bridges({
+    clock: new FakeClock(),
+    random: seededRandom(7),
+    log: nullLogger,
+    records: {
+      get: (id) => saved.get(id),
+      all: () => [...saved.values()],
+      add: async (network) => void saved.set(network.id, network),
+      remove: async (id) => void saved.delete(id),
+    },
+    sandboxes: idleSandboxes,
+    readNode: async () => ({ host, localBlock: '172.17.0.0/16', needed: [] }),
+    isUp: () => true,
+    ...changes,
+  });
+}
+
+export function bridgeSpec(name: string, ...pools: readonly Partial<IPAMConfig>[]): NetworkSpec {
+  return NetworkSpec.create({
+    annotations: Annotations.create({ name }),
+    ipam: IPAMOptions.create({ configs: pools.map((pool) => IPAMConfig.create(pool)) }),
+  });
+}

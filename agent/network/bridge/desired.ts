@@ -1,0 +1,136 @@
+/**
+ * Computes what the kernel needs for a bridge network: a namespace with a Linux bridge, whose ports
+ * lead to the containers and to the node, and the other ends of these links. Pure.
+ */
+import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import { withPrefixes } from '../../bridge/endpoints.ts';
+import { requestedSysctls, settingsOf } from '../../bridge/options.ts';
+import type { BridgeEndpoint, BridgeNetwork, InterfaceSettings } from '../../bridge/types.ts';
+import * as names from '../names.ts';
+import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
+import type { DesiredSandbox } from '../sandbox/reconciler.ts';
+import { emptyState, type LinkState } from '../sandbox/state.ts';
+import type { NetworkStep } from '../types.ts';
+
+const bridgeLink = 'switch';
+const nodeLink = 'node';
+
+export function isBridgeDevice(name: string): boolean {
+  return name === bridgeLink || name === nodeLink || names.shortIdOfLink(name) !== undefined;
+}
+
+export function desiredBridge(network: BridgeNetwork, namespacePrefix: string): DesiredSandbox {
+  const { mtuBytes: mtu, nodeDevice, isIsolating } = settingsOf(network);
+  const port = { mtu, isUp: true, master: bridgeLink };
+  const links = new Map<string, LinkState>([
+    [bridgeLink, { mtu, isUp: true, isBridge: true }],
+    [nodeLink, { ...port, nodeDevice }],
+  ]);
+  for (const { containerId, device, hardware } of network.endpoints) {
+    const namespace = names.containerNamespace(namespacePrefix, containerId);
+    const veth = { namespace, device, hardware };
+    links.set(names.linkName(containerId), { ...port, veth, isIsolated: isIsolating });
+  }
+  return { state: { ...emptyState, links }, tables: [] };
+}
+
+function addressLine(address: string, device: string): string {
+  return `address replace ${address} dev ${device} ${address.includes(':') ? 'nodad' : 'brd +'}`;
+}
+
+/** The group comes first: the node's rules know the link by it. All lines can be repeated. */
+export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
+  const { nodeDevice } = settingsOf(network);
+  const group = network.isInternal ? names.internalBridgeGroup : names.bridgeGroup;
+  const gateways = network.pools.map(({ gateway }) => gateway);
+  const lines = [
+    `link set dev ${nodeDevice} group ${group} up`,
+    ...withPrefixes(network, gateways).map((address) => addressLine(address, nodeDevice)),
+  ];
+  return [{ kind: 'ip', namespace: undefined, lines }];
+}
+
+/** The default route stays on the gateway network. All steps can be repeated. */
+export function planContainerSide(
+  network: BridgeNetwork,
+  endpoint: BridgeEndpoint,
+  namespace: string,
+): NetworkStep[] {
+  const { device, addresses } = endpoint;
+  const lines = [
+    ...withPrefixes(network, addresses).map((address) => addressLine(address, device)),
+    `link set dev ${device} up`,
+  ];
+  return [
+    // Neighbours may remember the MAC address of the previous owner of the IP address.
+    { kind: 'sysctl', namespace, settings: { [`net.ipv4.conf.${device}.arp_notify`]: '1' } },
+    { kind: 'ip', namespace, lines },
+    ...planInterface(endpoint, namespace, device),
+  ];
+}
+
+/** Plans the link-local addresses and kernel settings that the user asked for. */
+export function planInterface(
+  wanted: InterfaceSettings,
+  namespace: string,
+  device: string,
+): NetworkStep[] {
+  const settings = requestedSysctls(wanted, device);
+  const lines = (wanted.linkLocalAddresses ?? []).map(
+    (address) =>
+      `${addressLine(`${address}/${address.includes(':') ? 64 : 16}`, device)} scope link`,
+  );
+  const steps: NetworkStep[] = [];
+  if (lines.length > 0) {
+    // The resolver's address is link-local, too, and must keep its route.
+    const via = `via ${names.gatewayAddress} dev ${names.containerInterface}`;
+    lines.push(`route replace ${names.hostAddress} ${via}`);
+    steps.push({ kind: 'ip', namespace, lines });
+  }
+  if (Object.keys(settings).length > 0) steps.push({ kind: 'sysctl', namespace, settings });
+  return steps;
+}
+
+/**
+ * Published ports arrive at the container's address on the gateway network, but many servers listen
+ * only on the address of their hostname. This passes the connections on to `address`, if there is
+ * one. UDP is left alone: a socket that is bound to no address would answer from the wrong one.
+ */
+export function planPortTarget(
+  namespace: string,
+  tcpPorts: readonly number[],
+  address: string | undefined,
+): NetworkStep[] {
+  const match = `iifname "${names.containerInterface}" tcp dport { ${tcpPorts.join(', ')} }`;
+  const rules = [
+    'type nat hook prerouting priority dstnat; policy accept;',
+    ...(address === undefined ? [] : [`${match} dnat to ${address}`]),
+  ];
+  const hooks = new Map([['prerouting', rules]]);
+  const table = { family: 'ip', name: 'published', maps: new Map(), targets: new Map(), hooks };
+  return [{ kind: 'nft', namespace, text: renderTable(table) }];
+}
+
+/**
+ * Clustered programs often announce the address of `eth0`, which is on the gateway network. This
+ * table of the gateway sandbox marks packets between containers that share a network, so they pass.
+ */
+export function neighboursTable(networks: readonly BridgeNetwork[]): NftTable {
+  const maps = new Map<string, NftMap>();
+  const rules = ['type filter hook forward priority filter - 1; policy accept;'];
+  for (const network of networks) {
+    if (network.endpoints.length < 2 || settingsOf(network).isIsolating) continue;
+    const v4 = network.endpoints.map(({ gatewayAddress }) => gatewayAddress);
+    for (const [family, type, addresses] of [
+      ['ip', 'ipv4_addr', v4],
+      ['ip6', 'ipv6_addr', v4.map(gatewayAddress6Of)],
+    ] as const) {
+      const set = `${family}_${names.shortId(network.id)}`;
+      maps.set(set, { kind: 'set', type, elements: new Map(addresses.map((each) => [each, ''])) });
+      const match = `ct state new ${family} saddr @${set} ${family} daddr @${set}`;
+      rules.push(`${match} meta mark set ${names.neighbourMark}`);
+    }
+  }
+  const hooks = new Map([['forward', rules]]);
+  return { family: 'inet', name: 'neighbours', maps, targets: new Map(), hooks };
+}
