@@ -82,6 +82,7 @@ export function describeNode(
     ...network,
     networkTables: true,
     imageMounts: true,
+    hostAccess: true,
     hostname: machine.hostname,
     platform: createPlatform({ architecture: machine.machine, os: machine.os }),
     resources: createResources({

@@ -14,6 +14,7 @@ import { deepEqual } from '#proto/model/equal';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { matchesFilters } from './filters.ts';
+import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
 import { requireId, requireObject, requireVersion } from './request.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
@@ -50,6 +51,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
   return deps.store.update((tx) => {
     const cluster = requireObject('cluster', id, tx.cluster.get(id));
     refuseRename(cluster, spec);
+    refuseUnenforceablePolicy(tx, spec);
     const stored = cluster.spec?.caConfig ?? CAConfig.create();
     const requested = spec.caConfig ?? stored;
     refuseExternalCaChange(stored, requested);
@@ -84,7 +86,7 @@ function storedSpec(
   caConfig: CAConfig,
 ): ClusterSpec {
   return {
-    ...spec,
+    ...withStoredPolicy(spec, stored),
     acceptancePolicy: stored?.acceptancePolicy,
     caConfig: { ...caConfig, signingCaKey: new Uint8Array(0) },
   };

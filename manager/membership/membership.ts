@@ -17,6 +17,7 @@ import {
   RaftMember,
   type RaftMembershipService,
 } from '#proto/gen/swarm';
+import { refuseOlderManager } from '#proto/model/host-access/policy';
 
 export interface MembershipDeps {
   readonly raft: Raft;
@@ -55,6 +56,7 @@ export class Membership {
   async #join(request: JoinRequest, { peer }: CallContext): Promise<JoinResponse> {
     const address = reachableAddress(request.addr, peer.address);
     this.#requireManagerRole(peer.nodeId);
+    if (!request.hostAccess) refuseOlderManager(this.#deps.store.view, peer.nodeId);
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
     try {
       // Adding the member may have taken long enough for the node to be demoted or removed.

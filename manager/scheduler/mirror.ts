@@ -64,6 +64,9 @@ export class Mirror {
       if (hasFailed(object) && previous !== undefined && !hasFailed(previous)) {
         this.nodes.get(object.nodeId)?.recordFailure(revisionOf(object), now);
       }
+    } else if (change.table === 'cluster') {
+      // The policy may allow more now.
+      this.hasWork = true;
     } else if (change.table === 'service' && movesOf(change.previous) !== movesOf(change.object)) {
       this.hasWork = true;
     }

@@ -6,6 +6,7 @@ import type { Task } from '#proto/gen/swarm';
 import { constraintFilter } from './filters/constraint.ts';
 import { encryptionFilter } from './filters/encryption.ts';
 import type { Filter } from './filters/filter.ts';
+import { hostAccessFilter } from './filters/host-access.ts';
 import { hostPortFilter } from './filters/host-port.ts';
 import { imageMountsFilter } from './filters/image-mounts.ts';
 import { lanFilter } from './filters/lan.ts';
@@ -31,6 +32,7 @@ export class Pipeline {
       lanFilter(task),
       imageMountsFilter(task),
       constraintFilter(task),
+      hostAccessFilter(task),
       platformFilter(task),
       hostPortFilter(task),
       maxReplicasFilter(task),

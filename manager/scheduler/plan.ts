@@ -4,6 +4,7 @@
  * assignment is counted in the node set at once, so that the next decision sees it.
  */
 import type { Task } from '#proto/gen/swarm';
+import { neededBy, type Permission, policyObjection } from '#proto/model/host-access/policy';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Group } from './candidates.ts';
 import { assign, type Decision } from './decision.ts';
@@ -73,17 +74,23 @@ function planAnywhere(
 
 /**
  * Decides about all `pending` tasks. `now` is in ms and determines which failures are recent.
- * `history` is asked only about tasks with volumes.
+ * `history` is asked only about tasks with volumes. `allowed` is the cluster's policy.
  */
 export function planSchedule(
   pending: Iterable<Task>,
   nodes: NodeSet,
   now: number,
   history: SlotHistory = noHistory,
+  allowed: readonly Permission[] = [],
 ): Decision[] {
   const decisions: Decision[] = [];
   const groups = new Map<string, Task[]>();
   for (const task of pending) {
+    const reason = policyObjection(neededBy(task.spec?.container?.labels), allowed);
+    if (reason !== undefined) {
+      decisions.push({ kind: 'explain', task, reason });
+      continue;
+    }
     if (task.nodeId !== '') {
       decisions.push(planPreassigned(task, nodes));
       continue;

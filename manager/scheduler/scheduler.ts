@@ -16,6 +16,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { timestampOfMs } from '#proto/model/time';
 import type { Decision } from './decision.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
@@ -66,7 +67,13 @@ export class Scheduler implements Planner {
     const mirror = this.#mirror ?? new Mirror(view);
     this.#mirror = mirror;
     const decisions = mirror.hasWork
-      ? planSchedule(mirror.pending.values(), mirror.nodes, nowMs, readSlotHistory(view))
+      ? planSchedule(
+          mirror.pending.values(),
+          mirror.nodes,
+          nowMs,
+          readSlotHistory(view),
+          allowedIn(view),
+        )
       : [];
     mirror.hasWork = false;
     const steps: Step[] = decisions.filter(changesTask);
@@ -118,6 +125,7 @@ export class Scheduler implements Planner {
       ...task,
       nodeId: step.nodeId,
       assignedGenericResources: step.generic,
+      hostAccessAllowed: grantHostAccess(tx, task),
       status: this.#status(task, {
         state: TaskState.ASSIGNED,
         message: 'scheduler assigned task to node',
@@ -130,6 +138,15 @@ export class Scheduler implements Planner {
     const timestamp = timestampOfMs(this.#deps.clock.now());
     return { ...(task.status ?? TaskStatus.create()), timestamp, ...change };
   }
+}
+
+/** Whether the task gets host access. Throws `aborted` if that was withdrawn since the plan. */
+function grantHostAccess(tx: WriteTx, task: Task): boolean {
+  const needed = neededBy(task.spec?.container?.labels);
+  if (needed.length === 0) return false;
+  const objection = policyObjection(needed, allowedIn(tx));
+  if (objection !== undefined) throw new ShoalError('aborted', `task ${task.id}: ${objection}`);
+  return true;
 }
 
 /** False for an explanation that the task already has. */

@@ -1108,6 +1108,8 @@ export interface NodeDescription {
   readonly imageMounts: boolean;
   /** The node's named volumes, oldest first. Very many are cut off, see `reportedVolumesBytesMax`. */
   readonly volumes: readonly NodeVolume[];
+  /** Whether the node gives tasks privileges, devices and host namespaces and, as a manager, enforces the cluster's policy for them. */
+  readonly hostAccess: boolean;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
@@ -2553,6 +2555,8 @@ export interface Task {
   readonly jobIteration: Version | undefined;
   /** The cluster volumes that the scheduler chose for its mounts. */
   readonly volumes: readonly VolumeAttachment[];
+  /** Shoal only. Set with the assignment if the spec asks for host access and the cluster's policy allows it. A node rejects such a task without it. */
+  readonly hostAccessAllowed: boolean;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -3305,6 +3309,8 @@ export declare function writeResolveAddressResponse(message: ResolveAddressRespo
 export interface JoinRequest {
   /** host:port at which other members reach the caller. An unspecified IP address (0.0.0.0, ::) is replaced by the one that the connection comes from. */
   readonly addr: string;
+  /** Shoal only. Whether the caller enforces the cluster's policy for host access when it leads. */
+  readonly hostAccess: boolean;
 }
 export declare const JoinRequest: MessageType<JoinRequest>;
 export declare function createJoinRequest(init?: Partial<JoinRequest>): JoinRequest;

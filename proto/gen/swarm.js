@@ -2654,7 +2654,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], hostAccess: false, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2670,6 +2670,7 @@ export function writeNodeDescription(m, w) {
   if (m.networkTables !== false) w.uint32(8024).bool(m.networkTables);
   if (m.imageMounts !== false) w.uint32(8032).bool(m.imageMounts);
   for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
+  if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -2727,6 +2728,10 @@ export function readNodeDescription(r, end) {
       }
       case 1005: {
         m.volumes.push(readNodeVolume(r, readEnd(r)));
+        break;
+      }
+      case 1010: {
+        m.hostAccess = r.bool();
         break;
       }
       default:
@@ -6983,7 +6988,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7003,6 +7008,7 @@ export function writeTask(m, w) {
   for (const v of m.assignedGenericResources) writeGenericResource(v, w.uint32(122).fork()).ldelim();
   if (m.jobIteration !== undefined) writeVersion(m.jobIteration, w.uint32(130).fork()).ldelim();
   for (const v of m.volumes) writeVolumeAttachment(v, w.uint32(138).fork()).ldelim();
+  if (m.hostAccessAllowed !== false) w.uint32(8080).bool(m.hostAccessAllowed);
   return w;
 }
 export function readTask(r, end) {
@@ -7076,6 +7082,10 @@ export function readTask(r, end) {
       }
       case 17: {
         m.volumes.push(readVolumeAttachment(r, readEnd(r)));
+        break;
+      }
+      case 1010: {
+        m.hostAccessAllowed = r.bool();
         break;
       }
       default:
@@ -9367,10 +9377,11 @@ export function readResolveAddressResponse(r, end) {
 export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
 
 export function createJoinRequest(init) {
-  return { addr: '', ...init };
+  return { addr: '', hostAccess: false, ...init };
 }
 export function writeJoinRequest(m, w) {
   if (m.addr !== '') w.uint32(10).string(m.addr);
+  if (m.hostAccess !== false) w.uint32(8000).bool(m.hostAccess);
   return w;
 }
 export function readJoinRequest(r, end) {
@@ -9380,6 +9391,10 @@ export function readJoinRequest(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.addr = r.string();
+        break;
+      }
+      case 1000: {
+        m.hostAccess = r.bool();
         break;
       }
       default:

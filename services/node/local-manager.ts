@@ -179,7 +179,8 @@ export async function joinRaftGroup(
   const ask = { purpose: 'become a manager', addresses, deadlineMs: membershipDeadlineMs, signal };
   return askManagers(ask, deps, async (address, leftMs) => {
     const client = deps.connections.client(RaftMembershipService, address);
-    const joined = await client.join({ addr: advertiseAddr }, { deadlineMs: leftMs, signal });
+    const request = { addr: advertiseAddr, hostAccess: true };
+    const joined = await client.join(request, { deadlineMs: leftMs, signal });
     if (joined.raftId === 0) {
       throw new ShoalError('internal', `${address} gave this manager no raft id`);
     }

@@ -177,3 +177,10 @@ function check(mount: MountJson, text: string): void {
     throw new Error(`a bind mount needs an absolute source path in --mount '${text}'`);
   }
 }
+
+export const shmPath = '/dev/shm';
+
+/** Gives a service's /dev/shm another size, in a way that every client and node knows. */
+export function shmMount(bytes: number): MountJson {
+  return { Type: 'tmpfs', Target: shmPath, TmpfsOptions: { SizeBytes: bytes, Mode: 0o1777 } };
+}

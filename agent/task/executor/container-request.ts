@@ -8,6 +8,7 @@ import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
+import { entriesOf, namespacesLabel } from '#proto/model/host-access/settings';
 import { effectiveLogSettings } from '#proto/model/logging/log-driver';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
@@ -19,7 +20,7 @@ import type {
   MountRequest,
   ResourceRequest,
 } from '../../containerd/types.ts';
-
+import { nodeAccessOf } from './host-access.ts';
 import { networkingOf } from './task-networking.ts';
 
 export interface RequestInput {
@@ -43,12 +44,13 @@ export function containerIdOf(taskId: string): string {
 
 /**
  * The hostname in the spec. By default, as in Docker, the short container id or, in the node's own
- * network, the node's hostname.
+ * network or UTS namespace, the node's hostname.
  */
 export function hostnameOf(task: Task, spec: ContainerSpec, context: TemplateContext): string {
   const wanted = expandTemplate(spec.hostname, context);
   if (wanted !== '') return wanted;
-  const ofNode = networkingOf(task).kind === 'host' ? context.Node.Hostname : '';
+  const sharesUts = entriesOf(spec.labels[namespacesLabel]).includes('uts');
+  const ofNode = sharesUts || networkingOf(task).kind === 'host' ? context.Node.Hostname : '';
   return ofNode || containerIdOf(task.id).slice(0, 12);
 }
 
@@ -92,6 +94,7 @@ export function containerRequest(
     oomScoreAdj: spec.oomScoreAdj,
     netnsPath: info.netnsPath,
     ...logOf(task),
+    ...nodeAccessOf(task, spec),
   };
 }
 

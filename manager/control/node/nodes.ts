@@ -10,6 +10,7 @@ import {
   type UpdateNodeRequest,
   UpdateNodeResponse,
 } from '#proto/gen/swarm';
+import { predatesPolicy, refuseOlderManager } from '#proto/model/host-access/policy';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import { emptyOrSome, hasLabels, matchesFilters } from '../filters.ts';
 import { requireId, requireObject, requireVersion } from '../request.ts';
@@ -87,6 +88,9 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
     const isDemotion =
       node.spec?.desiredRole === NodeRole.MANAGER && spec.desiredRole === NodeRole.WORKER;
     if (isDemotion) refuseDemotion(id, tx.node.all(), deps.membership());
+    const isPromotion =
+      node.spec?.desiredRole !== NodeRole.MANAGER && spec.desiredRole === NodeRole.MANAGER;
+    if (isPromotion && predatesPolicy(node)) refuseOlderManager(tx, id);
     return tx.update('node', { ...node, meta: version, spec });
   });
 }

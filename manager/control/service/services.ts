@@ -21,6 +21,7 @@ import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../store/types.ts';
 import { emptyOrSome, matchesFilters } from '../filters.ts';
+import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireObject } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -82,6 +83,7 @@ function createService({ store, random, clock }: ControlDeps, sent: ServiceSpec)
   return store.update((tx) => {
     // Choose the name in the transaction, so that concurrent requests get different ones.
     const spec = withName(sent, tx, random);
+    refuseAgainstPolicy(tx, spec);
     refuseMissingData(tx, spec);
     refuseMissingLogDriver(tx, spec);
     refuseTunnelPorts(tx, spec);

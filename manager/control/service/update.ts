@@ -21,6 +21,7 @@ import { updatedJobStatus } from '#proto/model/schedule/status';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
+import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireObject, requireVersion } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
@@ -60,6 +61,7 @@ function replaceSpec(
     refuseTunnelPorts(tx, spec);
     refusePortConflicts(tx, id, spec);
     const attached = withNetworkIds(tx, spec);
+    refuseAgainstPolicy(tx, attached, service.spec);
     const next = withAuth(attached, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
     return tx.update('service', {
@@ -78,6 +80,7 @@ function rollBack(deps: ControlDeps, id: string, meta: Meta): Promise<Service> {
       const message = `service ${id} does not have a previous spec: it was never updated`;
       throw new ShoalError('failed_precondition', message);
     }
+    refuseAgainstPolicy(tx, previousSpec, service.spec);
     refuseMissingData(tx, previousSpec);
     refusePortConflicts(tx, id, previousSpec);
     const spec = withNetworkIds(tx, previousSpec);

@@ -1,9 +1,10 @@
 /** Validates the cluster spec: refuses settings that would stop the managers from working. */
 
 import type { ClusterSpec, ExternalCA } from '#proto/gen/swarm';
+import { allowLabel, parsePermissions } from '../host-access/policy.ts';
 import { encryptedTunnelPort } from '../mesh/tunnel-ports.ts';
 import { msOfDuration } from '../time.ts';
-import { invalid, validateAnnotations, validateCount, validateDuration } from './common.ts';
+import { invalid, validateAnnotations, validateCount, validateDuration, within } from './common.ts';
 
 /** Certificates are renewed at half of their lifetime, which must leave enough time to do so. */
 const certificateExpiryMsMin = 60 * 60 * 1000;
@@ -19,6 +20,7 @@ const dataPathPortMax = 49151;
 export function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec is ClusterSpec {
   if (spec === undefined) throw invalid('Spec', 'a cluster needs a spec');
   validateAnnotations('', spec.annotations);
+  within(`Labels[${allowLabel}]`, () => parsePermissions(spec.annotations?.labels[allowLabel]));
   validateRaft(spec);
   validateHeartbeat(spec);
   validateCa(spec);

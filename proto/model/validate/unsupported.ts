@@ -4,6 +4,7 @@
  */
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { ContainerSpec } from '#proto/gen/swarm';
+import { validateHostAccess } from '../host-access/validate.ts';
 import { capabilityName, sysctlOwner, ulimitNames } from '../kernel/names.ts';
 import { signalNumber } from '../kernel/signals.ts';
 import { hostnameBytesMax } from '../limits.ts';
@@ -12,6 +13,7 @@ import { invalid, validateLine, within } from './common.ts';
 /** Yields an `invalid_argument` error with the name of the field for each such setting. */
 export function* unsupportedSettings(path: string, spec: ContainerSpec): Generator<ShoalError> {
   yield* inLines(path, spec);
+  yield* refusalOf(() => validateHostAccess(path, spec));
   const bytes = Buffer.byteLength(spec.hostname);
   // Only the node knows the expanded text of a template; it checks the length again.
   if (!spec.hostname.includes('{{') && bytes > hostnameBytesMax) {

@@ -1,9 +1,12 @@
 /** The flags that `swarm init` and `swarm update` share, and the settings that they change. */
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
+import { allowLabel, parsePermissions, permissions } from '#proto/model/host-access/policy';
 import { parseInteger } from '../../parse/units.ts';
+import { collect } from '../collect.ts';
 
 export interface ClusterFlags {
+  readonly allow?: readonly string[];
   readonly autolock?: boolean;
   readonly taskHistoryLimit?: string;
   readonly dispatcherHeartbeat?: string;
@@ -13,6 +16,7 @@ export interface ClusterFlags {
 }
 
 export interface ClusterSpecJson {
+  readonly Labels?: Readonly<Record<string, string>>;
   readonly Orchestration?: Readonly<Record<string, unknown>>;
   readonly Raft?: Readonly<Record<string, unknown>>;
   readonly Dispatcher?: Readonly<Record<string, unknown>>;
@@ -20,10 +24,15 @@ export interface ClusterSpecJson {
   readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean };
 }
 
-type Section = keyof ClusterSpecJson;
+type Section = Exclude<keyof ClusterSpecJson, 'Labels'>;
 
 export function addClusterFlags(command: Command): void {
   command
+    .option(
+      '--allow <list>',
+      `All that services may use of their nodes: ${permissions.join(', ')}, or none`,
+      collect,
+    )
     .option('--autolock', 'Require an unlock key to start a stopped manager')
     .option('--task-history-limit <int>', 'Number of ended tasks to retain per slot')
     .option('--cert-expiry <duration>', 'Validity period for node certificates')
@@ -61,5 +70,8 @@ export function applyClusterFlags(before: ClusterSpecJson, flags: ClusterFlags):
   if (flags.autolock !== undefined) {
     changed.EncryptionConfig = { ...before.EncryptionConfig, AutoLockManagers: flags.autolock };
   }
-  return { ...before, ...changed };
+  if (flags.allow === undefined) return { ...before, ...changed };
+  const named = flags.allow.join(',');
+  const policy = named === 'none' ? '' : parsePermissions(named).join(',');
+  return { ...before, ...changed, Labels: { ...before.Labels, [allowLabel]: policy } };
 }

@@ -1,5 +1,6 @@
 /** `shoal swarm`: creates, joins, updates and leaves a swarm, and manages its join tokens. */
 import { type Command, Option } from 'commander';
+import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson } from '../../parse/json.ts';
 import { parseInteger } from '../../parse/units.ts';
 import { path } from '../client.ts';
@@ -14,6 +15,7 @@ import {
   type ClusterSpecJson,
 } from './cluster-flags.ts';
 import { joinWithWarnings } from './doctor.ts';
+import { noteWithdrawn, requirePolicy } from './service/policy.ts';
 import { addUnlockCommands, printUnlockHelp } from './unlock.ts';
 
 interface SwarmJson {
@@ -139,16 +141,25 @@ async function update(context: Context, flags: ClusterFlags): Promise<void> {
   const client = context.client();
   const { Version, Spec } = await client.get<SwarmJson>('/swarm');
   const query = { version: String(Version.Index) };
-  await client.post('/swarm/update', { query, body: applyClusterFlags(Spec, flags) });
+  const body = applyClusterFlags(Spec, flags);
+  const [before, after] = [allowedBy(Spec.Labels), allowedBy(body.Labels)];
+  if (flags.allow !== undefined) await requirePolicy(client, after);
+  await client.post('/swarm/update', { query, body });
   context.print('Swarm updated.\n');
   const wasLocked = Spec.EncryptionConfig?.AutoLockManagers === true;
   if (flags.autolock === true && !wasLocked) await printUnlockHelp(context);
+  const withdrawn = before.filter((permission) => !after.includes(permission));
+  await noteWithdrawn(context, withdrawn);
 }
 
 function updateCommand(context: Context): Command {
   const command = new ShoalCommand('update').description('Update the swarm');
   addClusterFlags(command);
-  command.examples('shoal swarm update --autolock', 'shoal swarm update --cert-expiry 720h');
+  command.examples(
+    'shoal swarm update --autolock',
+    'shoal swarm update --cert-expiry 720h',
+    'shoal swarm update --allow devices,host-namespaces',
+  );
   return command.action(async (flags: ClusterFlags) => {
     if (Object.keys(flags).length > 0) return update(context, flags);
     command.outputHelp();

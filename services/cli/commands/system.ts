@@ -1,5 +1,6 @@
 /** `shoal info`, `shoal version` and `shoal registry`: properties of this node. */
 import type { Command } from 'commander';
+import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson } from '../../parse/json.ts';
 import { ApiError, type Client, staleHeader } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
@@ -7,6 +8,7 @@ import type { Context } from '../context.ts';
 import { renderVersions } from '../output/engine-version.ts';
 import { humanMemory } from '../output/human.ts';
 import { printObject } from '../output/inspect.ts';
+import type { ClusterSpecJson } from './cluster-flags.ts';
 import { eventsCommand } from './events.ts';
 
 interface InfoJson {
@@ -26,6 +28,7 @@ interface InfoJson {
     readonly LocalNodeState: string;
     readonly ControlAvailable: boolean;
     readonly Error: string;
+    readonly Cluster?: { readonly Spec?: ClusterSpecJson };
     readonly Nodes?: number;
     readonly Managers?: number;
     readonly RemoteManagers?: readonly { readonly Addr: string }[] | null;
@@ -35,6 +38,7 @@ interface InfoJson {
 export function renderInfo(info: InfoJson): string {
   const { Swarm } = info;
   const managers = (Swarm.RemoteManagers ?? []).map(({ Addr }) => `   ${Addr}\n`).join('');
+  const allowed = allowedBy(Swarm.Cluster?.Spec?.Labels).join(', ');
   const member =
     Swarm.NodeID === ''
       ? ''
@@ -44,6 +48,7 @@ export function renderInfo(info: InfoJson): string {
           Swarm.ControlAvailable
             ? `  Managers: ${Swarm.Managers ?? 0}\n  Nodes: ${Swarm.Nodes ?? 0}\n`
             : '',
+          allowed === '' ? '' : `  Services May Use: ${allowed}\n`,
           `  Node Address: ${Swarm.NodeAddr}\n`,
           managers === '' ? '' : `  Manager Addresses:\n${managers}`,
         ].join('');

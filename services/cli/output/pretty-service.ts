@@ -1,4 +1,12 @@
 /** `service inspect --pretty`, with docker's fields and headings. */
+
+import {
+  devicesLabel,
+  entriesOf,
+  gpusLabel,
+  namespacesLabel,
+  privilegedLabel,
+} from '#proto/model/host-access/settings';
 import { affinityLabel } from '#proto/model/mesh/affinity';
 import { scheduleLabel, timezoneDefault, timezoneLabel } from '#proto/model/schedule/schedule';
 import { zeroTimeText } from '#proto/model/time';
@@ -9,6 +17,7 @@ import type {
   ServiceJson,
   UpdateConfigJson,
 } from '../../parse/json.ts';
+import { shmPath } from '../../parse/mount.ts';
 import { durationText } from '../../parse/units.ts';
 import { ago, humanMemory } from './human.ts';
 import { labelLines, lines, section } from './pretty.ts';
@@ -111,6 +120,7 @@ function rollout(kind: 'Update' | 'Rollback', config: UpdateConfigJson | null | 
 
 function container(spec: ContainerSpecJson): string {
   const words = (list: readonly string[] | undefined): string => (list ?? []).join(' ');
+  const shmBytes = spec.Mounts?.find(({ Target }) => Target === shmPath)?.TmpfsOptions?.SizeBytes;
   return lines(
     [
       ['Image', spec.Image],
@@ -120,6 +130,11 @@ function container(spec: ContainerSpecJson): string {
       ['Dir', spec.Dir],
       ['User', spec.User],
       ['Init', spec.Init],
+      ['Privileged', spec.Labels?.[privilegedLabel]],
+      ['Devices', words(entriesOf(spec.Labels?.[devicesLabel]))],
+      ['GPUs', spec.Labels?.[gpusLabel]],
+      ['Host namespaces', words(entriesOf(spec.Labels?.[namespacesLabel]))],
+      ['Shm size', shmBytes ? humanMemory(shmBytes) : undefined],
       ['Capabilities added', words(spec.CapabilityAdd)],
       ['Capabilities dropped', words(spec.CapabilityDrop)],
       ['Ulimits', words(spec.Ulimits?.map(({ Name, Soft, Hard }) => `${Name}=${Soft}:${Hard}`))],

@@ -3,6 +3,7 @@
  * joined, other values replaced by the later one. Both forms of a key can be mixed.
  */
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
+import { device } from '../model/host-access.ts';
 import { portAddress, shortPorts, shortVolume } from '../model/short-forms.ts';
 
 type Merge = (before: Node, after: Node) => Node;
@@ -135,6 +136,12 @@ const volumes: Merge = (before, after) => {
   return { ...merged, value: [...itemsOf(merged)].sort(byTarget) };
 };
 
+function deviceTarget(item: Node): string {
+  const text = device(item);
+  const [source = '', target = ''] = text.split(':');
+  return [target, source].find((path) => path.startsWith('/')) ?? text;
+}
+
 /** Secrets and configs. */
 const referenceTarget = (item: Node): string =>
   isMap(item.value) ? textOf(item, 'target') || textOf(item, 'source') : String(item.value);
@@ -164,6 +171,7 @@ const service = mapping({
   depends_on: dependencies,
   ports: listBy(portKey, portsIn),
   volumes,
+  devices: listBy(deviceTarget),
   secrets: listBy(referenceTarget),
   configs: listBy(referenceTarget),
   logging,

@@ -1,17 +1,8 @@
 /** Reads `deploy` of a service. */
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes, parseCpus, parseRatio } from '../../parse/units.ts';
-import {
-  count,
-  list,
-  oneOf,
-  pairs,
-  parsed,
-  type Reader,
-  shape,
-  text,
-  texts,
-} from '../document/readers.ts';
+import { count, list, oneOf, pairs, parsed, shape, text, texts } from '../document/readers.ts';
+import { reservedDevices } from './host-access.ts';
 
 const duration = parsed(parseDuration);
 const bytes = parsed(parseBytes);
@@ -27,12 +18,6 @@ const rollout = shape({
 });
 
 export type Rollout = ReturnType<typeof rollout>;
-
-/** Swarm nodes hand out generic resources instead, whose names only the user knows. */
-export const withoutDevices: Reader<undefined> = ({ source, path }) => {
-  source.warnings.add(`${path} is ignored: containers get no GPU; see generic_resources`);
-  return undefined;
-};
 
 const genericResource = shape({ discrete_resource_spec: shape({ kind: text, value: count }) });
 
@@ -60,7 +45,7 @@ export const readDeploy = shape({
       cpus,
       memory: bytes,
       generic_resources: list(genericResource),
-      devices: withoutDevices,
+      devices: reservedDevices,
     }),
   }),
 });

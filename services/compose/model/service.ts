@@ -21,8 +21,9 @@ import {
   texts,
 } from '../document/readers.ts';
 import { dependsOn } from './depends-on.ts';
-import { readDeploy, withoutDevices } from './deploy.ts';
+import { readDeploy } from './deploy.ts';
 import { environment, environmentFiles } from './environment.ts';
+import { hostAccessKeys } from './host-access.ts';
 import { type Port, portAddress, shortPorts, shortVolume, type Volume } from './short-forms.ts';
 
 const duration = parsed(parseDuration);
@@ -198,14 +199,14 @@ export const readService = shape(
     mem_limit: bytes,
     mem_reservation: bytes,
     pids_limit: integer,
-    gpus: withoutDevices,
+    ...hostAccessKeys,
   },
   {
     ignored: [
-      ...['annotations', 'attach', 'build', 'cgroup', 'cgroup_parent', 'container_name'],
-      ...['develop', 'devices', 'domainname', 'expose', 'external_links', 'ipc'],
-      ...['isolation', 'links', 'mac_address', 'network_mode', 'pid', 'platform', 'privileged'],
-      ...['pull_policy', 'security_opt', 'shm_size', 'tmpfs', 'userns_mode', 'uts'],
+      ...['annotations', 'attach', 'build', 'cgroup_parent', 'container_name'],
+      ...['develop', 'domainname', 'expose', 'external_links'],
+      ...['isolation', 'links', 'mac_address', 'network_mode', 'platform'],
+      ...['pull_policy', 'security_opt', 'tmpfs', 'userns_mode'],
     ],
     refused: {
       blkio_config: 'remove it',

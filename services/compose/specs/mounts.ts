@@ -1,5 +1,5 @@
 /** Volumes of a service as mounts. */
-import type { MountJson } from '../../parse/mount.ts';
+import { type MountJson, shmMount, shmPath } from '../../parse/mount.ts';
 import type { ProjectService } from '../load.ts';
 import type { Volume } from '../model/short-forms.ts';
 import { own, type Scope } from './scope.ts';
@@ -76,6 +76,11 @@ function mountOf(volume: Volume, scope: Scope): MountJson {
   return mount;
 }
 
-export function mountsOf({ volumes = [] }: ProjectService, scope: Scope): MountJson[] {
-  return volumes.map((volume) => mountOf(volume, scope));
+export function mountsOf(service: ProjectService, scope: Scope): MountJson[] {
+  const { volumes = [], shm_size = 0, ipc } = service;
+  const mounts = volumes.map((volume) => mountOf(volume, scope));
+  // As in Compose, the size does not apply to the node's /dev/shm or to a mount there.
+  const isShared = ipc === 'host' && scope.allowed.includes('host-namespaces');
+  if (shm_size === 0 || isShared || mounts.some(({ Target }) => Target === shmPath)) return mounts;
+  return [...mounts, shmMount(shm_size)];
 }

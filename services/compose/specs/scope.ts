@@ -1,4 +1,6 @@
 /** Names and labels of the objects of one stack, and the place of errors. */
+
+import type { Permission } from '#proto/model/host-access/policy';
 import type { Project } from '../load.ts';
 
 export const stackLabel = 'com.docker.stack.namespace';
@@ -7,6 +9,8 @@ export const imageLabel = 'com.docker.stack.image';
 
 export interface Scope {
   readonly project: Project;
+  /** The swarm's policy. */
+  readonly allowed: readonly Permission[];
   /** Prefixes a name with that of the stack. */
   readonly nameOf: (name: string) => string;
   readonly labels: (own?: Readonly<Record<string, string>>) => Record<string, string>;

@@ -4,6 +4,7 @@ import { mergeCapabilities } from '../../parse/capabilities.ts';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '../../parse/json.ts';
 import type { ProjectService } from '../load.ts';
 import type { Deploy, Rollout } from '../model/deploy.ts';
+import { hostAccessLabels } from './host-access.ts';
 import { mountsOf } from './mounts.ts';
 import { attachmentsOf, referencesOf } from './references.ts';
 import { imageLabel, type Scope } from './scope.ts';
@@ -53,7 +54,7 @@ function containerOf(service: ProjectService, scope: Scope): ServiceSpecJson['Ta
     value === null ? name : `${name}=${value}`,
   );
   const ContainerSpec = given({
-    Labels: scope.labels(service.labels),
+    Labels: scope.labels({ ...service.labels, ...hostAccessLabels(service, scope) }),
     Command: service.entrypoint,
     Args: service.command,
     Hostname: service.hostname,

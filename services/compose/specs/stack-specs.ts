@@ -1,4 +1,6 @@
 /** Makes the API's specs of all objects of a stack, as `docker stack deploy` sends them. */
+
+import type { Permission } from '#proto/model/host-access/policy';
 import type { ServiceSpecJson } from '../../parse/json.ts';
 import type { Loaded, Project } from '../load.ts';
 import type { Network, StackData } from '../model/objects.ts';
@@ -85,10 +87,15 @@ function usedNetworks({ services, networks }: Project): [string, Network][] {
 }
 
 /** Throws `invalid_argument`, with file and line, for references to undefined objects. */
-export function stackSpecs(stack: string, loaded: Loaded): StackSpecs {
+export function stackSpecs(
+  stack: string,
+  loaded: Loaded,
+  allowed: readonly Permission[] = [],
+): StackSpecs {
   const { project, errorIn } = loaded;
   const names: Names = {
     project,
+    allowed,
     nameOf: (name) => `${stack}_${name}`,
     labels: (own = {}) => ({ ...own, [stackLabel]: stack }),
   };

@@ -16,6 +16,7 @@ import {
   UpdateServiceRequest,
   Version,
 } from '#proto/gen/swarm';
+import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { serviceJson } from '../../convert/service.ts';
@@ -25,6 +26,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
+import { refuseOlderLeader } from './policy.ts';
 import { resolveService } from './resolve.ts';
 import {
   readServiceSpec,
@@ -84,6 +86,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const spec = withRequestAuth(await readServiceSpec(control, request), request);
+  if (needsHostAccess(spec.task)) await refuseOlderLeader(control, request);
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
@@ -113,6 +116,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const read = await readServiceSpec(control, request);
   const current = await resolveService(control, request, request.param('id'));
   const sent = withStoredAddresses(read, current);
+  const next = rollback === Rollback.NONE ? sent : current.previousSpec;
+  if (needsHostAccess(next?.task)) await refuseOlderLeader(control, request);
   const query = UpdateServiceRequest.create({
     serviceId: current.id,
     serviceVersion,

@@ -9,6 +9,7 @@ import {
   UpdateClusterRequest,
   Version,
 } from '#proto/gen/swarm';
+import { allowedBy } from '#proto/model/host-access/policy';
 import { parseUnlockKey, renderUnlockKey } from '#proto/model/unlock-key';
 import { mergeClusterSpec, swarmJson } from '../../convert/cluster.ts';
 import { availabilityWords } from '../../convert/node.ts';
@@ -18,6 +19,7 @@ import type { Route } from '../../http/router.ts';
 import { type Body, readBody, requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
+import { refuseOlderLeader } from './policy.ts';
 
 function availabilityOf(body: Body): string {
   const value = body.text('Availability').toLowerCase();
@@ -83,6 +85,13 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json(swarmJson(await clusterOf(deps, control, request)));
 }
 
+async function policy(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = deps.backend.swarm.control();
+  await refuseOlderLeader(control, request);
+  const { spec } = await clusterOf(deps, control, request);
+  return json({ Allowed: allowedBy(spec?.annotations?.labels) });
+}
+
 async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const clusterVersion = Version.create({ index: versionParam(request, 'swarm') });
@@ -123,5 +132,6 @@ export function swarmRoutes(deps: RouteDeps): readonly Route[] {
     { verb: 'POST', pattern: '/swarm/update', handle: (request) => update(deps, request) },
     { verb: 'GET', pattern: '/swarm/unlockkey', handle: (request) => unlockKey(deps, request) },
     { verb: 'POST', pattern: '/swarm/unlock', handle: (request) => unlock(deps, request) },
+    { verb: 'GET', pattern: '/shoal/v1/policy', handle: (request) => policy(deps, request) },
   ];
 }

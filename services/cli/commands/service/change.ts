@@ -1,6 +1,7 @@
 /** `service create`, `update`, `scale`, `rollback` and `rm`. */
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/text/text-file';
+import { neededBy } from '#proto/model/host-access/policy';
 import { zeroTimeText } from '#proto/model/time';
 import { envEntry, envFileWarnings, parseEnvFile } from '../../../parse/env-file.ts';
 import type { ServiceJson, ServiceSpecJson, TaskJson } from '../../../parse/json.ts';
@@ -17,6 +18,7 @@ import { missingRemovals } from './lists.ts';
 import { withReplicas } from './mode.ts';
 import { addServiceOptions } from './options.ts';
 import { pinImage } from './pin-image.ts';
+import { requirePolicy } from './policy.ts';
 import { withReferenceIds } from './reference-ids.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
 
@@ -65,6 +67,7 @@ async function create(
   const complete = await resolved(context, flags);
   const flagged = applyServiceFlags(emptyServiceSpec(image, args), complete);
   const spec = await withReferenceIds(context.client(), flagged);
+  await requirePolicy(context.client(), neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const body = flags.resolveImage === false ? spec : await pinImage(context, spec);
   const answer = await context
     .client()
@@ -127,6 +130,7 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
     context.note(`${removal}: the service has no such entry, nothing was removed\n`);
   }
   const spec = await withReferenceIds(client, applyServiceFlags(service.Spec, complete));
+  await requirePolicy(client, neededBy(spec.TaskTemplate.ContainerSpec.Labels));
   const mayPin = flags.image !== undefined && flags.resolveImage !== false;
   const body = mayPin ? await pinImage(context, spec) : spec;
   const query = { registryAuthFrom: 'spec' };

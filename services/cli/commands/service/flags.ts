@@ -26,6 +26,13 @@ export interface ServiceFlags {
   readonly tty?: boolean;
   readonly readOnly?: boolean;
   readonly init?: boolean;
+  readonly privileged?: boolean;
+  readonly gpus?: readonly string[];
+  readonly pid?: string;
+  readonly ipc?: string;
+  readonly uts?: string;
+  readonly cgroupns?: string;
+  readonly shmSize?: string;
   readonly stopSignal?: string;
   readonly stopGracePeriod?: string;
   readonly limitCpu?: string;

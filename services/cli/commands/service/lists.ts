@@ -3,6 +3,7 @@
  * it.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { deviceKey, devicesLabel, entriesOf } from '#proto/model/host-access/settings';
 import type { ServiceSpecJson } from '../../../parse/json.ts';
 import { type MountJson, parseMount } from '../../../parse/mount.ts';
 import { type NetworkAttachmentJson, parseNetwork } from '../../../parse/network.ts';
@@ -10,6 +11,7 @@ import { type PortJson, parsePublish } from '../../../parse/port.ts';
 import { parseReferences, type ReferenceFileJson } from '../../../parse/reference.ts';
 import { parseInteger, parsePairs } from '../../../parse/units.ts';
 import type { ServiceFlags } from './flags.ts';
+import { setLabel } from './host-access.ts';
 import type { ListName } from './options.ts';
 
 /** Returns `before` without removed and replaced entries, followed by the added ones. */
@@ -117,6 +119,11 @@ const appliers: Readonly<Record<ListName, Apply>> = {
   },
   'container-label': (spec, added, removed) => {
     container(spec).Labels = mergedLabels(container(spec).Labels, added, removed);
+  },
+  device: (spec, added, removed) => {
+    const before = entriesOf(container(spec).Labels?.[devicesLabel]);
+    const gone = (item: string): boolean => removed.map(deviceKey).includes(deviceKey(item));
+    setLabel(container(spec), devicesLabel, merged(before, added, deviceKey, gone).join(','));
   },
   mount: (spec, added, removed) => {
     const before = container(spec).Mounts;

@@ -29,6 +29,7 @@ export const listNames = [
   'ulimit',
   'generic-resource',
   'network',
+  'device',
 ] as const;
 
 export type ListName = (typeof listNames)[number];
@@ -167,6 +168,7 @@ const container: Group = {
       add: 'Add or update a config file on a service',
       remove: 'Remove a configuration file',
     },
+    { flags: '--shm-size <bytes>', text: 'Size of /dev/shm (0 = 64m)' },
     { flags: '--read-only', text: 'Mount the root filesystem as read only' },
     { flags: '--init', text: 'Use an init to forward signals and reap processes' },
     { flags: '-t, --tty', text: 'Allocate a pseudo-TTY' },
@@ -196,6 +198,30 @@ const container: Group = {
       text: 'Logging driver (json-file, local, none, syslog, gelf, fluentd, journald)',
     },
     { flags: '--log-opt <list>', text: 'Logging driver options', isRepeatable: true },
+  ],
+};
+
+const namespaceModes = ['host', 'private'];
+
+const hostAccess: Group = {
+  heading: 'Host access options (see "swarm update --allow"):',
+  options: [
+    { flags: '--privileged', text: 'Give the containers all capabilities and devices' },
+    {
+      name: 'device',
+      create: 'Devices of the node (/PATH[:/PATH][:rwm], or a CDI name)',
+      add: 'Add or update a device',
+      remove: 'Remove a device by its path in the container',
+    },
+    {
+      flags: '--gpus <gpu-request>',
+      text: 'GPUs of the node (all, 2, device=0; "" for none)',
+      isRepeatable: true,
+    },
+    { flags: '--pid <string>', text: 'PID namespace', choices: namespaceModes },
+    { flags: '--ipc <string>', text: 'IPC namespace', choices: namespaceModes },
+    { flags: '--uts <string>', text: 'UTS namespace', choices: namespaceModes },
+    { flags: '--cgroupns <string>', text: 'Cgroup namespace', choices: namespaceModes },
   ],
 };
 
@@ -371,6 +397,7 @@ function rollout(kind: 'update' | 'rollback', failureActions: readonly string[])
 const groups: readonly Group[] = [
   general,
   container,
+  hostAccess,
   networking,
   placement,
   restartAndHealth,

@@ -26,6 +26,7 @@ import {
 } from '../../../parse/units.ts';
 import { isJob } from '../../output/convergence.ts';
 import type { ServiceFlags } from './flags.ts';
+import { applyHostAccess } from './host-access.ts';
 import { applyLists } from './lists.ts';
 import { modeAfter } from './mode.ts';
 
@@ -293,6 +294,7 @@ export function applyServiceFlags(before: ServiceSpecJson, flags: ServiceFlags):
     spec.EndpointSpec = { ...spec.EndpointSpec, Mode };
   });
   applyLists(spec, flags);
+  applyHostAccess(spec.TaskTemplate.ContainerSpec, flags);
   given(flags.affinity, (kind) => {
     spec.Labels = { ...spec.Labels, [affinityLabel]: kind };
   });

@@ -1,9 +1,12 @@
 /** `shoal stack deploy`: creates what is missing and updates what differs, in the order of use. */
+
+import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { type StackSpecs, stackSpecs } from '#services/compose/specs/stack-specs';
 import type { ServiceJson } from '../../../parse/json.ts';
 import type { Context } from '../../context.ts';
 import { follow } from '../../output/progress.ts';
 import { forEachName } from '../each.ts';
+import { readPolicy } from '../service/policy.ts';
 import { attempt } from './attempt.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { deployData } from './data.ts';
@@ -115,7 +118,11 @@ export async function deployStack(
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
   }
-  const specs = stackSpecs(stack, await readStack(context, flags));
+  const loaded = await readStack(context, flags);
+  const allowed = asksForHostAccess(loaded.project) ? await readPolicy(context.client()) : [];
+  const warning = policyWarning(loaded.project, allowed ?? []);
+  if (warning !== undefined) context.note(`${warning}\n`);
+  const specs = stackSpecs(stack, loaded, allowed);
   if (flags.dryRun !== true) return deployObjects(context, stack, specs, flags);
   await deployObjects(withoutWrites(context), stack, specs, flags);
   context.note('Nothing was changed. Only a deployment finds out whether secrets differ.\n');

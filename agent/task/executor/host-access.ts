@@ -1,0 +1,21 @@
+/** Gives the container of a task the host access that its spec asks for and the leader allowed. */
+import { ShoalError } from '#lib/errors';
+import type { ContainerSpec, Task } from '#proto/gen/swarm';
+import { neededBy } from '#proto/model/host-access/policy';
+import { hostAccessOf } from '#proto/model/host-access/settings';
+import type { NodeAccess } from '../../containerd/access.ts';
+
+/** Throws `permission_denied` for a task from an older leader, which knows no policy. */
+export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess {
+  const needed = neededBy(labels);
+  if (needed.length === 0) return {};
+  if (!task.hostAccessAllowed) {
+    throw new ShoalError(
+      'permission_denied',
+      `the task asks for ${needed.join(', ')}, but the manager that assigned it did not check ` +
+        "the swarm's policy: upgrade all managers",
+    );
+  }
+  const { namespaces, ...access } = hostAccessOf(labels);
+  return { ...access, namespaces: Object.fromEntries(namespaces.map((kind) => [kind, 'host'])) };
+}

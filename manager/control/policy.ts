@@ -1,0 +1,55 @@
+/** Holds services to the cluster's policy for host access, and checks changes of that policy. */
+import { ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import { type ClusterSpec, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
+import {
+  allowedBy,
+  allowedIn,
+  allowLabel,
+  neededBy,
+  policyObjection,
+  predatesPolicy,
+} from '#proto/model/host-access/policy';
+import { makesSameContainer } from '#proto/model/revision/container-identity';
+
+/**
+ * After a permission was withdrawn, a service can still be changed in ways that keep the containers
+ * it had `before`, such as scaling. Other updates would replace them by tasks that cannot start.
+ */
+export function refuseAgainstPolicy(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): void {
+  const { task, annotations } = spec;
+  const objection = policyObjection(neededBy(task?.container?.labels), allowedIn(view));
+  if (objection === undefined) return;
+  if (task && before?.task && makesSameContainer(task, before.task)) return;
+  throw new ShoalError('permission_denied', `service ${annotations?.name}: ${objection}`);
+}
+
+/**
+ * Keeps the policy if the new spec does not mention it, because some clients send no labels at all.
+ * An empty value removes it.
+ */
+export function withStoredPolicy(spec: ClusterSpec, stored: ClusterSpec | undefined): ClusterSpec {
+  if (spec.annotations === undefined) return spec;
+  const { [allowLabel]: sent, ...others } = spec.annotations.labels;
+  const policy = sent ?? stored?.annotations?.labels[allowLabel] ?? '';
+  const labels = policy === '' ? others : { ...others, [allowLabel]: policy };
+  return { ...spec, annotations: { ...spec.annotations, labels } };
+}
+
+/** Refuses new permissions while a manager that does not know them could become the leader. */
+export function refuseUnenforceablePolicy(view: ReadTx, spec: ClusterSpec): void {
+  const before = allowedIn(view);
+  const added = allowedBy(spec.annotations?.labels).filter((one) => !before.includes(one));
+  if (added.length === 0) return;
+  const older = view.node
+    .all()
+    .filter((node) => node.role === NodeRole.MANAGER || node.spec?.desiredRole === NodeRole.MANAGER)
+    .filter(predatesPolicy)
+    .map(({ id, description }) => description?.hostname || id);
+  if (older.length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `the swarm cannot allow ${added.join(', ')} while managers run a version without this ` +
+      `policy: upgrade or demote ${older.join(', ')}`,
+  );
+}

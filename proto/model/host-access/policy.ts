@@ -1,0 +1,90 @@
+/**
+ * The cluster's policy: which kinds of host access services may have. It is a label of the cluster,
+ * which Docker's clients and older managers keep when they write the cluster's spec.
+ *
+ * The control API refuses specs against the policy, and the scheduler assigns no such task. It marks
+ * the tasks that it has checked, and a node gives access to those only.
+ */
+import { ShoalError } from '#lib/errors';
+import type { Cluster, Node, Service, TaskSpec } from '#proto/gen/swarm';
+import {
+  devicesLabel,
+  entriesOf,
+  gpusLabel,
+  type Labels,
+  namespacesLabel,
+  privilegedLabel,
+  wordOf,
+} from './settings.ts';
+
+/** Any of `permissions`, separated by commas. */
+export const allowLabel = 'shoal.allow';
+
+export const permissions = ['privileged', 'devices', 'host-namespaces'] as const;
+export type Permission = (typeof permissions)[number];
+
+/** The part of the cluster's state that the policy concerns. */
+export interface PolicyView {
+  readonly cluster: { all(): readonly Cluster[] };
+  readonly service: { all(): readonly Service[] };
+}
+
+/** Throws `invalid_argument` for an unknown permission. */
+export function parsePermissions(text: string | undefined): Permission[] {
+  const named = entriesOf(text).map((entry) => wordOf('permission', permissions, entry));
+  return permissions.filter((permission) => named.includes(permission));
+}
+
+/** Reads the labels of a cluster. Unknown words allow nothing. */
+export function allowedBy(labels: Labels | undefined): Permission[] {
+  const named = entriesOf(labels?.[allowLabel]);
+  return permissions.filter((permission) => named.includes(permission));
+}
+
+export function allowedIn(view: PolicyView): Permission[] {
+  return allowedBy(view.cluster.all()[0]?.spec?.annotations?.labels);
+}
+
+/** Reads the labels of a container. Never throws: a malformed setting needs its permission, too. */
+export function neededBy(labels: Labels | undefined): Permission[] {
+  const needed: Permission[] = [];
+  if ((labels?.[privilegedLabel] ?? 'false') !== 'false') needed.push('privileged');
+  if (labels?.[devicesLabel] || labels?.[gpusLabel]) needed.push('devices');
+  if (labels?.[namespacesLabel]) needed.push('host-namespaces');
+  return needed;
+}
+
+export function needsHostAccess(spec: TaskSpec | undefined): boolean {
+  return neededBy(spec?.container?.labels).length > 0;
+}
+
+/** Says what the policy lacks and how to allow it; undefined if it lacks nothing. */
+export function policyObjection(
+  needed: readonly Permission[],
+  allowed: readonly Permission[],
+): string | undefined {
+  const missing = needed.filter((permission) => !allowed.includes(permission));
+  if (missing.length === 0) return undefined;
+  const all = permissions.filter((one) => allowed.includes(one) || missing.includes(one));
+  const command = `shoal swarm update --allow ${all.join(',')}`;
+  return `the swarm's policy does not allow ${missing.join(', ')}; to allow it, run \`${command}\``;
+}
+
+/** Whether the node has described itself as a Docker Engine or an older Shoal. */
+export function predatesPolicy({ description }: Node): boolean {
+  return description !== undefined && !description.hostAccess;
+}
+
+/**
+ * For a node that predates the policy: throws while host access is allowed or used. As the leader, it
+ * would assign tasks to nodes that run them without their settings.
+ */
+export function refuseOlderManager(view: PolicyView, nodeId: string): void {
+  const isUsed = view.service.all().some(({ spec }) => needsHostAccess(spec?.task));
+  if (!isUsed && allowedIn(view).length === 0) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `node ${nodeId} cannot become a manager: its version does not know the swarm's policy for ` +
+      'privileges, devices and host namespaces; upgrade it first',
+  );
+}

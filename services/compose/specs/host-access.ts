@@ -1,0 +1,91 @@
+/**
+ * Turns privileges, devices and host namespaces into container labels. What the swarm's policy does
+ * not allow is left out with a warning, so that every file deploys that `docker stack` deploys.
+ */
+import { isShoalError } from '#lib/errors';
+import { neededBy, type Permission, policyObjection } from '#proto/model/host-access/policy';
+import {
+  devicesLabel,
+  gpusLabel,
+  hostAccessOf,
+  hostNamespaces,
+  namespacesLabel,
+  privilegedLabel,
+} from '#proto/model/host-access/settings';
+import type { Project, ProjectService } from '../load.ts';
+import type { DeviceRequest } from '../model/host-access.ts';
+import type { Scope } from './scope.ts';
+
+interface Setting {
+  /** The keys of the file that it stands for. */
+  readonly keys: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** In the notation of `--gpus`. Without a count or ids, Compose asks for all. */
+function gpusText({ driver, count, device_ids = [], capabilities = [] }: DeviceRequest): string {
+  const fields = {
+    count: count || (device_ids.length === 0 ? 'all' : ''),
+    driver: driver ?? '',
+    device: device_ids.join(','),
+    capabilities: capabilities.filter((name) => name !== 'gpu').join(','),
+  };
+  const set = Object.entries(fields).filter(([, value]) => value !== '');
+  return set.map(([key, value]) => `${key}=${value}`).join(',');
+}
+
+function settingsOf(service: ProjectService): Setting[] {
+  const { privileged, devices = [], gpus = [], deploy } = service;
+  const requests = [...gpus, ...(deploy?.resources?.reservations?.devices ?? [])];
+  const cdi = requests.flatMap(({ driver, device_ids = [] }) =>
+    driver === 'cdi' ? device_ids : [],
+  );
+  const cards = requests.filter(({ driver, count }) => driver !== 'cdi' && count !== '0');
+  const shared = hostNamespaces.filter((kind) => service[kind] === 'host');
+  const settings: Setting[] = [
+    { keys: 'privileged', labels: { [privilegedLabel]: String(privileged === true) } },
+    { keys: 'devices', labels: { [devicesLabel]: [...new Set([...devices, ...cdi])].join(',') } },
+    { keys: 'gpus', labels: { [gpusLabel]: cards.map(gpusText).join(';') } },
+    { keys: shared.join(', '), labels: { [namespacesLabel]: shared.join(',') } },
+  ];
+  return settings.filter(({ labels }) => neededBy(labels).length > 0);
+}
+
+function isAllowed({ labels }: Setting, allowed: readonly Permission[]): boolean {
+  return neededBy(labels).every((permission) => allowed.includes(permission));
+}
+
+export function asksForHostAccess({ services }: Project): boolean {
+  return Object.values(services).some((service) => settingsOf(service).length > 0);
+}
+
+export function hostAccessLabels(service: ProjectService, scope: Scope): Record<string, string> {
+  const settings = settingsOf(service).filter((setting) => isAllowed(setting, scope.allowed));
+  for (const { keys, labels } of settings) {
+    try {
+      hostAccessOf(labels);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      const reason = error.cause instanceof Error ? error.cause.message : error.message;
+      throw scope.errorIn(keys, `is wrong: ${reason}`);
+    }
+  }
+  return Object.fromEntries(settings.flatMap(({ labels }) => Object.entries(labels)));
+}
+
+/** Names the settings that are left out; undefined if there are none. */
+export function policyWarning(
+  { services }: Project,
+  allowed: readonly Permission[],
+): string | undefined {
+  const needed = new Set<Permission>();
+  const places: string[] = [];
+  for (const [name, service] of Object.entries(services)) {
+    const refused = settingsOf(service).filter((setting) => !isAllowed(setting, allowed));
+    for (const permission of refused.flatMap(({ labels }) => neededBy(labels)))
+      needed.add(permission);
+    if (refused.length > 0) places.push(`${name} (${refused.map(({ keys }) => keys).join(', ')})`);
+  }
+  const objection = policyObjection([...needed], allowed);
+  return objection && `Ignoring options of ${places.join(', ')}: ${objection}`;
+}
