@@ -21,9 +21,14 @@ function node(id: string, role: NodeRole, desiredRole: NodeRole): Node {
   return Node.create({ id, role, spec: NodeSpec.create({ desiredRole }) });
 }
 
-function viewOf(nodes: readonly Node[]): ReadTx {
+function viewOf(nodes: readonly Node[], allowed = ''): ReadTx {
   const get = (id: string) => nodes.find((each) => each.id === id);
-  return { node: { get } } as unknown as ReadTx;
+  const cluster = { spec: { annotations: { labels: { 'shoal.allow': allowed } } } };
+  return {
+    node: { get },
+    service: { all: () => [] },
+    cluster: { all: () => [cluster] },
+  } as unknown as ReadTx;
 }
 
 describe('membership', () => {
@@ -69,6 +74,18 @@ describe('membership', () => {
     assert.deepEqual(added, []);
     assert.equal((await ask('wanted'))?.raftId, 7);
     assert.deepEqual(added, ['wanted']);
+  });
+
+  test('join: the policy allows host access → only managers that enforce it', async () => {
+    const addMember = async () => ({ raftId: 7, members: [], removed: [] });
+    const raft = { addMember } as unknown as Raft;
+    const store = { view: viewOf([node('a', MANAGER, MANAGER)], 'devices') };
+    const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
+    const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
+    const ask = async (hostAccess: boolean) =>
+      join?.({ addr: ':2377', hostAccess }, { peer, signal: new AbortController().signal });
+    await assert.rejects(ask(false), /upgrade it first/);
+    assert.equal((await ask(true))?.raftId, 7);
   });
 
   test('join: node demoted or removed meanwhile → member removed again, refused', async () => {

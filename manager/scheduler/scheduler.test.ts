@@ -4,6 +4,8 @@ import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createHeldStore, createTestStore } from '#manager/store/testing/test-store';
 import {
+  Cluster,
+  ClusterSpec,
   ContainerSpec,
   Driver,
   Node,
@@ -178,4 +180,28 @@ describe('scheduler', () => {
     assert.equal(store.view.task.where('node', 'n').length, 200);
     await scheduler.stop();
   });
+});
+
+test('scheduler: host access → waits for the policy and for a node that supports it', async () => {
+  const { store, scheduler } = setUp();
+  const container = ContainerSpec.create({ labels: { 'shoal.privileged': 'true' } });
+  const task = async (): Promise<Task | undefined> => {
+    await settle();
+    return store.view.task.get('t');
+  };
+  scheduler.start();
+  await store.update((tx) => {
+    tx.create('node', readyNode('old'));
+    tx.create('task', { ...pendingTask('t'), spec: TaskSpec.create({ container }) });
+  });
+  assert.match((await task())?.status?.err ?? '', /policy does not allow privileged/);
+  const annotations = { name: 'default', labels: { 'shoal.allow': 'privileged' }, indices: [] };
+  const cluster = Cluster.create({ id: 'c', spec: ClusterSpec.create({ annotations }) });
+  await store.update((tx) => tx.create('cluster', cluster));
+  assert.match((await task())?.status?.err ?? '', /need a newer shoald on 1 node/);
+  const description = NodeDescription.create({ hostAccess: true });
+  await store.update((tx) => tx.create('node', { ...readyNode('new'), description }));
+  const assigned = await task();
+  assert.deepEqual([assigned?.nodeId, assigned?.hostAccessAllowed], ['new', true]);
+  await scheduler.stop();
 });

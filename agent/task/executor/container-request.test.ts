@@ -191,3 +191,13 @@ test('container request: log options → kept; those that only an older version 
   assert.deepEqual(logOf({ 'max-size': '1m', 'max-file': '2' }), expected);
   assert.deepEqual(logOf({ colour: 'x' }), { driver: 'json-file' });
 });
+
+test('container request: host access → given only if the leader checked the policy', () => {
+  const labels = { 'shoal.privileged': 'true', 'shoal.host-namespaces': 'uts' };
+  const spec = createContainerSpec({ labels });
+  assert.throws(() => requestOf(taskWith(spec)), { code: 'permission_denied' });
+  const request = requestOf(taskWith(spec, { hostAccessAllowed: true }));
+  assert.equal(request.isPrivileged, true);
+  assert.deepEqual(request.namespaces, { uts: 'host' });
+  assert.equal(request.hostname, 'host1');
+});

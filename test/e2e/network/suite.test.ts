@@ -1,5 +1,6 @@
 /** All tests that need one manager and two workers, in one lab. */
 import { after, before, describe } from 'node:test';
+import { hostAccess } from '../cluster/host-access.ts';
 import { jobs } from '../cluster/jobs.ts';
 import { serviceLogs } from '../cluster/logs.ts';
 import { refusals } from '../cluster/refusals.ts';
@@ -27,6 +28,7 @@ describe('one manager and two workers', () => {
   describe('network verify', networkVerify);
   describe('macvlan networks', macvlanNetworks);
   describe('refusals', refusals);
+  describe('host access', hostAccess);
   describe('jobs', jobs);
   describe('secrets and configs', secrets);
   describe('a stack', stack);
