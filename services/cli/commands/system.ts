@@ -65,7 +65,7 @@ export function renderInfo(info: InfoJson): string {
     ` CPUs: ${info.NCPU}\n`,
     ` Total Memory: ${humanMemory(info.MemTotal)}\n`,
     ` Root Dir: ${info.DockerRootDir}\n`,
-    ...(info.Warnings ?? []).map((warning) => ` WARNING: ${warning}\n`),
+    ...(info.Warnings ?? []).map((warning) => ` WARNING: ${warning.replace(/^WARNING: /, '')}\n`),
   ].join('');
 }
 
