@@ -71,7 +71,9 @@ describe('control: policy', () => {
     await allow(fixture, 'privileged');
     await create(fixture, web(privileged));
     await allow(fixture, '');
-    await update(fixture, { spec: { ...web(privileged), replicated: { replicas: 0 } } });
+    await update(fixture, {
+      spec: { ...web(privileged, 'nginx:latest'), replicated: { replicas: 0 } },
+    });
     await assert.rejects(update(fixture, { spec: web(privileged, 'other') }), denied);
     await update(fixture, { spec: web({}) });
     const rollback = UpdateServiceRequestRollback.PREVIOUS;

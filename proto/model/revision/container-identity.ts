@@ -64,9 +64,12 @@ function containerSpecInputs(container: ContainerSpec): object {
   return { ...others, image: imageIdentity(image) };
 }
 
-/** Two tags with the same digest are the same image. */
+/**
+ * Two tags with the same digest are the same image. Docker's clients shorten the name and add the
+ * default tag with every update, even when they only scale.
+ */
 function imageIdentity(image: string): string {
-  if (!image.includes('@')) return image;
+  if (!image.includes('@')) return image.replace(/^docker\.io\/(library\/)?|:latest$/g, '');
   return parseImageReference(image).digest ?? image;
 }
 

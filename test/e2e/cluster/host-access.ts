@@ -39,6 +39,7 @@ export function hostAccess(): void {
     await waitFor('the reason', 30_000, async () =>
       /Pending.*policy/.test(await lab.mustDocker('m1', 'service', 'ps', '--no-trunc', 'near')),
     );
-    await lab.awaitRunning('m1', 'near', 2);
+    const states = (await lab.tasks('m1', 'near')).map(({ Status }) => Status.State);
+    assert.deepEqual(states.sort(), ['pending', 'running', 'running']);
   });
 }
