@@ -16,6 +16,11 @@ packages_needed() {
     perl:perl-base wireguard-go:wireguard-go
 }
 
+# Only for `docker build`. A node works without it.
+packages_build() {
+  printf '%s\n' buildah:buildah
+}
+
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
 packages_bench() {
   printf '%s\n' dockerd:docker.io dnsmasq:dnsmasq-base ethtool:ethtool \
@@ -45,6 +50,7 @@ require_commands() {
 # registry or Docker Engine may start to listen unasked.
 ensure_packages() { packages_needed | install_missing; }
 ensure_node_packages() { packages_node | install_missing; }
+ensure_build_packages() { packages_build | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
 
 install_missing() {

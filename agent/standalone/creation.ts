@@ -29,7 +29,10 @@ export function etcDirectory({ dataRoot }: CreationOptions, id: string): string 
 export function recordOf(
   id: string,
   name: string,
-  request: StandaloneRequest,
+  request: Pick<
+    StandaloneRequest,
+    'place' | 'access' | 'restart' | 'autoRemove' | 'stopGraceMs' | 'shown'
+  >,
   options: CreationOptions,
 ): StandaloneRecord {
   const { place, restart, autoRemove, stopGraceMs } = request;
@@ -57,7 +60,7 @@ export function recordOf(
 /** As in Docker: the short id by default, and the node's hostname in the node's own network. */
 function hostnameOf(
   id: string,
-  { place, access }: StandaloneRequest,
+  { place, access }: Pick<StandaloneRequest, 'place' | 'access'>,
   options: CreationOptions,
 ): string {
   if (access?.namespaces?.uts === 'host') {

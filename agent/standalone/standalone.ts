@@ -18,6 +18,7 @@ import { isKill, killContainer } from '../container/kill.ts';
 import type { ProcessStreams } from '../containerd/process.ts';
 import type { AttachOptions, ContainerInfo } from '../containerd/types.ts';
 import { type CreationOptions, createContainer, recordOf, requireImage } from './creation.ts';
+import { lendNetwork } from './lend-network.ts';
 import { containersMax, leaveGraceMsMax, offlineWaitMs } from './limits.ts';
 import { checkName, makeName, nameConflict } from './names.ts';
 import type { NodeNetworking } from './networking.ts';
@@ -29,6 +30,8 @@ import { ContainerReconciler, type ContainerReconcilerDeps, isAlive } from './re
 import { openRecords, type Records } from './records.ts';
 import {
   type ChangeableSettings,
+  type LentNetwork,
+  type NetworkSettings,
   needsSwarm,
   type StandaloneRecord,
   type StandaloneRequest,
@@ -187,6 +190,21 @@ export class Standalone {
       this.#startLoop(id);
       return id;
     });
+  }
+
+  /** Sets up the networks that a container with these settings would have, while `work` runs. */
+  async withNetwork<T>(
+    name: string,
+    wanted: NetworkSettings,
+    work: (network: LentNetwork) => Promise<T>,
+  ): Promise<T> {
+    const place = withBridges(wanted, this.#deps.bridges);
+    const id = Buffer.from(this.#deps.random.bytes(32)).toString('hex');
+    try {
+      return await work(await lendNetwork({ id, name, place }, this.#reconciler, this.#options));
+    } finally {
+      if (this.find(id) !== undefined) await this.#undo(id);
+    }
   }
 
   /** Reserves the name while `work` gives it to the container `id`. Chooses one if it is empty. */

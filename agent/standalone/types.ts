@@ -167,3 +167,11 @@ export interface ChangeableSettings
   extends Pick<StandaloneRecord, 'restart' | 'autoRemove' | 'shown'> {
   readonly resources: ResourceRequest;
 }
+
+/** The network of a container, for processes that the runtime does not start. */
+export interface LentNetwork {
+  /** Empty for the node's own namespace. */
+  readonly netnsPath: string;
+  /** The paths of /etc/hosts and the like on the node, by their path in a container. */
+  readonly files: Readonly<Record<string, string>>;
+}

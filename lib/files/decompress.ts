@@ -10,6 +10,14 @@ const magics: readonly (readonly [name: string, start: readonly number[]])[] = [
   ['bzip2', [0x42, 0x5a, 0x68]],
 ];
 
+export const tarHeaderBytes = 512;
+
+/** Tells a tar archive, also a compressed one, from a text by its first `tarHeaderBytes`. */
+export function isArchive(start: Buffer): boolean {
+  // A header is padded with zeros. Not even UTF-16 has four in a row.
+  return compressionOf(start) !== 'none' || start.includes(Buffer.alloc(4));
+}
+
 /** The name of the compression; `none` if the data are not compressed. */
 export function compressionOf(start: Uint8Array): string {
   const found = magics.find(([, magic]) => magic.every((byte, index) => start[index] === byte));

@@ -40,15 +40,33 @@ export interface PackSource {
  * Yields the file, or the directory with its content. `name` is its name in the archive; undefined
  * for its own. With an empty name, the paths in a directory begin with a slash. Errors: data_loss.
  */
-export async function* pack(
+export function pack(
   { directory, name: member, others = [] }: PackSource,
   name: string | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const rename = name === undefined || name === '.' ? [] : [renameOption(member === '.', name)];
-  const tar = runTar([...rename, ...options], signal, directory);
+  return packWith(rename, directory, [member, ...others], signal);
+}
+
+/** Yields exactly these paths, which are byte strings: directories come without their content. */
+export function packPaths(
+  directory: FileHandle,
+  paths: readonly string[],
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  return packWith(['--no-recursion'], directory, paths, signal);
+}
+
+async function* packWith(
+  more: readonly string[],
+  directory: FileHandle,
+  paths: readonly string[],
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const tar = runTar([...more, ...options], signal, directory);
   tar.stdin.on('error', () => undefined);
-  const members = [member, ...others].map((each) => `${each}\0`);
+  const members = paths.map((each) => `${each}\0`);
   tar.stdin.end(Buffer.from(members.join(''), 'latin1'));
   try {
     for await (const chunk of tar.stdout) yield chunk as Uint8Array;

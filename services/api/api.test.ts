@@ -99,14 +99,13 @@ describe('API server', () => {
     assert.equal(reply.status, 201, reply.text);
   });
 
-  test('upgrade: /session and /grpc → JSON 404; attach → the route’s answer', async () => {
+  test('upgrade: /grpc → JSON 404; attach → the route’s answer', async () => {
     const upgrade = (path: string): Promise<string> =>
       exchange(
         harness.socketPath,
         `POST ${path} HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n`,
       );
-    assert.match(await upgrade('/session'), /^HTTP\/1.1 404 [\s\S]*\{"message":"page not found"\}/);
-    assert.match(await upgrade('/v1.47/grpc'), /^HTTP\/1.1 404 /);
+    assert.match(await upgrade('/v1.47/grpc'), /^HTTP\/1.1 404 .*set DOCKER_BUILDKIT=0/s);
     assert.match(await upgrade('/containers/a/attach'), /^HTTP\/1.1 404 [\s\S]*container/);
   });
 
@@ -179,7 +178,6 @@ describe('API server', () => {
   test('unsupported routes: → 501 with an alternative', async () => {
     const cases: readonly [string, string, RegExp][] = [
       ['PUT', '/volumes/x', /cluster volumes are not available yet/],
-      ['POST', '/build', /images are not built here/],
     ];
     for (const [method, path, message] of cases) {
       const { status, text } = await harness.call(method, path);

@@ -20,6 +20,7 @@ import type { CallOptions, Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/store/types';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
+import type { Builds } from '#services/build/builds';
 import type { LocalRegistry } from '#services/registry/local-registry';
 
 /** State of a node's membership in a swarm, in Docker's terms. */
@@ -234,6 +235,7 @@ export interface Backend {
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;
   readonly imageTransfers: ImageTransfers;
+  readonly builds: Pick<Builds, 'build' | 'prune' | 'cacheUsage'>;
   readonly localRegistry: Pick<LocalRegistry, 'open'>;
   readonly standalone: StandaloneContainers;
   /** All containers of this node. */

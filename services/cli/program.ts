@@ -1,6 +1,7 @@
 /** The tree of commands: docker's verbs, and `init` and `join` as shortcuts. */
 import { type Command, Option } from 'commander';
 import { ShoalCommand } from './command.ts';
+import { buildCommand, builderCommand } from './commands/build/build.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { attachCommands } from './commands/container/attach.ts';
 import { copyCommands } from './commands/container/copy.ts';
@@ -65,6 +66,8 @@ export function makeProgram(version: string, env: Environment, context?: Context
   ];
   for (const command of ofContainers.flatMap((make) => make(shared))) program.addCommand(command);
   program.addCommand(imageCommand(shared));
+  program.addCommand(buildCommand(shared));
+  program.addCommand(builderCommand(shared));
   program.addCommand(volumeCommand(shared));
   program.addCommand(diskCommand(shared));
   for (const command of systemCommands(shared, version)) program.addCommand(command);

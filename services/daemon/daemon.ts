@@ -8,6 +8,7 @@ import { hostname } from 'node:os';
 import type { Bridges } from '#agent/bridge/bridges';
 import { NodeContainers } from '#agent/container/containers';
 import { ContainerdRuntime } from '#agent/containerd/containerd';
+import { nodePlatform } from '#agent/containerd/registry/platform';
 import { LocalNetworks } from '#agent/local/local-networks';
 import { openBridges } from '#agent/local/open-bridges';
 import { savedLocalBlock } from '#agent/local/saved-block';
@@ -30,6 +31,8 @@ import { stopGraceMs } from '#proto/model/spec-defaults';
 import { ApiServer } from '#services/api/api';
 import type { Backend, EngineInfo, NetworkAttachments, VolumeInfo } from '#services/api/backend';
 import { listeningSockets } from '#services/api/http/unix-table';
+import { Builds } from '../build/builds.ts';
+import { startProgram } from '../build/program.ts';
 import { IdentityFiles } from '../node/identity/files.ts';
 import { readKernelFile, readProcNet, readResolvConf } from '../node/kernel-files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
@@ -142,7 +145,8 @@ export class Daemon {
       bridges,
       localRegistry: this.#localRegistry,
     };
-    const backend = makeBackend(swarm, parts, machine, volumes, localNetworks);
+    const builds = openBuilds(this.#flags, parts);
+    const backend = makeBackend(swarm, parts, machine, volumes, localNetworks, builds);
     this.#api = new ApiServer(
       {
         ...sockets,
@@ -263,12 +267,23 @@ interface ContainerParts extends Pick<DaemonDeps, 'clock' | 'random' | 'log'> {
   readonly localRegistry: LocalRegistry;
 }
 
+function openBuilds(flags: Flags, parts: ContainerParts): Builds {
+  const { images, imageTransfers } = parts.runtime;
+  const builds = new Builds(
+    { ...flags, platform: nodePlatform(process.arch), cgroupRoot: '/sys/fs/cgroup' },
+    { ...parts, images, download: (url, signal) => imageTransfers.download(url, signal), startProgram },
+  );
+  void builds.sweep();
+  return builds;
+}
+
 function makeBackend(
   swarm: SwarmBackend,
   { runtime, standalone, bridges, localRegistry, clock, random, log }: ContainerParts,
   machine: EngineInfo,
   volumes: LocalVolumes,
   localNetworks: LocalNetworks,
+  builds: Builds,
 ): Backend {
   const tasks = (): readonly Task[] => swarm.node?.agent.tasks().map(({ task }) => task) ?? [];
   return {
@@ -289,6 +304,7 @@ function makeBackend(
     registries: runtime.registries,
     imageTransfers: runtime.imageTransfers,
     localRegistry,
+    builds,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),
       detach: (id) => attachmentsOf(swarm).detach(id),

@@ -69,6 +69,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'agent/standalone',
     'agent/volumes',
     'manager/store',
+    'services/build',
     'services/parse',
     'services/registry',
     'node',
@@ -91,6 +92,16 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'services/compose',
     'services/doctor',
     'services/parse',
+    'node',
+    'npm',
+  ],
+  'services/build': [
+    'lib',
+    'agent/container',
+    'agent/containerd',
+    'agent/standalone',
+    'agent/volumes',
+    'services/registry',
     'node',
     'npm',
   ],
@@ -136,6 +147,7 @@ const faces: Readonly<Record<string, RegExp>> = {
  * the code that puts a node together may import the rest of its sub-directories.
  */
 const publicFiles = new Set([
+  'agent/container/archive/unpack.ts',
   'agent/container/health/health.ts',
   'agent/container/health/prober.ts',
   'agent/container/mounts/etc-files.ts',

@@ -1,5 +1,6 @@
 /** All routes. Earlier ones win, so fixed paths must come before those with an id. */
 import type { Route } from '../http/router.ts';
+import { buildRoutes } from './build/build.ts';
 import { backupRoutes } from './cluster/backup.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
 import { logRoutes } from './cluster/logs.ts';
@@ -44,6 +45,7 @@ export function routeTable(deps: RouteDeps): readonly Route[] {
     ...volumeArchiveRoutes(deps),
     ...secretAndConfigRoutes(deps),
     ...imageRoutes(deps),
+    ...buildRoutes(deps),
     ...distributionRoutes(deps),
     ...containerRoutes(deps),
     ...containerArchiveRoutes(deps),

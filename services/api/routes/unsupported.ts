@@ -3,7 +3,6 @@
  * instead of a bare 404.
  */
 import { ShoalError } from '#lib/errors';
-import { HttpError } from '../http/http-error.ts';
 import type { Route, Verb } from '../http/router.ts';
 
 interface UnsupportedRoute {
@@ -14,12 +13,9 @@ interface UnsupportedRoute {
 
 const noClusterVolumes =
   'cluster volumes are not available yet: use volumes of the nodes or bind mounts';
-const noBuild =
-  'images are not built here: build them elsewhere, then "docker pull" or "docker load"';
 const noPlugins = 'plugins are not available: volumes and networks are built in';
 
 const unsupported: readonly UnsupportedRoute[] = [
-  { verb: 'POST', pattern: '/build', why: noBuild },
   { verb: 'PUT', pattern: '/volumes/{name}', why: noClusterVolumes },
   { verb: 'GET', pattern: '/plugins/privileges', why: noPlugins },
   { verb: 'POST', pattern: '/plugins/pull', why: noPlugins },
@@ -45,16 +41,6 @@ const pluginRoutes: readonly Route[] = [
   },
 }));
 
-/** Build tools try these first and fall back if they do not exist. */
-const buildToolRoutes: readonly Route[] = ['/session', '/grpc'].map((pattern) => ({
-  verb: 'POST',
-  pattern,
-  upgradable: true,
-  handle: () => {
-    throw new HttpError(404, 'page not found');
-  },
-}));
-
 export function unsupportedRoutes(): readonly Route[] {
   const routes = unsupported.map(({ why, ...route }) => ({
     ...route,
@@ -62,5 +48,5 @@ export function unsupportedRoutes(): readonly Route[] {
       throw new ShoalError('unimplemented', why);
     },
   }));
-  return [...routes, ...pluginRoutes, ...buildToolRoutes];
+  return [...routes, ...pluginRoutes];
 }

@@ -111,6 +111,11 @@ export class FakeBackend implements Backend {
   registrySettings = registrySettings();
   registries: Registries = silentRegistries;
   imageTransfers = new FakeImageTransfers();
+  builds: Backend['builds'] = {
+    build: () => reject('no builder'),
+    prune: async () => ({ ids: [], freedBytes: 0 }),
+    cacheUsage: async () => undefined,
+  };
   localRegistry: Backend['localRegistry'] = {
     open: async () => ({ address: '127.0.0.1:1', username: 'shoal', password: 'secret' }),
   };

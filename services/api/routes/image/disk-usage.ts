@@ -11,6 +11,7 @@ import { groupImages, imageSummaryJson, type NamedImage } from '../../convert/im
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
+import { cacheRecords } from '../build/cache.ts';
 import type { RouteDeps } from '../deps.ts';
 import { localNetworkIds } from '../network/local.ts';
 import { volumeBytes, volumeJson, volumeUsers } from '../node/volumes.ts';
@@ -102,7 +103,7 @@ async function usage({ backend, clock }: RouteDeps, request: ApiRequest): Promis
         UsageData: { Size: await volumeBytes(backend, volume), RefCount: usersOf(volume.name) },
       })),
     ),
-    BuildCache: [],
+    BuildCache: await cacheRecords(backend),
   });
 }
 

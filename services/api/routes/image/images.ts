@@ -53,12 +53,6 @@ export function imageRoutes(deps: RouteDeps): readonly Route[] {
   return [
     { verb: 'GET', pattern: '/images/json', handle: (request) => list(deps, request) },
     { verb: 'POST', pattern: '/images/prune', handle: (request) => prune(deps, request) },
-    // There is no build cache, but "docker system prune" calls this at its end.
-    {
-      verb: 'POST',
-      pattern: '/build/prune',
-      handle: () => json({ CachesDeleted: null, SpaceReclaimed: 0 }),
-    },
     { verb: 'POST', pattern: '/images/load', handle: (request) => load(deps, request) },
     {
       verb: 'POST',

@@ -62,3 +62,9 @@ export async function registryHeaders(
   };
   return { 'X-Registry-Auth': Buffer.from(JSON.stringify(credentials)).toString('base64url') };
 }
+
+/** For a build, which may pull from any registry. Leaves out logins in a credential store. */
+export async function allRegistryHeaders(context: Context): Promise<Record<string, string>> {
+  const { auths = {} } = await readConfig(context);
+  return { 'X-Registry-Config': Buffer.from(JSON.stringify(auths)).toString('base64url') };
+}

@@ -1,0 +1,108 @@
+/**
+ * `/build`: Docker's classic build API. An error before the first output is a plain HTTP error.
+ * Later errors are lines, because the status has been sent.
+ */
+import { PassThrough } from 'node:stream';
+import { explain, isShoalError } from '#lib/errors';
+import { abortable, deferred } from '#lib/signal';
+import { shortIdLength } from '#services/build/buildah/output';
+import type { BuildEvent, Report } from '#services/build/types';
+import { shortImageName } from '../../convert/image.ts';
+import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import { HttpError } from '../../http/http-error.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import type { RouteDeps } from '../deps.ts';
+import { emitImageEvent } from '../image/events.ts';
+import { withUpload } from '../upload.ts';
+import { pruneCache } from './cache.ts';
+import { buildRequestOf, classicAdvice } from './request.ts';
+
+/** A quiet build shows its output only if it fails, and then this much of the end. */
+const heldLengthMax = 256 * 1024;
+
+function lineOf(event: BuildEvent): string {
+  if (event.kind === 'pull') return jsonLine({ ...event.progress, progressDetail: {} });
+  return jsonLine({
+    stream: event.kind === 'stderr' ? `\x1b[91m${event.text}\x1b[0m` : event.text,
+  });
+}
+
+function failureLine(error: unknown): string {
+  const message = isShoalError(error) ? error.message : explain(error);
+  const code = isShoalError(error) ? error.details.exitCode : undefined;
+  const errorDetail = { ...(code === undefined ? {} : { code: Number(code) }), message };
+  return jsonLine({ errorDetail, error: message });
+}
+
+/** Returns the last lines of the answer. */
+function run(deps: RouteDeps, request: ApiRequest, report: Report): Promise<readonly string[]> {
+  return withUpload(request, async (upload) => {
+    const wanted = await buildRequestOf(request, upload);
+    const id = await deps.backend.builds.build(wanted, report, request.signal);
+    const names = wanted.tags.map(shortImageName);
+    for (const name of names) emitImageEvent(deps, 'tag', id, name);
+    if (request.flag('q')) return [jsonLine({ stream: `${id}\n` })];
+    const messages = [
+      { aux: { ID: id } },
+      { stream: `Successfully built ${id.replace('sha256:', '').slice(0, shortIdLength)}\n` },
+      ...names.map((name) => ({ stream: `Successfully tagged ${name}\n` })),
+    ];
+    return messages.map(jsonLine);
+  });
+}
+
+async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  // Each line is a chunk of its own: some clients parse a chunk as one message.
+  const lines = new PassThrough({ objectMode: true });
+  // A client that goes away destroys the stream, and the signal ends the build.
+  lines.on('error', () => undefined);
+  const started = deferred<void>();
+  const isQuiet = request.flag('q');
+  let held = '';
+  const done = run(deps, request, async (event) => {
+    started.resolve();
+    if (isQuiet) {
+      if (event.kind !== 'pull') held = (held + event.text).slice(-heldLengthMax);
+      return;
+    }
+    const written = new Promise((resolve) => lines.write(lineOf(event), resolve));
+    await abortable(written, request.signal).catch(() => undefined);
+  });
+  await Promise.race([started.promise, done]);
+  void done
+    .catch((error: unknown) => [...(held ? [jsonLine({ stream: held })] : []), failureLine(error)])
+    .then((last) => {
+      for (const line of last) lines.write(line);
+      lines.end();
+    });
+  return stream(lines);
+}
+
+/**
+ * Libraries that ask for BuildKit open a session first, but send the context with the build as
+ * usual. The session stays idle until they close it.
+ */
+function session(): Answer {
+  return {
+    kind: 'connection',
+    contentType: 'application/octet-stream',
+    serve: async ({ input }) => {
+      for await (const _chunk of input);
+    },
+  };
+}
+
+/** buildx tries this first, and then runs BuildKit in a container. */
+function refuseBuildKit(): never {
+  throw new HttpError(404, `this node has no BuildKit: ${classicAdvice}`);
+}
+
+export function buildRoutes(deps: RouteDeps): readonly Route[] {
+  return [
+    { verb: 'POST', pattern: '/build', handle: (request) => build(deps, request) },
+    { verb: 'POST', pattern: '/build/prune', handle: (request) => pruneCache(deps, request) },
+    { verb: 'POST', pattern: '/session', upgradable: true, handle: session },
+    { verb: 'POST', pattern: '/grpc', upgradable: true, handle: refuseBuildKit },
+  ];
+}

@@ -1,0 +1,81 @@
+/** The command line of `buildah build`. */
+import { platformText } from '#agent/containerd/registry/platform';
+import type { LentNetwork } from '#agent/standalone/types';
+import type { BuildRequest, StepLimits } from '../types.ts';
+
+/** Where the parts of one build are on the node. */
+export interface BuildPlaces {
+  readonly context: string;
+  readonly dockerfile: string;
+  readonly runtimeState: string;
+  readonly cgroup: string;
+  /** Files by the id of their secret. */
+  readonly secrets: ReadonlyMap<string, string>;
+  /** Undefined if no step runs a command. */
+  readonly network: LentNetwork | undefined;
+}
+
+const always = [
+  // The OCI format has no HEALTHCHECK, SHELL and ONBUILD.
+  '--format=docker',
+  '--isolation=oci',
+  '--runtime=runc',
+  '--pull=never',
+  '--force-rm',
+  '--identity-label=false',
+  '--skip-unused-stages=false',
+  // The client has applied .dockerignore.
+  '--ignorefile=/dev/null',
+  // Steps get the proxies in the client's build arguments, not the daemon's.
+  '--http-proxy=false',
+  // Docker's default set has these, too.
+  '--cap-add=AUDIT_WRITE,MKNOD,NET_RAW,SYS_CHROOT',
+];
+
+function limitArguments(limits: StepLimits): readonly string[] {
+  const values = {
+    memory: limits.memoryBytes,
+    'memory-swap': limits.memorySwapBytes,
+    'cpu-shares': limits.cpuShares,
+    'cpu-period': limits.cpuPeriodUs,
+    'cpu-quota': limits.cpuQuotaUs,
+    'cpuset-cpus': limits.cpusetCpus,
+    'cpuset-mems': limits.cpusetMems,
+    'shm-size': limits.shmBytes,
+  };
+  return [
+    ...Object.entries(values).flatMap(([name, value]) => (value ? `--${name}=${value}` : [])),
+    ...limits.ulimits.map(({ name, soft, hard }) => `--ulimit=${name}=${soft}:${hard}`),
+  ];
+}
+
+function networkArguments(network: LentNetwork | undefined): readonly string[] {
+  if (network === undefined) return ['--network=none'];
+  return [
+    `--network=${network.netnsPath || 'host'}`,
+    '--no-hosts',
+    '--dns=none',
+    ...['/etc/hosts', '/etc/resolv.conf'].map((path) => `--volume=${network.files[path]}:${path}`),
+  ];
+}
+
+export function buildArguments(
+  request: Pick<BuildRequest, 'args' | 'platform' | 'usesCache' | 'squashes' | 'limits'>,
+  places: BuildPlaces,
+): readonly string[] {
+  return [
+    'build',
+    ...always,
+    `--layers=${!request.squashes}`,
+    `--no-cache=${!request.usesCache}`,
+    ...(request.platform === undefined ? [] : [`--platform=${platformText(request.platform)}`]),
+    ...[...request.args].map(([name, value]) => `--build-arg=${name}=${value}`),
+    ...[...places.secrets].map(([id, path]) => `--secret=id=${id},src=${path}`),
+    ...limitArguments(request.limits),
+    ...networkArguments(places.network),
+    `--cgroup-parent=${places.cgroup}`,
+    `--runtime-flag=root=${places.runtimeState}`,
+    `--file=${places.dockerfile}`,
+    places.context,
+  ];
+}

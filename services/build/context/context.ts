@@ -1,0 +1,133 @@
+/** The files of one build. No name or link in them leads to other files of the node. */
+import { createHash, type Hash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import {
+  type FileHandle,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  readlink,
+  rm,
+} from 'node:fs/promises';
+import { join, normalize } from 'node:path';
+import { unpack } from '#agent/container/archive/unpack';
+import { ShoalError } from '#lib/errors';
+import { type IgnoreRules, ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
+import { entryPath, FileError, fromBytes, type Place, toBytes, walk } from '#lib/files/walk';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { decodeText } from '#lib/text/text-file';
+import { instructionsBytesMax } from '../dockerfile/parse.ts';
+
+const defaultNames = ['Dockerfile', 'dockerfile'];
+
+export class BuildContext {
+  readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  async unpack(archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    await mkdir(this.path);
+    await this.withRoot((directory) => {
+      const root = { directory, mountPaths: [], close: () => Promise.resolve() };
+      // With the client's owners, the cache would differ from user to user.
+      const options = { target: '/', keepsKinds: false, owner: { uid: 0, gid: 0 } };
+      return unpack(root, archive, options, signal);
+    });
+  }
+
+  /**
+   * Reads the Dockerfile. Clients send it and .dockerignore even if they are ignored; then both are
+   * removed here, so that no COPY finds them.
+   */
+  async takeDockerfile(wanted: string): Promise<string> {
+    for (const name of wanted === '' || wanted === 'Dockerfile' ? defaultNames : [wanted]) {
+      const text = await this.#readText(name);
+      if (text === undefined) continue;
+      const rules = await this.ignoreRules();
+      for (const path of [normalize(name), ignoreFileName].filter(rules.ignores)) {
+        await this.#at(path, false, (place) => rm(entryPath(place.directory, place.name)));
+      }
+      return text;
+    }
+    const message = `Cannot locate specified Dockerfile: ${wanted || 'Dockerfile'}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+
+  async ignoreRules(): Promise<IgnoreRules> {
+    return parseIgnoreFile((await this.#readText(ignoreFileName)) ?? '');
+  }
+
+  /** A directory of this context as a context; undefined if there is none. */
+  below(path: string): Promise<BuildContext | undefined> {
+    return this.#at(`${path}/`, true, async (place) => {
+      return new BuildContext(join(this.path, fromBytes(place.path)));
+    });
+  }
+
+  /** A digest of the names, modes and contents at a path; undefined if it does not exist. */
+  digest(path: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#at(path, true, async (place) => {
+      const hash = createHash('sha256');
+      await hashTree(hash, join(toBytes(this.path), place.path), signal);
+      return hash.digest('hex');
+    });
+  }
+
+  async withRoot<T>(work: (directory: FileHandle) => Promise<T>): Promise<T> {
+    const directory = await open(this.path);
+    try {
+      return await work(directory);
+    } finally {
+      await directory.close();
+    }
+  }
+
+  #readText(path: string): Promise<string | undefined> {
+    return this.#at(path, true, async ({ directory, name, stats }) => {
+      if (stats?.isFile() !== true || stats.size > instructionsBytesMax) {
+        const message = `${path} must be a file of at most ${instructionsBytesMax} bytes`;
+        throw new ShoalError('invalid_argument', message);
+      }
+      return decodeText(await readFile(entryPath(directory, name)), path);
+    });
+  }
+
+  /** Undefined if the path does not exist. */
+  #at<T>(
+    path: string,
+    followsLast: boolean,
+    work: (place: Place) => Promise<T>,
+  ): Promise<T | undefined> {
+    return this.withRoot(async (root) => {
+      let place: Place | undefined;
+      try {
+        place = await walk(root, toBytes(path), followsLast);
+        return place.stats === undefined ? undefined : await work(place);
+      } catch (error) {
+        if (error instanceof FileError) return undefined;
+        throw error;
+      } finally {
+        await place?.close();
+      }
+    });
+  }
+}
+
+/** `path` is a byte string. */
+async function hashTree(hash: Hash, path: string, signal: AbortSignal): Promise<void> {
+  const bytes = Buffer.from(path, 'latin1');
+  const stats = await lstat(bytes);
+  const names = stats.isDirectory() ? (await readdir(bytes, 'latin1')).sort() : [];
+  hash.update(JSON.stringify([stats.mode, stats.isDirectory() ? names : stats.size]));
+  for (const name of names) await hashTree(hash, join(path, name), signal);
+  if (stats.isSymbolicLink()) hash.update(await readlink(bytes, 'buffer'));
+  if (!stats.isFile()) return;
+  for await (const chunk of createReadStream(bytes, { signal })) {
+    hash.update(chunk);
+    countSpentBuffer(chunk);
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * Runs the programs of a build in PID and mount namespaces of their own. When such a program is
+ * killed, or the daemon dies, the kernel ends all its processes and drops all its mounts.
+ */
+import { spawn } from 'node:child_process';
+import { text } from 'node:stream/consumers';
+import { ShoalError } from '#lib/errors';
+import { ignoreRejection } from '#lib/signal';
+
+export interface Program {
+  readonly name: string;
+  readonly stdout: AsyncIterable<string>;
+  readonly stderr: AsyncIterable<string>;
+  /** The exit code, once both outputs are read. Rejects with the reason of the signal. */
+  readonly ended: Promise<number>;
+}
+
+/** `env` is added to the daemon's environment. */
+export type StartProgram = (
+  command: readonly string[],
+  env: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+) => Program;
+
+const notInstalled = 127;
+const killed = 137;
+
+/** All three programs are part of util-linux. */
+const wrappers = [
+  ['setpriv', '--pdeathsig=KILL'],
+  // The daemon is protected when memory runs out; a build must not inherit that.
+  ['choom', '--adjust=0', '--'],
+  ['unshare', '--pid', '--kill-child', '--mount-proc', '--propagation=slave'],
+].flat();
+
+export const startProgram: StartProgram = (command, env, signal) => {
+  signal.throwIfAborted();
+  const [file = '', ...args] = [...wrappers, ...command];
+  const child = spawn(file, args, {
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const kill = (): void => void child.kill('SIGKILL');
+  signal.addEventListener('abort', kill, { once: true });
+  const exit = new Promise<number>((resolve, reject) => {
+    child.on('error', (cause) =>
+      reject(new ShoalError('unavailable', `${file} cannot be run: ${cause.message}`)),
+    );
+    child.on('close', (code) => (signal.aborted ? reject(signal.reason) : resolve(code ?? killed)));
+  });
+  return {
+    name: command[0] ?? '',
+    stdout: child.stdout.setEncoding('utf8'),
+    stderr: child.stderr.setEncoding('utf8'),
+    ended: ignoreRejection(exit.finally(() => signal.removeEventListener('abort', kill))),
+  };
+};
+
+/** Errors: unimplemented if the program is not installed; failed_precondition with its message. */
+export async function outputOf({ name, stdout, stderr, ended }: Program): Promise<string> {
+  const [output, errors, code] = await Promise.all([text(stdout), text(stderr), ended]);
+  if (code === 0) return output;
+  if (code === notInstalled) {
+    const advice = `install it with "apt-get install ${name}" and build again`;
+    throw new ShoalError('unimplemented', `this node needs ${name} for the build: ${advice}`);
+  }
+  throw new ShoalError('failed_precondition', `${name}: ${errors.trim() || `exit code ${code}`}`);
+}

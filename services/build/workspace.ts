@@ -1,0 +1,79 @@
+/** What one build has on the node besides the cache: two directories and a cgroup. */
+import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { removeTrees } from '#agent/volumes/remove-tree';
+import { type Clock, sleep } from '#lib/clock';
+import { codeOf } from '#lib/files/walk';
+
+export interface WorkspaceRoots {
+  readonly disk: string;
+  /** On a tmpfs. */
+  readonly memory: string;
+  /** Where the cgroups are mounted. */
+  readonly cgroups: string;
+}
+
+/** The processes of a killed build leave their cgroup a moment later. */
+const busyPauseMs = 50;
+const busyAttemptsMax = 100;
+
+/** The names in a directory; none if it does not exist. */
+export async function namesIn(directory: string): Promise<readonly string[]> {
+  try {
+    return await readdir(directory);
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return [];
+    throw error;
+  }
+}
+
+export class Workspace {
+  readonly id: string;
+  readonly disk: string;
+  readonly memory: string;
+  readonly #cgroups: string;
+
+  constructor(roots: WorkspaceRoots, id: string) {
+    this.id = id;
+    this.disk = join(roots.disk, id);
+    this.memory = join(roots.memory, id);
+    this.#cgroups = roots.cgroups;
+  }
+
+  async create(): Promise<void> {
+    for (const path of [this.disk, this.memory]) {
+      await mkdir(path, { recursive: true, mode: 0o700 });
+    }
+  }
+
+  /** Writes a file that only root can read, and returns its path. */
+  async write(name: string, data: string | Uint8Array): Promise<string> {
+    const path = join(this.memory, name);
+    await writeFile(path, data, { mode: 0o600 });
+    return path;
+  }
+
+  /** Names the cgroup of the steps. runc creates it, and removes it unless it is killed. */
+  async reserveCgroup(parent: string): Promise<string> {
+    const cgroup = join('/', parent, `build-${this.id}`);
+    await this.write('cgroup', cgroup);
+    return cgroup;
+  }
+
+  /** Idempotent. Also works on what a crashed daemon has left. */
+  async remove(clock: Clock): Promise<void> {
+    const cgroup = await readFile(join(this.memory, 'cgroup'), 'utf8').catch(() => '');
+    // Version 1 has a hierarchy for each controller.
+    for (const hierarchy of cgroup === '' ? [] : ['', ...(await namesIn(this.#cgroups))]) {
+      await removeCgroup(join(this.#cgroups, hierarchy, cgroup), clock);
+    }
+    await removeTrees([this.memory, this.disk]);
+  }
+}
+
+async function removeCgroup(path: string, clock: Clock): Promise<void> {
+  for (let attempt = 0; attempt < busyAttemptsMax; attempt++) {
+    if ((await rmdir(path).catch(codeOf)) !== 'EBUSY') return;
+    await sleep(clock, busyPauseMs);
+  }
+}

@@ -1,0 +1,161 @@
+/** `shoal build` and `shoal builder`. */
+import { rm, writeFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
+import type { Command } from 'commander';
+import { envEntry } from '#services/parse/env-file';
+import { parseBytes, parsePairs } from '#services/parse/units';
+import { filtersParameter, linesOf } from '../../client.ts';
+import { collect } from '../../collect.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { humanSize } from '../../output/human.ts';
+import { confirms } from '../confirm.ts';
+import { allRegistryHeaders } from '../stack/registry-auth.ts';
+import { type BuildSource, buildSource, readSecret } from './sources.ts';
+
+interface BuildFlags {
+  readonly tag: readonly string[];
+  readonly buildArg: readonly string[];
+  readonly label: readonly string[];
+  readonly secret: readonly string[];
+  readonly addHost: readonly string[];
+  readonly file?: string;
+  readonly target?: string;
+  readonly platform?: string;
+  readonly network?: string;
+  readonly iidfile?: string;
+  readonly memory?: string;
+  readonly shmSize?: string;
+  readonly cache: boolean;
+  readonly pull?: boolean;
+  readonly quiet?: boolean;
+}
+
+interface PruneFlags {
+  readonly force?: boolean;
+  readonly filter: readonly string[];
+  readonly keepStorage?: string;
+}
+
+interface MessageJson {
+  readonly stream?: string;
+  readonly status?: string;
+  readonly id?: string;
+  readonly error?: string;
+  readonly aux?: { readonly ID: string };
+}
+
+const red = '\x1b[91m';
+const plain = '\x1b[0m';
+
+function bytesParameter(size: string | undefined): string {
+  return size === undefined ? '' : String(parseBytes(size));
+}
+
+function queryOf(context: Context, source: BuildSource, flags: BuildFlags): URLSearchParams {
+  const args = flags.buildArg.map((text) => envEntry(text, context.variable));
+  const query = new URLSearchParams({
+    dockerfile: source.dockerfile ?? '',
+    remote: source.remote ?? '',
+    target: flags.target ?? '',
+    platform: flags.platform ?? '',
+    networkmode: flags.network ?? '',
+    buildargs: JSON.stringify(parsePairs(args.filter((text) => text.includes('=')))),
+    labels: JSON.stringify(parsePairs(flags.label)),
+    memory: bytesParameter(flags.memory),
+    shmsize: bytesParameter(flags.shmSize),
+    nocache: String(!flags.cache),
+    pull: String(flags.pull === true),
+    q: String(flags.quiet === true),
+  });
+  for (const tag of flags.tag) query.append('t', tag);
+  for (const host of flags.addHost) query.append('extrahosts', host);
+  return query;
+}
+
+/** Prints the output and returns the id of the image. */
+async function follow(context: Context, answer: IncomingMessage, quiet: boolean): Promise<string> {
+  let imageId = '';
+  for await (const line of linesOf(answer)) {
+    const { stream = '', status, id, error, aux }: MessageJson = JSON.parse(line);
+    if (error !== undefined) throw new Error(error);
+    if (aux !== undefined) imageId = aux.ID;
+    else if (quiet && stream.startsWith('sha256:')) imageId = stream.trim();
+    else if (quiet) context.note(stream);
+    else if (status !== undefined) context.print(`${id ? `${id}: ` : ''}${status}\n`);
+    else if (stream.startsWith(red)) context.note(stream.slice(red.length, -plain.length));
+    else context.print(stream);
+  }
+  if (imageId === '') throw new Error('the daemon stopped before the end of the build');
+  return imageId;
+}
+
+async function build(context: Context, path: string, flags: BuildFlags): Promise<void> {
+  // A script must not find the id of an earlier build after a failure.
+  if (flags.iidfile !== undefined) await rm(flags.iidfile, { force: true });
+  const secrets = await Promise.all(flags.secret.map((text) => readSecret(context, text)));
+  const source = await buildSource(context, path, flags.file);
+  const preamble = Buffer.from(
+    JSON.stringify({ Secrets: Object.fromEntries(secrets), Dockerfile: source.instructions }),
+  );
+  const query = queryOf(context, source, flags);
+  query.set('preamble', String(preamble.length));
+  async function* body(): AsyncGenerator<Uint8Array> {
+    yield preamble;
+    yield* source.archive;
+  }
+  const headers = await allRegistryHeaders(context);
+  const answer = await context
+    .client()
+    .open('POST', `/build?${query}`, { headers, stream: body() });
+  const id = await follow(context, answer, flags.quiet === true);
+  if (flags.quiet === true) context.print(`${id}\n`);
+  if (flags.iidfile !== undefined) await writeFile(flags.iidfile, id);
+}
+
+async function prune(context: Context, flags: PruneFlags): Promise<void> {
+  const query = {
+    filters: filtersParameter(flags.filter),
+    'keep-storage': bytesParameter(flags.keepStorage),
+  };
+  if (!flags.force && !(await confirms(context, 'This will remove the build cache.'))) return;
+  const pruned = await context.client().post<{ SpaceReclaimed: number }>('/build/prune', { query });
+  context.print(`Total reclaimed space: ${humanSize(pruned.SpaceReclaimed)}\n`);
+}
+
+export function buildCommand(context: Context): Command {
+  return new ShoalCommand('build')
+    .description('Build an image from a Dockerfile')
+    .argument('<context>', 'A directory, a URL, or - for STDIN')
+    .option('--add-host <host:ip>', 'Add a line to /etc/hosts of RUN steps', collect, [])
+    .option('--build-arg <name=value>', 'Set a build argument', collect, [])
+    .option('-f, --file <path>', 'The Dockerfile, or - for STDIN (default: CONTEXT/Dockerfile)')
+    .option('--iidfile <path>', 'Write the image ID to the file')
+    .option('--label <key=value>', 'Set a label on the image', collect, [])
+    .option('-m, --memory <bytes>', 'Memory limit of RUN steps')
+    .option('--network <network>', 'Network of RUN steps: a name, "host" or "none"')
+    .option('--no-cache', 'Run every step again')
+    .option('--platform <os/arch>', 'Build for this platform')
+    .option('--pull', 'Pull base images even if the node has them')
+    .option('-q, --quiet', 'Only print the image ID')
+    .option('--secret <secret>', 'Secret for RUN steps: id=NAME,src=FILE or ,env=VAR', collect, [])
+    .option('--shm-size <bytes>', 'Size of /dev/shm in RUN steps')
+    .option('-t, --tag <name[:tag]>', 'Name the image', collect, [])
+    .option('--target <stage>', 'Build this stage instead of the last one')
+    .examples('shoal build -t app:1 .', 'shoal build --secret id=npmrc,src=.npmrc -t app:1 .')
+    .action((path: string, flags: BuildFlags) => build(context, path, flags));
+}
+
+export function builderCommand(context: Context): Command {
+  const builder = new ShoalCommand('builder').description('Manage the build cache of this node');
+  builder
+    .command('prune')
+    .description('Remove the build cache')
+    .option('-a, --all', 'No effect: images do not depend on the cache')
+    .option('--filter <filter>', 'Only remove older results (until=24h)', collect, [])
+    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('--keep-storage <bytes>', 'Stop when the cache is this small')
+    .examples('shoal builder prune --filter until=168h')
+    .action((flags: PruneFlags) => prune(context, flags));
+  return builder;
+}

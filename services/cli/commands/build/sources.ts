@@ -1,0 +1,105 @@
+/** What `shoal build` sends: the secrets, and the context as a tar archive. */
+import { open, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { isArchive, tarHeaderBytes } from '#lib/files/decompress';
+import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerignore';
+import { packPaths } from '#lib/files/pack';
+import { codeOf } from '#lib/files/walk';
+import { decodeText, readTextFile } from '#lib/text/text-file';
+import { parsePairs } from '#services/parse/units';
+import type { Context } from '../../context.ts';
+
+export interface BuildSource {
+  readonly archive: AsyncIterable<Uint8Array> | readonly Uint8Array[];
+  /** The path of the Dockerfile in the archive or the remote context. */
+  readonly dockerfile?: string | undefined;
+  /** The Dockerfile itself. */
+  readonly instructions?: string;
+  readonly remote?: string;
+}
+
+/** The text of the first file that exists. */
+async function readFirst(paths: readonly string[]): Promise<string | undefined> {
+  for (const path of paths) {
+    try {
+      return await readTextFile(path);
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') throw error;
+    }
+  }
+  return undefined;
+}
+
+async function* packDirectory(path: string, paths: readonly string[]): AsyncGenerator<Uint8Array> {
+  const directory = await open(path);
+  try {
+    yield* packPaths(directory, paths, new AbortController().signal);
+  } finally {
+    await directory.close();
+  }
+}
+
+async function fromDirectory(context: Context, path: string, file?: string): Promise<BuildSource> {
+  if (!(await stat(path).catch(() => undefined))?.isDirectory()) {
+    throw new Error(`the build context ${path} is not a directory`);
+  }
+  const files = file === undefined ? [join(path, 'Dockerfile'), join(path, 'dockerfile')] : [file];
+  const instructions =
+    file === '-' ? decodeText(await buffer(context.input()), 'the input') : await readFirst(files);
+  if (instructions === undefined) {
+    throw new Error(`${files[0]} does not exist: name the Dockerfile with --file`);
+  }
+  const patterns = await readFirst([`${files[0]}${ignoreFileName}`, join(path, ignoreFileName)]);
+  const paths = await keptPaths(path, parseIgnoreFile(patterns ?? ''));
+  return { archive: packDirectory(path, paths), instructions };
+}
+
+/** The input is an archive, or a Dockerfile without a context. */
+async function fromInput(input: Readable, dockerfile?: string): Promise<BuildSource> {
+  let start = Buffer.alloc(0);
+  for await (const chunk of input.iterator({ destroyOnReturn: false })) {
+    start = Buffer.concat([start, Buffer.from(chunk)]);
+    if (start.length >= tarHeaderBytes) break;
+  }
+  async function* whole(): AsyncGenerator<Uint8Array> {
+    yield start;
+    if (!input.readableEnded) yield* input;
+  }
+  if (isArchive(start)) return { archive: whole(), dockerfile };
+  if (dockerfile !== undefined) throw new Error('the input is a Dockerfile: leave out --file');
+  return { archive: [], instructions: decodeText(await buffer(whole()), 'the input') };
+}
+
+export async function buildSource(
+  context: Context,
+  path: string,
+  file: string | undefined,
+): Promise<BuildSource> {
+  const isRemote = /^((https?|git|ssh):\/\/|git@)/.test(path);
+  if (!isRemote && path !== '-') return fromDirectory(context, path, file);
+  if (file === '-') throw new Error('--file - needs a directory as the context');
+  if (isRemote) return { archive: [], remote: path, dockerfile: file };
+  return fromInput(context.input(), file);
+}
+
+/** Reads `id=NAME[,src=FILE|,env=VARIABLE]`. Returns the id and the value in base64. */
+export async function readSecret(context: Context, text: string): Promise<[string, string]> {
+  const { id, type = '', src, source = src, env, ...unknown } = parsePairs(text.split(','));
+  if (!id || Object.keys(unknown).length > 0 || !['', 'file', 'env'].includes(type)) {
+    throw new Error(`invalid --secret "${text}": want id=NAME,src=FILE or id=NAME,env=VARIABLE`);
+  }
+  const name = env ?? source ?? id;
+  const value = context.variable(name);
+  const isBare = type === '' && source === undefined;
+  if (env !== undefined || type === 'env' || (isBare && value !== undefined)) {
+    if (value === undefined) throw new Error(`secret ${id}: the variable ${name} is not set`);
+    return [id, Buffer.from(value).toString('base64')];
+  }
+  try {
+    return [id, await readFile(name, 'base64')];
+  } catch (error) {
+    throw new Error(`secret ${id}: cannot read ${name}: ${codeOf(error)}`);
+  }
+}
