@@ -16,9 +16,9 @@ packages_needed() {
     perl:perl-base wireguard-go:wireguard-go
 }
 
-# Only for `docker build`. A node works without it.
+# Only for builds: buildx starts its container with --init. A node works without them.
 packages_build() {
-  printf '%s\n' buildah:buildah
+  printf '%s\n' buildah:buildah tini-static:tini
 }
 
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.

@@ -271,7 +271,7 @@ function openBuilds(flags: Flags, parts: ContainerParts): Builds {
   const { images, imageTransfers } = parts.runtime;
   const builds = new Builds(
     { ...flags, platform: nodePlatform(process.arch), cgroupRoot: '/sys/fs/cgroup' },
-    { ...parts, images, download: (url, signal) => imageTransfers.download(url, signal), startProgram },
+    { ...parts, images, download: imageTransfers.download, startProgram },
   );
   void builds.sweep();
   return builds;

@@ -15,7 +15,7 @@ const stepFailure = /Error: (building at STEP ".*?"|parsing main Dockerfile: \S+
 const unusedLine = /^\[Warning\] one or more build args were not consumed: \[(.*)\]/;
 /** What buildah says about its own storage and processes. */
 const noise =
-  /^(Getting image source signatures|Copying (blob|config) |Writing manifest to image|Storing signatures|time="[^"]+" level=)/;
+  /^(Getting image source signatures|Copying (blob|config) |Writing manifest to image|Storing signatures|time="[^"]+" level=\w+ msg="(did not get container|missing \\"\w+\\" build argument))/;
 
 /** Yields the lines of each chunk, with their line feeds. A carriage return ends a line, too. */
 export async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<readonly string[]> {

@@ -39,6 +39,24 @@ export function lineError({ line }: Instruction, problem: string): ShoalError {
   return new ShoalError('invalid_argument', `dockerfile parse error on line ${line}: ${problem}`);
 }
 
+/**
+ * The library takes `echo "a <<b"` for a here-document and the rest of the file for its content. So
+ * this hides each `<<` that no line ends behind a zero byte, which text does not contain.
+ */
+function mask(text: string): string {
+  const lines = text.split(/\r\n?|\n/);
+  const ends = new Set(lines.map((line) => line.trim()));
+  return lines
+    .join('\n')
+    .replaceAll(/<<(?=-?["']?([\w.-]*))/g, (all, name: string) =>
+      name && ends.has(name) ? all : '\0',
+    );
+}
+
+function unmask(text: string): string {
+  return text.replaceAll('\0', '<<');
+}
+
 function instructionOf(parsed: Parsed): Instruction {
   const keyword = parsed.getKeyword();
   const flags = 'getFlags' in parsed ? (parsed as ModifiableInstruction).getFlags() : [];
@@ -46,8 +64,8 @@ function instructionOf(parsed: Parsed): Instruction {
   return {
     keyword,
     line: parsed.getRange().start.line + 1,
-    source: parsed.getTextContent(),
-    title: [keyword, ...flags, parsed.getArgumentsContent() ?? ''].join(' ').trim(),
+    source: unmask(parsed.getTextContent()),
+    title: [keyword, ...flags, unmask(parsed.getArgumentsContent() ?? '')].join(' ').trim(),
     flags: flags.map((flag) => flag.toString()),
     words: parsed.getArguments().map((word) => word.getValue()),
     declared: properties.map((each) => [each.getName(), each.getValue() ?? undefined]),
@@ -75,7 +93,7 @@ export async function parseDockerfile(text: string): Promise<Dockerfile> {
   }
   // Loaded with the first build, to save memory on nodes that never build.
   const { DockerfileParser, Keyword } = await import('dockerfile-ast');
-  const parsed = DockerfileParser.parse(text.replaceAll(/\r\n?/g, '\n'));
+  const parsed = DockerfileParser.parse(mask(text));
   const globals: Instruction[] = [];
   const stages: Stage[] = [];
   for (const instruction of parsed.getInstructions().map(instructionOf)) {

@@ -1,5 +1,6 @@
 /** All tests that need three managers and a worker, in one lab. */
 import { after, before, describe } from 'node:test';
+import { builds } from '../build/builds.ts';
 import { otherAddresses } from '../membership/address.ts';
 import { networkConnect } from '../network/connect.ts';
 import { dockerRun } from '../network/run.ts';
@@ -23,6 +24,7 @@ describe('three managers and a worker', () => {
   describe('terminals', terminals);
   describe('inside containers', insideContainers);
   describe('volumes', volumes);
+  describe('builds', builds);
   describe('another address', otherAddresses);
   // Last, because it demotes a manager.
   describe('limits of trust', limitsOfTrust);

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { text } from 'node:stream/consumers';
+import { after, before, describe, test } from 'node:test';
+import { ShoalError } from '#lib/errors';
+import { FakeClock } from '#lib/testing/fake-clock';
+import type { BuildRequest } from '#services/build/types';
+import { type CallInit, Harness } from '../../testing/harness.ts';
+
+const id = `sha256:${'ab'.repeat(32)}`;
+let harness: Harness;
+let seen: BuildRequest;
+let archive = '';
+
+before(async () => {
+  harness = await Harness.start(new FakeClock(), 'worker');
+  harness.backend.builds.build = async (request, report) => {
+    seen = request;
+    archive = await text(request.archive);
+    await report({ kind: 'stdout', text: 'step\n' });
+    if (request.target === '') return id;
+    throw new ShoalError('failed_precondition', 'failed', { details: { exitCode: '2' } });
+  };
+});
+after(() => harness.stop());
+
+async function build(query: string, init: CallInit = {}): Promise<readonly unknown[]> {
+  const reply = await harness.call('POST', `/build?${encodeURI(query)}`, init);
+  return reply.text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+}
+
+describe('POST /build', () => {
+  test('success → the output, the id and the tags', async () => {
+    assert.deepEqual(await build('t=app&t=app:latest&buildargs={"A":"1","B":null}'), [
+      { stream: 'step\n' },
+      { aux: { ID: id } },
+      { stream: 'Successfully built abababababab\n' },
+      { stream: 'Successfully tagged app:latest\n' },
+    ]);
+    assert.deepEqual([...seen.args], [['A', '1']]);
+  });
+
+  test('quiet → only the id, but the output after a failure', async () => {
+    assert.deepEqual(await build('q=1'), [{ stream: `${id}\n` }]);
+    assert.deepEqual(await build('q=1&target=x'), [
+      { stream: 'step\n' },
+      { errorDetail: { code: 2, message: 'failed' }, error: 'failed' },
+    ]);
+  });
+
+  test('secrets and logins → reach the build, apart from the archive', async () => {
+    const key = Buffer.alloc(100_000, 7);
+    const preamble = JSON.stringify({ Secrets: { key: key.toString('base64') } });
+    const logins = JSON.stringify({ 'https://index.docker.io/v1/': { username: 'ann' } });
+    const headers = { 'x-registry-config': Buffer.from(logins).toString('base64url') };
+    await build(`preamble=${preamble.length}`, { raw: `${preamble}tar`, headers });
+    assert.ok(key.equals(seen.secrets.get('key') ?? Buffer.alloc(0)));
+    assert.deepEqual([archive, seen.credentials.get('docker.io')?.username], ['tar', 'ann']);
+  });
+
+  test('invalid parameters → 400', async () => {
+    const queries = [
+      't=UPPER',
+      'labels=[',
+      'platform=x',
+      'memory=-1',
+      'extrahosts=a',
+      'preamble=-1',
+    ];
+    for (const query of queries) {
+      assert.equal((await harness.call('POST', `/build?${query}`)).status, 400, query);
+    }
+  });
+});

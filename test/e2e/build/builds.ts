@@ -1,0 +1,114 @@
+/** Builds with the real buildah. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { mustRun } from '../support/command.ts';
+import { lab } from '../support/large-lab.ts';
+import { waitFor } from '../support/wait.ts';
+import { replayBuildx, standInDockerfile } from './buildx.ts';
+
+const deadlineMs = 60_000;
+const env = { ...process.env, DOCKER_BUILDKIT: '0' };
+const w1 = (...args: readonly string[]): Promise<string> => lab.mustDocker('w1', ...args);
+const buildCommand = (): string[] => ['-H', `unix://${lab.socket('w1')}`, 'build'];
+const build = (...args: readonly string[]): Promise<string> =>
+  mustRun('docker', [...buildCommand(), ...args], { env });
+
+async function contextWith(name: string, files: Readonly<Record<string, string>>): Promise<string> {
+  const directory = join(lab.directory, `context-${name}`);
+  await mkdir(directory, { recursive: true });
+  for (const [file, text] of Object.entries(files)) await writeFile(join(directory, file), text);
+  return directory;
+}
+
+async function changedInputs(): Promise<void> {
+  const Dockerfile = `FROM busybox AS first
+    RUN --mount=source=data,target=/data cp /data /copy
+    FROM busybox
+    COPY --from=first /copy /
+    ARG VERSION
+    ENV VERSION=$VERSION`;
+  const buildWith = async (data: string, version: string): Promise<string> => {
+    const context = await contextWith('cache', { Dockerfile, data });
+    return build('-t', 'built', '--build-arg', `VERSION=${version}`, context);
+  };
+  const result = (): Promise<string> =>
+    w1('run', '--rm', 'built', 'sh', '-c', 'cat /copy; echo $VERSION');
+  assert.match(await buildWith('a', '1'), /Step 6\/6 : ENV.*Successfully tagged built:latest\n$/s);
+  assert.match(await buildWith('a', '2'), /COPY --from=first \/copy \/\n ---> Using cache\n/);
+  assert.equal(await result(), 'a2\n');
+  await buildWith('b', '2');
+  assert.equal(await result(), 'b2\n');
+}
+
+async function secretsAndNetwork(): Promise<void> {
+  const context = await contextWith('secret', {
+    Dockerfile: `FROM busybox
+      COPY . /src
+      RUN --mount=type=secret,id=key cat /run/secrets/key /etc/hosts; readlink /proc/self/ns/net`,
+    '.dockerignore': 'key\n.dockerignore\n',
+    key: 'hunter2\n',
+  });
+  const flags = ['--secret', `id=key,src=${context}/key`, '--add-host', 'db:192.0.2.7'];
+  const { stdout, stderr } = await lab.shoal('w1', 'build', '-t', 'built', ...flags, context);
+  assert.match(stdout, /^hunter2\n.*^192\.0\.2\.7\tdb\n.*^net:\[/ms, stderr);
+  assert.ok(!stdout.includes((await lab.exec('w1', 'readlink', '/proc/self/ns/net')).stdout));
+  const files = await w1(
+    'run',
+    '--rm',
+    'built',
+    'find',
+    '/src',
+    '/run',
+    '-type',
+    'f',
+    '-size',
+    '+0',
+  );
+  assert.equal(files, '/src/Dockerfile\n');
+}
+
+async function cancellation(): Promise<void> {
+  const Dockerfile = 'FROM busybox\nRUN echo "in $(tail -1 /etc/hosts | cut -f2)"; sleep 86399';
+  const context = await contextWith('cancel', { Dockerfile });
+  const client = spawn('docker', [...buildCommand(), context], { env });
+  let output = '';
+  client.stdout.on('data', (chunk: Buffer) => {
+    output += chunk;
+  });
+  const started = waitFor('the step', deadlineMs, async () => /^in (\w{8})/m.exec(output)?.[1]);
+  const id = await started.finally(() => client.kill('SIGKILL'));
+  const root = (await w1('info', '--format', '{{.DockerRootDir}}')).trim();
+  const storage = `${root}/build/cache/storage`;
+  const script = `ps -eo args | grep '^sleep 86399'; ip netns | grep ${id}; ls ${root}/build/work
+    grep ${storage} /proc/mounts; ls -d ${storage}/overlay-containers/*/`;
+  await waitFor('nothing is left', deadlineMs, async () => {
+    assert.equal((await lab.exec('w1', 'sh', '-c', script)).stdout, '');
+    return true;
+  });
+}
+
+export function builds(): void {
+  after(() => lab.clear());
+
+  test('another argument or mounted file → the cache is used only up to there', changedInputs);
+  test(
+    'shoal build → steps have secrets and their own network; the image has no secret',
+    secretsAndNetwork,
+  );
+  test('the client is killed → no process, mount, namespace or file is left', cancellation);
+
+  test('the calls of buildx → its builder starts, talks and is removed', async () => {
+    await build('-t', 'buildkit', await contextWith('buildx', { Dockerfile: standInDockerfile }));
+    await replayBuildx('w1', 'buildkit');
+  });
+
+  test('builder prune → the cache is empty, and built images still run', async () => {
+    const { body } = await lab.http('w1', 'POST', '/build/prune');
+    assert.ok(JSON.parse(body).SpaceReclaimed > 0, body);
+    assert.deepEqual((await lab.get<{ BuildCache: unknown }>('w1', '/system/df')).BuildCache, []);
+    await w1('run', '--rm', 'built', 'true');
+  });
+}
