@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { withCode } from '../testing/runtime-suite.ts';
-import type { MountRequest } from '../types.ts';
+import type { ContainerRequest, MountRequest } from '../types.ts';
+import { ignoredLimits } from './limits.ts';
 import { renderSpec, type SpecInput, specJson } from './spec.ts';
 import { plainHost, plainImage, plainRequest } from './testing/inputs.ts';
 import { emptyUserDatabase } from './user.ts';
@@ -109,4 +110,50 @@ it('spec: AppArmor profile requested → set only if the kernel has AppArmor', (
   assert.equal(profileOf('', 'docker-default'), 'docker-default');
   assert.equal(profileOf('unconfined', 'docker-default'), 'unconfined');
   assert.equal(profileOf('unconfined', undefined), undefined);
+});
+
+const specOf = (changes: Partial<ContainerRequest>, host: Partial<SpecInput['info']> = {}) =>
+  renderSpec({ ...input, request: plainRequest(changes), info: { ...plainHost, ...host } });
+
+it('spec: privileged → what the node can give, without filters and hidden paths', () => {
+  const host = { withheldCapabilities: ['CAP_BPF'], appArmorProfile: 'docker-default' };
+  const { process, linux, mounts } = specOf({ isPrivileged: true }, host);
+  assert.equal(process.capabilities.effective.length, 40);
+  assert.ok(!process.capabilities.bounding.includes('CAP_BPF'));
+  assert.equal(process.apparmorProfile, 'unconfined');
+  assert.deepEqual([linux.seccomp, linux.maskedPaths, linux.readonlyPaths], [undefined, [], []]);
+  assert.ok(mounts.every(({ options }) => !options.includes('ro')));
+});
+
+it('spec: namespaces of the node → no hostname and no sysctls that would change it', () => {
+  const namespaces = { pid: 'host', ipc: 'host', uts: 'host', cgroup: 'host' } as const;
+  const { linux, hostname } = specOf({ namespaces, hostname: 'a', netnsPath: '' });
+  assert.deepEqual([linux.namespaces, hostname], [[{ type: 'mount' }], undefined]);
+  for (const name of ['kernel.shmmax', 'kernel.domainname']) {
+    assert.throws(() => specOf({ namespaces, sysctls: { [name]: '1' } }), /is the node's/);
+  }
+});
+
+it('spec: limits that only cgroup v1 has → left out with v2; real-time budgets → refused', () => {
+  const resources = { ...plainRequest().resources, swappiness: 0, isOomKillDisabled: true };
+  const v1 = specOf({ resources }, { cgroupVersion: 1 }).linux.resources;
+  assert.deepEqual(v1.memory, { swappiness: 0, disableOOMKiller: true });
+  assert.equal(specOf({ resources }).linux.resources.memory, undefined);
+  assert.equal(ignoredLimits(resources, plainHost).length, 2);
+  assert.throws(() => specOf({ resources: { ...resources, realtimeRuntimeUs: 1 } }), /real-time/);
+});
+
+it('spec: seccomp profile with conditions → only the rules for this container', () => {
+  const action = 'SCMP_ACT_ALLOW';
+  const syscalls = [
+    { name: 'read', action },
+    { names: ['mount'], action, includes: { caps: ['CAP_SYS_ADMIN'] } },
+    { names: ['clone'], action, excludes: { caps: ['CAP_SYS_ADMIN'] } },
+    { names: ['set_tls'], action, includes: { arches: ['arm'] } },
+  ];
+  const seccompProfile = JSON.stringify({ defaultAction: 'SCMP_ACT_ERRNO', syscalls });
+  const allowed = (...capabilityAdd: string[]) =>
+    specOf({ seccompProfile, capabilityAdd }).linux.seccomp?.syscalls.flatMap(({ names }) => names);
+  assert.deepEqual(allowed(), ['read', 'clone']);
+  assert.deepEqual(allowed('SYS_ADMIN'), ['read', 'mount']);
 });
