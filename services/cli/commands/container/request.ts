@@ -3,6 +3,7 @@ import { envEntry, type Lookup } from '../../../parse/env-file.ts';
 import { type MountJson, parseMount } from '../../../parse/mount.ts';
 import { parsePublish } from '../../../parse/port.ts';
 import type { TerminalSize } from '../../console.ts';
+import { hostFieldsOf } from './host-flags.ts';
 
 export interface ContainerFlags {
   readonly entrypoint?: string;
@@ -18,6 +19,7 @@ export interface ContainerFlags {
   readonly readOnly?: boolean;
   readonly restart: string;
   readonly rm?: boolean;
+  readonly securityOpt?: readonly string[];
   readonly tty?: boolean;
   readonly user?: string;
   readonly volume: readonly string[];
@@ -109,6 +111,7 @@ export function createBody(
     User: flags.user ?? '',
     WorkingDir: flags.workdir ?? '',
     HostConfig: {
+      ...hostFieldsOf(flags),
       AutoRemove: flags.rm === true,
       Binds: flags.volume,
       ...(flags.tty === true && size !== undefined

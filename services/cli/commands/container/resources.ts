@@ -1,12 +1,12 @@
 /** `shoal stats` and `update`: what containers of this node use, and their limits. */
 import type { Command } from 'commander';
-import { parseBytes, parseCpus, parseInteger } from '../../../parse/units.ts';
 import { ApiError, type Client, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { shortId } from '../../output/human.ts';
 import { renderTable } from '../../output/table.ts';
 import { forEachName } from '../each.ts';
+import { addHostFlags, changeableFlags, hostFieldsOf } from './host-flags.ts';
 import { parseRestart } from './request.ts';
 import { clearScreen, type UsageRow, usageHeads, usageRow } from './usage-table.ts';
 
@@ -102,28 +102,13 @@ async function stats(context: Context, names: readonly string[], flags: StatsFla
 }
 
 interface UpdateFlags {
-  readonly cpuShares?: string;
-  readonly cpus?: string;
-  readonly cpusetCpus?: string;
-  readonly memory?: string;
-  readonly memoryReservation?: string;
-  readonly memorySwap?: string;
-  readonly pidsLimit?: string;
   readonly restart?: string;
 }
 
 /** Only what is to change. */
 function updateBody(flags: UpdateFlags): Readonly<Record<string, unknown>> {
-  const { cpuShares, cpus, cpusetCpus, memory, memoryReservation, memorySwap, pidsLimit } = flags;
-  const bytes = (text: string | undefined) => (text === undefined ? undefined : parseBytes(text));
   return {
-    CpuShares: cpuShares === undefined ? undefined : parseInteger(cpuShares, '--cpu-shares'),
-    NanoCpus: cpus === undefined ? undefined : parseCpus(cpus),
-    CpusetCpus: cpusetCpus,
-    Memory: bytes(memory),
-    MemoryReservation: bytes(memoryReservation),
-    MemorySwap: memorySwap === '-1' ? -1 : bytes(memorySwap),
-    PidsLimit: pidsLimit === undefined ? undefined : parseInteger(pidsLimit, '--pids-limit', -1),
+    ...hostFieldsOf(flags),
     RestartPolicy: flags.restart === undefined ? undefined : parseRestart(flags.restart),
   };
 }
@@ -158,15 +143,9 @@ export function resourceCommands(context: Context): Command[] {
   const updating = new ShoalCommand('update')
     .description('Update configuration of one or more containers')
     .argument('<container...>')
-    .option('-c, --cpu-shares <int>', 'CPU shares (relative weight)')
-    .option('--cpus <decimal>', 'Number of CPUs')
-    .option('--cpuset-cpus <string>', 'CPUs in which to allow execution (0-3, 0,1)')
-    .option('-m, --memory <bytes>', 'Memory limit')
-    .option('--memory-reservation <bytes>', 'Memory soft limit')
-    .option('--memory-swap <bytes>', 'Swap limit equal to memory plus swap: -1 for unlimited')
-    .option('--pids-limit <int>', 'Tune container pids limit (set -1 for unlimited)')
     .option('--restart <string>', 'Restart policy to apply when a container exits')
     .examples('shoal update --memory 1g --restart unless-stopped db')
     .action((names: string[], flags: UpdateFlags) => update(context, names, flags));
+  addHostFlags(updating, changeableFlags);
   return [watching, updating];
 }

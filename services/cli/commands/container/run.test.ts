@@ -98,6 +98,28 @@ describe('shoal run', () => {
     assert.deepEqual(Cmd, ['ls', '-l']);
   });
 
+  test('limits and access → fields of HostConfig; warnings → standard error', async () => {
+    const words = [
+      ...['create', '--privileged', '--gpus', 'all', '--device', '/dev/a:r', '--pid', 'host'],
+      ...['--device-read-bps', '/dev/pci-0:1:2k', '--memory-swappiness', '0', '--sysctl', 'a=b'],
+    ];
+    const created = { status: 201, body: { Id: id, Warnings: ['no swap'] } };
+    const answers = { 'POST /containers/create': created };
+    const { err, seen } = await shoal([...words, 'busybox'], { answers });
+    const { HostConfig } = (seen[0]?.body ?? {}) as { readonly HostConfig?: object };
+    assert.deepEqual(HostConfig, {
+      ...HostConfig,
+      Privileged: true,
+      DeviceRequests: [{ Driver: '', Count: -1, DeviceIDs: [], Capabilities: [['gpu']] }],
+      Devices: [{ PathOnHost: '/dev/a', PathInContainer: '/dev/a', CgroupPermissions: 'r' }],
+      PidMode: 'host',
+      BlkioDeviceReadBps: [{ Path: '/dev/pci-0:1', Rate: 2048 }],
+      MemorySwappiness: 0,
+      Sysctls: { a: 'b' },
+    });
+    assert.equal(err, 'no swap\n');
+  });
+
   test('--detach → prints the id; flags → the API request', async () => {
     const words = [
       ...['run', '-d', '--name', 'db', '--network', 'back', '--network-alias', 'store'],

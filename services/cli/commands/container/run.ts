@@ -3,6 +3,7 @@
  * container's output and exits with its exit code.
  */
 import type { Command } from 'commander';
+import { readTextFile } from '#lib/text/text-file';
 import { ApiError, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -10,6 +11,7 @@ import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
 import { pull } from '../image/registry.ts';
 import { attachUser } from './attach.ts';
+import { accessFlags, addHostFlags, limitFlags } from './host-flags.ts';
 import { type ContainerFlags, type CreateBody, createBody } from './request.ts';
 import { requireKeyboard } from './session.ts';
 
@@ -21,17 +23,33 @@ interface RunFlags extends ContainerFlags {
   readonly detachKeys?: string;
 }
 
+/** The daemon takes the content of a seccomp profile, because the file is on the user's machine. */
+async function withProfiles(flags: ContainerFlags): Promise<ContainerFlags> {
+  if (flags.securityOpt === undefined) return flags;
+  const options = flags.securityOpt.map(async (option) => {
+    const file = /^seccomp[=:](?!unconfined$|builtin$)(.+)/.exec(option)?.[1];
+    return file === undefined ? option : `seccomp=${await readTextFile(file)}`;
+  });
+  return { ...flags, securityOpt: await Promise.all(options) };
+}
+
 async function create(context: Context, body: CreateBody, name?: string): Promise<string> {
   const options = { query: { name }, body };
-  const ask = () => context.client().post<{ Id: string }>('/containers/create', options);
+  const ask = async (): Promise<string> => {
+    const { Id, Warnings } = await context
+      .client()
+      .post<{ Id: string; Warnings?: string[] | null }>('/containers/create', options);
+    for (const warning of Warnings ?? []) context.note(`${warning}\n`);
+    return Id;
+  };
   try {
-    return (await ask()).Id;
+    return await ask();
   } catch (error) {
     const isAbsent = error instanceof ApiError && error.status === 404;
     if (!isAbsent || !/no such image/i.test(error.message)) throw error;
     context.note(`image ${body.Image} is not on this node: pulling it\n`);
     await pull(context, body.Image, { quiet: true });
-    return (await ask()).Id;
+    return ask();
   }
 }
 
@@ -47,7 +65,7 @@ async function run(
   const hasInput = flags.interactive === true;
   if (!isDetached) requireKeyboard(console, hasInput, hasTerminal);
   const settings = { lookup: context.variable, isAttached: !isDetached, size: console.size() };
-  const body = createBody(image, command, flags, settings);
+  const body = createBody(image, command, await withProfiles(flags), settings);
   let code = 0;
   try {
     const client = context.client();
@@ -75,12 +93,12 @@ async function createOnly(
   flags: ContainerFlags,
 ): Promise<void> {
   const settings = { lookup: context.variable, isAttached: true, size: undefined };
-  const body = createBody(image, command, flags, settings);
+  const body = createBody(image, command, await withProfiles(flags), settings);
   context.print(`${await create(context, body, flags.name)}\n`);
 }
 
 function addFlags(command: ShoalCommand): ShoalCommand {
-  return command
+  command
     .argument('<image>')
     .argument('[command...]')
     .passThroughOptions()
@@ -109,6 +127,9 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .option('--network <network>', 'Connect a container to a network', collect, [])
     .option('--network-alias <list>', 'Add network-scoped alias for the container', collect, [])
     .option('-p, --publish <list>', "Publish a container's port(s) to the host", collect, []);
+  addHostFlags(command.optionsGroup('Limits:'), limitFlags);
+  addHostFlags(command.optionsGroup('Access to the node and to other containers:'), accessFlags);
+  return command;
 }
 
 export function runCommands(context: Context): Command[] {

@@ -41,7 +41,7 @@ function mergedLabels(
   return { ...Object.fromEntries(kept), ...parsePairs(added) };
 }
 
-function parseUlimit(text: string): { Name: string; Soft: number; Hard: number } {
+export function parseUlimit(text: string): { Name: string; Soft: number; Hard: number } {
   const [name = '', values = ''] = text.split('=', 2);
   const [soft = '', hard = soft, ...more] = values.split(':');
   if (name === '' || soft === '' || more.length > 0)
