@@ -7,6 +7,7 @@ import { refusals } from '../cluster/refusals.ts';
 import { imagesFromRegistry, noRegistry } from '../cluster/registry.ts';
 import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
+import { runOptions } from '../runtime/run-options.ts';
 import { lab } from '../support/small-lab.ts';
 import { networkCommands } from './commands.ts';
 import { encryptedNetworks } from './encrypted.ts';
@@ -29,6 +30,7 @@ describe('one manager and two workers', () => {
   describe('macvlan networks', macvlanNetworks);
   describe('refusals', refusals);
   describe('host access', hostAccess);
+  describe('options of docker run', runOptions);
   describe('jobs', jobs);
   describe('secrets and configs', secrets);
   describe('a stack', stack);
