@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { mergeHealthcheck } from '../container/health/health.ts';
-import { etcMounts } from '../container/mounts/etc-files.ts';
+import { etcMounts, writeEtcFiles } from '../container/mounts/etc-files.ts';
 import { mountDepsOf, prepareMounts } from '../container/mounts/mounts.ts';
 import type { ContainerRequest, ImageInfo, MountRequest, Runtime } from '../containerd/types.ts';
 import { netnsPathOf } from '../network/names.ts';
@@ -168,5 +168,8 @@ export async function createContainer(
     [...borrowedMounts, ...mounts],
     options,
   );
+  // `docker cp` finds these files before the first start, which completes them.
+  const files = { hostname: wanted.hostname, address: '', hosts: [], resolvConf: '' };
+  await writeEtcFiles(etcDirectory(options, record.id), files);
   await deps.runtime.containers.create(wanted);
 }

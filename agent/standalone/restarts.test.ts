@@ -52,6 +52,13 @@ describe('restart policies', () => {
       await world.until('back', async () => (await world.stateOf(id)) === 'running');
     }));
 
+  test('removed between two runs → refused without force', () =>
+    inWorld(async (world) => {
+      const id = await world.run(always);
+      world.runtime.end(id, 1);
+      await assert.rejects(world.standalone.remove(id, false, false), /container is restarting/);
+    }));
+
   test('killed between two runs → not restarted', () =>
     inWorld(async (world) => {
       const id = await world.run(always);

@@ -306,11 +306,12 @@ export class Standalone {
     return true;
   }
 
-  /** A running container is only removed with `force`. */
+  /** A running or restarting container is only removed with `force`. */
   remove(id: string, force: boolean, withVolumes: boolean): Promise<void> {
     return this.#mutex.run(id, async () => {
       const { record, info } = await this.#get(id);
-      if (isAlive(info) && !force) throw stillRunning(record);
+      if (isAlive(info) && !force) throw stillUp(record, 'running');
+      if (isRestarting(record, info.exit) && !force) throw stillUp(record, 'restarting');
       const removal = withVolumes ? 'with volumes' : 'yes';
       await this.#reconciler.changeRecord(id, (now) => ({ ...now, removal }));
       await this.#reconciler.remove(id);
@@ -432,10 +433,10 @@ function toRetryable(error: unknown): unknown {
   return new ShoalError('unavailable', error.message, { cause: error });
 }
 
-function stillRunning({ name }: StandaloneRecord): ShoalError {
+function stillUp({ name }: StandaloneRecord, state: string): ShoalError {
   return new ShoalError(
     'already_exists',
-    `cannot remove container "/${name}": container is running: stop the container before ` +
+    `cannot remove container "/${name}": container is ${state}: stop the container before ` +
       'removing or force remove',
   );
 }

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { abortable } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
 import { shownAttributes } from '#proto/model/logging/log-origin';
@@ -167,6 +168,8 @@ export class ContainerdContainers implements Containers {
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogLine[]> {
     const { logs, removedLogs } = this.#deps;
+    // Taken before the record, so that it cannot belong to a later run.
+    const settled = this.#exits.settled(id);
     const record = await this.#records.find(id);
     if (record === undefined) {
       if (!removedLogs.has(id)) throw new ShoalError('not_found', `No such container: ${id}`);
@@ -181,6 +184,8 @@ export class ContainerdContainers implements Containers {
     if (!hasReadableLog(log?.driver, log?.options)) {
       throw new ShoalError('unimplemented', unreadableLogText);
     }
+    // The exit is reported before the last lines are in the log.
+    if (record.exit !== undefined && !query.follow) await abortable(settled, signal);
     yield* logs.read(id, query, signal);
   }
 

@@ -30,13 +30,21 @@ function isUncertain(error: unknown): boolean {
   );
 }
 
+/** The kernel says only "invalid argument" about a value for one of these cgroup files. */
+const cgroupAdvice: Readonly<Record<string, string>> = {
+  'cpu.rt_runtime_us': 'give --cgroup-parent a cgroup that has this much real-time budget left',
+  'cpuset.cpus': 'give --cpuset-cpus processors that this node has (see lscpu)',
+  'cpuset.mems': 'give --cpuset-mems NUMA nodes that this node has (see lscpu)',
+};
+
 /** containerd appends `: unknown` to errors from runc. */
 function explainFailure(record: ContainerRecord, error: unknown): unknown {
   if (!isShoalError(error) || isUncertain(error)) return error;
   const message = error.message.replace(/: unknown$/, '');
+  const advice = cgroupAdvice[/\/(cpu(?:set)?\.\w+): /.exec(message)?.[1] ?? ''];
   return new ShoalError(
     'failed_precondition',
-    `container ${record.request.name} cannot be started: ${message}`,
+    `container ${record.request.name} cannot be started: ${message}${advice ? `: ${advice}` : ''}`,
     { cause: error },
   );
 }

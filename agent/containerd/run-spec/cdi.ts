@@ -20,7 +20,7 @@ async function readSpec(path: string): Promise<CdiSpec> {
   // Loaded on demand: most nodes have no such devices.
   const { default: yaml } = await import('yaml');
   // JSON is YAML, too. In version 1.1, which Go reads, the file mode 0666 is octal.
-  const options = { version: path.endsWith('.json') ? '1.2' : '1.1', logLevel: 'error' } as const;
+  const options = { version: /\.json$/i.test(path) ? '1.2' : '1.1', logLevel: 'error' } as const;
   return parseCdiSpec(yaml.parse((await readTextFile(path)).replace(/\r\n?/g, '\n'), options));
 }
 
@@ -41,7 +41,7 @@ export async function readCdiCatalog(directories: readonly string[]): Promise<Cd
       }
     };
     const files = (await unlessAbsent(readdir(directory))) ?? [];
-    for (const file of files.filter((name) => /\.(?:json|ya?ml)$/.test(name)).sort()) {
+    for (const file of files.filter((name) => /\.(?:json|ya?ml)$/i.test(name)).sort()) {
       const path = join(directory, file);
       try {
         add(path, await readSpec(path));

@@ -16,7 +16,7 @@ import { healthcheck, ulimit } from '../spec/container-spec.ts';
 import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
 import { accessOf } from './access.ts';
 import { inspectConfigOf, resetsEntrypoint } from './inspect-config.ts';
-import { mountsOf } from './mounts.ts';
+import { mountsOf, refuseVolumeDriver } from './mounts.ts';
 import { networkSettingsOf } from './network-settings.ts';
 import { borrowedMountsOf, joinedPeer, type Peers, refuseNetworkSettings } from './peers.ts';
 import { Reader } from './reader.ts';
@@ -205,5 +205,6 @@ export function createRequestOf(
     restart,
     autoRemove,
   };
+  refuseVolumeDriver(host, request.mounts, context.image?.volumes ?? []);
   return { ...request, shown: inspectConfigOf(config, host, request, context) };
 }

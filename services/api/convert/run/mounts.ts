@@ -106,6 +106,19 @@ export function mountsOf(
   };
 }
 
+/** As in Docker, a driver that the node does not have is an error only if a volume needs it. */
+export function refuseVolumeDriver(
+  host: Reader,
+  mounts: readonly Mount[],
+  imageVolumes: readonly string[],
+): void {
+  const driver = host.get('VolumeDriver', text, '') || 'local';
+  const hasVolumes =
+    imageVolumes.length > 0 || mounts.some(({ type }) => type === MountType.VOLUME);
+  if (driver !== 'local' && hasVolumes)
+    throw unsupportedError(host.path('VolumeDriver'), 'all volumes are local');
+}
+
 /** `{"/path": {}}`: an anonymous volume for each path. */
 function anonymousVolumes(volumes: unknown): Mount[] {
   if (typeof volumes !== 'object' || volumes === null) return [];

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { peerOf } from '#agent/containerd/access';
 import type { ContainerRequest, MountRequest } from '#agent/containerd/types';
+import { ShoalError } from '#lib/errors';
 import { invalidJson } from '../codec.ts';
 import { list, text } from '../values.ts';
 import { Reader } from './reader.ts';
@@ -35,7 +36,8 @@ export function peerNamesOf(body: unknown): readonly string[] {
 /** Not `not_found`: Docker's client would take that for a missing image. */
 function requirePeer(name: string, peers: Peers, path: string): Peer {
   const peer = peers.get(name);
-  if (peer === undefined) throw invalidJson(path, `No such container: ${name}`);
+  if (peer === undefined)
+    throw new ShoalError('invalid_argument', `${path}: No such container: ${name}`);
   return peer;
 }
 
@@ -56,9 +58,9 @@ export function refuseNetworkSettings(config: Reader, host: Reader, owner: Peer)
     ...(hasNetworks ? ['NetworkingConfig'] : []),
   ];
   if (path === undefined) return;
-  throw invalidJson(
-    path,
-    'conflicting options: the container uses the network of another one: set this option there',
+  throw new ShoalError(
+    'invalid_argument',
+    `${path}: conflicting options: set this in the container whose network is used`,
   );
 }
 

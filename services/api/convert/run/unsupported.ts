@@ -20,7 +20,6 @@ const unsupportedFields: Readonly<Record<string, string>> = {
   shell: 'health checks use /bin/sh',
   storageopt: 'the disk space of a container cannot be limited',
   usernsmode: 'containers share the user namespace of the node',
-  volumedriver: 'all volumes are local',
 };
 
 /** Values that request what every container has anyway, and are therefore accepted. */
@@ -29,7 +28,6 @@ const acceptedValues: Readonly<Record<string, (value: unknown) => boolean>> = {
   runtime: (value) => value === 'runc' || value === 'io.containerd.runc.v2',
   shell: (value) => JSON.stringify(value) === '["/bin/sh","-c"]',
   usernsmode: (value) => value === 'host',
-  volumedriver: (value) => value === 'local',
 };
 
 /**

@@ -6,6 +6,7 @@ import { parseDetachKeys } from '#agent/container/detach-keys';
 import { isShoalError } from '#lib/errors';
 import { stateOf } from '../../convert/container.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
+import { frame } from '../../http/frames.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -37,6 +38,24 @@ async function attach(deps: RouteDeps, request: ApiRequest, isWebSocket = false)
   }
   const wanted = { stdout: request.flag('stdout'), stderr: request.flag('stderr') };
   const withLog = request.flag('logs');
+  if (withLog && !request.flag('stream')) {
+    const { tty } = container.request;
+    const query = {
+      ...wanted,
+      follow: false,
+      tail: undefined,
+      sinceMs: undefined,
+      untilMs: undefined,
+    };
+    return connectionAnswer(streamType(request, tty), async (connection) => {
+      for await (const lines of backend.runtime.containers.logs(id, query, connection.signal)) {
+        const chunks = lines.map(({ stream, data }) =>
+          tty || isWebSocket ? data : frame(stream, data),
+        );
+        await connection.write(Buffer.concat(chunks));
+      }
+    });
+  }
   const streams = await backend.containers.attach(id, { withLog });
   const input = request.flag('stdin') ? streams.input : undefined;
   if (input === undefined) streams.input?.close();

@@ -59,7 +59,7 @@ describe('commands in containers', async () => {
 
   test('start without an upgrade, with a terminal → raw stream; input, detach keys', async () => {
     const id = await create({ Tty: true, AttachStdin: true, DetachKeys: 'ctrl-a,x' });
-    const size = '{"ConsoleSize":[30,90]}';
+    const size = '{"Tty":true,"ConsoleSize":[30,90]}';
     const client = new RawClient(harness.socketPath, `/exec/${id}/start`, size);
     const command = await started();
     assert.deepEqual(command.request.size, { rows: 30, columns: 90 });

@@ -79,7 +79,7 @@ async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const id = request.param('id');
   const body = await readBody(request);
   const exec = execs.get(id);
-  const { hasTerminal, streams, detachKeys } = exec.request;
+  const { streams, detachKeys } = exec.request;
   // Events are only about containers of this node.
   const container = exec.isElsewhere ? undefined : await requireRunning(backend, exec.containerId);
   const tell = (action: string, more: Readonly<Record<string, string>> = {}): void => {
@@ -98,15 +98,22 @@ async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     return empty(200);
   }
   execs.requireStartable(id);
-  const options = { wanted: streams, detachKeys: parseDetachKeys(detachKeys), endsInput: true };
-  return connectionAnswer(streamType(request, hasTerminal), async (connection) => {
+  // As in Docker, this request decides about frames, even if the command has a terminal.
+  const isMixed = body.flag('Tty');
+  const options = {
+    wanted: streams,
+    isMixed,
+    detachKeys: parseDetachKeys(detachKeys),
+    endsInput: true,
+  };
+  return connectionAnswer(streamType(request, isMixed), async (connection) => {
     let process: ContainerProcess;
     try {
       process = await launch({ size });
     } catch (error) {
       if (!isShoalError(error)) throw error;
       // The answer has begun, so the user reads the reason where the output would be.
-      await connection.write(errorChunk(error.message, hasTerminal));
+      await connection.write(errorChunk(error.message, isMixed));
       return;
     }
     // Clients ask for the exit code as soon as the connection ends.
