@@ -192,7 +192,7 @@ export class ImageStore {
     const { target = createDescriptor() } = image;
     const { digest } = target;
     try {
-      const { config, configDigest, layerBytes } = await this.details(digest);
+      const { config, configDigest, layerBytes, layers } = await this.details(digest);
       return {
         name: image.name,
         digest: image.labels[importedLabel] === undefined ? digest : '',
@@ -208,6 +208,7 @@ export class ImageStore {
         volumes: config.volumes,
         config,
         layerBytes,
+        layerBlobs: layers,
       };
     } catch (error) {
       if (isShoalError(error, 'not_found') || isShoalError(error, 'data_loss')) return undefined;

@@ -9,8 +9,11 @@ import { parseImageConfig } from './image-config.ts';
 import { parseManifest } from './manifest.ts';
 import { parseReference } from './reference.ts';
 import { Repository, sha256Digest } from './registry.ts';
+import { searchRegistry } from './search.ts';
+import { RepositorySession } from './session.ts';
 import { HttpFailure } from './transport/failure.ts';
 import { type Fetch, type HttpRequest, type HttpResponse, redirected } from './transport/http.ts';
+import { uploadBlob } from './upload.ts';
 
 function answer(
   status: number,
@@ -298,5 +301,53 @@ describe('manifests', () => {
     ]);
     const config = parseImageConfig(Buffer.from('{"config":{"Env":"x","Cmd":null}}'), 'it');
     assert.deepEqual([config.env, config.cmd, config.diffIds], [[], [], []]);
+  });
+});
+
+describe('tags and search', () => {
+  const list = 'https://reg.test/v2/team/web/tags/list';
+  it('several pages of tags → all of them; endless pages → an error', async () => {
+    const first = () => answer(200, '{"tags":["a"]}', { link: '<list?last=a>; rel="next"' });
+    const tags = (second: () => HttpResponse) =>
+      repository(scripted({ [list]: first, [`${list}?last=a`]: second }).fetch).tags(never);
+    assert.deepEqual(await tags(() => answer(200, '{"tags":["b"]}')), ['a', 'b']);
+    await assert.rejects(tags(first), withCode('resource_exhausted'));
+  });
+
+  it('search in an insecure registry → falls back to HTTP and keeps the limit', async () => {
+    const body = '{"results":[{"name":"web","star_count":3},{"name":"web2"}]}';
+    const { fetch } = scripted({ 'http://reg.test/v1/search?q=web&n=1': () => answer(200, body) });
+    const query = { term: 'reg.test/web', limit: 1, auth: undefined };
+    const found = await searchRegistry(query, ['reg.test'], fetch, never);
+    assert.deepEqual(
+      found.map(({ name, stars }) => [name, stars]),
+      [['web', 3]],
+    );
+    await assert.rejects(searchRegistry(query, [], fetch, never), withCode('unavailable'));
+  });
+});
+
+describe('upload', () => {
+  it('token, mount refused, upload URL on another host → sent there without the token', async () => {
+    const blobs = 'https://reg.test/v2/web/blobs';
+    const challenge = 'Bearer realm="https://reg.test/token",scope="pull"';
+    const { fetch } = scripted({
+      [`${blobs}/d`]: (token) => answer(token ? 404 : 401, '', { 'www-authenticate': challenge }),
+      'https://reg.test/token?scope=pull&scope=repository%3Aweb%3Apull%2Cpush': () =>
+        answer(200, '{"token":"t"}'),
+      [`${blobs}/uploads/?mount=d&from=base`]: () => answer(403, ''),
+      [`${blobs}/uploads/`]: () => answer(202, '', { location: 'https://store.test/u?state=1' }),
+      'https://store.test/u?state=1&digest=d': (token) => answer(token ? 400 : 201, ''),
+    });
+    const endpoint = resolveEndpoint('reg.test', []);
+    const session = new RepositorySession(
+      parseReference('reg.test/web'),
+      undefined,
+      endpoint,
+      { fetch },
+      'push',
+    );
+    const blob = { digest: 'd', size: 1, mountFrom: 'base', open: () => answer(200, 'x').body };
+    assert.equal(await uploadBlob(session, blob, never), 'sent');
   });
 });

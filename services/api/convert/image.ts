@@ -34,7 +34,7 @@ export function fullImageName(name: string, tag: string): string {
   if (tag === '') return imageReferenceText(reference);
   const part = tag.includes(':') ? { digest: tag } : { tag };
   const joined = parseImageReference(familiarImageText({ ...reference, ...part }));
-  if (joined.tag === undefined && joined.digest === undefined) {
+  if (joined.tag !== tag && joined.digest !== tag) {
     throw new ShoalError('invalid_argument', `invalid tag format: ${JSON.stringify(tag)}`);
   }
   return imageReferenceText(joined);

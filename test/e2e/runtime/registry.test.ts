@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { ContainerdRuntime } from '#agent/containerd/containerd';
 import { ownId, requestOf, withCode } from '#agent/containerd/testing/runtime-suite';
-import { busyboxArchive } from './busybox-archive.ts';
+import { busyboxArchive, tarOf } from './busybox-archive.ts';
 import {
   type Faults,
   type FaultyRegistry,
@@ -210,7 +211,10 @@ describe('images of a registry', reason === undefined ? {} : { skip: reason }, (
     assert.match(digest, /^sha256:/);
     assert.equal((await runtime.images.find(`${name}@${digest}`))?.name, name);
     assert.equal(await load(), '');
-    assert.equal(await runtime.images.find(`${name}@${digest}`), undefined);
+    assert.equal(
+      (await runtime.images.find(`${name}@${digest}`))?.name,
+      `${open.host}/team/web@${digest}`,
+    );
   });
 
   it('registries: resolve a name to a digest, check a login', async () => {
@@ -243,6 +247,58 @@ describe('images of a registry', reason === undefined ? {} : { skip: reason }, (
       left.filter((line) => line.includes(fixture.folder)),
       [],
     );
+  });
+
+  it('push: pulled from an index → its manifest; known layers are not sent again', async () => {
+    await removeAll();
+    const { host } = await serve({ isIndex: true });
+    const pulled = await runtime.images.pull(`${host}/x:1`, undefined, never);
+    const outcomes = async (path: string, auth?: typeof alice): Promise<string[]> => {
+      const name = `${closed.host}/${path}`;
+      const last = new Map<string, string>();
+      await runtime.images.tag(pulled.name, name);
+      const { digest } = await runtime.imageTransfers.push(name, auth, never, ({ id, status }) =>
+        last.set(id, status),
+      );
+      assert.equal((await runtime.registries.resolve(name, auth, never)).digest, digest);
+      assert.equal(
+        (await runtime.images.find(`${name}@${digest}`))?.configDigest,
+        pulled.configDigest,
+      );
+      return [...new Set(last.values())];
+    };
+    await assert.rejects(outcomes('one:1'), /push access denied/);
+    assert.deepEqual(await outcomes('one:1', alice), ['Pushed']);
+    assert.deepEqual(await outcomes('one:2', alice), ['Layer already exists']);
+    assert.deepEqual(await outcomes('two:1', alice), ['Mounted from one']);
+  });
+
+  it('save: the image is removed meanwhile → the archive loads', async () => {
+    const { name, configDigest } = await runtime.images.pull(
+      `${open.host}/team/web:1`,
+      undefined,
+      never,
+    );
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of runtime.imageTransfers.save([name], never)) {
+      if (chunks.push(chunk) === 1) await runtime.images.remove(configDigest);
+    }
+    assert.deepEqual(await runtime.images.importArchive(Readable.from(chunks), never), [name]);
+    assert.equal((await runtime.images.find(name))?.configDigest, configDigest);
+  });
+
+  it('import twice under one name → the first image stays; the second survives a push', async () => {
+    const name = `${open.host}/files:1`;
+    const tar = await tarOf([{ name: 'file', content: Buffer.from('text') }]);
+    const make = (comment: string): Promise<string> => {
+      const request = { name, comment, config: {}, platform: '' };
+      return runtime.imageTransfers.importFiles(Readable.from([tar]), request, never);
+    };
+    const [first, second] = [await make('first'), await make('second')];
+    assert.deepEqual(await runtime.images.remove(first), { untagged: [], deleted: [first] });
+    await runtime.imageTransfers.push(name, undefined, never, () => {});
+    await runtime.images.remove(second);
+    assert.equal((await runtime.images.pull(name, undefined, never)).configDigest, second);
   });
 
   it('remove: last name of an image → content and snapshots deleted', async () => {

@@ -4,8 +4,9 @@
  */
 import { pipeline } from 'node:stream/promises';
 import { type Pack, pack } from 'tar-stream';
-import { mediaTypes } from '../../registry/manifest.ts';
+import { mediaTypes, renderManifest } from '../../registry/manifest.ts';
 import { familiarName, parseReference } from '../../registry/reference.ts';
+import { sha256Digest } from '../../registry/registry.ts';
 import type { HeldImage } from './held-image.ts';
 
 export interface SavedImage extends HeldImage {
@@ -17,6 +18,14 @@ export type ReadBlob = (digest: string) => AsyncIterable<Uint8Array>;
 
 const pathOf = ({ digest }: { readonly digest: string }): string =>
   `blobs/${digest.replace(':', '/')}`;
+
+/** Readers of OCI layouts skip manifests of Docker's media type. */
+function withOciManifest(image: SavedImage): SavedImage {
+  const mediaType = mediaTypes.ociManifest;
+  if (image.manifest.mediaType === mediaType) return image;
+  const bytes = renderManifest(image.config, image.layers);
+  return { ...image, manifest: { mediaType, digest: sha256Digest(bytes), bytes } };
+}
 
 function indexEntry({ name, manifest: { mediaType, digest, bytes } }: SavedImage): object {
   const entry = { mediaType, digest, size: bytes.length };
@@ -41,9 +50,10 @@ function dockerEntries(images: readonly SavedImage[]): readonly object[] {
 /** Errors: those of `read`, or the one with which the reader destroyed `tar`. */
 export async function writeArchive(
   tar: Pack,
-  images: readonly SavedImage[],
+  saved: readonly SavedImage[],
   read: ReadBlob,
 ): Promise<void> {
+  const images = saved.map(withOciManifest);
   // With a fixed time, the same images give the same archive.
   const mtime = new Date(0);
   const written = new Set<string>();

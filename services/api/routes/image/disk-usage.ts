@@ -34,22 +34,34 @@ function layersOf({ config, layerBytes, configDigest, sizeBytes }: ImageInfo) {
   return new Map(chainIds(config.diffIds).map((chain, index) => [chain, layerBytes[index] ?? 0]));
 }
 
-/** `shared` returns how many bytes of an image other images use, too. */
-export function layerUsage(images: readonly NamedImage[]) {
-  const sizes = new Map<string, number>();
-  const users = new Map<string, number>();
-  for (const { info } of images) {
-    for (const [layer, bytes] of layersOf(info)) {
-      sizes.set(layer, bytes);
-      users.set(layer, (users.get(layer) ?? 0) + 1);
-    }
+export interface LayerUsage {
+  readonly total: number;
+  size(image: NamedImage): number;
+  /** How many bytes of an image other images use, too. */
+  shared(image: NamedImage): number;
+}
+
+/** Counts the unpacked layers of `images`, and the layer archives that `records` name for them. */
+export function layerUsage(
+  images: readonly NamedImage[],
+  records: readonly ImageInfo[] = [],
+): LayerUsage {
+  const parts = new Map(images.map(({ info }) => [info.configDigest, layersOf(info)]));
+  for (const { configDigest, layerBlobs = [] } of records) {
+    // The digest of a plain first layer is also its chain id.
+    for (const { digest, size } of layerBlobs) parts.get(configDigest)?.set(`blob ${digest}`, size);
   }
-  const sum = (bytes: Iterable<number>): number => [...bytes].reduce((a, b) => a + b, 0);
-  const isShared = ([layer]: readonly [string, number]): boolean => (users.get(layer) ?? 0) > 1;
+  const all = [...parts.values()].flatMap((own) => [...own]);
+  const users = new Map<string, number>();
+  for (const [key] of all) users.set(key, (users.get(key) ?? 0) + 1);
+  type Part = readonly [key: string, bytes: number];
+  const sum = (some: readonly Part[]): number =>
+    some.reduce((total, [, bytes]) => total + bytes, 0);
+  const partsOf = ({ info }: NamedImage): Part[] => [...(parts.get(info.configDigest) ?? [])];
   return {
-    total: sum(sizes.values()),
-    shared: ({ info }: NamedImage): number =>
-      sum([...layersOf(info)].filter(isShared).map(([, bytes]) => bytes)),
+    total: sum([...new Map(all)]),
+    size: (image) => sum(partsOf(image)),
+    shared: (image) => sum(partsOf(image).filter(([key]) => users.get(key) !== 1)),
   };
 }
 
@@ -73,7 +85,7 @@ async function usage({ backend, clock }: RouteDeps, request: ApiRequest): Promis
     types.has('volume') ? backend.volumes() : [],
   ]);
   const images = types.has('image') ? groupImages(info) : [];
-  const layers = layerUsage(images);
+  const layers = layerUsage(images, info);
   const byId = new Map(info.map((image) => [image.configDigest, image]));
   const users = containersByImage(containers, info);
   const localIds = localNetworkIds(backend);
@@ -91,8 +103,9 @@ async function usage({ backend, clock }: RouteDeps, request: ApiRequest): Promis
     LayersSize: layers.total,
     Images: images.map((image) => ({
       ...imageSummaryJson(image),
+      Size: layers.size(image),
       // Clients before API 1.44 compute the reclaimable space from this.
-      VirtualSize: image.info.sizeBytes,
+      VirtualSize: layers.size(image),
       SharedSize: layers.shared(image),
       Containers: users.get(image.info.configDigest)?.length ?? 0,
     })),

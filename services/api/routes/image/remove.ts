@@ -74,7 +74,7 @@ export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answe
     changes.push(...(await removeImage(deps, info.configDigest, info)));
     rest.delete(image);
   }
-  const reclaimed = layerUsage(all).total - layerUsage([...rest]).total;
+  const reclaimed = layerUsage(all, records).total - layerUsage([...rest], records).total;
   const attributes = { reclaimed: String(reclaimed) };
   events.emit({ type: 'image', action: 'prune', id: '', attributes, scope: 'local' });
   return json({ ImagesDeleted: changes.length === 0 ? null : changes, SpaceReclaimed: reclaimed });
