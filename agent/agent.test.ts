@@ -24,6 +24,7 @@ import {
 } from '#proto/gen/swarm';
 import { Agent } from './agent.ts';
 import { FakeRuntime } from './containerd/testing/fake.ts';
+import { noCopies } from './images/testing/no-copies.ts';
 import type { RunCommand } from './network/command.ts';
 import { add, FakeManager } from './session/testing/fake-manager.ts';
 import { FakeTables } from './tables/testing/fake-tables.ts';
@@ -102,6 +103,7 @@ class Bench {
           this.tablesAsked++;
           return new FakeTables().client();
         },
+        copier: noCopies,
         connectRelay: () => assert.fail('no manager calls this agent'),
         runCommand: (...command) => {
           this.programs++;

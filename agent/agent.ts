@@ -21,6 +21,7 @@ import { taskCalls } from './container/task-calls.ts';
 import type { ContainerInfo } from './containerd/types.ts';
 import { Describer } from './description/describer.ts';
 import { describeNode } from './description/node-description.ts';
+import { imageCalls } from './images/image-calls.ts';
 import { type ContainerStatus, networkStatus } from './local/container-status.ts';
 import { loadLocalBlock } from './local/saved-block.ts';
 import { logCalls } from './logs/log-calls.ts';
@@ -452,6 +453,7 @@ export class Agent {
       service: AgentService,
       handlers: {
         ...archiveCalls(archives),
+        ...imageCalls(this.#deps.runtime.content, this.#deps.clock),
         ...this.#logCalls(),
         ...taskCalls({ ...this.#deps, containerIdOf, nodeId: this.#options.nodeId }),
         ...fileCalls({ ...this.#deps, containerIdOf, files }),

@@ -5,6 +5,7 @@ import type { Random } from '#lib/random';
 import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
 import type { Runtime } from './containerd/types.ts';
 import type { EngineSettings, MachineResources } from './description/node-description.ts';
+import type { ImageCopier } from './images/image-copier.ts';
 import type { RunCommand, StartDetached, WatchCommand } from './network/command.ts';
 import type { ReadProcNet } from './network/listeners.ts';
 import type { RelayClient } from './relay/relay.ts';
@@ -48,6 +49,7 @@ export interface AgentDeps {
   readonly connectTables: (address: string) => TablesClient;
   /** Connects to the manager with this node id, to serve its call. */
   readonly connectRelay: (address: string, managerId: string) => RelayClient;
+  readonly copier: Pick<ImageCopier, 'locate' | 'copy'>;
   readonly runCommand: RunCommand;
   /** Starts the userspace WireGuard program if the kernel has no WireGuard. */
   readonly startDetached: StartDetached;

@@ -11,6 +11,7 @@ import type { CallOptions, Client, Handlers } from '#lib/rpc/types';
 import {
   AgentService,
   type CallNotice,
+  ImagesService,
   NetworkTablesService,
   type NotifyRequest,
   RaftPeerService,
@@ -37,6 +38,8 @@ import { rotateJoinTokens } from './ca/join-token.ts';
 import { updatedRootCa } from './ca/rotation/next-root.ts';
 import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
+import { ImageDirectory } from './images/directory.ts';
+import { BlobTransfers } from './images/transfers.ts';
 import { Leader, type LeaderDeps } from './leader.ts';
 import { delegate, notLeader } from './leader-only.ts';
 import { linearizableReads } from './linearizable.ts';
@@ -46,6 +49,8 @@ import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
 import { NodeCalls } from './relay/node-calls.ts';
 import { MemoryStore } from './store/store.ts';
 
+type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
+
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<LeaderDeps, 'readTcpTable'> & {
@@ -53,6 +58,8 @@ export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
     connectRelay(address: string, nodeId: string): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
     notifyOwnAgent(notice: CallNotice): void;
+    /** The images of its own node, which need no relay. */
+    readonly ownImages: NodeImages;
   };
 
 export class Manager {
@@ -62,6 +69,8 @@ export class Manager {
   readonly control: Handlers<typeof ControlService>;
   /** The control API without linearizable reads: it answers from this manager's own copy. */
   readonly localControl: Handlers<typeof ControlService>;
+  readonly blobs: BlobTransfers;
+  readonly #images: ImageDirectory;
   readonly #options: ManagerOptions;
   readonly #deps: ManagerDeps;
   readonly #ca: CaService;
@@ -111,6 +120,15 @@ export class Manager {
       notifyOwnAgent: (notice) => deps.notifyOwnAgent(notice),
       notify: (request, callOptions) => this.#notifyNode(request, callOptions),
     });
+    const { store } = this;
+    this.blobs = new BlobTransfers({ store, clock, agentOf: (id) => this.#imagesOf(id) });
+    this.#images = new ImageDirectory({
+      store,
+      clock,
+      nodeId: options.nodeId,
+      managers: () => this.raft.status().members,
+      agentOf: (id) => this.#imagesOf(id, { useSession: true }),
+    });
     this.localControl = control;
     const reads = linearizableReads(ControlService, control, proposer.confirm, clock);
     this.control = { ...control, ...reads };
@@ -143,6 +161,11 @@ export class Manager {
   /** Calls the agent of any node; see `proto/shoal/v1/agent.proto`. */
   agentOf(nodeId: string): Client<typeof AgentService> {
     return createClient(AgentService, this.#nodeCalls.channel(nodeId));
+  }
+
+  #imagesOf(nodeId: string, options = { useSession: false }): NodeImages {
+    if (nodeId === this.#options.nodeId) return this.#deps.ownImages;
+    return createClient(AgentService, this.#nodeCalls.channel(nodeId, options));
   }
 
   /** Registers all services of a manager on the server. */
@@ -180,6 +203,10 @@ export class Manager {
       ResourceAllocatorService,
       delegate(ResourceAllocatorService, () => this.#serving?.attachments.handlers, refuse),
     );
+    server.handle(ImagesService, {
+      ...delegate(ImagesService, () => this.#serving && this.#images.handlers, refuse),
+      fetch: (request, { peer, signal }) => this.blobs.fetch(request, peer.nodeId, signal),
+    });
     server.handle(RelayService, {
       ...delegate(RelayService, () => this.#serving?.listeners.handlers, refuse),
       ...this.#nodeCalls.handlers,

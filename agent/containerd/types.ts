@@ -5,8 +5,10 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { NodeAccess } from './access.ts';
+import type { ImageContent } from './content/types.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
 import type { ImageConfig } from './registry/image-config.ts';
+import type { ImageSource } from './registry/registry.ts';
 
 export interface RegistryAuth {
   readonly username: string;
@@ -277,6 +279,8 @@ export interface PullOptions {
    * and uses a short timeout.
    */
   readonly isRefresh?: boolean;
+  /** Replaces the registry. `isImported` says that no registry is known to have the image. */
+  readonly from?: { readonly source: ImageSource; readonly isImported: boolean };
 }
 
 export interface Images {
@@ -464,6 +468,7 @@ export interface RuntimeFeatures {
 export interface Runtime {
   readonly features: RuntimeFeatures;
   readonly images: Images;
+  readonly content: ImageContent;
   readonly containers: Containers;
   /**
    * Events may be lost before a 'reconnected': then list and reconcile. Returns a function to stop.

@@ -80,6 +80,7 @@ export function describeNode(
   ];
   return createNodeDescription({
     ...network,
+    copiesImages: true,
     networkTables: true,
     imageMounts: true,
     hostAccess: true,

@@ -21,8 +21,11 @@ export interface TaskExecutor {
     shouldRun: boolean,
     signal: AbortSignal,
   ): Promise<ContainerView>;
-  /** Only errors with a temporary code may be retried; see `isTemporary`. */
-  prepare(task: Task, signal: AbortSignal): Promise<void>;
+  /**
+   * Only errors with a temporary code may be retried; see `isTemporary`. `onStatus` gets the
+   * progress and the result of a copy of an image from another node.
+   */
+  prepare(task: Task, signal: AbortSignal, onStatus: (message: string) => void): Promise<void>;
   /** Starts a container that never ran, or one whose end was missed. */
   start(task: Task, signal: AbortSignal): Promise<{ readonly pid: number }>;
   /**

@@ -79,6 +79,8 @@ export class Runner {
   #failing: { readonly kind: StepKind; readonly sinceMs: number } | undefined;
   /** Whether a container whose end was missed is being started again. */
   #isRestarting = false;
+  /** Where the image came from. It stays in the status, because a copy is often over at once. */
+  #imageNote = '';
   #operation: Operation | undefined;
   #wake = new AbortController();
   readonly #stopped = new AbortController();
@@ -183,7 +185,7 @@ export class Runner {
       case 'report':
         this.#report({
           state: step.state,
-          message: step.message ?? this.#status.message,
+          message: this.#messageOf(step),
           err: step.err,
         });
         return;
@@ -196,6 +198,11 @@ export class Runner {
       default:
         await this.#operate(step.kind);
     }
+  }
+
+  #messageOf({ state, message }: Extract<Step, { kind: 'report' }>): string {
+    if (message === undefined) return this.#status.message;
+    return state === TaskState.RUNNING ? `${message}${this.#imageNote}` : message;
   }
 
   async #operate(kind: OperationKind): Promise<void> {
@@ -227,7 +234,11 @@ export class Runner {
         this.#completeRestart();
         break;
       case 'prepare':
-        await executor.prepare(task, signal);
+        this.#imageNote = '';
+        await executor.prepare(task, signal, (message) => {
+          this.#imageNote = `; ${message}`;
+          this.#report({ state: this.#status.state, message, err: '' });
+        });
         this.#container = { kind: 'unknown' };
         break;
       case 'start': {

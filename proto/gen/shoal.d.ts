@@ -357,6 +357,109 @@ export declare function createVerifyNetworksResponse(init?: Partial<VerifyNetwor
 export declare function readVerifyNetworksResponse(reader: Reader, end: number): VerifyNetworksResponse;
 export declare function writeVerifyNetworksResponse(message: VerifyNetworksResponse, writer: Writer): Writer;
 
+export interface ResolveImageRequest {
+  readonly reference: string;
+}
+export declare const ResolveImageRequest: MessageType<ResolveImageRequest>;
+export declare function createResolveImageRequest(init?: Partial<ResolveImageRequest>): ResolveImageRequest;
+export declare function readResolveImageRequest(reader: Reader, end: number): ResolveImageRequest;
+export declare function writeResolveImageRequest(message: ResolveImageRequest, writer: Writer): Writer;
+
+export interface LocateImageRequest {
+  /** A task that is assigned to the caller and should run; otherwise `permission_denied`. */
+  readonly taskId: string;
+  /** The image of the task or of one of its mounts, as in its spec. */
+  readonly reference: string;
+  /** Of the caller: `os/architecture[/variant]`. */
+  readonly platform: string;
+  /** Nodes that have failed the caller. They are named only if no other node has the image. */
+  readonly avoidedNodeIds: readonly string[];
+}
+export declare const LocateImageRequest: MessageType<LocateImageRequest>;
+export declare function createLocateImageRequest(init?: Partial<LocateImageRequest>): LocateImageRequest;
+export declare function readLocateImageRequest(reader: Reader, end: number): LocateImageRequest;
+export declare function writeLocateImageRequest(message: LocateImageRequest, writer: Writer): Writer;
+
+export interface ImageLocation {
+  readonly image: NodeImage | undefined;
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Whether the node is a manager, or the operator trusts its tags like those of one. */
+  readonly isTrusted: boolean;
+  /** The manager to fetch from: the node itself if it is one. */
+  readonly managerId: string;
+  readonly managerAddress: string;
+  /** For the user: why a tag may stand for another image than expected. */
+  readonly warnings: readonly string[];
+}
+export declare const ImageLocation: MessageType<ImageLocation>;
+export declare function createImageLocation(init?: Partial<ImageLocation>): ImageLocation;
+export declare function readImageLocation(reader: Reader, end: number): ImageLocation;
+export declare function writeImageLocation(message: ImageLocation, writer: Writer): Writer;
+
+/** What a node says about one of its images. */
+export interface NodeImage {
+  /** Of the index or manifest; empty if the node does not have the image. */
+  readonly digest: string;
+  readonly mediaType: string;
+  readonly size: number;
+  readonly os: string;
+  readonly architecture: string;
+  /** Built, loaded or committed: no registry is known to have it. */
+  readonly isImported: boolean;
+  /** How long ago the image got its name. Unlike times, ages compare across clocks that differ. */
+  readonly ageMs: number;
+}
+export declare const NodeImage: MessageType<NodeImage>;
+export declare function createNodeImage(init?: Partial<NodeImage>): NodeImage;
+export declare function readNodeImage(reader: Reader, end: number): NodeImage;
+export declare function writeNodeImage(message: NodeImage, writer: Writer): Writer;
+
+export interface FindImageRequest {
+  /** A full name with a tag or a digest. */
+  readonly reference: string;
+  /** The platform that the image must run on; empty for any. */
+  readonly platform: string;
+}
+export declare const FindImageRequest: MessageType<FindImageRequest>;
+export declare function createFindImageRequest(init?: Partial<FindImageRequest>): FindImageRequest;
+export declare function readFindImageRequest(reader: Reader, end: number): FindImageRequest;
+export declare function writeFindImageRequest(message: FindImageRequest, writer: Writer): Writer;
+
+export interface ReadImageRequest {
+  readonly reference: string;
+  /** Of the image's index, manifest, configuration or one of its layers. */
+  readonly digest: string;
+  readonly offset: number;
+}
+export declare const ReadImageRequest: MessageType<ReadImageRequest>;
+export declare function createReadImageRequest(init?: Partial<ReadImageRequest>): ReadImageRequest;
+export declare function readReadImageRequest(reader: Reader, end: number): ReadImageRequest;
+export declare function writeReadImageRequest(message: ReadImageRequest, writer: Writer): Writer;
+
+export interface FetchImageRequest {
+  /** See `LocateImageRequest`. */
+  readonly taskId: string;
+  readonly reference: string;
+  /** The node that has the image. */
+  readonly nodeId: string;
+  /** See `ReadImageRequest`. */
+  readonly digest: string;
+  readonly offset: number;
+}
+export declare const FetchImageRequest: MessageType<FetchImageRequest>;
+export declare function createFetchImageRequest(init?: Partial<FetchImageRequest>): FetchImageRequest;
+export declare function readFetchImageRequest(reader: Reader, end: number): FetchImageRequest;
+export declare function writeFetchImageRequest(message: FetchImageRequest, writer: Writer): Writer;
+
+export interface ImageChunk {
+  readonly data: Uint8Array;
+}
+export declare const ImageChunk: MessageType<ImageChunk>;
+export declare function createImageChunk(init?: Partial<ImageChunk>): ImageChunk;
+export declare function readImageChunk(reader: Reader, end: number): ImageChunk;
+export declare function writeImageChunk(message: ImageChunk, writer: Writer): Writer;
+
 export interface WatchTablesRequest {
   /** Public WireGuard key of the node, base64; empty if the node cannot encrypt. */
   readonly wireguardKey: string;
@@ -824,7 +927,18 @@ export declare const AgentService: {
     readonly statTaskFile: Method<StatTaskFileRequest, StatTaskFileResponse, false, false>;
     readonly readTaskFiles: Method<ReadTaskFilesRequest, ReadTaskFilesResponse, false, true>;
     readonly writeTaskFiles: Method<WriteTaskFilesRequest, WriteTaskFilesResponse, true, false>;
+    readonly findImage: Method<FindImageRequest, NodeImage, false, false>;
+    readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;
+  };
+};
+
+export declare const ImagesService: {
+  readonly name: 'shoal.v1.Images';
+  readonly methods: {
+    readonly resolve: Method<ResolveImageRequest, ImageLocation, false, false>;
+    readonly locate: Method<LocateImageRequest, ImageLocation, false, false>;
+    readonly fetch: Method<FetchImageRequest, ImageChunk, false, true>;
   };
 };
 

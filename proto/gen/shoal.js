@@ -1082,6 +1082,308 @@ export function readVerifyNetworksResponse(r, end) {
 }
 export const VerifyNetworksResponse = messageType('shoal.v1.VerifyNetworksResponse', createVerifyNetworksResponse, writeVerifyNetworksResponse, readVerifyNetworksResponse);
 
+export function createResolveImageRequest(init) {
+  return { reference: '', ...init };
+}
+export function writeResolveImageRequest(m, w) {
+  if (m.reference !== '') w.uint32(10).string(m.reference);
+  return w;
+}
+export function readResolveImageRequest(r, end) {
+  const m = createResolveImageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.reference = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ResolveImageRequest = messageType('shoal.v1.ResolveImageRequest', createResolveImageRequest, writeResolveImageRequest, readResolveImageRequest);
+
+export function createLocateImageRequest(init) {
+  return { taskId: '', reference: '', platform: '', avoidedNodeIds: [], ...init };
+}
+export function writeLocateImageRequest(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.reference !== '') w.uint32(18).string(m.reference);
+  if (m.platform !== '') w.uint32(26).string(m.platform);
+  for (const v of m.avoidedNodeIds) w.uint32(34).string(v);
+  return w;
+}
+export function readLocateImageRequest(r, end) {
+  const m = createLocateImageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.reference = r.string();
+        break;
+      }
+      case 3: {
+        m.platform = r.string();
+        break;
+      }
+      case 4: {
+        m.avoidedNodeIds.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LocateImageRequest = messageType('shoal.v1.LocateImageRequest', createLocateImageRequest, writeLocateImageRequest, readLocateImageRequest);
+
+export function createImageLocation(init) {
+  return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: [], ...init };
+}
+export function writeImageLocation(m, w) {
+  if (m.image !== undefined) writeNodeImage(m.image, w.uint32(10).fork()).ldelim();
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(26).string(m.hostname);
+  if (m.isTrusted !== false) w.uint32(32).bool(m.isTrusted);
+  if (m.managerId !== '') w.uint32(42).string(m.managerId);
+  if (m.managerAddress !== '') w.uint32(50).string(m.managerAddress);
+  for (const v of m.warnings) w.uint32(58).string(v);
+  return w;
+}
+export function readImageLocation(r, end) {
+  const m = createImageLocation();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.image = readNodeImage(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.hostname = r.string();
+        break;
+      }
+      case 4: {
+        m.isTrusted = r.bool();
+        break;
+      }
+      case 5: {
+        m.managerId = r.string();
+        break;
+      }
+      case 6: {
+        m.managerAddress = r.string();
+        break;
+      }
+      case 7: {
+        m.warnings.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ImageLocation = messageType('shoal.v1.ImageLocation', createImageLocation, writeImageLocation, readImageLocation);
+
+export function createNodeImage(init) {
+  return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, ...init };
+}
+export function writeNodeImage(m, w) {
+  if (m.digest !== '') w.uint32(10).string(m.digest);
+  if (m.mediaType !== '') w.uint32(18).string(m.mediaType);
+  if (m.size !== 0) writeInt64(w.uint32(24), m.size);
+  if (m.os !== '') w.uint32(34).string(m.os);
+  if (m.architecture !== '') w.uint32(42).string(m.architecture);
+  if (m.isImported !== false) w.uint32(48).bool(m.isImported);
+  if (m.ageMs !== 0) writeInt64(w.uint32(56), m.ageMs);
+  return w;
+}
+export function readNodeImage(r, end) {
+  const m = createNodeImage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.digest = r.string();
+        break;
+      }
+      case 2: {
+        m.mediaType = r.string();
+        break;
+      }
+      case 3: {
+        m.size = readInt64(r);
+        break;
+      }
+      case 4: {
+        m.os = r.string();
+        break;
+      }
+      case 5: {
+        m.architecture = r.string();
+        break;
+      }
+      case 6: {
+        m.isImported = r.bool();
+        break;
+      }
+      case 7: {
+        m.ageMs = readInt64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeImage = messageType('shoal.v1.NodeImage', createNodeImage, writeNodeImage, readNodeImage);
+
+export function createFindImageRequest(init) {
+  return { reference: '', platform: '', ...init };
+}
+export function writeFindImageRequest(m, w) {
+  if (m.reference !== '') w.uint32(10).string(m.reference);
+  if (m.platform !== '') w.uint32(18).string(m.platform);
+  return w;
+}
+export function readFindImageRequest(r, end) {
+  const m = createFindImageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.reference = r.string();
+        break;
+      }
+      case 2: {
+        m.platform = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindImageRequest = messageType('shoal.v1.FindImageRequest', createFindImageRequest, writeFindImageRequest, readFindImageRequest);
+
+export function createReadImageRequest(init) {
+  return { reference: '', digest: '', offset: 0, ...init };
+}
+export function writeReadImageRequest(m, w) {
+  if (m.reference !== '') w.uint32(10).string(m.reference);
+  if (m.digest !== '') w.uint32(18).string(m.digest);
+  if (m.offset !== 0) writeInt64(w.uint32(24), m.offset);
+  return w;
+}
+export function readReadImageRequest(r, end) {
+  const m = createReadImageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.reference = r.string();
+        break;
+      }
+      case 2: {
+        m.digest = r.string();
+        break;
+      }
+      case 3: {
+        m.offset = readInt64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadImageRequest = messageType('shoal.v1.ReadImageRequest', createReadImageRequest, writeReadImageRequest, readReadImageRequest);
+
+export function createFetchImageRequest(init) {
+  return { taskId: '', reference: '', nodeId: '', digest: '', offset: 0, ...init };
+}
+export function writeFetchImageRequest(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.reference !== '') w.uint32(18).string(m.reference);
+  if (m.nodeId !== '') w.uint32(26).string(m.nodeId);
+  if (m.digest !== '') w.uint32(34).string(m.digest);
+  if (m.offset !== 0) writeInt64(w.uint32(40), m.offset);
+  return w;
+}
+export function readFetchImageRequest(r, end) {
+  const m = createFetchImageRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.reference = r.string();
+        break;
+      }
+      case 3: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 4: {
+        m.digest = r.string();
+        break;
+      }
+      case 5: {
+        m.offset = readInt64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FetchImageRequest = messageType('shoal.v1.FetchImageRequest', createFetchImageRequest, writeFetchImageRequest, readFetchImageRequest);
+
+export function createImageChunk(init) {
+  return { data: emptyBytes, ...init };
+}
+export function writeImageChunk(m, w) {
+  if (m.data.length > 0) w.uint32(10).bytes(m.data);
+  return w;
+}
+export function readImageChunk(r, end) {
+  const m = createImageChunk();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.data = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
+
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], ...init };
 }
@@ -2543,6 +2845,22 @@ export const AgentService = {
       responseStream: false,
       roles: ["manager"],
     },
+    findImage: {
+      path: '/shoal.v1.Agent/FindImage',
+      request: FindImageRequest,
+      response: NodeImage,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    readImage: {
+      path: '/shoal.v1.Agent/ReadImage',
+      request: ReadImageRequest,
+      response: ImageChunk,
+      requestStream: false,
+      responseStream: true,
+      roles: ["manager"],
+    },
     verifyNetworks: {
       path: '/shoal.v1.Agent/VerifyNetworks',
       request: VerifyNetworksRequest,
@@ -2550,6 +2868,36 @@ export const AgentService = {
       requestStream: false,
       responseStream: false,
       roles: ["manager"],
+    },
+  },
+};
+
+export const ImagesService = {
+  name: 'shoal.v1.Images',
+  methods: {
+    resolve: {
+      path: '/shoal.v1.Images/Resolve',
+      request: ResolveImageRequest,
+      response: ImageLocation,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    locate: {
+      path: '/shoal.v1.Images/Locate',
+      request: LocateImageRequest,
+      response: ImageLocation,
+      requestStream: false,
+      responseStream: false,
+      roles: ["worker","manager"],
+    },
+    fetch: {
+      path: '/shoal.v1.Images/Fetch',
+      request: FetchImageRequest,
+      response: ImageChunk,
+      requestStream: false,
+      responseStream: true,
+      roles: ["worker","manager"],
     },
   },
 };

@@ -1108,6 +1108,8 @@ export interface NodeDescription {
   readonly imageMounts: boolean;
   /** The node's named volumes, oldest first. Very many are cut off, see `reportedVolumesBytesMax`. */
   readonly volumes: readonly NodeVolume[];
+  /** Whether the node sends its images to other nodes and copies theirs. */
+  readonly copiesImages: boolean;
   /** Whether the node gives tasks privileges, devices and host namespaces and, as a manager, enforces the cluster's policy for them. */
   readonly hostAccess: boolean;
 }

@@ -2654,7 +2654,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], hostAccess: false, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2670,6 +2670,7 @@ export function writeNodeDescription(m, w) {
   if (m.networkTables !== false) w.uint32(8024).bool(m.networkTables);
   if (m.imageMounts !== false) w.uint32(8032).bool(m.imageMounts);
   for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
+  if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
   if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
   return w;
 }
@@ -2728,6 +2729,10 @@ export function readNodeDescription(r, end) {
       }
       case 1005: {
         m.volumes.push(readNodeVolume(r, readEnd(r)));
+        break;
+      }
+      case 1006: {
+        m.copiesImages = r.bool();
         break;
       }
       case 1010: {

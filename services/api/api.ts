@@ -14,7 +14,7 @@ import { Router } from './http/router.ts';
 import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
-import { LocalDigests } from './routes/node/local-digests.ts';
+import { PinWarnings } from './routes/node/pin-warnings.ts';
 import { routeTable } from './routes/table.ts';
 
 export interface ApiServerOptions {
@@ -49,7 +49,7 @@ export class ApiServer {
     this.#events = new EventHub(deps);
     this.#http = new HttpServer({
       router: new Router(
-        routeTable({ ...deps, events: this.#events, localDigests: new LocalDigests() }),
+        routeTable({ ...deps, events: this.#events, pinWarnings: new PinWarnings() }),
       ),
       headers: {
         'api-version': apiVersion,

@@ -18,7 +18,7 @@ import type { VolumeArchives } from '#agent/volumes/volume-archives';
 import type { LocalVolumes } from '#agent/volumes/volumes';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/store/types';
-import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
+import type { AgentService, ImageLocation, VerificationsResponse } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
 import type { Builds } from '#services/build/builds';
 import type { LocalRegistry } from '#services/registry/local-registry';
@@ -253,6 +253,8 @@ export interface Backend {
    * is a manager. Calls to a node that cannot answer fail within ten seconds.
    */
   agentOf(nodeId: string): Client<typeof AgentService>;
+  /** Looks for an image on all nodes. Undefined unless this node is a manager with a leader. */
+  resolveImage(name: string, signal: AbortSignal): Promise<ImageLocation | undefined>;
   /** Who is at the other end of a connection to the API. Never rejects. */
   requesterOf(connection: Duplex): Promise<Requester>;
   /** The tasks of this node; empty while it is not in a swarm. */

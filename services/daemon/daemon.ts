@@ -311,6 +311,7 @@ function makeBackend(
     },
     agentOf: (nodeId) => swarm.manager().agentOf(nodeId),
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
+    resolveImage: async (name, signal) => swarm.node?.images.resolve(name, signal),
     requesterOf,
     tasks,
     agentStatus: (id) => {

@@ -3,6 +3,7 @@
  * secrets. Promotion starts it, demotion stops it and removes its state.
  */
 import { rm } from 'node:fs/promises';
+import type { ImageCalls } from '#agent/images/image-calls';
 import { readProcNet } from '#agent/network/listeners';
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -53,6 +54,7 @@ export interface LocalManagerDeps {
   readonly renewIdentity: () => void;
   /** Passes a call of this manager to the agent of this node. */
   readonly notifyOwnAgent: (notice: CallNotice) => void;
+  readonly ownImages: ImageCalls;
   /** The cluster removed this manager from the Raft group. */
   readonly onRemoved: () => void;
   /** Called for an unexpected error: the process must exit. */
@@ -87,6 +89,7 @@ export class LocalManager {
           log.error('this manager has stopped taking part', { reason: error.message });
         },
         onRemoved: deps.onRemoved,
+        ownImages: deps.ownImages,
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );

@@ -42,6 +42,7 @@ test('manager: calls the agent of a node that listens at it → the agent answer
       connect: notUsed,
       connectRelay: notUsed,
       notifyOwnAgent: notUsed,
+      ownImages: { findImage: notUsed, readImage: notUsed },
       onFatal: notUsed,
       onRemoved: notUsed,
     },

@@ -2,10 +2,15 @@
  * This node as a member of a swarm: its identity, its agent and, on a manager, the local manager.
  * It applies the role that the cluster assigns, and alone writes the saved state of the node.
  */
+
+import { arch } from 'node:os';
 import { join } from 'node:path';
 import { Agent } from '#agent/agent';
+import { nodePlatform, platformText } from '#agent/containerd/registry/platform';
 import type { Runtime } from '#agent/containerd/types';
 import { readMachine } from '#agent/description/node-description';
+import { imageCalls } from '#agent/images/image-calls';
+import { ImageCopier } from '#agent/images/image-copier';
 import type { LocalNetworks } from '#agent/local/local-networks';
 import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import type { Standalone } from '#agent/standalone/standalone';
@@ -35,6 +40,7 @@ import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts'
 import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
+import { ManagerImages } from './images/manager-images.ts';
 import { readKernelFile, readProcNet, readResolvConf } from './kernel-files.ts';
 import {
   announceLeave,
@@ -81,6 +87,7 @@ export interface SwarmNodeDeps {
 }
 
 export class SwarmNode {
+  readonly images: ManagerImages;
   readonly #options: SwarmNodeOptions;
   readonly #deps: SwarmNodeDeps;
   readonly #renewer: CertificateRenewer;
@@ -104,6 +111,12 @@ export class SwarmNode {
       managers: () => this.#addresses(),
     });
     this.#connections = new Connections(() => this.#renewer.material, deps.clock);
+    this.images = new ManagerImages({
+      ...deps,
+      connections: this.#connections,
+      addresses: () => this.#addresses(),
+      localManager: () => this.#localManager,
+    });
     this.#agent = this.#makeAgent(material.nodeId);
     this.#roles = new RoleFollower({
       ...deps,
@@ -339,6 +352,12 @@ export class SwarmNode {
         const client = createClient(NetworkTablesService, channel);
         return { ...client, close: () => channel.close() };
       },
+      copier: new ImageCopier({
+        ...this.#deps,
+        images: this.#deps.runtime.images,
+        managers: this.images,
+        platform: platformText(nodePlatform(arch())),
+      }),
       connectRelay: (address, id) => this.#connections.transferClient(RelayService, address, id),
       runCommand,
       startDetached,
@@ -436,6 +455,7 @@ export class SwarmNode {
       renewIdentity: () => this.#renewer.renewNow(),
       connections: this.#connections,
       material: () => this.#renewer.material,
+      ownImages: imageCalls(this.#deps.runtime.content, clock),
       notifyOwnAgent: (notice) => this.#agent.serveCall(notice),
       onRemoved: () => this.#roles.memberRemoved(),
     };

@@ -5,6 +5,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   skeleton    operations of a whole cluster, compared with Docker Swarm if dockerd is installed
   stacks      'docker stack deploy' of 50 services, compared with Docker Swarm
   interactive 'docker exec' and logs, compared with Docker Swarm
+  images      a task whose image another node has, compared with a registry
   scheduler   placement of many tasks on many nodes, in memory
   raft        proposals, reads and leader changes, compared with etcd if it is installed
   network     tunnels, virtual addresses, published ports and names, compared with a plain path
@@ -15,6 +16,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   skeleton: async (options) => (await import('./skeleton/suite.ts')).runSkeleton(options),
   stacks: async (options) => (await import('./stacks.ts')).runStacks(options),
   interactive: async (options) => (await import('./interactive/suite.ts')).runInteractive(options),
+  images: async (options) => (await import('./images.ts')).runImages(options),
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
   raft: async (options) => (await import('./raft/suite.ts')).runRaft(options),
   network: async (options) => (await import('./network/suite.ts')).runNetwork(options),

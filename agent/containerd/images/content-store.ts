@@ -1,5 +1,7 @@
 /** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { ignoreRejection } from '#lib/signal';
 import {
   createInfo,
   WriteAction,
@@ -11,7 +13,9 @@ import { type Clients, callDeadlineMs } from '../connection/connection.ts';
 import { documentBytesMax } from '../registry/manifest.ts';
 
 /** Far below containerd's message limit of 16 MiB, and large enough for few calls. */
-const writeBytesMax = 1024 * 1024;
+const writeBytesMax = 512 * 1024;
+/** Enough to keep containerd busy. */
+const unansweredMax = 4;
 
 export interface BlobWrite {
   /** Names the transfer, to resume it. A transfer can have only one writer at a time. */
@@ -31,11 +35,12 @@ export interface BlobSource {
 
 export type OpenSource = (offset: number) => Promise<BlobSource>;
 
-/** A write call to containerd: waits for the response to each request before the next one. */
+/** A write call to containerd, which answers each request. */
 class WriteCall {
   readonly #write: BlobWrite;
   readonly #call: ReturnType<Clients['content']['write']>;
   readonly #responses: AsyncIterator<WriteContentResponse>;
+  #unanswered = 0;
 
   constructor(clients: Clients, write: BlobWrite, signal: AbortSignal) {
     this.#write = write;
@@ -43,21 +48,38 @@ class WriteCall {
     this.#responses = this.#call.responses[Symbol.asyncIterator]();
   }
 
+  /** Returns the response, after those of all earlier requests. */
   async send(init: Partial<WriteContentRequest>): Promise<WriteContentResponse> {
+    await this.#flush();
+    await this.post(init);
+    return this.#receive();
+  }
+
+  /** Does not wait for the response, so that containerd hashes while the next data arrives. */
+  async post(init: Partial<WriteContentRequest>): Promise<void> {
     const { ref, size, digest } = this.#write;
     const request = WriteContentRequest.create({ ref, total: size, expected: digest, ...init });
-    // If the call fails, both may reject; the response has the reason.
-    const [sent, answer] = await Promise.allSettled([
-      this.#call.send(request),
-      this.#responses.next(),
-    ]);
-    if (answer.status === 'rejected') throw answer.reason;
-    if (sent.status === 'rejected') throw sent.reason;
-    if (answer.value.done) throw new ShoalError('unavailable', `write of ${ref} ended early`);
-    return answer.value.value;
+    if (this.#unanswered === unansweredMax) await this.#receive();
+    this.#unanswered++;
+    // If the call fails, the response has the reason.
+    ignoreRejection(this.#call.send(request));
+  }
+
+  /** Waits until containerd has stored what was posted. */
+  async #flush(): Promise<void> {
+    while (this.#unanswered > 0) await this.#receive();
+  }
+
+  async #receive(): Promise<WriteContentResponse> {
+    const { done, value } = await this.#responses.next();
+    if (done) throw new ShoalError('unavailable', `write of ${this.#write.ref} ended early`);
+    this.#unanswered--;
+    return value;
   }
 
   async end(): Promise<void> {
+    // A write that is resumed continues after this data. The caller has the first error already.
+    await Promise.allSettled([this.#flush()]);
     this.#call.end();
     await this.#responses.return?.();
   }
@@ -71,7 +93,7 @@ async function* regroup(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Ar
     held.push(piece);
     size += piece.length;
     if (size < writeBytesMax) continue;
-    const joined = Buffer.concat(held);
+    const joined = held.length === 1 ? piece : Buffer.concat(held);
     for (let at = 0; at < joined.length; at += writeBytesMax) {
       yield joined.subarray(at, at + writeBytesMax);
     }
@@ -142,7 +164,7 @@ export class ContentStore {
   /**
    * Stores a blob. Resolves to true if it already exists; then it is only added to the lease.
    * Without an expected digest this is known only at the end and the blob is not added to the
-   * lease: write again with the digest. `onProgress` gets the number of bytes stored so far.
+   * lease: write again with the digest. `onProgress` gets the number of bytes sent so far.
    * Errors: data_loss if the size or the digest differs.
    */
   async write(
@@ -184,7 +206,11 @@ export class ContentStore {
     let offset = source.offset;
     // A write at offset 0 makes containerd drop the data of an earlier attempt.
     for await (const data of regroup(source.body)) {
-      await call.send({ action: WriteAction.WRITE, offset, data });
+      if (write.size > 0 && offset + data.length > write.size) {
+        throw new ShoalError('failed_precondition', `more than ${write.size} bytes arrived`);
+      }
+      await call.post({ action: WriteAction.WRITE, offset, data });
+      countSpentBuffer(data);
       offset += data.length;
       onProgress(offset);
     }

@@ -88,6 +88,7 @@ export class ContainerdImages implements Images {
   ): Promise<ImageInfo> {
     signal.throwIfAborted();
     const requested = { reference: parseReference(reference), auth, options };
+    if (options.from !== undefined) return this.#pull(requested, signal, onProgress);
     // The key includes the credentials, so that no caller benefits from those of another.
     const key = JSON.stringify([referenceName(requested.reference), auth, options]);
     const shared = this.#pulls.get(key) ?? this.#startPull(key, requested);
@@ -157,12 +158,14 @@ export class ContainerdImages implements Images {
     const name = referenceName(reference);
     const platform = options.platform ? parsePlatform(options.platform) : undefined;
     const fetch = options.isRefresh ? this.#deps.breaker.createFetch() : this.#deps.fetch;
-    const repository = openRepository(reference, auth, this.#options.registries, { fetch });
+    const origin = options.from?.isImported ? 'import' : 'registry';
+    const repository =
+      options.from?.source ?? openRepository(reference, auth, this.#options.registries, { fetch });
     const current = options.isRefresh && (await this.#findCurrent(reference, repository, signal));
     if (current) return current;
     await pullImage(
       { ...this.#deps, ...this.#options, store: this.store, transfers: this.#transfers },
-      { reference, repository, platform, signal, onProgress },
+      { reference, repository, origin, platform, signal, onProgress },
     );
     const info = await this.store.find(name);
     if (info !== undefined) return info;

@@ -37,11 +37,16 @@ export function repositoryOf(name: string): string {
   return parsed === undefined ? '' : repositoryName(parsed);
 }
 
+/** Services are also pinned to the digest of an imported image, which only its record has. */
+function digestOf(image: ImageInfo & { readonly targetDigest?: string }): string {
+  return image.targetDigest ?? image.digest;
+}
+
 function matchByName<T extends ImageInfo>(wanted: ImageReference, images: readonly T[]): T[] {
   const exact = images.filter((image) => image.name === referenceName(wanted));
   if (exact.length > 0 || wanted.digest === '') return exact;
   // A digest identifies the image, even if it was pulled under another name. Prefer the same name.
-  const same = images.filter((image) => image.digest === wanted.digest);
+  const same = images.filter((image) => digestOf(image) === wanted.digest);
   const repository = repositoryName(wanted);
   return same.sort(
     (a, b) =>

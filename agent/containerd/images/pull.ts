@@ -16,7 +16,7 @@ import { familiarName, type ImageReference, referenceName } from '../registry/re
 import type { FetchedManifest, ImageSource } from '../registry/registry.ts';
 import type { PullProgress } from '../types.ts';
 import { ContentStore } from './content-store.ts';
-import type { ImageStore } from './image-store.ts';
+import type { ImageOrigin, ImageStore } from './image-store.ts';
 import { targetOf } from './image-store.ts';
 import { configLabels, indexLabels, manifestLabels } from './layers.ts';
 import { type LeaseDeps, withLease } from './lease.ts';
@@ -39,6 +39,8 @@ export interface PullDeps extends LeaseDeps {
 export interface PullInput {
   readonly reference: ImageReference;
   readonly repository: ImageSource;
+  /** `registry` by default. */
+  readonly origin?: ImageOrigin;
   /** Undefined for the platform of this node. */
   readonly platform: Platform | undefined;
   readonly signal: AbortSignal;
@@ -63,7 +65,7 @@ export async function pullImage(deps: PullDeps, input: PullInput): Promise<void>
     await new Pull(deps, input, clients).run(resolved);
     const { root } = resolved;
     const target = targetOf(root.mediaType, root.digest, root.bytes.length);
-    await deps.store.put(name, target, 'registry');
+    await deps.store.put(name, target, input.origin ?? 'registry');
   });
 }
 

@@ -9,6 +9,7 @@ import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
+import { MemoryContent } from '../content/testing/memory-content.ts';
 import { fullName, matchImages } from '../images/match.ts';
 import { parseReference, referenceName } from '../registry/reference.ts';
 import { sha256Digest } from '../registry/registry.ts';
@@ -56,6 +57,7 @@ interface FakeFile {
 }
 
 export class FakeRuntime implements Runtime {
+  readonly content = new MemoryContent();
   readonly features: RuntimeFeatures = {
     cgroupVersion: 2,
     controllers: new Set(['cpu', 'cpuset', 'io', 'memory', 'pids']),

@@ -49,7 +49,7 @@ import type { LocalVolumes } from '../../volumes/volumes.ts';
 import type { ContainerView } from '../next-step.ts';
 import type { ContainerTaskExecutor, WatchOutcome } from '../types.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
-import { ImagePuller } from './image-puller.ts';
+import { ImagePuller, type ImagePullerDeps } from './image-puller.ts';
 import { hostPortRequests, portConfigs } from './ports.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
 import { aliasEntries, networkingOf } from './task-networking.ts';
@@ -73,6 +73,7 @@ export type TaskNetwork = Pick<
 export interface ExecutorDeps {
   /** `agent/containerd/containers/containers.ts` implements its `containers`. */
   readonly runtime: Runtime;
+  readonly copier: ImagePullerDeps['copier'];
   readonly network: TaskNetwork;
   readonly volumes: LocalVolumes;
   readonly dependencies: DependencyStore;
@@ -98,7 +99,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   constructor(options: ExecutorOptions, deps: ExecutorDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#images = new ImagePuller(deps.runtime.images, deps.log, deps.clock);
+    this.#images = new ImagePuller({ ...deps, images: deps.runtime.images });
     this.#secretFiles = new ContainerFiles(join(options.execRoot, 'secrets'), deps.runCommand);
   }
 
@@ -123,20 +124,25 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     return view;
   }
 
-  async prepare(task: Task, signal: AbortSignal): Promise<void> {
+  async prepare(
+    task: Task,
+    signal: AbortSignal,
+    onStatus: (message: string) => void,
+  ): Promise<void> {
     const spec = specOf(task);
     const { dependencies, runtime } = this.#deps;
     const context = templateContextOf(task, this.#deps.describeNode());
     dependencies.filesOf(spec, task.id, context);
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
+    const waiter = { taskId: task.id, signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[]]> => {
-      const found = await this.#images.ensure(spec.image, auth, signal);
+      const found = await this.#images.ensure(spec.image, auth, waiter);
       const input = { mounts: spec.mounts, imageVolumes: found.volumes, taskId: task.id, context };
       const findImage = (reference: string): Promise<ImageInfo> =>
         this.#images.ensure(
           reference,
           isSameRegistry(reference, spec.image) ? auth : undefined,
-          signal,
+          waiter,
         );
       const deps = mountDepsOf(found, this.#deps, signal, findImage);
       return [found, await prepareMounts(input, deps)];

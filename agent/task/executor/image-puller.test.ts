@@ -7,7 +7,8 @@ import { abortable, deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { plainImageConfig } from '../../containerd/testing/defaults.ts';
 import type { ImageInfo, Images, PullOptions } from '../../containerd/types.ts';
-import { ImagePuller } from './image-puller.ts';
+import { noCopies } from '../../images/testing/no-copies.ts';
+import { ImagePuller, type Waiter } from './image-puller.ts';
 import { parseRegistryAuth } from './registry-auth.ts';
 
 const info: ImageInfo = {
@@ -47,10 +48,15 @@ function bench() {
     remove: async () => ({ untagged: [], deleted: [] }),
   };
   const clock = new FakeClock();
-  return { pulls, clock, keeper: new ImagePuller(images, nullLogger, clock) };
+  return { pulls, keeper: new ImagePuller({ images, log: nullLogger, clock, copier: noCopies }) };
 }
 
-const calm = new AbortController().signal;
+const waiter = ({ signal }: AbortController): Waiter => ({
+  taskId: 't',
+  signal,
+  onStatus: () => {},
+});
+const calm = waiter(new AbortController());
 
 test('image puller: many tasks need the same missing image → one pull for all', async () => {
   const { pulls, keeper } = bench();
@@ -66,8 +72,8 @@ test('image puller: one of two tasks gives up → the pull continues; the last o
   const first = new AbortController();
   const second = new AbortController();
   const results = Promise.allSettled([
-    keeper.ensure('web:1', undefined, first.signal),
-    keeper.ensure('web:1', undefined, second.signal),
+    keeper.ensure('web:1', undefined, waiter(first)),
+    keeper.ensure('web:1', undefined, waiter(second)),
   ]);
   await settle();
   first.abort();
@@ -113,7 +119,8 @@ test('image puller: a digest or id that is present → no request to the registr
   const { pulls, keeper } = bench();
   const digest = `sha256:${'a'.repeat(64)}`;
   for (const reference of [`present@${digest}`, `present:latest@${digest}`, digest]) {
-    assert.equal(await keeper.ensure(reference, undefined, calm), present);
+    const name = reference === digest ? present.name : `docker.io/library/present@${digest}`;
+    assert.deepEqual(await keeper.ensure(reference, undefined, calm), { ...present, name });
   }
   assert.equal(pulls.length, 0);
 });
@@ -135,22 +142,6 @@ test('image puller: the registry of a present tag does not answer or refuses →
     pulls.pop()?.gate.reject(new ShoalError(code, 'no'));
     assert.equal(await ensured, present);
   }
-});
-
-test('image puller: the registry does not answer → not asked again about a present tag for 5 s', async () => {
-  const { pulls, clock, keeper } = bench();
-  const first = keeper.ensure('present', undefined, calm);
-  await settle();
-  pulls[0]?.gate.reject(new ShoalError('unavailable', 'no route'));
-  await first;
-  await clock.advanceAsync(4_999);
-  assert.equal(await keeper.ensure('present', undefined, calm), present);
-  assert.equal(pulls.length, 1);
-  await clock.advanceAsync(1);
-  const later = keeper.ensure('present', undefined, calm);
-  await settle();
-  pulls[1]?.gate.resolve(info);
-  assert.equal(await later, info);
 });
 
 const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');

@@ -1,94 +1,101 @@
 /**
  * Makes sure that images are present. An image with a digest is used as it is. A tag may have
  * moved, so its registry is asked; if that fails, the present image is used. Tasks that need the
- * same image share one pull, which is aborted only when no task waits for it any more.
+ * same image share one pull or copy, which is aborted only when no task waits for it.
  */
-import type { Clock } from '#lib/clock';
+
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { fullName } from '../../containerd/images/match.ts';
 import { accessDenied } from '../../containerd/registry/auth/authorization.ts';
 import type { ImageInfo, Images, RegistryAuth } from '../../containerd/types.ts';
+import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
-/**
- * How long a registry that did not answer is not asked again about a present image. Without a
- * network, each question can take seconds, and a stack starts many containers from one image.
- */
-const silentMs = 5_000;
+export interface ImagePullerDeps extends MissingImageDeps {
+  readonly images: Pick<Images, 'find' | 'pull' | 'tag'>;
+  readonly log: Logger;
+}
+
+/** A task that needs an image. */
+export interface Waiter {
+  readonly taskId: string;
+  readonly signal: AbortSignal;
+  onStatus(message: string): void;
+}
 
 interface Pull {
   readonly done: Promise<ImageInfo>;
   readonly abort: AbortController;
-  waiting: number;
+  readonly waiters: Waiter[];
 }
 
 export class ImagePuller {
-  readonly #images: Images;
-  readonly #log: Logger;
-  readonly #clock: Clock;
+  readonly #deps: ImagePullerDeps;
   readonly #pulls = new Map<string, Pull>();
-  /** When the registry of a present image did not answer, on the monotonic clock. */
-  readonly #silentSinceMs = new Map<string, number>();
 
-  constructor(images: Images, log: Logger, clock: Clock) {
-    this.#images = images;
-    this.#log = log;
-    this.#clock = clock;
+  constructor(deps: ImagePullerDeps) {
+    this.#deps = deps;
   }
 
   /** Throws `not_found` with Docker's text, `unauthenticated`, or the error of the pull. */
   async ensure(
     reference: string,
     auth: RegistryAuth | undefined,
-    signal: AbortSignal,
+    waiter: Waiter,
   ): Promise<ImageInfo> {
-    const present = await this.#images.find(reference);
-    if (present !== undefined && !isTag(reference, present)) return present;
+    const { signal } = waiter;
+    const present = await this.#deps.images.find(reference);
+    if (present !== undefined && !isTag(reference, present))
+      return this.#keepDigest(reference, present);
     signal.throwIfAborted();
     const isRefresh = present !== undefined;
     const key = JSON.stringify([reference, auth, isRefresh]);
-    if (present !== undefined && this.#isSilent(key)) return present;
     const pull = this.#pulls.get(key) ?? this.#begin(key, reference, auth, isRefresh);
-    pull.waiting++;
+    pull.waiters.push(waiter);
     try {
       return await abortable(pull.done, signal);
     } catch (error) {
       if (signal.aborted) throw error;
       if (present === undefined) throw explainPull(reference, error);
-      if (isShoalError(error, 'unavailable')) {
-        this.#silentSinceMs.set(key, this.#clock.monotonic());
-      }
       const reason = isShoalError(error) ? error.message : explain(error);
       const fields = { image: reference, reason };
-      this.#log.info('using the present image: its registry did not answer', fields);
+      this.#deps.log.info('using the present image: its registry did not answer', fields);
       return present;
     } finally {
-      pull.waiting--;
-      if (pull.waiting === 0) pull.abort.abort();
+      pull.waiters.splice(pull.waiters.indexOf(waiter), 1);
+      if (pull.waiters.length === 0) pull.abort.abort();
     }
   }
 
-  #isSilent(key: string): boolean {
-    const sinceMs = this.#silentSinceMs.get(key);
-    if (sinceMs === undefined) return false;
-    if (this.#clock.monotonic() - sinceMs < silentMs) return true;
-    this.#silentSinceMs.delete(key);
-    return false;
+  /**
+   * Names an image by its digest if no registry has it. Another build of its tag may otherwise
+   * replace the only manifest with the digest that the service is pinned to.
+   */
+  async #keepDigest(reference: string, image: ImageInfo): Promise<ImageInfo> {
+    const name = reference.includes('@') ? fullName(reference) : undefined;
+    if (name === undefined || name === image.name || image.digest !== '') return image;
+    await this.#deps.images.tag(reference, name);
+    return { ...image, name };
   }
 
   #begin(key: string, reference: string, auth: RegistryAuth | undefined, isRefresh: boolean): Pull {
     const abort = new AbortController();
-    const options = { isRefresh };
-    const done = this.#images
-      .pull(reference, auth, abort.signal, undefined, options)
-      .finally(() => {
-        if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
-      });
+    const { signal } = abort;
+    const waiters: Waiter[] = [];
+    const taskId = (): string => waiters.at(-1)?.taskId ?? '';
+    const onStatus = (message: string): void => {
+      for (const waiter of waiters) waiter.onStatus(message);
+    };
+    const forget = (): void => {
+      if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
+    };
+    const fetching = isRefresh
+      ? this.#deps.images.pull(reference, auth, signal, undefined, { isRefresh })
+      : fetchMissingImage({ reference, taskId, signal, onStatus }, auth, this.#deps);
     // Waiting callers handle a failure; after all have left, it does not matter.
-    ignoreRejection(done);
-    const pull = { done, abort, waiting: 0 };
-    abort.signal.addEventListener('abort', () => this.#pulls.delete(key));
+    const pull: Pull = { done: ignoreRejection(fetching.finally(forget)), abort, waiters };
+    signal.addEventListener('abort', forget);
     this.#pulls.set(key, pull);
     return pull;
   }

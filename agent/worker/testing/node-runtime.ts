@@ -79,6 +79,7 @@ export class NodeRuntime {
       images: guard(this.fake.images, call),
       containers: { ...containers, start },
       watch: this.fake.watch.bind(this.fake),
+      content: this.fake.content,
       versions: () => call(() => this.fake.versions()),
     };
     return { runtime, cut };

@@ -24,6 +24,7 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import { noCopies } from '../../images/testing/no-copies.ts';
 import { DependencyStore } from '../../secrets/dependency-store.ts';
 import { SavedDependencies, type Sealing } from '../../secrets/saved-dependencies.ts';
 import { Presence } from '../../standalone/presence.ts';
@@ -184,6 +185,7 @@ export class Node {
     const volumes = new LocalVolumes({ directory: join(this.directory, 'volumes') }, shared);
     const roots = { dataRoot: this.directory, execRoot: join(this.directory, 'run') };
     const containers = new ContainerExecutor(roots, {
+      copier: noCopies,
       ...shared,
       runtime,
       network: this.network,

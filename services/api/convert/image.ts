@@ -73,8 +73,10 @@ function tagOf(info: ImageInfo): string | undefined {
 
 function digestOf(info: ImageInfo): string | undefined {
   const reference = imageReferenceOf(info.name);
-  if (reference === undefined || info.digest === '') return undefined;
-  return familiarImageText({ ...reference, tag: undefined, digest: info.digest });
+  // A copy from another node has a digest only in its name.
+  const digest = info.digest || reference?.digest;
+  if (reference === undefined || digest === undefined) return undefined;
+  return familiarImageText({ ...reference, tag: undefined, digest });
 }
 
 function distinct(values: readonly (string | undefined)[]): readonly string[] {

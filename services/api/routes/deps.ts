@@ -4,7 +4,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
-import type { LocalDigests } from './node/local-digests.ts';
+import type { PinWarnings } from './node/pin-warnings.ts';
 
 export interface RouteDeps {
   readonly backend: Backend;
@@ -12,5 +12,5 @@ export interface RouteDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly events: EventHub;
-  readonly localDigests: LocalDigests;
+  readonly pinWarnings: PinWarnings;
 }

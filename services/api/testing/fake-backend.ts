@@ -116,6 +116,7 @@ export class FakeBackend implements Backend {
     prune: async () => ({ ids: [], freedBytes: 0 }),
     cacheUsage: async () => undefined,
   };
+  resolveImage: Backend['resolveImage'] = async () => undefined;
   localRegistry: Backend['localRegistry'] = {
     open: async () => ({ address: '127.0.0.1:1', username: 'shoal', password: 'secret' }),
   };

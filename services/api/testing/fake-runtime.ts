@@ -1,4 +1,6 @@
 /** A fake container runtime, whose images and containers are lists that tests fill. */
+
+import { MemoryContent } from '#agent/containerd/content/testing/memory-content';
 import { OutputQueue } from '#agent/containerd/processes/output-queue';
 import { FakeInput, FakeProcess } from '#agent/containerd/testing/fake-process';
 import { openFakeRoot } from '#agent/containerd/testing/fake-root';
@@ -21,6 +23,7 @@ import { deferred } from '#lib/signal';
 import { makeContainer, makeImage } from './objects.ts';
 
 export class FakeRuntime implements Runtime {
+  readonly content = new MemoryContent();
   features: RuntimeFeatures = {
     cgroupVersion: 2,
     controllers: new Set(['cpu', 'cpuset', 'io', 'memory', 'pids']),

@@ -36,6 +36,16 @@ export const rules: readonly Rule[] = [
     apply: ([docker, shoal]) => [docker, shoal.replace(/ \([A-Z][\w.[\]]+\)$/, '')],
   },
   {
+    reason: 'an image that only nodes have is pinned like one of a registry',
+    apply: ([docker, shoal]) => [
+      docker,
+      shoal.replace(
+        /(?<=whoami:\d)@<digest>|,?"Platforms":\[\{"Architecture":"\w+","OS":"linux"\}\]/g,
+        '',
+      ),
+    ],
+  },
+  {
     reason: 'a message goes on where Docker says nothing more, such as what to do',
     apply: ([docker, shoal]) => {
       const goesOn = docker.includes('from daemon: ') && shoal.startsWith(docker);

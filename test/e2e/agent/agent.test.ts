@@ -9,6 +9,7 @@ import { after, before, test } from 'node:test';
 import { Agent } from '#agent/agent';
 import type { ContainerdRuntime } from '#agent/containerd/containerd';
 import { readMachine } from '#agent/description/node-description';
+import { noCopies } from '#agent/images/testing/no-copies';
 import type { RunCommand } from '#agent/network/command';
 import { runCommand, startDetached } from '#agent/network/command';
 import { add, FakeManager } from '#agent/session/testing/fake-manager';
@@ -79,6 +80,7 @@ function newAgent(managers: readonly string[]): Agent {
       sealing: { seal: (plain) => plain, open: (sealed) => sealed },
       connect: (address) => add(connections, new FakeManager(address)).client(),
       connectTables: () => new FakeTables().client(),
+      copier: noCopies,
       connectRelay: () => assert.fail('no manager calls this agent'),
       readKernelFile: () => '',
       readResolvConf: () => '',

@@ -103,7 +103,7 @@ export function noRegistry(): void {
 
   test('DNS never answers: image is on the node → service starts', async (t) => {
     const began = performance.now();
-    const flags = ['--name', 'local', '--constraint', 'node.hostname==m1'];
+    const flags = ['--no-resolve-image', '--name', 'local', '--constraint', 'node.hostname==m1'];
     await lab.mustDocker('m1', 'service', 'create', '-d', ...flags, 'whoami:1');
     await lab.awaitRunning('m1', 'local', 1);
     t.diagnostic(`create → running in ${Math.round(performance.now() - began)} ms`);

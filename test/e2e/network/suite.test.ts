@@ -7,6 +7,7 @@ import { refusals } from '../cluster/refusals.ts';
 import { imagesFromRegistry, noRegistry } from '../cluster/registry.ts';
 import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
+import { imagesOfNodes } from '../images/node-images.ts';
 import { runOptions } from '../runtime/run-options.ts';
 import { lab } from '../support/small-lab.ts';
 import { networkCommands } from './commands.ts';
@@ -36,6 +37,7 @@ describe('one manager and two workers', () => {
   describe('a stack', stack);
   describe('service logs', serviceLogs);
   describe('registry', imagesFromRegistry);
+  describe('images of other nodes', imagesOfNodes);
   describe('no registry', noRegistry);
   // Last, because a node leaves the swarm.
   describe('encrypted overlay networks', encryptedNetworks);

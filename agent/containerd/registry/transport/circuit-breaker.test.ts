@@ -3,7 +3,13 @@ import { test } from 'node:test';
 import { abortable, deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { never } from '../../testing/runtime-suite.ts';
-import { answerWaitMsMax, coolDownMs, RegistryCircuitBreaker } from './circuit-breaker.ts';
+import {
+  answerWaitMsMax,
+  coolDownMs,
+  failureCoolDownMs,
+  RegistryCircuitBreaker,
+} from './circuit-breaker.ts';
+import { HttpFailure } from './failure.ts';
 import type { Fetch, HttpRequest, HttpResponse } from './http.ts';
 
 const response: HttpResponse = {
@@ -72,4 +78,16 @@ test('breaker: only the token server is silent → short timeout, too', async ()
   await clock.advanceAsync(answerWaitMsMax);
   await refused;
   await assert.rejects(breaker.createFetch()(to('a.test'), never), { code: 'unavailable' });
+});
+
+test('breaker: a connection fails → the same error for a while, but only for that scheme', async () => {
+  const { clock, answers, breaker } = bench();
+  answers.set('a.test', Promise.reject(new HttpFailure('no route')));
+  await assert.rejects(breaker.createFetch()(to('a.test'), never), /no route/);
+  answers.set('a.test', Promise.resolve(response));
+  await assert.rejects(breaker.createFetch()(to('a.test'), never), /no route/);
+  const plain = { ...to('a.test'), url: 'http://a.test/' };
+  assert.equal(await breaker.createFetch()(plain, never), response);
+  await clock.advanceAsync(failureCoolDownMs);
+  assert.equal(await breaker.createFetch()(to('a.test'), never), response);
 });

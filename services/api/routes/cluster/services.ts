@@ -94,8 +94,8 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 /** Null if there are no warnings, as in Docker. */
-function warningsJson({ localDigests }: RouteDeps, spec: ServiceSpec): readonly string[] | null {
-  const warnings = [...serviceWarnings(spec), ...localDigests.warningsOf(spec)];
+function warningsJson({ pinWarnings }: RouteDeps, spec: ServiceSpec): readonly string[] | null {
+  const warnings = [...serviceWarnings(spec), ...pinWarnings.warningsOf(spec)];
   return warnings.length === 0 ? null : warnings;
 }
 

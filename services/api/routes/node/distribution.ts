@@ -1,11 +1,13 @@
 /**
  * `/distribution`: resolves the name of an image to a digest. Clients ask before every `service
- * create` and put the digest into the service. The registry is asked first, because a local image
- * may be old.
+ * create` and put the digest into the service. The registry is asked first, because the images
+ * of the nodes may be old.
  */
 import type { ImageInfo } from '#agent/containerd/types';
 import { isShoalError, type ShoalError } from '#lib/errors';
+import type { ImageLocation } from '#proto/gen/shoal';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -51,6 +53,48 @@ async function resolveDigest(
 const isUnreachable = (error: unknown): error is ShoalError =>
   isShoalError(error, 'unavailable') || isShoalError(error, 'deadline_exceeded');
 
+function unconfirmed(name: string, node: string, digest: string, failure: unknown): string {
+  const image = shortImageName(name);
+  const what = isUnreachable(failure) ? 'did not answer' : 'did not confirm the tag';
+  return (
+    `the registry of ${image} ${what}: the service runs the version that ${node} has ` +
+    `(${digest}). Update it with --image ${image} when the registry serves it.`
+  );
+}
+
+/** Undefined also if the leader is too old to know, or does not answer. */
+async function locate(
+  { backend, log }: RouteDeps,
+  { signal }: ApiRequest,
+  name: string,
+): Promise<ImageLocation | undefined> {
+  try {
+    return await backend.resolveImage(name, signal);
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    log.info('cannot look for an image on other nodes', { image: name, reason: error.message });
+    return undefined;
+  }
+}
+
+/** Answers with an image of the cluster's nodes, after the registry has failed with `failure`. */
+async function inspectOnNodes(
+  deps: RouteDeps,
+  request: ApiRequest,
+  name: string,
+  failure: unknown,
+): Promise<Answer | undefined> {
+  const location = await locate(deps, request, name);
+  if (location?.image === undefined) return undefined;
+  const isTag = !name.includes('@');
+  if (isTag && !location.isTrusted && !acceptsWorkerTag(name, failure)) return undefined;
+  const { mediaType, digest, size, os, architecture, isImported } = location.image;
+  const mayBeOld = isTag && !isImported;
+  const doubts = mayBeOld ? [unconfirmed(name, location.hostname, digest, failure)] : [];
+  deps.pinWarnings.set(digest, [...location.warnings, ...doubts]);
+  return json(descriptorJson(mediaType, digest, size, isImported ? [{ architecture, os }] : []));
+}
+
 async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const reference = parseImageReference(request.param('name'));
   const name = imageReferenceText(reference);
@@ -59,12 +103,14 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (hasDigest && reference.digest !== undefined) return localJson(local);
   try {
     const remote = await resolveDigest(deps, request, name, local !== undefined);
-    deps.localDigests.confirm(remote.digest);
+    deps.pinWarnings.set(remote.digest, []);
     const platforms = remote.platforms.map(({ architecture, os }) => ({ architecture, os }));
     return json(descriptorJson(remote.mediaType, remote.digest, remote.sizeBytes, platforms));
   } catch (error) {
+    const fromNode = await inspectOnNodes(deps, request, name, error);
+    if (fromNode !== undefined) return fromNode;
     if (!hasDigest || !isUnreachable(error)) throw error;
-    deps.localDigests.add(shortImageName(name), local.digest);
+    deps.pinWarnings.set(local.digest, [unconfirmed(name, 'this node', local.digest, error)]);
     const fields = { image: name, digest: local.digest, reason: error.message };
     deps.log.warn('registry does not answer: using the digest of the local image', fields);
     return localJson(local);

@@ -1,0 +1,116 @@
+/**
+ * Copies images from other nodes. A copy is a pull with a node as its source, so it takes only the
+ * missing layers and verifies each. It is stored by digest and gets no tag that could become stale.
+ */
+import type { Clock } from '#lib/clock';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import type { Logger } from '#lib/log';
+import type { ImageLocation } from '#proto/gen/shoal';
+import { parseReference, repositoryName } from '../containerd/registry/reference.ts';
+import type { ImageInfo, Images, PullProgress } from '../containerd/types.ts';
+import { NodeSource } from './node-source.ts';
+import type { ImageManagers, WantedImage } from './types.ts';
+
+/** Each copy takes three blobs at once. More would only share the same bandwidth. */
+const copiesMax = 2;
+/** Nodes that may send damaged data before a copy fails. */
+const sourcesMax = 3;
+/** Each report of a task is a write to the cluster's state. */
+const progressPeriodMs = 2_000;
+
+export interface ImageCopierDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly images: Pick<Images, 'find' | 'pull'>;
+  readonly managers: ImageManagers;
+  /** Of this node: `os/architecture[/variant]`. */
+  readonly platform: string;
+}
+
+export interface Copy extends WantedImage {
+  readonly signal: AbortSignal;
+  /** Gets a line for the status of the task. */
+  onStatus(message: string): void;
+}
+
+export class ImageCopier {
+  readonly #deps: ImageCopierDeps;
+  readonly #copies = new Limiter(copiesMax);
+
+  constructor(deps: ImageCopierDeps) {
+    this.#deps = deps;
+  }
+
+  /** Undefined if no node has the image, or if the leader is too old or does not answer. */
+  async locate(
+    { reference, taskId, signal }: Copy,
+    avoidedNodeIds: readonly string[] = [],
+  ): Promise<ImageLocation | undefined> {
+    const { managers, platform, log } = this.#deps;
+    try {
+      const request = { taskId: taskId(), reference, platform, avoidedNodeIds };
+      const location = await managers.locate(request, signal);
+      return location.image === undefined ? undefined : location;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isShoalError(error)) throw error;
+      log.info('cannot look for an image on other nodes', { reference, reason: error.message });
+      return undefined;
+    }
+  }
+
+  async copy(copy: Copy, location: ImageLocation): Promise<ImageInfo> {
+    const reference = parseReference(copy.reference);
+    const name = `${repositoryName(reference)}@${reference.digest || location.image?.digest}`;
+    const present = await this.#deps.images.find(name);
+    if (present !== undefined) return present;
+    copy.onStatus(`copying image from ${location.hostname}`);
+    return this.#copies.run(() => this.#pull(name, copy, location, []), copy.signal);
+  }
+
+  async #pull(
+    name: string,
+    copy: Copy,
+    location: ImageLocation,
+    avoided: string[],
+  ): Promise<ImageInfo> {
+    const { images, log } = this.#deps;
+    const relocate = ({ nodeId }: ImageLocation): Promise<ImageLocation | undefined> => {
+      if (!avoided.includes(nodeId)) avoided.push(nodeId);
+      return this.locate(copy, avoided);
+    };
+    const source = new NodeSource(copy, location, { ...this.#deps, relocate });
+    const from = { source, isImported: location.image?.isImported === true };
+    try {
+      const onProgress = this.#progressOf(copy, source);
+      const image = await images.pull(name, undefined, copy.signal, onProgress, { from });
+      log.info('image copied from another node', { image: name, node: source.location.hostname });
+      copy.onStatus(`image copied from ${source.location.hostname}`);
+      return image;
+    } catch (cause) {
+      if (copy.signal.aborted || !isShoalError(cause)) throw cause;
+      // `unavailable` is a blob that ends early.
+      const isDamaged = cause.code === 'data_loss' || cause.code === 'unavailable';
+      const next = isDamaged ? await relocate(source.location) : undefined;
+      if (next !== undefined && !avoided.includes(next.nodeId) && avoided.length < sourcesMax) {
+        return this.#pull(name, copy, next, avoided);
+      }
+      const what = `cannot copy ${copy.reference} from ${source.location.hostname}`;
+      throw new ShoalError(cause.code, `${what}: ${cause.message}`, { cause });
+    }
+  }
+
+  #progressOf(copy: Copy, source: NodeSource): (progress: PullProgress) => void {
+    const { clock } = this.#deps;
+    const bytesByLayer = new Map<string, number>();
+    let reportedAtMs = clock.monotonic();
+    return ({ id, current }) => {
+      if (current !== undefined) bytesByLayer.set(id, current);
+      if (clock.monotonic() - reportedAtMs < progressPeriodMs) return;
+      reportedAtMs = clock.monotonic();
+      const megabytes = [...bytesByLayer.values()].reduce((sum, bytes) => sum + bytes, 0) / 1e6;
+      copy.onStatus(`copying image from ${source.location.hostname}: ${Math.round(megabytes)} MB`);
+    };
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * Gets an image that this node lacks: from its registry, or else from another node. The registry
+ * comes first, because it alone defines its tags and because copies load the managers.
+ */
+import { type Clock, within } from '#lib/clock';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { deferred, withEither } from '#lib/signal';
+import type { ImageLocation } from '#proto/gen/shoal';
+import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
+import type { ImageInfo, Images, RegistryAuth } from '../containerd/types.ts';
+import type { Copy, ImageCopier } from './image-copier.ts';
+
+/** A registry nearby answers within this time, and the other nodes are not asked at all. */
+export const headStartMs = 250;
+/** How much longer a registry may stay silent once another node is known to have the image. */
+export const patienceMs = 3_000;
+
+export interface MissingImageDeps {
+  readonly clock: Clock;
+  readonly images: Pick<Images, 'pull'>;
+  readonly copier: Pick<ImageCopier, 'locate' | 'copy'>;
+}
+
+/** An id also reads as a tag, but no other node may say what it stands for. */
+const idPattern = /^(?:sha256:[0-9a-f]+|[0-9a-f]{12,64})$/;
+
+const isPinned = ({ reference }: Copy): boolean => reference.includes('@');
+
+/** Throws the error of the registry if no node has the image. */
+export async function fetchMissingImage(
+  wanted: Copy,
+  auth: RegistryAuth | undefined,
+  deps: MissingImageDeps,
+): Promise<ImageInfo> {
+  const { reference, signal } = wanted;
+  const { images, copier } = deps;
+  if (idPattern.test(reference)) return images.pull(reference, auth, signal);
+  let search: Promise<ImageLocation | undefined> | undefined;
+  const locate = (): Promise<ImageLocation | undefined> => {
+    search ??= copier.locate(wanted);
+    return search;
+  };
+  const answered = deferred<'answered'>();
+  const onAnswer = (): void => answered.resolve('answered');
+  const giveUp = new AbortController();
+  const pulling = withEither([signal, giveUp.signal], (either) =>
+    images.pull(reference, auth, either, onAnswer),
+  );
+  pulling.then(onAnswer, onAnswer);
+  const early = await outrunRegistry(wanted, answered.promise, locate, deps.clock);
+  if (early !== undefined) {
+    giveUp.abort(new ShoalError('cancelled', 'another node has the image'));
+    // A node that only claims to have the image must not keep the task from its registry.
+    return copier
+      .copy(wanted, early)
+      .catch((error) => images.pull(reference, auth, signal).catch(() => Promise.reject(error)));
+  }
+  try {
+    return await pulling;
+  } catch (error) {
+    if (signal.aborted || !isShoalError(error) || error.code === 'invalid_argument') throw error;
+    const location = await locate();
+    const takesAnyNode = isPinned(wanted) || acceptsWorkerTag(reference, error);
+    if (location === undefined || !(location.isTrusted || takesAnyNode)) throw error;
+    return copier.copy(wanted, location);
+  }
+}
+
+/** Returns a node to copy from if it is not worth waiting for the registry any longer. */
+async function outrunRegistry(
+  wanted: Copy,
+  answered: Promise<'answered'>,
+  locate: () => Promise<ImageLocation | undefined>,
+  clock: Clock,
+): Promise<ImageLocation | undefined> {
+  if ((await within(clock, headStartMs, answered)) === 'answered') return undefined;
+  const location = await Promise.race([answered, locate()]);
+  if (location === 'answered' || location === undefined) return undefined;
+  if (isPinned(wanted) && location.image?.isImported === true) return location;
+  if (!isPinned(wanted) && !location.isTrusted) return undefined;
+  return (await within(clock, patienceMs, answered)) === 'answered' ? undefined : location;
+}

@@ -1,0 +1,63 @@
+/** Decides which of the nodes' images a tag stands for, and which node supplies it. Pure. */
+import type { NodeImage } from '#proto/gen/shoal';
+import { type Node, NodeRole } from '#proto/gen/swarm';
+import { tagTrustLabel, tagTrustOf } from '#proto/model/images/tag-trust';
+
+/** A node that has an image. */
+export interface Holder {
+  readonly node: Node;
+  readonly image: NodeImage;
+  /** When the image got its name, on the leader's monotonic clock. */
+  readonly namedAtMs: number;
+}
+
+export const hostnameOf = (node: Node): string => node.description?.hostname || node.id;
+
+/** The newest image of the trusted nodes; if they have none, the newest of the other workers. */
+export function chooseTag(holders: readonly Holder[]): Holder | undefined {
+  const newestFirst = [...holders].sort((a, b) => b.namedAtMs - a.namedAtMs);
+  return (
+    newestFirst.find(({ node }) => tagTrustOf(node) === 'trusted') ??
+    newestFirst.find(({ node }) => tagTrustOf(node) === 'fallback')
+  );
+}
+
+/** Lower is better. A manager sends its blobs itself; those of a worker take two hops. */
+export function sourceRank(node: Node, avoided: readonly string[]): number {
+  if (avoided.includes(node.id)) return 2;
+  return node.role === NodeRole.MANAGER ? 0 : 1;
+}
+
+/** Whether the nodes have separate builds for their platforms, which no single digest names. */
+export function differByPlatform({ image: chosen }: Holder, holders: readonly Holder[]): boolean {
+  return holders.some(
+    ({ image }) => image.digest !== chosen.digest && image.architecture !== chosen.architecture,
+  );
+}
+
+export function tagWarnings(
+  name: string,
+  chosen: Holder,
+  holders: readonly Holder[],
+  silent: readonly Node[],
+): readonly string[] {
+  const source = hostnameOf(chosen.node);
+  const isTrusted = tagTrustOf(chosen.node) === 'trusted';
+  const warnings: string[] = [];
+  if (!isTrusted) warnings.push(`image ${name} is taken from worker ${source}: no manager has it`);
+  const newer = holders.find(
+    ({ image, namedAtMs }) => namedAtMs > chosen.namedAtMs && image.digest !== chosen.image.digest,
+  );
+  if (newer !== undefined) {
+    warnings.push(
+      `image ${name} is taken from ${source}, although worker ${hostnameOf(newer.node)} has a ` +
+        `newer one: deploy ${name}@${newer.image.digest}, or give that node the label ` +
+        `${tagTrustLabel}=trusted`,
+    );
+  }
+  const missed = silent.find((node) => !isTrusted || tagTrustOf(node) === 'trusted');
+  if (missed !== undefined) {
+    warnings.push(`node ${hostnameOf(missed)} did not answer: it may have a newer image ${name}`);
+  }
+  return warnings;
+}

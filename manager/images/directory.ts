@@ -1,0 +1,172 @@
+/**
+ * Finds images on the nodes, for the leader. It asks the nodes each time and stores nothing, so an
+ * image can be deployed the moment it is built.
+ */
+import type { Clock } from '#lib/clock';
+import { isShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import type { Client, Handlers } from '#lib/rpc/types';
+import { deferred } from '#lib/signal';
+import type { Store } from '#manager/store/types';
+import {
+  type AgentService,
+  type FindImageRequest,
+  ImageLocation,
+  type ImagesService,
+  type LocateImageRequest,
+} from '#proto/gen/shoal';
+import { type Node, NodeStatusState } from '#proto/gen/swarm';
+import {
+  familiarImageText,
+  imageReferenceText,
+  parseImageReference,
+} from '#proto/model/image-reference';
+import { tagTrustOf } from '#proto/model/images/tag-trust';
+import { authorizeImage } from './access.ts';
+import {
+  chooseTag,
+  differByPlatform,
+  type Holder,
+  hostnameOf,
+  sourceRank,
+  tagWarnings,
+} from './choose.ts';
+import { findDeadlineMs, questionsMax } from './limits.ts';
+
+export interface ImageDirectoryDeps {
+  readonly store: Pick<Store, 'view'>;
+  readonly clock: Clock;
+  /** The id of the leader's node. */
+  readonly nodeId: string;
+  managers(): readonly { readonly nodeId: string; readonly address: string }[];
+  agentOf(nodeId: string): Pick<Client<typeof AgentService>, 'findImage'>;
+}
+
+interface Survey {
+  readonly holders: Holder[];
+  readonly silent: Node[];
+}
+
+const copiesImages = (node: Node): boolean => node.description?.copiesImages === true;
+
+export class ImageDirectory {
+  readonly #deps: ImageDirectoryDeps;
+  readonly #questions = new Limiter(questionsMax);
+  /** The tasks of a service ask at the same time, and share one search. */
+  readonly #searches = new Map<string, Promise<ImageLocation>>();
+
+  constructor(deps: ImageDirectoryDeps) {
+    this.#deps = deps;
+  }
+
+  readonly handlers: Required<Pick<Handlers<typeof ImagesService>, 'resolve' | 'locate'>> = {
+    resolve: ({ reference }) => this.#resolve(reference),
+    locate: async (request, { peer }) => this.#locate(request, peer.nodeId),
+  };
+
+  async #resolve(text: string): Promise<ImageLocation> {
+    const reference = parseImageReference(text);
+    const query = { reference: imageReferenceText(reference), platform: '' };
+    if (reference.digest !== undefined) return this.#findDigest(query, []);
+    if (!this.#nodes().every(copiesImages)) return ImageLocation.create();
+    const { holders, silent } = await this.#surveyTag(query);
+    const chosen = chooseTag(holders);
+    if (chosen === undefined || differByPlatform(chosen, holders)) return ImageLocation.create();
+    const warnings = tagWarnings(familiarImageText(reference), chosen, holders, silent);
+    return { ...this.#locationOf(chosen), warnings };
+  }
+
+  #locate(request: LocateImageRequest, callerId: string): Promise<ImageLocation> {
+    const { platform, avoidedNodeIds: avoided } = request;
+    const query = { reference: authorizeImage(this.#deps.store.view, callerId, request), platform };
+    const key = JSON.stringify([query, avoided]);
+    const running = this.#searches.get(key);
+    if (running !== undefined) return running;
+    const isPinned = query.reference.includes('@');
+    const search = isPinned ? this.#findDigest(query, avoided) : this.#findTag(query, avoided);
+    this.#searches.set(key, search);
+    return search.finally(() => this.#searches.delete(key));
+  }
+
+  /** Any node will do, because the receiver verifies what it gets. */
+  async #findDigest(query: FindImageRequest, avoided: readonly string[]): Promise<ImageLocation> {
+    const nodes = this.#nodes();
+    const rankOf = (node: Node): number => sourceRank(node, avoided);
+    for (const rank of [...new Set(nodes.map(rankOf))].sort((a, b) => a - b)) {
+      const group = nodes.filter((node) => rankOf(node) === rank);
+      const [holder] = (await this.#survey(group, query, 'first')).holders;
+      if (holder !== undefined) return this.#locationOf(holder);
+    }
+    return ImageLocation.create();
+  }
+
+  async #findTag(query: FindImageRequest, avoided: readonly string[]): Promise<ImageLocation> {
+    const { holders } = await this.#surveyTag(query);
+    const chosen = chooseTag(holders);
+    if (chosen === undefined) return ImageLocation.create();
+    const [source = chosen] = holders
+      .filter(({ image }) => image.digest === chosen.image.digest)
+      .sort((a, b) => sourceRank(a.node, avoided) - sourceRank(b.node, avoided));
+    return { ...this.#locationOf(source), isTrusted: tagTrustOf(chosen.node) === 'trusted' };
+  }
+
+  /** A node that has not described itself has never had a session. */
+  #nodes(): readonly Node[] {
+    return this.#deps.store.view.node
+      .all()
+      .filter((node) => node.description !== undefined)
+      .filter((node) => node.status?.state !== NodeStatusState.DOWN);
+  }
+
+  #surveyTag(query: FindImageRequest): Promise<Survey> {
+    const nodes = this.#nodes().filter((node) => tagTrustOf(node) !== 'ignored');
+    return this.#survey(nodes, query, 'all');
+  }
+
+  async #survey(
+    nodes: readonly Node[],
+    query: FindImageRequest,
+    wanted: 'first' | 'all',
+  ): Promise<Survey> {
+    const survey: Survey = { holders: [], silent: [] };
+    const enough = deferred<void>();
+    const isEnough = (): boolean => wanted === 'first' && survey.holders.length > 0;
+    const questions = nodes.filter(copiesImages).map((node) =>
+      this.#questions.run(async () => {
+        if (!isEnough()) await this.#ask(node, query, survey);
+        if (isEnough()) enough.resolve();
+      }),
+    );
+    await Promise.race([enough.promise, Promise.all(questions)]);
+    return survey;
+  }
+
+  async #ask(node: Node, query: FindImageRequest, survey: Survey): Promise<void> {
+    const { agentOf, clock } = this.#deps;
+    try {
+      const image = await agentOf(node.id).findImage(query, { deadlineMs: findDeadlineMs });
+      if (!/^sha256:[0-9a-f]{64}$/.test(image.digest)) return;
+      const [, pinned = image.digest] = query.reference.split('@');
+      if (image.digest !== pinned) return;
+      survey.holders.push({ node, image, namedAtMs: clock.monotonic() - image.ageMs });
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      survey.silent.push(node);
+    }
+  }
+
+  #locationOf({ node, image }: Holder): ImageLocation {
+    const managers = this.#deps.managers();
+    const manager =
+      managers.find(({ nodeId }) => nodeId === node.id) ??
+      managers.find(({ nodeId }) => nodeId === this.#deps.nodeId);
+    return ImageLocation.create({
+      image,
+      nodeId: node.id,
+      hostname: hostnameOf(node),
+      isTrusted: tagTrustOf(node) === 'trusted',
+      managerId: manager?.nodeId ?? '',
+      managerAddress: manager?.address ?? '',
+    });
+  }
+}

@@ -1,0 +1,111 @@
+/** Nodes with images in memory, a leader, and the node `target` that copies from them. */
+
+import { partsOf } from '#agent/containerd/content/documents';
+import { MemoryContent } from '#agent/containerd/content/testing/memory-content';
+import { parseManifest } from '#agent/containerd/registry/manifest';
+import type { ImageInfo, Images } from '#agent/containerd/types';
+import { imageCalls } from '#agent/images/image-calls';
+import { ImageCopier } from '#agent/images/image-copier';
+import { fetchMissingImage } from '#agent/images/missing-image';
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import { nullLogger } from '#lib/log';
+import type { CallContext } from '#lib/rpc/types';
+import { ignoreRejection } from '#lib/signal';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { ImageDirectory } from '#manager/images/directory';
+import { BlobTransfers } from '#manager/images/transfers';
+import { createTestStore } from '#manager/store/testing/test-store';
+import type { ImageLocation } from '#proto/gen/shoal';
+import {
+  Annotations,
+  ContainerSpec,
+  Node,
+  NodeDescription,
+  NodeRole,
+  NodeSpec,
+  Task,
+  TaskSpec,
+  TaskState,
+} from '#proto/gen/swarm';
+import { makeImage } from '#services/api/testing/objects';
+
+export const context: CallContext = {
+  peer: { role: 'worker', nodeId: 'target', organization: '', address: '' },
+  signal: new AbortController().signal,
+};
+
+export class ImageWorld {
+  readonly clock = new FakeClock();
+  readonly statuses: string[] = [];
+  /** The last layer that the target has received. */
+  layer = '';
+  registry: () => Promise<ImageInfo> = () => Promise.reject(new ShoalError('not_found', 'unknown'));
+  readonly #contents = new Map<string, MemoryContent>();
+  readonly #deps = {
+    clock: this.clock,
+    store: createTestStore(this.clock),
+    nodeId: 'm1',
+    managers: () => [{ nodeId: 'm1', address: 'm1:2377' }],
+    agentOf: (id: string) => imageCalls(must(this.#contents.get(id), id), this.clock),
+  };
+  readonly directory = new ImageDirectory(this.#deps);
+  readonly transfers = new BlobTransfers(this.#deps);
+
+  /** The ids of managers begin with `m`. */
+  async addNode(id: string, { labels = {}, copiesImages = true } = {}): Promise<MemoryContent> {
+    const node = Node.create({
+      id,
+      role: id.startsWith('m') ? NodeRole.MANAGER : NodeRole.WORKER,
+      spec: NodeSpec.create({ annotations: Annotations.create({ labels }) }),
+      description: NodeDescription.create({ hostname: id, copiesImages }),
+    });
+    await this.#deps.store.update((tx) => tx.create('node', node));
+    const content = new MemoryContent();
+    this.#contents.set(id, content);
+    return content;
+  }
+
+  /** Returns the id of a new task of the target. */
+  async assign(image: string, more: Partial<Task> = {}): Promise<string> {
+    const id = `t${this.#deps.store.view.task.size}`;
+    const spec = TaskSpec.create({ container: ContainerSpec.create({ image }) });
+    const init = { id, spec, nodeId: 'target', desiredState: TaskState.RUNNING, ...more };
+    await this.#deps.store.update((tx) => tx.create('task', Task.create(init)));
+    return id;
+  }
+
+  resolve(reference: string): Promise<ImageLocation> {
+    return this.directory.handlers.resolve({ reference }, context);
+  }
+
+  /** Gets the image for a new task of the target, while `durationMs` pass. */
+  async fetch(reference: string, durationMs = 10_000): Promise<ImageInfo> {
+    const id = await this.assign(reference);
+    const deps = { clock: this.clock, images: { find: async () => undefined, pull: this.#pull } };
+    const copier = new ImageCopier({
+      ...deps,
+      log: nullLogger,
+      platform: 'linux/amd64',
+      managers: {
+        locate: (request) => this.directory.handlers.locate(request, context),
+        fetch: (request, _location, signal) => this.transfers.fetch(request, 'target', signal),
+      },
+    });
+    const onStatus = (message: string): void => void this.statuses.push(message);
+    const wanted = { reference, taskId: () => id, signal: context.signal, onStatus };
+    const result = ignoreRejection(fetchMissingImage(wanted, undefined, { ...deps, copier }));
+    await settle();
+    await this.clock.advanceAsync(durationMs);
+    return result;
+  }
+
+  readonly #pull: Images['pull'] = async (name, _auth, signal, _onProgress, { from } = {}) => {
+    if (from === undefined) return this.registry();
+    const { bytes } = await from.source.manifest(name.split('@')[1] ?? '', signal);
+    for (const { digest } of partsOf(parseManifest(bytes, name))) {
+      this.layer = Buffer.from(await from.source.document(digest, signal)).toString();
+    }
+    return makeImage(name);
+  };
+}
