@@ -353,6 +353,7 @@ export async function unpack(
     throw new ShoalError('invalid_argument', message, { cause: error });
   } finally {
     signal.removeEventListener('abort', stop);
+    source?.destroy();
     await unpacker.close();
   }
 }

@@ -99,7 +99,7 @@ describe('commands in containers', async () => {
 
   test('the client does not read for a while → the process waits, and nothing is lost', async () => {
     const id = await create({ Tty: true });
-    const client = new RawClient(harness.socketPath, `/exec/${id}/start`, '{}', upgrade);
+    const client = new RawClient(harness.socketPath, `/exec/${id}/start`, '{"Tty":true}', upgrade);
     const command = await started();
     client.socket.pause();
     const written = await writeUntilFull(command);
@@ -150,7 +150,7 @@ test('the daemon stops during a command → the client reads why, and the termin
   const body = { Cmd: ['sh'], Tty: true, AttachStdin: true, AttachStdout: true };
   const { value } = await harness.call('POST', `${container}/exec`, { body });
   const path = `/exec/${(value as Loose).Id}/start`;
-  const client = new RawClient(harness.socketPath, path, '{}', upgrade);
+  const client = new RawClient(harness.socketPath, path, '{"Tty":true}', upgrade);
   const command = await starting;
   while (client.text === '') await settle();
   await harness.stop();
