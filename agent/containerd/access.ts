@@ -2,6 +2,7 @@
  * What a container may use of its node and of other containers. Without any of these fields it is
  * fully isolated. Devices and other containers are looked up at each start.
  */
+import type { GpuRequest } from '#proto/model/host-access/gpus';
 import type { DeviceMapping } from '#proto/model/kernel/devices';
 
 export type NamespaceKind = 'pid' | 'ipc' | 'uts' | 'cgroup' | 'network';
@@ -11,17 +12,6 @@ export type NamespaceKind = 'pid' | 'ipc' | 'uts' | 'cgroup' | 'network';
  * only: `shareable` is its own that others may join, and `none` is its own without /dev/shm.
  */
 export type NamespaceMode = 'private' | 'host' | 'shareable' | 'none' | `container:${string}`;
-
-export interface GpuRequest {
-  /** `nvidia`, `amd`, or empty for the GPUs that the node has. */
-  readonly driver: string;
-  /** -1 for all; 0 if `ids` names them. */
-  readonly count: number;
-  /** Indexes or UUIDs. */
-  readonly ids: readonly string[];
-  /** Parts of NVIDIA's driver, such as `compute` or `video`; empty for its default. */
-  readonly capabilities: readonly string[];
-}
 
 export interface NodeAccess {
   /** All capabilities and devices, a writable /sys, and no default seccomp or AppArmor profile. */

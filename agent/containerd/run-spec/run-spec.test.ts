@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { GpuRequest } from '../access.ts';
+import type { GpuRequest } from '#proto/model/host-access/gpus';
 import type { OciSpec } from '../spec/oci.ts';
 import { renderSpec } from '../spec/spec.ts';
 import { plainImage as image, plainHost as info, plainRequest } from '../spec/testing/inputs.ts';

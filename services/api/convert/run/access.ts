@@ -1,11 +1,7 @@
 /** Converts what a container may use of its node, in both directions. */
 import { posix } from 'node:path';
-import type {
-  GpuRequest,
-  NamespaceKind,
-  NamespaceMode,
-  NodeAccess,
-} from '#agent/containerd/access';
+import type { NamespaceKind, NamespaceMode, NodeAccess } from '#agent/containerd/access';
+import type { GpuRequest } from '#proto/model/host-access/gpus';
 import {
   type DeviceMapping,
   isCdiName,

@@ -74,7 +74,7 @@ export function configWithImage(requested: RequestedConfig, image: ImageDefaults
 /** Fields that are shown as they were sent. The image has no part in them. */
 const echoedFields = [
   ...['Domainname', 'AttachStdin', 'AttachStdout', 'AttachStderr', 'StdinOnce', 'Image'],
-  ...['StopTimeout', 'Tty', 'OpenStdin'],
+  ...['StopTimeout', 'Tty', 'OpenStdin', 'NetworkDisabled', 'MacAddress'],
 ] as const;
 
 /** Whether the body asks to run without the image's entrypoint. */

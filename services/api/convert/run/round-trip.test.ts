@@ -49,6 +49,7 @@ const configs = someOf({
     ['B=', 'A'],
   ],
   Healthcheck: [{ Test: ['CMD', 'true'], Retries: 2 }, { Test: ['NONE'] }],
+  NetworkDisabled: [true],
   StopTimeout: [0, 3, -1],
   StopSignal: ['SIGINT'],
   Tty: [true, false],

@@ -1,4 +1,5 @@
 /** `/commit`: makes an image of a container. */
+import { isShoalError } from '#lib/errors';
 import { inputOf } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
 import { type ConfigJson, changeConfig } from '../../convert/run/image-changes.ts';
@@ -41,6 +42,17 @@ async function configOf(request: ApiRequest, config: ConfigJson): Promise<Config
   return Object.fromEntries(entries);
 }
 
+/** False if the container has ended in the meantime. */
+async function tryPause({ backend }: RouteDeps, id: string): Promise<boolean> {
+  try {
+    await backend.containers.pause(id);
+    return true;
+  } catch (error) {
+    if (isShoalError(error, 'failed_precondition')) return false;
+    throw error;
+  }
+}
+
 async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const name = nameOf(request);
@@ -50,8 +62,8 @@ async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const config = changeConfig(await configOf(request, shown.Config), request.texts('changes'));
   const createdBy = container.commandLine.join(' ');
   const { id, state } = container;
-  const pauses = state === 'running' && (request.text('pause') === '' || request.flag('pause'));
-  if (pauses) await backend.containers.pause(id);
+  const wantsPause = state === 'running' && (request.text('pause') === '' || request.flag('pause'));
+  const pauses = wantsPause && (await tryPause(deps, id));
   try {
     const wanted = { name, author, comment, createdBy, config };
     const imageID = await backend.runtime.containers.commit(id, wanted, request.signal);
