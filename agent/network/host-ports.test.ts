@@ -153,3 +153,12 @@ test('listeners: tables cannot be read → unavailable', async () => {
   const read = () => Promise.reject(Object.assign(new Error('EMFILE: open'), { code: 'EMFILE' }));
   await assert.rejects(listListeners(read), { code: 'unavailable', message: /now: EMFILE/ });
 });
+
+test('host ports: a range → a free port of it, until none is left', () => {
+  const ports = new HostPorts();
+  const range = [{ ...tcp(8080), publishedPortMax: 8081 }];
+  const taken = [web, api].flatMap((owner) => ports.claim(owner, range, [], random));
+  assert.deepEqual(taken.map(({ publishedPort }) => publishedPort).sort(), [8080, 8081]);
+  const third = { containerId: 'c', name: 'c' };
+  assert.throws(() => ports.claim(third, range, [], random), /from 8080 to 8081 .* are in use/);
+});

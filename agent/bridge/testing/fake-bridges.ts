@@ -4,7 +4,7 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Annotations, IPAMConfig, IPAMOptions, NetworkSpec } from '#proto/gen/swarm';
 import { Bridges, type BridgesDeps } from '../bridges.ts';
-import type { BridgeNetwork } from '../types.ts';
+import type { BridgeNetwork, EndpointRequest } from '../types.ts';
 
 const succeed = (): Promise<void> => Promise.resolve();
 
@@ -47,4 +47,14 @@ export function bridgeSpec(name: string, ...pools: readonly Partial<IPAMConfig>[
     annotations: Annotations.create({ name }),
     ipam: IPAMOptions.create({ configs: pools.map((pool) => IPAMConfig.create(pool)) }),
   });
+}
+
+export function requestOf(id: string, ...addresses: readonly string[]): EndpointRequest {
+  return {
+    containerId: id,
+    containerName: id,
+    aliases: [],
+    addresses,
+    gatewayAddress: '172.17.0.2',
+  };
 }

@@ -20,7 +20,7 @@ import { FakeNode, plainRequest } from './records.ts';
 const waitMsMax = 20_000;
 
 /** A node whose daemon can crash at any time; disk, runtime and network stay. */
-class World {
+export class World {
   readonly clock = new FakeClock();
   readonly node = new FakeNode();
   readonly bridges = fakeBridges({ isUp: (id) => this.standalone.presence.isUp(id) });

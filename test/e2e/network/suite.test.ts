@@ -10,6 +10,7 @@ import { stack } from '../cluster/stack.ts';
 import { imagesOfNodes } from '../images/node-images.ts';
 import { runOptions } from '../runtime/run-options.ts';
 import { lab } from '../support/small-lab.ts';
+import { composeOnBridges } from './bridge/compose.ts';
 import { networkCommands } from './commands.ts';
 import { encryptedNetworks } from './encrypted.ts';
 import { macvlanNetworks } from './macvlan.ts';
@@ -39,6 +40,7 @@ describe('one manager and two workers', () => {
   describe('registry', imagesFromRegistry);
   describe('images of other nodes', imagesOfNodes);
   describe('no registry', noRegistry);
+  describe('compose on bridge networks', composeOnBridges);
   // Last, because a node leaves the swarm.
   describe('encrypted overlay networks', encryptedNetworks);
 });

@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { assignEndpoint } from '../../bridge/endpoints.ts';
+import { bridgeSpec, fakeBridges, requestOf } from '../../bridge/testing/fake-bridges.ts';
+import type { BridgeNetwork } from '../../bridge/types.ts';
+import { difference } from '../sandbox/difference.ts';
+import { emptyState } from '../sandbox/state.ts';
+import { desiredBridge, neighboursTable, planInterface } from './desired.ts';
+
+async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
+  const network = await fakeBridges().create(bridgeSpec('n'));
+  const requests = [
+    requestOf('a'),
+    { ...requestOf('b', '172.18.0.9'), gatewayAddress: '172.17.0.3' },
+  ];
+  const endpoints = requests.map((request) => assignEndpoint(network, request, []));
+  const options = { 'com.docker.network.bridge.enable_icc': icc };
+  return { ...network, id: 'f00', options, endpoints };
+}
+
+test('bridge: without traffic between containers → their ports are isolated before they are up', async () => {
+  const { state } = desiredBridge(await networkOfTwo('false'), 'shoal-');
+  const { add } = difference(emptyState, state, 'sandbox');
+  assert.deepEqual(
+    add.filter((line) => /^link set (node|v-a)/.test(line)),
+    [
+      'link set node master switch',
+      'link set node up',
+      'link set v-a master switch',
+      'link set v-a type bridge_slave isolated on',
+      'link set v-a up',
+    ],
+  );
+});
+
+test('bridge: a port has left the bridge → only that is repaired', async () => {
+  const { state } = desiredBridge(await networkOfTwo('true'), 'shoal-');
+  const links = new Map(state.links).set('v-b', { mtu: 1_500, isUp: true });
+  assert.deepEqual(difference({ ...state, links }, state, '').add, ['link set v-b master switch']);
+});
+
+test('neighbours: containers of a network → meet on the gateway network, unless isolated', async () => {
+  const set = neighboursTable([await networkOfTwo('true')]).maps.get('ip_f00');
+  assert.deepEqual([...(set?.elements.keys() ?? [])], ['172.17.0.2', '172.17.0.3']);
+  assert.equal(neighboursTable([await networkOfTwo('false')]).maps.size, 0);
+});
+
+test('interface: kernel settings → only those of the interface itself', () => {
+  const plan = (text: string) =>
+    planInterface({ driverOptions: { 'com.docker.network.endpoint.sysctls': text } }, 'c', 'eth1');
+  assert.deepEqual(plan('net.ipv4.conf.IFNAME.log_martians=1'), [
+    { kind: 'sysctl', namespace: 'c', settings: { 'net.ipv4.conf.eth1.log_martians': '1' } },
+  ]);
+  assert.throws(() => plan('kernel.hostname=x'), /want a setting such as/);
+});

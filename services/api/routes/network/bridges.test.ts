@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { requestOf } from '#agent/bridge/testing/fake-bridges';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { Harness, type Loose } from '../../testing/harness.ts';
+import { linkVariables } from './links.ts';
+
+describe('routes of bridge networks', () => {
+  let harness: Harness;
+  beforeEach(async () => {
+    harness = await Harness.start(new FakeClock());
+  });
+  afterEach(() => harness.stop());
+
+  const create = async (body: object): Promise<number> =>
+    (await harness.call('POST', '/networks/create', { body })).status;
+  const names = async (filters: object): Promise<string[]> =>
+    (await harness.get(`/networks?filters=${JSON.stringify(filters)}`)).map(
+      ({ Name }: Loose) => Name,
+    );
+
+  test('outside a swarm: one in use, one not → inspect, filters, remove and prune tell them apart', async () => {
+    harness.backend.swarmRole = 'outside';
+    for (const Name of ['used', 'idle']) assert.equal(await create({ Name }), 201);
+    await harness.backend.bridges.join('used', requestOf('web'));
+    const { Driver, Scope, Containers } = await harness.get('/networks/used');
+    assert.deepEqual(
+      [Driver, Scope, Containers.web.IPv4Address],
+      ['bridge', 'local', '172.18.0.2/16'],
+    );
+    assert.deepEqual(await names({ type: ['custom'] }), ['used', 'idle']);
+    assert.deepEqual(await names({ dangling: ['true'] }), ['idle']);
+    assert.equal((await harness.call('DELETE', '/networks/used')).status, 403);
+    const pruned = await harness.call('POST', '/networks/prune');
+    assert.deepEqual(JSON.parse(pruned.text), { NetworksDeleted: ['idle'] });
+  });
+
+  test('on a manager: the name of a network of the other scope → refused', async () => {
+    harness.backend.swarmRole = 'manager';
+    for (const [first, second] of [
+      ['bridge', 'overlay'],
+      ['overlay', 'bridge'],
+    ]) {
+      assert.equal(await create({ Name: `a-${first}`, Driver: first }), 201);
+      assert.equal(await create({ Name: `a-${first}`, Driver: second }), 409);
+    }
+  });
+});
+
+test('link: ports and environment of the other container → variables under the alias', () => {
+  const linked = { name: 'db', alias: 'my-db', env: ['PATH=/bin', 'A=1'], exposed: ['53/udp'] };
+  assert.deepEqual(linkVariables('web', linked), [
+    'MY_DB_NAME=/web/my-db',
+    'MY_DB_PORT=udp://my-db:53',
+    'MY_DB_PORT_53_UDP=udp://my-db:53',
+    'MY_DB_PORT_53_UDP_ADDR=my-db',
+    'MY_DB_PORT_53_UDP_PORT=53',
+    'MY_DB_PORT_53_UDP_PROTO=udp',
+    'MY_DB_ENV_A=1',
+  ]);
+});
