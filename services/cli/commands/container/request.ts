@@ -6,16 +6,22 @@ import type { TerminalSize } from '../../console.ts';
 import { hostFieldsOf } from './host-flags.ts';
 
 export interface ContainerFlags {
+  readonly addHost: readonly string[];
   readonly entrypoint?: string;
   readonly env: readonly string[];
   readonly hostname?: string;
   readonly interactive?: boolean;
+  readonly ip?: string;
+  readonly ip6?: string;
   readonly label: readonly string[];
+  readonly link: readonly string[];
+  readonly macAddress?: string;
   readonly mount: readonly string[];
   readonly name?: string;
   readonly network: readonly string[];
   readonly networkAlias: readonly string[];
   readonly publish: readonly string[];
+  readonly publishAll?: boolean;
   readonly readOnly?: boolean;
   readonly restart: string;
   readonly rm?: boolean;
@@ -35,6 +41,7 @@ export interface CreateBody {
 
 interface EndpointJson {
   readonly Aliases: readonly string[];
+  readonly IPAMConfig?: { readonly IPv4Address: string; readonly IPv6Address: string };
 }
 
 function labelsOf(labels: readonly string[]): Record<string, string> {
@@ -69,14 +76,22 @@ function portsOf(publish: readonly string[]) {
 }
 
 /** Aliases need a network: without one no other container can look them up. */
-function endpointsOf({ network, networkAlias }: ContainerFlags): Record<string, EndpointJson> {
+function endpointsOf({
+  network,
+  networkAlias,
+  ip = '',
+  ip6 = '',
+}: ContainerFlags): Record<string, EndpointJson> {
   const [first, ...others] = network;
+  const isFixed = ip !== '' || ip6 !== '';
   if (first === undefined) {
+    if (isFixed) throw new Error('--ip and --ip6 need a --network');
     if (networkAlias.length === 0) return {};
-    throw new Error('--network-alias needs a --network of the swarm');
+    throw new Error('--network-alias needs a --network');
   }
+  const addresses = isFixed ? { IPAMConfig: { IPv4Address: ip, IPv6Address: ip6 } } : {};
   return Object.fromEntries([
-    [first, { Aliases: networkAlias }],
+    [first, { Aliases: networkAlias, ...addresses }],
     ...others.map((name) => [name, { Aliases: [] }] as const),
   ]);
 }
@@ -108,6 +123,7 @@ export function createBody(
       : {}),
     ...(flags.tty === true ? { Tty: true } : {}),
     Labels: labelsOf(flags.label),
+    ...(flags.macAddress === undefined ? {} : { MacAddress: flags.macAddress }),
     User: flags.user ?? '',
     WorkingDir: flags.workdir ?? '',
     HostConfig: {
@@ -117,9 +133,12 @@ export function createBody(
       ...(flags.tty === true && size !== undefined
         ? { ConsoleSize: [size.rows, size.columns] }
         : {}),
+      ...(flags.addHost.length === 0 ? {} : { ExtraHosts: flags.addHost }),
+      ...(flags.link.length === 0 ? {} : { Links: flags.link }),
       Mounts,
       NetworkMode: flags.network[0] ?? 'default',
       PortBindings: portsOf(flags.publish),
+      ...(flags.publishAll === true ? { PublishAllPorts: true } : {}),
       ReadonlyRootfs: flags.readOnly === true,
       RestartPolicy: parseRestart(flags.restart),
     },

@@ -123,6 +123,7 @@ describe('shoal run', () => {
   test('--detach → prints the id; flags → the API request', async () => {
     const words = [
       ...['run', '-d', '--name', 'db', '--network', 'back', '--network-alias', 'store'],
+      ...['--ip', '10.0.0.9'],
       ...['--network', 'front', '-p', '127.0.0.1:8080:80', '-p', '53/udp', '-e', 'A=1', '-e', 'B'],
       ...['-v', 'data:/data', '--restart', 'on-failure:3', '-l', 'x=y', 'postgres'],
     ];
@@ -149,7 +150,10 @@ describe('shoal run', () => {
         RestartPolicy: { Name: 'on-failure', MaximumRetryCount: 3 },
       },
       NetworkingConfig: {
-        EndpointsConfig: { back: { Aliases: ['store'] }, front: { Aliases: [] } },
+        EndpointsConfig: {
+          back: { Aliases: ['store'], IPAMConfig: { IPv4Address: '10.0.0.9', IPv6Address: '' } },
+          front: { Aliases: [] },
+        },
       },
     });
   });

@@ -126,6 +126,12 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .optionsGroup('Network options:')
     .option('--network <network>', 'Connect a container to a network', collect, [])
     .option('--network-alias <list>', 'Add network-scoped alias for the container', collect, [])
+    .option('--ip <string>', 'IPv4 address on the first network')
+    .option('--ip6 <string>', 'IPv6 address on the first network')
+    .option('--mac-address <string>', 'MAC address on the first network')
+    .option('--link <list>', 'Add a name for another container (name:alias)', collect, [])
+    .option('--add-host <list>', 'Add a line to /etc/hosts (host:ip)', collect, [])
+    .option('-P, --publish-all', 'Publish all exposed ports to random ports')
     .option('-p, --publish <list>', "Publish a container's port(s) to the host", collect, []);
   addHostFlags(command.optionsGroup('Limits:'), limitFlags);
   addHostFlags(command.optionsGroup('Access to the node and to other containers:'), accessFlags);
