@@ -11,7 +11,7 @@ import { ContainerdRuntime } from '#agent/containerd/containerd';
 import { nodePlatform } from '#agent/containerd/registry/platform';
 import { LocalNetworks } from '#agent/local/local-networks';
 import { openBridges } from '#agent/local/open-bridges';
-import { savedLocalBlock } from '#agent/local/saved-block';
+import { loadLocalBlock, savedLocalBlock } from '#agent/local/saved-block';
 import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import { hostAddress } from '#agent/network/names';
 import { bridgesOf } from '#agent/standalone/networks/on-bridges';
@@ -328,7 +328,9 @@ function makeBackend(
       warnings: [...localNetworks.warnings, ...swarm.membership().warnings],
     }),
     bridge: async () => {
-      const subnet = await savedLocalBlock(machine.dataRoot);
+      const subnet =
+        (await savedLocalBlock(machine.dataRoot)) ??
+        (await loadLocalBlock(machine.dataRoot, { runCommand, readResolvConf, log }));
       return subnet === undefined ? undefined : { subnet, gateway: hostAddress };
     },
     volumes: async (): Promise<readonly VolumeInfo[]> =>
