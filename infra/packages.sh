@@ -21,6 +21,11 @@ packages_build() {
   printf '%s\n' buildah:buildah tini-static:tini
 }
 
+# Only for the end-to-end tests.
+packages_test() {
+  printf '%s\n' docker-compose:docker-compose
+}
+
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
 packages_bench() {
   printf '%s\n' dockerd:docker.io dnsmasq:dnsmasq-base ethtool:ethtool \
@@ -51,6 +56,7 @@ require_commands() {
 ensure_packages() { packages_needed | install_missing; }
 ensure_node_packages() { packages_node | install_missing; }
 ensure_build_packages() { packages_build | install_missing; }
+ensure_test_packages() { packages_test | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
 
 install_missing() {

@@ -56,6 +56,7 @@ main() {
   cd "$ROOT"
   require_node
   ensure_packages
+  ensure_test_packages
   ensure_build_packages
   ensure_node_modules
   check_sources

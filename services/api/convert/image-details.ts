@@ -42,6 +42,8 @@ export function imageJson({ info, tags, digests, parent }: NamedImage) {
     DockerVersion: '',
     Author: config.author,
     Config: configJson(info),
+    // Docker has dropped this field, but docker-compose 1.x needs it to recreate a container.
+    ContainerConfig: configJson(info),
     Architecture: info.architecture,
     ...(variant === '' ? {} : { Variant: variant }),
     Os: info.os,

@@ -65,6 +65,11 @@ export function composeOnBridges(): void {
     await awaitText('tea', readOrders);
   });
 
+  test('a container is created again → it keeps its address and its volume', async () => {
+    await compose('up', '-d', '--force-recreate', 'db');
+    await awaitText('tea', () => curl('w1', `${dbAddress}:5432/orders`));
+  });
+
   test('down -v → nothing is left', async () => {
     await compose('down', '-v');
     for (const list of [
