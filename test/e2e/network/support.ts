@@ -187,11 +187,14 @@ export async function containerFlows(lab: Lab, host: string): Promise<readonly s
     .filter((line) => containerAddress.test(line) && !line.includes(probePort));
 }
 
+/** The node's own block is routed from its first standalone container until its daemon restarts. */
+const ownBlockLines = /^.*(172\.17\.0\.0\/16|::ac11:0\/112|172\.17\.0\.1\b).*\n/gm;
+
 /** The network configuration in the kernel of a host, as text that tests can compare. */
 export async function kernelState(lab: Lab, host: string): Promise<string> {
   const { code, stdout, stderr } = await lab.exec(host, 'sh', '-c', kernelScript);
   if (code !== 0) throw new Error(`kernel state of ${host}: ${code}\n${stderr}`);
-  return stdout;
+  return stdout.replace(ownBlockLines, '');
 }
 
 /** A repair may take a full check of every node, which a busy machine delays. */

@@ -37,7 +37,7 @@ export function composeOnBridges(): void {
     await awaitText('tea', readOrders);
     await awaitText('shop', () => curl('m1', '10.77.0.21:8480/hostname'));
     assert.equal(await curl('w1', `${dbAddress}:5432/orders`), 'tea\n');
-    assert.match(await compose('logs', 'web'), /\| .*web is up/);
+    assert.match(await compose('logs', '--no-color', 'web'), /\| web is up/);
   });
 
   test('internal network → no way out, and no way in from another network', async () => {
