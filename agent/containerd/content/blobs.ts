@@ -8,8 +8,8 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { type Clients, callDeadlineMs } from '../connection/connection.ts';
 
-/** A chunk must fit into a message of the relay, which has at most 1 MiB. */
-const chunkBytesMax = 512 * 1024;
+/** The size of a write to containerd, so that a node that receives a chunk need not regroup it. */
+const chunkBytesMax = 256 * 1024;
 const callOptions = { deadlineMs: callDeadlineMs };
 
 export class BlobReader {

@@ -1,5 +1,6 @@
 /** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { withHeadroom } from '#lib/memory/headroom';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { ignoreRejection } from '#lib/signal';
 import {
@@ -13,7 +14,7 @@ import { type Clients, callDeadlineMs } from '../connection/connection.ts';
 import { documentBytesMax } from '../registry/manifest.ts';
 
 /** Far below containerd's message limit of 16 MiB, and large enough for few calls. */
-const writeBytesMax = 512 * 1024;
+const writeBytesMax = 256 * 1024;
 /** Enough to keep containerd busy. */
 const unansweredMax = 4;
 
@@ -205,7 +206,7 @@ export class ContentStore {
     const source = await open(resumeAt);
     let offset = source.offset;
     // A write at offset 0 makes containerd drop the data of an earlier attempt.
-    for await (const data of regroup(source.body)) {
+    for await (const data of withHeadroom(regroup(source.body))) {
       if (write.size > 0 && offset + data.length > write.size) {
         throw new ShoalError('failed_precondition', `more than ${write.size} bytes arrived`);
       }
