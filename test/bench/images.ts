@@ -1,13 +1,13 @@
 /**
  * `npm run bench -- images`: the time from `service create` to a running task on a worker without
- * the image. The same blobs come from another node or from a registry in the lab.
+ * the image. It comes from another node or from a registry in the lab.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { mustRun } from '../e2e/support/command.ts';
 import { Lab } from '../e2e/support/lab.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';
-import { ratioAtMost, valueAtMost } from '../measure/goal.ts';
+import { type Goal, ratioAtMost, valueAtMost } from '../measure/goal.ts';
 import type { BenchOptions } from '../measure/options.ts';
 import { type Metric, renderReport } from '../measure/report.ts';
 import { SampleCollector } from '../measure/sample-collector.ts';
@@ -21,36 +21,62 @@ import { until } from './until.ts';
 const infra = join(import.meta.dirname, '..', '..', 'infra');
 const registry = '10.77.0.254:5000';
 const target = 'w2';
-const roundsDefault = 5;
-const busyboxMegabytes = 2;
+const roundsDefault = 3;
+const packMs = 300_000;
+
+interface TestImage {
+  readonly name: string;
+  readonly title: string;
+  /** A shell command that prints the content besides the 2 MB of busybox. */
+  readonly data: string;
+  /** A loaded image has plain layers; a pulled one has the registry's compressed blobs. */
+  readonly isLoaded: boolean;
+  readonly goal: Goal;
+}
+
+const images: readonly TestImage[] = [
+  { name: 'small:1', title: '2 MB, loaded', data: 'true', isLoaded: true, goal: valueAtMost(2) },
+  {
+    name: 'programs:1',
+    title: '200 MB of programs, loaded',
+    data: 'while cat "$2/bin/busybox"; do :; done | head -c 198MB',
+    isLoaded: true,
+    goal: ratioAtMost(1),
+  },
+  // The hardest case: random data unpacks fastest, so the transfer has the largest share.
+  {
+    name: 'random:1',
+    title: '200 MB of random data, pulled',
+    data: 'head -c 198MB /dev/urandom',
+    isLoaded: false,
+    goal: ratioAtMost(1),
+  },
+];
 
 interface Case extends Metric {
-  readonly megabytes: number;
+  readonly image: TestImage;
   /** The host that has the image. */
   readonly holder: string;
 }
 
-const cases: readonly Case[] = [2, 200].flatMap((megabytes) =>
+const cases: readonly Case[] = images.flatMap((image) =>
   Object.entries({ m1: 'manager', w1: 'worker' }).map(([holder, role]) => {
-    const what = `${megabytes} MB on a ${role}`;
-    const goal = megabytes === 2 ? valueAtMost(2) : ratioAtMost(1);
-    return { id: what, what, unit: 's', goal, megabytes, holder };
+    const what = `${image.title} on a ${role}`;
+    return { id: what, what, unit: 's', goal: image.goal, image, holder };
   }),
 );
 
-/** Random data unpacks fastest, so the transfer has the largest share of the time. */
-const packScript = `source "$1/images/archive.sh"
-busybox_rootfs "$2"
-head -c "$3"MB /dev/urandom >"$2/data"
-image_pack "$2" '{"Env":["PATH=/bin"]}' "$4" "$2.tar"
-"$1/registry.sh" push "$2.tar" "$4"
-rm -r "$2" "$2.tar"`;
+const folderOf = (lab: Lab, name: string): string => join(lab.directory, name.replace(':', '-'));
 
-async function pushImage(lab: Lab, megabytes: number): Promise<void> {
-  const folder = join(lab.directory, 'image');
-  const args = [infra, folder, `${megabytes - busyboxMegabytes}`, `bench:${megabytes}`];
-  const options = { env: lab.environment, timeoutMs: stepMs };
-  await mustRun('bash', ['-ec', packScript, 'pack', ...args], options);
+async function pushImage(lab: Lab, { name, data }: TestImage): Promise<void> {
+  const script = `source "$1/images/archive.sh"
+    busybox_rootfs "$2"
+    ${data} >"$2/data"
+    image_pack "$2" '{"Env":["PATH=/bin"]}' "$3" "$2.tar"
+    rm -r "$2"
+    "$1/registry.sh" push "$2.tar" "$3"`;
+  const options = { env: lab.environment, timeoutMs: packMs };
+  await mustRun('bash', ['-ec', script, 'pack', infra, folderOf(lab, name), name], options);
 }
 
 /** Returns the seconds until the task runs. Leaves all hosts without images. */
@@ -69,12 +95,15 @@ async function timeStart(lab: Lab, image: string): Promise<number> {
   return seconds;
 }
 
-async function timeCopy(lab: Lab, { megabytes, holder }: Case): Promise<number> {
-  const image = `bench:${megabytes}`;
-  await lab.mustDocker(holder, 'pull', `${registry}/${image}`);
-  await lab.mustDocker(holder, 'tag', `${registry}/${image}`, image);
-  await lab.mustDocker(holder, 'rmi', `${registry}/${image}`);
-  return timeStart(lab, image);
+async function timeCopy(lab: Lab, { image: { name, isLoaded }, holder }: Case): Promise<number> {
+  if (isLoaded) {
+    await lab.mustDocker(holder, 'load', '-i', `${folderOf(lab, name)}.tar`);
+  } else {
+    await lab.mustDocker(holder, 'pull', `${registry}/${name}`);
+    await lab.mustDocker(holder, 'tag', `${registry}/${name}`, name);
+    await lab.mustDocker(holder, 'rmi', `${registry}/${name}`);
+  }
+  return timeStart(lab, name);
 }
 
 export async function runImages(options: BenchOptions): Promise<boolean> {
@@ -94,13 +123,13 @@ export async function runImages(options: BenchOptions): Promise<boolean> {
   try {
     await lab.up('--managers', '1', '--workers', '2');
     await mustRun(join(infra, 'registry.sh'), ['up'], { env });
-    for (const size of new Set(metrics.map(({ megabytes }) => megabytes))) {
-      await pushImage(lab, size);
+    for (const image of new Set(metrics.map((each) => each.image))) {
+      await pushImage(lab, image);
     }
     for (const each of Array.from({ length: rounds }, () => metrics).flat()) {
       copied.add({ [each.id]: await timeCopy(lab, each) });
       if (alone) continue;
-      pulled.add({ [each.id]: await timeStart(lab, `${registry}/bench:${each.megabytes}`) });
+      pulled.add({ [each.id]: await timeStart(lab, `${registry}/${each.image.name}`) });
     }
     report();
     return true;
