@@ -6,6 +6,7 @@ import type { Registries } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { ImageLocation, NodeImage } from '#proto/gen/shoal';
 import { ContainerSpec, Mount, MountType, Task, TaskSpec } from '#proto/gen/swarm';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { silentRegistries } from '../../testing/fake-backend.ts';
@@ -397,11 +398,20 @@ describe('distribution', () => {
     assert.deepEqual(seen, [true, true, false], 'a local image makes the registry optional');
   });
 
-  test('registry does not have the tag → 404, although this node has it', async () => {
+  test('registry does not have the tag → 404 outside a swarm, although this node has it', async () => {
     registriesThat(async () => {
       throw new ShoalError('not_found', 'busybox:latest not found');
     });
     assert.equal((await harness.call('GET', '/distribution/busybox/json')).status, 404);
+  });
+
+  test('only a worker has the tag → its digest, unless the registry withholds the image', async (t) => {
+    const image = NodeImage.create({ digest, isImported: true, ...platforms[0] });
+    t.mock.method(harness.backend, 'resolveImage', async () => ImageLocation.create({ image }));
+    registriesThat(() => Promise.reject(new ShoalError('unauthenticated', 'denied')));
+    const { Descriptor, Platforms } = await harness.get('/distribution/own/json');
+    assert.deepEqual([Descriptor.digest, Platforms], [digest, platforms]);
+    assert.equal((await harness.call('GET', '/distribution/r.test/own/json')).status, 401);
   });
 
   test('registry never answers → error after the deadline', async () => {
