@@ -144,7 +144,8 @@ export class ImageStore {
 
   async #put(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
     const id = (await this.#info(createImage({ name, target })))?.configDigest ?? '';
-    const { keep, writes, dropsId } = planNaming(await this.list(), name, id);
+    const wanted = { name, configDigest: id, targetDigest: target.digest };
+    const { keep, writes, dropsId } = planNaming(await this.list(), wanted);
     if (keep !== undefined) await this.#write(keep.name, keep.target, originOf(keep));
     if (writes) await this.#write(name, target, origin);
     if (dropsId) await this.delete(id, false);

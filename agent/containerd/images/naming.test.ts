@@ -10,7 +10,12 @@ const naming = fc
   .map(([name, image, isPulled]): NamedRecord => {
     const configDigest = hex(String(image));
     const digest = isPulled && name !== '' ? hex(String(image + 5)) : '';
-    return { name: name || configDigest, digest, configDigest };
+    return {
+      name: name || configDigest,
+      digest,
+      configDigest,
+      targetDigest: digest || configDigest,
+    };
   });
 
 test('naming: any sequence → no image is lost, and only one without a name has a record by id', () => {
@@ -19,7 +24,7 @@ test('naming: any sequence → no image is lost, and only one without a name has
     const ids = new Set<string>();
     for (const step of steps) {
       const { name, configDigest } = step;
-      const { keep, writes, dropsId } = planNaming([...records.values()], name, configDigest);
+      const { keep, writes, dropsId } = planNaming([...records.values()], step);
       if (keep !== undefined) records.set(keep.name, keep);
       if (writes) records.set(name, step);
       if (dropsId) records.delete(configDigest);
@@ -32,7 +37,16 @@ test('naming: any sequence → no image is lost, and only one without a name has
   fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
-test('naming: the tag of a pulled image moves → the image keeps its digest', () => {
-  const old = { name: 'r.io/a:1', digest: hex('5'), configDigest: hex('0') };
-  assert.equal(planNaming([old], old.name, hex('1')).keep?.name, `r.io/a@${hex('5')}`);
+test('naming: a tag moves to another image or manifest → the old digest stays', () => {
+  const old = {
+    name: 'r.io/a:1',
+    digest: hex('5'),
+    targetDigest: hex('5'),
+    configDigest: hex('0'),
+  };
+  const moved = { ...old, targetDigest: hex('6') };
+  const kept = `r.io/a@${hex('5')}`;
+  assert.equal(planNaming([old], { ...moved, configDigest: hex('1') }).keep?.name, kept);
+  assert.equal(planNaming([{ ...old, digest: '' }], moved).keep?.name, kept);
+  assert.equal(planNaming([old], old).keep, undefined);
 });

@@ -6,7 +6,9 @@
 import type { ImageInfo } from '../types.ts';
 import { repositoryOf } from './match.ts';
 
-export type NamedRecord = Pick<ImageInfo, 'name' | 'digest' | 'configDigest'>;
+export interface NamedRecord extends Pick<ImageInfo, 'name' | 'digest' | 'configDigest'> {
+  readonly targetDigest: string;
+}
 
 /** The steps in their order. After a crash between them, an image has one record too many. */
 export interface NamingPlan<T> {
@@ -18,28 +20,32 @@ export interface NamingPlan<T> {
   readonly dropsId: boolean;
 }
 
-function keptRecord<T extends NamedRecord>(old: T, records: readonly T[]): T | undefined {
-  const others = records.filter(
-    (record) => record !== old && record.configDigest === old.configDigest,
-  );
-  if (old.digest === '') return others.length > 0 ? undefined : { ...old, name: old.configDigest };
-  // Services find their image by its digest.
-  if (others.some(({ digest }) => digest === old.digest)) return undefined;
-  return { ...old, name: `${repositoryOf(old.name)}@${old.digest}` };
+/** Services are pinned to a manifest, so it stays even if the image has another one. */
+function keptRecord<T extends NamedRecord>(
+  old: T,
+  records: readonly T[],
+  newId: string,
+): T | undefined {
+  const { configDigest: id, targetDigest, digest } = old;
+  const others = records.filter((record) => record !== old && record.configDigest === id);
+  if (others.some((record) => record.targetDigest === targetDigest)) return undefined;
+  const isNameless = digest === '' && others.length === 0 && id !== newId;
+  return { ...old, name: isNameless ? id : `${repositoryOf(old.name)}@${targetDigest}` };
 }
 
 export function planNaming<T extends NamedRecord>(
   records: readonly T[],
-  name: string,
-  id: string,
+  { name, configDigest: id, targetDigest }: Omit<NamedRecord, 'digest'>,
 ): NamingPlan<T> {
   if (name === id) {
     const writes = !records.some(({ configDigest }) => configDigest === id);
     return { keep: undefined, writes, dropsId: false };
   }
-  const old = records.find((record) => record.name === name && record.configDigest !== id);
+  const old = records.find(
+    (record) => record.name === name && record.targetDigest !== targetDigest,
+  );
   return {
-    keep: old === undefined ? undefined : keptRecord(old, records),
+    keep: old === undefined ? undefined : keptRecord(old, records, id),
     writes: true,
     dropsId: records.some((record) => record.name === id),
   };

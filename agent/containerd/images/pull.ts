@@ -116,7 +116,7 @@ class Pull {
 
   async run({ root, manifest, config, layers }: Resolved): Promise<void> {
     const { signal } = this.#input;
-    await this.#download(config);
+    await this.#download(config, () => {});
     const info = parseImageConfig(
       await this.#content.readDocument(config.digest),
       `configuration ${config.digest}`,
@@ -183,13 +183,15 @@ class Pull {
     await this.#content.addLabels(digest, labels);
   }
 
-  async #download(blob: BlobDescriptor): Promise<void> {
+  async #download(blob: BlobDescriptor, onProgress = this.#input.onProgress): Promise<void> {
     const { clock } = this.#deps;
-    const { signal, onProgress } = this.#input;
+    const { signal } = this.#input;
     const id = shortId(blob.digest);
     for (let attempt = 1; ; attempt++) {
       try {
-        const existed = await this.#withLock(blob.digest, () => this.#transfer(blob, id));
+        const existed = await this.#withLock(blob.digest, () =>
+          this.#transfer(blob, id, onProgress),
+        );
         onProgress({ id, status: existed ? 'Already exists' : 'Download complete' });
         return;
       } catch (error) {
@@ -213,8 +215,12 @@ class Pull {
     return abortable(ignoreRejection(done), signal);
   }
 
-  #transfer(blob: BlobDescriptor, id: string): Promise<boolean> {
-    const { repository, signal, onProgress } = this.#input;
+  #transfer(
+    blob: BlobDescriptor,
+    id: string,
+    onProgress: PullInput['onProgress'],
+  ): Promise<boolean> {
+    const { repository, signal } = this.#input;
     const { digest, size } = blob;
     return this.#content.write(
       { ref: `shoal-${digest}`, size, digest, labels: {} },

@@ -20,6 +20,7 @@ export interface UnpackInput {
   readonly diffIds: readonly string[];
   /** Resolves once the layer's blob is in the content store. */
   readonly whenStored: (layer: BlobDescriptor) => Promise<void>;
+  /** Called for each layer that had to be unpacked. */
   readonly onLayer?: (layer: BlobDescriptor) => void;
   /** Aborts the unpacking. */
   readonly signal?: AbortSignal;
@@ -106,8 +107,8 @@ export async function unpackLayers(
       await input.whenStored(layer);
       const diffId = diffIds[index] ?? '';
       await applyLayer(clients, deps, layer, { parent, chainId, diffId }, input.signal);
+      input.onLayer?.(layer);
     }
-    input.onLayer?.(layer);
     parent = chainId;
   }
   return parent;
