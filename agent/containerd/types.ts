@@ -52,8 +52,8 @@ export interface ImageInfo {
   readonly config: ImageConfig;
   /** The disk usage of each layer in `config.diffIds`; empty if it is not known. */
   readonly layerBytes: readonly number[];
-  /** The archives of the layers, which the node keeps besides their files. */
-  readonly layerBlobs?: readonly { readonly digest: string; readonly size: number }[];
+  /** The configuration and the layer archives, which the node keeps besides the unpacked files. */
+  readonly blobs?: readonly { readonly digest: string; readonly size: number }[];
 }
 
 export interface MountRequest {

@@ -25,6 +25,8 @@ export interface ImageDetails {
   /** For an index, that of the manifest that this node uses. */
   readonly manifestDigest: string;
   readonly layers: readonly BlobDescriptor[];
+  /** The configuration and the layers. */
+  readonly blobs: readonly BlobDescriptor[];
   readonly chainId: string;
   /** The disk usage of each layer. */
   readonly layerBytes: readonly number[];
@@ -193,7 +195,7 @@ export class ImageStore {
     const { target = createDescriptor() } = image;
     const { digest } = target;
     try {
-      const { config, configDigest, layerBytes, layers } = await this.details(digest);
+      const { config, configDigest, layerBytes, blobs } = await this.details(digest);
       return {
         name: image.name,
         digest: image.labels[importedLabel] === undefined ? digest : '',
@@ -209,7 +211,7 @@ export class ImageStore {
         volumes: config.volumes,
         config,
         layerBytes,
-        layerBlobs: layers,
+        blobs,
       };
     } catch (error) {
       if (isShoalError(error, 'not_found') || isShoalError(error, 'data_loss')) return undefined;
@@ -228,6 +230,7 @@ export class ImageStore {
       configDigest: document.config.digest,
       manifestDigest: digest,
       layers: document.layers,
+      blobs: [document.config, ...document.layers],
       chainId: chain.at(-1) ?? '',
       layerBytes: await Promise.all(chain.map((key) => this.snapshotBytes(key, layerOptions))),
     };

@@ -113,7 +113,7 @@ test('pull: an index → recorded as the index; for another platform → as its 
   for (const platform of ['', 'linux/amd64', 'linux/arm64']) await pull(platform);
   assert.deepEqual(recorded, [index, index, other.digest]);
   // The API adds the final lines about the whole image, such as its digest.
-  assert.ok(lines.length > 0 && lines.every(({ id }) => id !== ''));
+  assert.deepEqual(lines, [], 'only layers have progress');
   const message = 'web:latest has no image for linux/s390x, only for linux/arm64, linux/amd64';
   await assert.rejects(pull('linux/s390x'), { code: 'not_found', message });
 });

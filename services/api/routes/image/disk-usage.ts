@@ -41,15 +41,15 @@ export interface LayerUsage {
   shared(image: NamedImage): number;
 }
 
-/** Counts the unpacked layers of `images`, and the layer archives that `records` name for them. */
+/** Counts the unpacked layers of `images`, and the blobs that `records` name for them. */
 export function layerUsage(
   images: readonly NamedImage[],
   records: readonly ImageInfo[] = [],
 ): LayerUsage {
   const parts = new Map(images.map(({ info }) => [info.configDigest, layersOf(info)]));
-  for (const { configDigest, layerBlobs = [] } of records) {
+  for (const { configDigest, blobs = [] } of records) {
     // The digest of a plain first layer is also its chain id.
-    for (const { digest, size } of layerBlobs) parts.get(configDigest)?.set(`blob ${digest}`, size);
+    for (const { digest, size } of blobs) parts.get(configDigest)?.set(`blob ${digest}`, size);
   }
   const all = [...parts.values()].flatMap((own) => [...own]);
   const users = new Map<string, number>();

@@ -90,7 +90,7 @@ describe('image transfers', () => {
 
   test('df: → counts the stored archives of layers, each once', async () => {
     const image = (name: string, digest: string) =>
-      makeImage(name, 'a', { sizeBytes: 100, layerBlobs: [{ digest, size: 10 }] });
+      makeImage(name, 'a', { sizeBytes: 100, blobs: [{ digest, size: 10 }] });
     harness.backend.runtime.imageFacts = [
       image('r.io/a:1', 'x'),
       image('r.io/a:2', 'x'),
