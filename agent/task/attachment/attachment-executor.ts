@@ -34,6 +34,8 @@ export interface AttachmentExecutorDeps {
   readonly network: AttachmentNetwork;
 }
 
+type Connectable = Pick<ContainerInfo, 'id' | 'state' | 'pid'>;
+
 export function isAttachment({ spec }: Task): boolean {
   return spec?.attachment !== undefined;
 }
@@ -61,7 +63,7 @@ export class AttachmentExecutor implements TaskExecutor {
   async inspect(task: Task, observed: TaskState, shouldRun: boolean): Promise<ContainerView> {
     // Remove a connection that an earlier run may have left, instead of taking it over.
     if (!shouldRun && !this.holdsNetwork(task)) await this.#disconnect(task);
-    const info = await this.#deps.runtime.containers.inspect(this.containerId(task));
+    const info = await this.#find(task);
     if (info === undefined) return { kind: 'absent' };
     if (!this.#canConnect(info)) return { kind: 'exited', code: 0, oomKilled: false };
     if (this.holdsNetwork(task)) return { kind: 'running', pid: info.pid };
@@ -74,8 +76,16 @@ export class AttachmentExecutor implements TaskExecutor {
     return { kind: isPrepared ? 'created' : 'absent' };
   }
 
+  /** The networks of a build belong to a standalone container that the runtime does not have. */
+  async #find(task: Task): Promise<Connectable | undefined> {
+    const { runtime, standalone } = this.#deps;
+    const id = this.containerId(task);
+    const info = await runtime.containers.inspect(id);
+    return info ?? (standalone?.isUp(id) === true ? { id, state: 'created', pid: 0 } : undefined);
+  }
+
   /** Whether the container can have networks now. */
-  #canConnect({ id, state }: ContainerInfo): boolean {
+  #canConnect({ id, state }: Connectable): boolean {
     const { standalone } = this.#deps;
     if (standalone?.knows(id) === true) return standalone.isUp(id);
     return state === 'running' || state === 'paused';
@@ -158,7 +168,7 @@ export class AttachmentExecutor implements TaskExecutor {
   }
 
   async #requireRunning(task: Task): Promise<{ readonly pid: number }> {
-    const info = await this.#deps.runtime.containers.inspect(this.containerId(task));
+    const info = await this.#find(task);
     if (info !== undefined && this.#canConnect(info)) return info;
     const message = `container ${taskName(task)} is not running: start its task first`;
     throw new ShoalError('failed_precondition', message);

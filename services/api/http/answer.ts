@@ -21,6 +21,8 @@ export type Answer =
       readonly kind: 'stream';
       readonly contentType: string;
       readonly chunks: AsyncIterable<Chunk>;
+      /** Sent last if the server stops first, to clients that take a plain end for success. */
+      readonly ifStopped?: string;
     }
   /** The connection is no longer HTTP. It is closed when `serve` resolves. */
   | {

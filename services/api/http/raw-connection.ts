@@ -42,7 +42,8 @@ export async function upgradeSource(
   signal: AbortSignal,
 ): Promise<RequestSource> {
   if (head.length > 0) socket.unshift(head);
-  if (headers['transfer-encoding'] !== undefined) {
+  // dockerode announces chunks for the session of a build, which has no body.
+  if (headers['transfer-encoding'] !== undefined && headers.upgrade !== 'h2c') {
     throw new HttpError(411, 'send the body of an upgrade request with a Content-Length');
   }
   const length = Number(headers['content-length'] ?? 0);

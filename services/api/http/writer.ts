@@ -65,5 +65,5 @@ export async function writeAnswer(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  response.end();
+  response.end(signal.aborted ? answer.ifStopped : undefined);
 }

@@ -117,6 +117,8 @@ export class BuildOutput {
     if (result !== null) {
       const [, cached, id = ''] = result;
       this.#result = id;
+      // A stage without steps: its image has been shown.
+      if (this.#steps[this.#started - 1]?.imageId !== undefined) return [];
       return [line.slice(0, result.index), ` ---> ${cached?.trim() ?? id}\n`];
     }
     const commit = step === undefined ? commitLine.exec(line) : null;

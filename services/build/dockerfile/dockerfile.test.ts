@@ -30,7 +30,7 @@ describe('Dockerfile', () => {
     ];
     const { text, steps } = await render(lines.join('\r\n'), { target: 'last' });
     assert.deepEqual(text.split('\n').slice(1, -1), [
-      ...['FROM <go> AS stage-1', 'RUN --mount=from=<tools>,target=/t \\', '  make'],
+      ...['FROM <go> AS stage-1', 'RUN --mount=type=bind,from=<tools>,target=/t \\', '  make'],
       ...['FROM scratch AS stage-2', 'COPY  --from=stage-1 /a /', 'COPY --from=stage-1 /b /'],
     ]);
     assert.equal(steps[3]?.title, 'COPY --link --from=BUILD /a /');

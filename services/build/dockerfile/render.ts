@@ -68,7 +68,9 @@ function renderFlag(flag: string, step: PlannedStep, input: RenderInput): string
   // It only tells BuildKit how to cache the layer, and buildah refuses it.
   if (/^--link(=|$)/.test(flag)) return '';
   const source = step.sources.get(flag);
-  return source === undefined ? flag : flag.replace(sourceInFlag, nameOf(source, input));
+  const named = source === undefined ? flag : flag.replace(sourceInFlag, nameOf(source, input));
+  // Without a type, buildah would take that of the mount before it.
+  return /[=,]type=/.test(named) ? named : named.replace('--mount=', '--mount=type=bind,');
 }
 
 function renderStep(step: PlannedStep, input: RenderInput): string {

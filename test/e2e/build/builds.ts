@@ -52,6 +52,8 @@ async function secretsAndNetwork(): Promise<void> {
     key: 'hunter2\n',
   });
   const flags = ['--secret', `id=key,src=${context}/key`, '--add-host', 'db:192.0.2.7'];
+  await lab.mustDocker('m1', 'network', 'create', '-d', 'overlay', '--attachable', 'steps');
+  flags.push('--network', 'steps');
   const { stdout, stderr } = await lab.shoal('w1', 'build', '-t', 'built', ...flags, context);
   assert.match(stdout, /^hunter2\n.*^192\.0\.2\.7\tdb\n.*^net:\[/ms, stderr);
   assert.ok(!stdout.includes((await lab.exec('w1', 'readlink', '/proc/self/ns/net')).stdout));
@@ -84,6 +86,7 @@ async function cancellation(): Promise<void> {
   const storage = `${root}/build/cache/storage`;
   const script = `ps -eo args | grep '^sleep 86399'; ip netns | grep ${id}; ls ${root}/build/work
     grep ${storage} /proc/mounts; ls -d ${storage}/overlay-containers/*/`;
+  assert.match((await lab.exec('w1', 'ls', storage)).stdout, /overlay-containers/);
   await waitFor('nothing is left', deadlineMs, async () => {
     assert.equal((await lab.exec('w1', 'sh', '-c', script)).stdout, '');
     return true;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
@@ -58,6 +59,18 @@ describe('POST /build', () => {
     await build(`preamble=${preamble.length}`, { raw: `${preamble}tar`, headers });
     assert.ok(key.equals(seen.secrets.get('key') ?? Buffer.alloc(0)));
     assert.deepEqual([archive, seen.credentials.get('docker.io')?.username], ['tar', 'ann']);
+  });
+
+  test('the daemon stops → the last line is an error', async () => {
+    const own = await Harness.start(new FakeClock(), 'worker');
+    own.backend.builds.build = async (_request, report, signal) => {
+      await report({ kind: 'stdout', text: 'step\n' });
+      await once(signal, 'abort');
+      throw signal.reason;
+    };
+    const answer = await own.open('POST', '/build', { headers: { connection: 'close' } });
+    const [body] = await Promise.all([text(answer), own.stop()]);
+    assert.match(body, /"error":"the daemon stopped[^\n]*\n$/);
   });
 
   test('invalid parameters → 400', async () => {

@@ -8,7 +8,7 @@ import { abortable, deferred } from '#lib/signal';
 import { shortIdLength } from '#services/build/buildah/output';
 import type { BuildEvent, Report } from '#services/build/types';
 import { shortImageName } from '../../convert/image.ts';
-import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -76,7 +76,8 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       for (const line of last) lines.write(line);
       lines.end();
     });
-  return stream(lines);
+  const ifStopped = failureLine('the daemon stopped before the end of the build');
+  return { kind: 'stream', contentType: jsonType, chunks: lines, ifStopped };
 }
 
 /**
