@@ -65,7 +65,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
     ...[resourceCommands, containerCommands],
   ];
   for (const command of ofContainers.flatMap((make) => make(shared))) program.addCommand(command);
-  program.addCommand(imageCommand(shared));
+  program.addCommand(imageCommand(shared).addCommand(buildCommand(shared)));
   program.addCommand(buildCommand(shared));
   program.addCommand(builderCommand(shared));
   program.addCommand(volumeCommand(shared));
