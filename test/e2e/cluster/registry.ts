@@ -6,20 +6,16 @@ import { after, before, test } from 'node:test';
 import { mustRun } from '../support/command.ts';
 import { lab } from '../support/small-lab.ts';
 
-const root = join(import.meta.dirname, '..', '..', '..');
 const open = '10.77.0.254:5000';
 const locked = '10.77.0.254:5001';
 
-const registry = (...args: readonly string[]) =>
-  mustRun(join(root, 'infra', 'registry.sh'), args, { env: lab.environment });
-
 export function imagesFromRegistry(): void {
   before(async () => {
-    await registry('up');
-    await registry('push', join(lab.images, 'whoami-1.tar'), 'whoami:1');
+    await lab.registry('up');
+    await lab.registry('push', join(lab.images, 'whoami-1.tar'), 'whoami:1');
   });
   after(async () => {
-    await registry('down');
+    await lab.registry('down');
     await lab.clear();
   });
 
@@ -81,7 +77,7 @@ export function imagesFromRegistry(): void {
     const pulled = await lab.mustDocker('m1', 'pull', image);
     const [old = 'none'] = /sha256:[0-9a-f]{64}/.exec(pulled) ?? [];
     assert.equal(await deployed(), `${image}@${old}`);
-    await registry('push', join(lab.images, 'whoami-2.tar'), 'whoami:1');
+    await lab.registry('push', join(lab.images, 'whoami-2.tar'), 'whoami:1');
     const now = await deployed();
     assert.match(now, /@sha256:[0-9a-f]{64}$/);
     assert.notEqual(now, `${image}@${old}`);

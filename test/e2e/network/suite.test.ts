@@ -9,6 +9,7 @@ import { secrets } from '../cluster/secrets.ts';
 import { stack } from '../cluster/stack.ts';
 import { imagesOfNodes } from '../images/node-images.ts';
 import { runOptions } from '../runtime/run-options.ts';
+import { registryFlags } from '../support/lab.ts';
 import { lab } from '../support/small-lab.ts';
 import { composeOnBridges } from './bridge/compose.ts';
 import { networkCommands } from './commands.ts';
@@ -19,8 +20,7 @@ import { networkVerify } from './verify.ts';
 
 describe('one manager and two workers', () => {
   before(async () => {
-    lab.environment.SHOALD_ARGS =
-      '--insecure-registry 10.77.0.254:5000 --insecure-registry 10.77.0.254:5001';
+    lab.environment.SHOALD_ARGS = registryFlags;
     await lab.up('--managers', '1', '--workers', '2');
     await lab.loadImages(['m1', 'w1', 'w2']);
   });

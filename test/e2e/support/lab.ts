@@ -12,6 +12,9 @@ import { waitFor } from './wait.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 
+export const registryFlags =
+  '--insecure-registry 10.77.0.254:5000 --insecure-registry 10.77.0.254:5001';
+
 export interface HostStatus {
   readonly host: string;
   readonly address: string;
@@ -40,6 +43,11 @@ export class Lab {
 
   lab(...args: readonly string[]): Promise<string> {
     return mustRun(labScript, args, { env: this.environment, timeoutMs: 240_000 });
+  }
+
+  /** Runs `infra/registry.sh` for this lab. Its daemons need `registryFlags`. */
+  registry(...args: readonly string[]): Promise<string> {
+    return mustRun(join(root, 'infra', 'registry.sh'), args, { env: this.environment });
   }
 
   /**
