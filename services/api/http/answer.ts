@@ -23,6 +23,8 @@ export type Answer =
       readonly chunks: AsyncIterable<Chunk>;
       /** Sent last if the server stops first, to clients that take a plain end for success. */
       readonly ifStopped?: string;
+      /** If the server stops first, the connection breaks, so that a part does not look complete. */
+      readonly isFile?: true;
     }
   /** The connection is no longer HTTP. It is closed when `serve` resolves. */
   | {
@@ -49,6 +51,10 @@ export function empty(status = 200): Answer {
 
 export function stream(chunks: AsyncIterable<Chunk>, contentType = jsonType): Answer {
   return { kind: 'stream', contentType, chunks };
+}
+
+export function fileStream(chunks: AsyncIterable<Chunk>, contentType: string): Answer {
+  return { kind: 'stream', contentType, chunks, isFile: true };
 }
 
 /** One JSON value per line, for streams such as events and pull progress. */

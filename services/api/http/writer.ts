@@ -65,5 +65,6 @@ export async function writeAnswer(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  response.end(signal.aborted ? answer.ifStopped : undefined);
+  if (signal.aborted && answer.isFile) response.destroy();
+  else response.end(signal.aborted ? answer.ifStopped : undefined);
 }

@@ -1,6 +1,6 @@
 /** `/shoal/v1/cluster`: saves the whole cluster to one encrypted file and restores it. */
 import { ShoalError } from '#lib/errors';
-import { type Answer, json, stream } from '../../http/answer.ts';
+import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { backupBytesMax } from '../../limits.ts';
@@ -22,7 +22,7 @@ async function* oneChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 
 async function backup({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const bytes = await backend.swarm.backup(passphraseOf(request), request.signal);
-  return stream(oneChunk(bytes), 'application/octet-stream');
+  return fileStream(oneChunk(bytes), 'application/octet-stream');
 }
 
 async function readBackup(request: ApiRequest): Promise<Uint8Array> {

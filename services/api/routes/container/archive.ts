@@ -4,7 +4,7 @@
  */
 import type { FileAccess, PathStat } from '#agent/container/container-files';
 import type { FileChange } from '#agent/containerd/types';
-import { type Answer, empty, json, stream } from '../../http/answer.ts';
+import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -37,7 +37,7 @@ export async function statFile(request: ApiRequest, files: CopiedFiles): Promise
 export async function readFiles(request: ApiRequest, files: CopiedFiles): Promise<Answer> {
   const { stat, archive } = await files.read(pathParam(request), request.signal);
   answerStat(request, stat);
-  return stream(archive, 'application/x-tar');
+  return fileStream(archive, 'application/x-tar');
 }
 
 export async function writeFiles(request: ApiRequest, files: CopiedFiles): Promise<Answer> {
@@ -55,7 +55,7 @@ async function exportAll(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const files = deps.backend.containers.files.of(container);
   const archive = await files.readAll(request.signal);
   emit(deps, 'export', container);
-  return stream(archive, 'application/octet-stream');
+  return fileStream(archive, 'application/octet-stream');
 }
 
 /** The numbers of Docker's API. */

@@ -4,7 +4,7 @@ import type { ImageInfo } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { newTagName, shortImageName } from '../../convert/image.ts';
 import { changeConfig } from '../../convert/run/image-changes.ts';
-import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import { type Answer, fileStream, jsonLine } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
@@ -36,7 +36,7 @@ export async function save(
       emitImageEvent(deps, 'save', id, id, labels);
     }
   }
-  return stream(archive(), 'application/x-tar');
+  return fileStream(archive(), 'application/x-tar');
 }
 
 async function* loadLines(deps: RouteDeps, request: ApiRequest): AsyncGenerator<string, void> {

@@ -3,7 +3,7 @@ import type { PullProgress } from '#agent/containerd/types';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
-import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import { progressPeriodMs } from '../../limits.ts';
 
 /** Holds the newest progress of each layer until the client reads it. */
@@ -87,5 +87,6 @@ export async function progressAnswer(lines: AsyncGenerator<string, void>): Promi
       yield errorLine(isShoalError(error) ? error.message : explain(error));
     }
   }
-  return stream(all());
+  const ifStopped = errorLine('the daemon stopped before the end of the transfer: try again');
+  return { kind: 'stream', contentType: jsonType, chunks: all(), ifStopped };
 }

@@ -8,7 +8,7 @@ import {
   createRestoreVolumeRequest,
 } from '#proto/gen/shoal';
 import { ListNodesRequest } from '#proto/gen/swarm';
-import { type Answer, json, stream } from '../../http/answer.ts';
+import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
@@ -99,7 +99,7 @@ async function backup(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       await parts.return?.(undefined);
     }
   };
-  return stream(chunks(), 'application/x-tar');
+  return fileStream(chunks(), 'application/x-tar');
 }
 
 async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
