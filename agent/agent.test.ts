@@ -192,7 +192,7 @@ test('agent: the leader assigns a task → it runs, and the leader gets its stat
     const { health, network } = agent.containerStatus(container?.id ?? '');
     assert.equal(health, undefined, 'nothing is checked');
     assert.match(network?.address ?? '', /^10\.240\.[45]\./);
-    assert.equal(network?.gateway, '169.254.1.1');
+    assert.equal(network?.gateway, '169.254.200.1');
     assert.deepEqual(agent.containerStatus('unknown'), { health: undefined, network: undefined });
     await stop(bench, agent);
     assert.equal((await bench.runtime.containers.list())[0]?.state, 'running', 'it keeps running');
