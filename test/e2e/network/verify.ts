@@ -102,9 +102,11 @@ export function networkVerify(): void {
 
   droppingFirewalls(() => client);
 
-  test('daemon killed → reported as not answering until it is back', async () => {
-    await lab.lab('kill', 'w1');
+  test('daemon stopped → reported as not answering until it is back', async () => {
+    // A killed daemon's node is down within seconds, and such nodes are left out.
+    await lab.lab('stop', 'w1');
     const { code, lines } = await findProblems();
+    await lab.lab('start', 'w1');
     assert.equal(code, 1);
     assert.deepEqual(
       lines
@@ -112,7 +114,6 @@ export function networkVerify(): void {
         .map((line) => line.split(' | ').slice(0, 3).join(' ')),
       ['backend w1 no answer', 'ingress w1 no answer'],
     );
-    await lab.lab('start', 'w1');
     await awaitHealthy();
   });
 }
