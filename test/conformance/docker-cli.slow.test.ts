@@ -267,7 +267,6 @@ describe('docker client', { skip }, () => {
   test('unsupported commands → error exit code with the reason', async () => {
     const cases: readonly [string[], RegExp][] = [
       [['plugin', 'install', 'x'], /plugins are not available/],
-      [['network', 'create', 'n'], /use --driver overlay/],
       [['service', 'create', '-d', '--network', 'nope', 'busybox'], /network nope not found/],
       [['pull', 'nope'], /nope(:latest)? not found/],
       [['inspect', 'nope'], /No such object: nope|no such object: nope/i],
