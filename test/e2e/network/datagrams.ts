@@ -1,4 +1,4 @@
-/** Sends UDP datagrams between containers and hosts, with Node in the container's namespace. */
+/** Sends UDP datagrams between containers and hosts, from the container's namespace. */
 import type { Lab } from '../support/lab.ts';
 import type { Container } from './support.ts';
 
@@ -27,15 +27,18 @@ export async function askDatagrams(
   port: number,
   count: number,
 ): Promise<string[]> {
+  // Tests call this often, and Perl starts much faster than Node.js.
   const program = `
-    const one = () => new Promise((done) => {
-      const s = require('dgram').createSocket('${address.includes(':') ? 'udp6' : 'udp4'}');
-      const timer = setTimeout(() => { done('timeout'); s.close(); }, 3000);
-      s.on('message', (m) => { clearTimeout(timer); done(String(m)); s.close(); });
-      s.send('x', ${port}, '${address}');
-    });
-    (async () => { for (let i = 0; i < ${count}; i++) console.log(await one()); })();`;
+    use Socket qw(:DEFAULT getaddrinfo);
+    my (undef, $peer) = getaddrinfo('${address}', '${port}', { socktype => SOCK_DGRAM });
+    for (1 .. ${count}) {
+      socket(my $socket, $peer->{family}, SOCK_DGRAM, 0) or die $!;
+      setsockopt($socket, SOL_SOCKET, SO_RCVTIMEO, pack('l!l!', 3, 0)) or die $!;
+      send($socket, 'x', 0, $peer->{addr});
+      my $answer;
+      print defined recv($socket, $answer, 1500, 0) ? $answer : 'timeout', chr 10;
+    }`;
   const [host, prefix] = typeof from === 'string' ? [from, []] : [from.host, enter(from)];
-  const { stdout } = await lab.exec(host, ...prefix, 'node', '-e', program);
+  const { stdout } = await lab.exec(host, ...prefix, 'perl', '-e', program);
   return stdout.trim().split('\n');
 }
