@@ -33,6 +33,8 @@ import { createBlock } from './raw-copier.ts';
 const rewatchMs = 1_000;
 /** The shim closes its pipes within 2 s after the end of the container. */
 const drainMsMax = 5_000;
+/** A reader does not wait longer for the newest output, for example behind many busy logs. */
+const catchUpMsMax = 500;
 
 /** Calls `onChange` after each change of a file in the directory, until closed. */
 export type WatchFolder = (folder: string, onChange: () => void) => { close(): void };
@@ -67,6 +69,8 @@ interface OpenLog {
   /** Whether the container has ended: then the rest is copied and the log closed. */
   isEnding: boolean;
   readonly onComplete: (() => void)[];
+  /** Called after the next batch. */
+  readonly onCopied: (() => void)[];
   /** The current batch. The files must stay open until it has ended. */
   copying: Promise<boolean>;
   /** Only if the output comes through pipes. */
@@ -154,7 +158,7 @@ export class LogCollector {
     }
     const pump = pipes && this.#pump(id, pipes, isKept ? log : undefined);
     const copying = Promise.resolve(false);
-    const state = { watcher: undefined, isEnding: false, onComplete: [], copying };
+    const state = { watcher: undefined, isEnding: false, onComplete: [], onCopied: [], copying };
     this.#logs.set(id, { log, pump, ...state });
     if (pump === undefined) this.#schedule(id);
   }
@@ -230,7 +234,21 @@ export class LogCollector {
   }
 
   read(id: string, query: LogQuery, signal: AbortSignal): AsyncIterable<readonly LogLine[]> {
-    return readLog(this.folder(id), query, this.#logs.get(id)?.log, signal);
+    const entry = this.#logs.get(id);
+    const lines = readLog(this.folder(id), query, entry?.log, signal);
+    return query.follow || entry?.pump !== undefined ? lines : this.#afterNextBatch(id, lines);
+  }
+
+  /** Copies are paced, but a reader expects what the container wrote before the request. */
+  async *#afterNextBatch<T>(id: string, lines: AsyncIterable<T>): AsyncGenerator<T> {
+    const entry = this.#logs.get(id);
+    if (entry !== undefined) {
+      const copied = new Promise<void>((resolve) => entry.onCopied.push(resolve));
+      this.#pacer.hurry();
+      this.#schedule(id);
+      await within(this.#deps.clock, catchUpMsMax, copied);
+    }
+    yield* lines;
   }
 
   /** Returns the directory of a container's log. */
@@ -248,7 +266,9 @@ export class LogCollector {
     const entry = this.#logs.get(id);
     if (entry === undefined) return false;
     this.#unwatch(entry);
+    const readers = entry.onCopied.splice(0);
     let hasMore = await this.#copyNow(id, entry);
+    for (const resolve of readers) resolve();
     if (!hasMore && entry.isEnding) {
       await this.#release(id);
     } else if (!hasMore && this.#logs.get(id) === entry && entry.pump === undefined) {
@@ -315,6 +335,6 @@ export class LogCollector {
     await entry.pump?.ended;
     await entry.copying;
     await entry.log.close();
-    for (const resolve of entry.onComplete) resolve();
+    for (const resolve of [...entry.onComplete, ...entry.onCopied]) resolve();
   }
 }
