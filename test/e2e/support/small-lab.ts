@@ -1,4 +1,4 @@
-/** One manager and two workers, shared by the parts of `network/suite.test.ts`. */
+/** The lab that the parts of a suite with one manager share. Each suite is its own process. */
 import { Lab } from './lab.ts';
 
 export const lab = new Lab();

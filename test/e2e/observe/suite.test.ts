@@ -1,0 +1,11 @@
+/** Events, history, metrics, scaling, access and the dashboard, in one lab. */
+import { after, before, describe } from 'node:test';
+import { lab } from '../support/small-lab.ts';
+
+describe('one manager and one worker', () => {
+  before(async () => {
+    await lab.up('--managers', '1', '--workers', '1');
+    await lab.loadImages(['m1', 'w1']);
+  });
+  after(() => lab.down());
+});
