@@ -8,6 +8,7 @@ import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
 import { AgentService } from '#proto/gen/shoal';
 import { WeightedPeer } from '#proto/gen/swarm';
+import { systemActor } from '#proto/model/events/actor';
 import { Allocator } from './allocator/allocator.ts';
 import type { Releases } from './allocator/releases.ts';
 import { Attachments } from './attachments/attachments.ts';
@@ -23,7 +24,7 @@ import type { Raft } from './raft/types.ts';
 import { Listeners } from './relay/listeners.ts';
 import type { NodeCalls } from './relay/node-calls.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
-import type { Store } from './store/types.ts';
+import { actingAs, type Store } from './store/types.ts';
 
 /** Swarm's weight for a manager in the list that agents get. All managers have the same. */
 const managerWeight = 10;
@@ -59,7 +60,14 @@ export class Leader {
 
   constructor(nodeId: string, deps: LeaderDeps) {
     this.#deps = deps;
-    this.dispatcher = new Dispatcher({ nodeId }, { ...deps, managers: () => this.#managers() });
+    const as = (part: string): LeaderDeps => ({
+      ...deps,
+      store: actingAs(deps.store, systemActor(part)),
+    });
+    this.dispatcher = new Dispatcher(
+      { nodeId },
+      { ...as('dispatcher'), managers: () => this.#managers() },
+    );
     this.networkTables = new NetworkTables({
       ...deps,
       epoch: deps.raft.status().term,
@@ -68,20 +76,20 @@ export class Leader {
           ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true }))
           : undefined,
     });
-    this.attachments = new Attachments(deps);
+    this.attachments = new Attachments(as('attachments'));
     this.listeners = new Listeners(deps);
     this.#loops = [
       this.dispatcher,
       this.networkTables,
       this.attachments,
       this.listeners,
-      new Allocator({}, deps),
-      new Scheduler(deps),
-      new Orchestrator(deps),
-      new JobSchedules(deps),
-      new RoleManager(deps),
-      new RootRotation(deps),
-      new UnseenNodes(deps),
+      new Allocator({}, as('allocator')),
+      new Scheduler(as('scheduler')),
+      new Orchestrator(as('orchestrator')),
+      new JobSchedules(as('cron')),
+      new RoleManager(as('roles')),
+      new RootRotation(as('ca')),
+      new UnseenNodes(as('ca')),
     ];
   }
 

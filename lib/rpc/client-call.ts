@@ -8,6 +8,7 @@ import { foreignRoot } from './caller.ts';
 import { foreignRootText } from './channel-tls.ts';
 import { Inbox } from './inbox.ts';
 import { asBuffer, Outbox } from './outbox.ts';
+import { actorHeader } from './protocol/actor.ts';
 import type { Method } from './service.ts';
 import { errorOf, isFromHandler } from './status.ts';
 import type { CallOptions } from './types.ts';
@@ -69,7 +70,7 @@ export class ClientCall<Req, Res> {
     this.#outbox = new Outbox({ inFlightMax: 1 }, (bytes, callback) => {
       call.sendMessageWithContext({ callback }, bytes);
     });
-    call.start(metadataOf(headers), {
+    call.start(metadataOf(headers, options), {
       onReceiveMetadata: () => {},
       onReceiveMessage: (bytes: Buffer) => this.#receive(bytes),
       onReceiveStatus: (ended) => this.#ended(ended),
@@ -181,8 +182,9 @@ export class ClientCall<Req, Res> {
   }
 }
 
-function metadataOf(headers: CallHeaders): Metadata {
+function metadataOf(headers: CallHeaders, { actor }: CallOptions): Metadata {
   const metadata = new Metadata();
   for (const [name, value] of Object.entries(headers)) metadata.set(name, value);
+  if (actor !== undefined) metadata.set(actorHeader, Buffer.from(actor));
   return metadata;
 }

@@ -8,6 +8,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Inbox } from './inbox.ts';
 import { asBuffer, Outbox } from './outbox.ts';
+import { actorHeader, trustedActor } from './protocol/actor.ts';
 import { protocolHeader, protocolRefusal } from './protocol/protocol.ts';
 import type { Method } from './service.ts';
 import { statusOf } from './status.ts';
@@ -63,7 +64,8 @@ export class ServerCall {
     this.#call.start({
       onReceiveMetadata: (metadata) => {
         const refusal = protocolRefusal(metadata.get(protocolHeader)[0]?.toString());
-        if (refusal === undefined) this.#run(peer, handler);
+        const actor = trustedActor(peer, metadata.get(actorHeader)[0]);
+        if (refusal === undefined) this.#run({ peer, actor, signal: this.#abort.signal }, handler);
         else this.end(refusal);
       },
       onReceiveMessage: (bytes: Buffer) => this.#receive(bytes),
@@ -80,9 +82,8 @@ export class ServerCall {
     this.#finish(error);
   }
 
-  #run(peer: Peer, handler: AnyHandler): void {
+  #run(context: CallContext, handler: AnyHandler): void {
     this.#call.startRead();
-    const context: CallContext = { peer, signal: this.#abort.signal };
     if (this.#method.requestStream) {
       this.#start(() => handler(this.#inbox, context));
       return;

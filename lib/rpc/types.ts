@@ -18,6 +18,8 @@ export interface Peer {
 
 export interface CallContext {
   readonly peer: Peer;
+  /** The user in whose name a manager calls. */
+  readonly actor?: string | undefined;
   /** Aborts when the caller goes away, the deadline passes or the server stops. */
   readonly signal: AbortSignal;
 }
@@ -44,6 +46,8 @@ export type Handlers<S extends Service> = {
 };
 
 export interface CallOptions {
+  /** The user in whose name the call is made. Servers ignore it unless a manager calls. */
+  readonly actor?: string | undefined;
   /** Cancels the call, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** The call fails with `deadline_exceeded` after this time. Streams have none by default. */

@@ -3,6 +3,11 @@
  * on the leader, and reads return the leader's committed state.
  */
 
+import type { Service } from '#lib/rpc/service';
+import type { CallContext } from '#lib/rpc/types';
+import { actingAs } from '#manager/store/types';
+import { ControlService } from '#proto/gen/swarm';
+import { actorOf } from './actor.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './network/networks.ts';
@@ -15,7 +20,23 @@ import { unimplementedHandlers } from './unimplemented.ts';
 
 export type { ControlDeps, GroupMember, Membership } from './types.ts';
 
+type AnyHandlers = Record<string, (request: unknown, context: CallContext) => unknown>;
+
+/** Each write gets handlers whose store names the caller, so that no handler can forget to. */
 export function createControl(deps: ControlDeps): ControlHandlers {
+  const { methods }: Service = ControlService;
+  const handlers = handlersOf(deps) as AnyHandlers;
+  for (const name of Object.keys(handlers)) {
+    if (methods[name]?.isReadOnly === true) continue;
+    handlers[name] = (request, context) => {
+      const store = actingAs(deps.store, actorOf(context, deps.store.view));
+      return (handlersOf({ ...deps, store }) as AnyHandlers)[name]?.(request, context);
+    };
+  }
+  return handlers as ControlHandlers;
+}
+
+function handlersOf(deps: ControlDeps): ControlHandlers {
   return {
     ...nodeHandlers(deps),
     ...serviceHandlers(deps),

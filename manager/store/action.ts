@@ -22,6 +22,7 @@ import { deepFreeze } from './freeze.ts';
 import { tableNames } from './schema.ts';
 import type { Tables, UntypedChange } from './state.ts';
 import type { StoredObject } from './table.ts';
+import type { Outcome } from './transaction.ts';
 import type { Change, ChangeKind, TableName } from './types.ts';
 
 const actionKinds: Readonly<Record<ChangeKind, StoreActionKind>> = {
@@ -50,8 +51,11 @@ function actionOf({ table, kind, object }: Change): StoreAction {
 }
 
 /** Returns an encoded `StoreTransaction`. */
-export function encodeTransaction(version: number, changes: readonly Change[]): Uint8Array {
-  return StoreTransaction.encode({ version, actions: changes.map(actionOf) });
+export function encodeTransaction({ state, changes, ...rest }: Outcome): Uint8Array {
+  const actions = changes.map(actionOf);
+  return StoreTransaction.encode(
+    StoreTransaction.create({ ...rest, version: state.version, actions }),
+  );
 }
 
 /**

@@ -3,7 +3,7 @@
  * they build on. Transactions are encoded once, when they are made, and copied into the entry.
  */
 import { Writer } from '#proto/codec/runtime';
-import { InternalRaftRequest, type StoreTransaction } from '#proto/gen/swarm';
+import { InternalRaftRequest, StoreTransaction } from '#proto/gen/swarm';
 
 /** Protobuf tags: field number and wire type (0 is varint, 2 is length-delimited). */
 const idTag = (1 << 3) | 0;
@@ -37,7 +37,10 @@ export interface Entry {
 export function decodeEntry(bytes: Uint8Array, version: number): Entry {
   const { action, baseVersion, transactions } = InternalRaftRequest.decode(bytes);
   if (action.length > 0) {
-    return { baseVersion: undefined, transactions: [{ version: version + 1, actions: action }] };
+    return {
+      baseVersion: undefined,
+      transactions: [StoreTransaction.create({ version: version + 1, actions: action })],
+    };
   }
   return { baseVersion, transactions };
 }

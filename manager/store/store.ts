@@ -8,7 +8,6 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { StoreTransaction } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 import { changeOf, encodeTransaction } from './action.ts';
 import { decodeEntry } from './entry.ts';
 import { defaultLimits, type StoreLimits } from './limits.ts';
@@ -77,13 +76,13 @@ export class MemoryStore implements Store {
     return this.#watchers.add(listener);
   }
 
-  update<R>(body: (tx: WriteTx) => R): Promise<R> {
+  update<R>(body: (tx: WriteTx) => R, actor = ''): Promise<R> {
     return new Promise((resolve, reject) => {
       this.#requireLeader();
       this.#pipeline.refuseWhenFull();
       const base = this.#pipeline.newest?.outcome.state ?? this.#applying ?? this.#committed;
       try {
-        const { outcome, result } = this.#runBody(base, body);
+        const { outcome, result } = this.#runBody(base, body, actor);
         this.#enqueue(base, outcome, { resolve: () => resolve(result), reject });
       } catch (error) {
         if (error instanceof ShoalError) this.#reportRefusal(error, reject);
@@ -161,11 +160,14 @@ export class MemoryStore implements Store {
     throw new ShoalError('unavailable', 'this manager is not the leader: ask the leader instead');
   }
 
-  #runBody<R>(base: State, body: (tx: WriteTx) => R): { outcome: Outcome; result: R } {
+  #runBody<R>(
+    base: State,
+    body: (tx: WriteTx) => R,
+    actor: string,
+  ): { outcome: Outcome; result: R } {
     assert(!this.#inBody, 'transactions are not nested');
     this.#newestNumber = Math.max(this.#newestNumber, base.version) + 1;
-    const now = timestampOfMs(this.#deps.clock.now());
-    const transaction = new Transaction(base, this.#newestNumber, now);
+    const transaction = new Transaction(base, this.#newestNumber, this.#deps.clock.now(), actor);
     this.#inBody = true;
     try {
       const result = body(transaction);
@@ -178,9 +180,9 @@ export class MemoryStore implements Store {
   }
 
   #enqueue(base: State, outcome: Outcome, waiter: Waiter): void {
-    const { state, changes } = outcome;
-    if (changes.length > 0) {
-      const bytes = encodeTransaction(state.version, changes);
+    const { changes, records = [] } = outcome;
+    if (changes.length > 0 || records.length > 0) {
+      const bytes = encodeTransaction(outcome);
       this.#pipeline.add({ ...waiter, baseVersion: base.version, outcome, bytes, dependents: [] });
       return;
     }
@@ -228,15 +230,15 @@ export class MemoryStore implements Store {
     }
   }
 
-  #commit({ state, changes }: Outcome): void {
+  #commit({ state, ...rest }: Outcome): void {
     this.#committed = state;
     this.#view = undefined;
-    this.#watchers.notify({ version: state.version, changes });
+    this.#watchers.notify({ version: state.version, ...rest });
   }
 }
 
 /** Applies a transaction from the log to `base`. */
-function outcomeOf({ version, actions }: StoreTransaction, base: State): Outcome {
+function outcomeOf({ version, actions, ...rest }: StoreTransaction, base: State): Outcome {
   assert(version > base.version, 'versions grow along the log');
   const owner: Owner = {};
   const changes: Change[] = [];
@@ -247,5 +249,5 @@ function outcomeOf({ version, actions }: StoreTransaction, base: State): Outcome
     tables = withChange(tables, change, owner);
     changes.push(asChange(change));
   }
-  return { state: { version, tables }, changes };
+  return { state: { version, tables }, changes, ...rest };
 }

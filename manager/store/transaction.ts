@@ -6,7 +6,8 @@
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { Timestamp } from '#proto/gen/google';
-import { Meta } from '#proto/gen/swarm';
+import { Meta, StoreRecord } from '#proto/gen/swarm';
+import { timestampOfMs } from '#proto/model/time';
 import { deepFreeze } from './freeze.ts';
 import type { Owner } from './ordered-map.ts';
 import {
@@ -19,11 +20,10 @@ import {
   withChange,
 } from './state.ts';
 import { holderOfName, type StoredObject } from './table.ts';
-import type { Change, Objects, ReadTx, TableName, TableView, WriteTx } from './types.ts';
+import type { Commit, Objects, ReadTx, TableName, TableView, WriteTx } from './types.ts';
 
-export interface Outcome {
+export interface Outcome extends Omit<Commit, 'version'> {
   readonly state: State;
-  readonly changes: readonly Change[];
 }
 
 export class Transaction implements WriteTx {
@@ -37,19 +37,24 @@ export class Transaction implements WriteTx {
   readonly resource: TableView<'resource'>;
   readonly extension: TableView<'extension'>;
   readonly volume: TableView<'volume'>;
+  readonly actor: string;
 
   readonly #version: number;
+  readonly #records: StoreRecord[] = [];
+  readonly #nowMs: number;
   readonly #now: Timestamp;
   readonly #owner: Owner = {};
   readonly #changes = new Map<string, UntypedChange>();
   #tables: Tables;
   #open = true;
 
-  /** Changed objects get `version` and the time `now`. */
-  constructor(base: State, version: number, now: Timestamp) {
+  /** Changed objects get `version` and the time `nowMs`. */
+  constructor(base: State, version: number, nowMs: number, actor: string) {
     assert(version > base.version, 'transaction numbers increase');
     this.#version = version;
-    this.#now = now;
+    this.actor = actor;
+    this.#nowMs = nowMs;
+    this.#now = timestampOfMs(nowMs);
     this.#tables = base.tables;
     const views: ReadTx = readers(() => this.#tables);
     this.node = views.node;
@@ -71,7 +76,7 @@ export class Transaction implements WriteTx {
     }
     this.#refuseTakenName(table, object);
     const stamped = this.#stamped(object, this.#now);
-    this.#record({ table, kind: 'create', object: stamped, previous: undefined });
+    this.#write({ table, kind: 'create', object: stamped, previous: undefined });
     return stamped;
   }
 
@@ -88,21 +93,32 @@ export class Transaction implements WriteTx {
     }
     this.#refuseTakenName(table, object);
     const stamped = this.#stamped(object, stored.meta?.createdAt ?? this.#now);
-    this.#record({ table, kind: 'update', object: stamped, previous: stored });
+    this.#write({ table, kind: 'update', object: stamped, previous: stored });
     return stamped;
   }
 
   remove<T extends TableName>(table: T, id: string): void {
     const stored = this.#get(table, id);
     if (stored === undefined) throw new ShoalError('not_found', `${table} ${id} not found`);
-    this.#record({ table, kind: 'remove', object: stored, previous: stored });
+    this.#write({ table, kind: 'remove', object: stored, previous: stored });
+  }
+
+  record(record: Partial<StoreRecord>): void {
+    assert(this.#open, 'a transaction is used only while its body runs');
+    this.#records.push(StoreRecord.create(record));
   }
 
   /** Ends the transaction. Later writes through it are a bug. */
   close(): Outcome {
     this.#open = false;
     const changes = [...this.#changes.values()].map(asChange);
-    return { state: { version: this.#version, tables: this.#tables }, changes };
+    return {
+      state: { version: this.#version, tables: this.#tables },
+      changes,
+      actor: this.actor,
+      timeMs: Math.floor(this.#nowMs),
+      records: this.#records,
+    };
   }
 
   #get(table: TableName, id: string): StoredObject | undefined {
@@ -126,7 +142,7 @@ export class Transaction implements WriteTx {
     return deepFreeze({ ...object, meta });
   }
 
-  #record(change: UntypedChange): void {
+  #write(change: UntypedChange): void {
     assert(this.#open, 'a transaction is used only while its body runs');
     this.#tables = withChange(this.#tables, change, this.#owner);
     const key = `${change.table}/${change.object.id}`;

@@ -12,6 +12,7 @@ import type {
   Resource,
   Secret,
   Service,
+  StoreRecord,
   Task,
   Volume,
 } from '#proto/gen/swarm';
@@ -70,6 +71,10 @@ export type ReadTx = { readonly [T in TableName]: TableView<T> };
  * creation and update time); of the caller's `meta`, it only compares the version.
  */
 export interface WriteTx extends ReadTx {
+  /** Who makes the transaction; see `proto/model/events/actor.ts`. */
+  readonly actor: string;
+  /** Adds an event that does not follow from a changed object. */
+  record(record: Partial<StoreRecord>): void;
   /** Returns the stored object. Throws `already_exists` if the id or a unique name is taken. */
   create<T extends TableName>(table: T, object: Objects[T]): Objects[T];
   /**
@@ -101,6 +106,10 @@ export type Change = {
 export interface Commit {
   readonly version: number;
   readonly changes: readonly Change[];
+  /** Who made it, and the leader's time. Empty, zero or absent after a snapshot or an old leader. */
+  readonly actor?: string;
+  readonly timeMs?: number;
+  readonly records?: readonly StoreRecord[];
 }
 
 export interface Store {
@@ -119,7 +128,21 @@ export interface Store {
    * - `unknown` if it lost leadership after the change was proposed: it may or may not happen;
    * - `resource_exhausted` if the transaction is too large or too many are waiting.
    */
-  update<R>(body: (tx: WriteTx) => R): Promise<R>;
+  update<R>(body: (tx: WriteTx) => R, actor?: string): Promise<R>;
   /** Calls `listener` synchronously after each commit, in order, until the result is called. */
   watch(listener: (commit: Commit) => void): () => void;
+}
+
+/** The same store, with `actor` as the default for its transactions. */
+export function actingAs(store: Store, actor: string): Store {
+  return {
+    get view(): ReadTx {
+      return store.view;
+    },
+    get version(): number {
+      return store.version;
+    },
+    update: (body, other = actor) => store.update(body, other),
+    watch: (listener) => store.watch(listener),
+  };
 }

@@ -3404,11 +3404,63 @@ export interface StoreTransaction {
   /** The version of the transaction, which becomes the `meta.version` of every object that it creates or updates. */
   readonly version: number;
   readonly actions: readonly StoreAction[];
+  /** Who made it; see proto/model/events/actor.ts. Empty from older leaders. */
+  readonly actor: string;
+  /** The leader's time, in milliseconds since 1970. Zero from older leaders. */
+  readonly timeMs: number;
+  /** Events that do not follow from the actions. A transaction may consist of them alone. */
+  readonly records: readonly StoreRecord[];
 }
 export declare const StoreTransaction: MessageType<StoreTransaction>;
 export declare function createStoreTransaction(init?: Partial<StoreTransaction>): StoreTransaction;
 export declare function readStoreTransaction(reader: Reader, end: number): StoreTransaction;
 export declare function writeStoreTransaction(message: StoreTransaction, writer: Writer): Writer;
+
+/** Something that happened without changing an object, such as an exec or a refused request. */
+export interface StoreRecord {
+  readonly type: string;
+  readonly action: string;
+  readonly id: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  /** The stack that the object belongs to, if any. */
+  readonly stack: string;
+}
+export declare const StoreRecord: MessageType<StoreRecord>;
+export declare function createStoreRecord(init?: Partial<StoreRecord>): StoreRecord;
+export declare function readStoreRecord(reader: Reader, end: number): StoreRecord;
+export declare function writeStoreRecord(message: StoreRecord, writer: Writer): Writer;
+
+/** An event of the cluster. Every manager derives the same ones from the log. */
+export interface StoreEvent {
+  /** These five are as in StoreRecord. */
+  readonly type: string;
+  readonly action: string;
+  readonly id: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  readonly stack: string;
+  /** The transaction, and the place among its actions and records. */
+  readonly version: number;
+  readonly index: number;
+  readonly actor: string;
+  readonly timeMs: number;
+  /** The transaction had no time, so managers may disagree about `time_ms`. */
+  readonly isTimeEstimated: boolean;
+}
+export declare const StoreEvent: MessageType<StoreEvent>;
+export declare function createStoreEvent(init?: Partial<StoreEvent>): StoreEvent;
+export declare function readStoreEvent(reader: Reader, end: number): StoreEvent;
+export declare function writeStoreEvent(message: StoreEvent, writer: Writer): Writer;
+
+/** The newest event that one lane of the backlog no longer has. */
+export interface StoreEventFloor {
+  readonly lane: string;
+  readonly version: number;
+  readonly index: number;
+}
+export declare const StoreEventFloor: MessageType<StoreEventFloor>;
+export declare function createStoreEventFloor(init?: Partial<StoreEventFloor>): StoreEventFloor;
+export declare function readStoreEventFloor(reader: Reader, end: number): StoreEventFloor;
+export declare function writeStoreEventFloor(message: StoreEventFloor, writer: Writer): Writer;
 
 /** One object that was created, replaced or removed. */
 export interface StoreAction {
@@ -3443,6 +3495,9 @@ export interface StoreSnapshot {
   readonly volumes: readonly Volume[];
   /** The version of the newest transaction in the snapshot. */
   readonly version: number;
+  /** The backlog of events. Older versions write neither field. */
+  readonly events: readonly StoreEvent[];
+  readonly eventFloors: readonly StoreEventFloor[];
 }
 export declare const StoreSnapshot: MessageType<StoreSnapshot>;
 export declare function createStoreSnapshot(init?: Partial<StoreSnapshot>): StoreSnapshot;

@@ -9635,11 +9635,14 @@ export function readInternalRaftRequest(r, end) {
 export const InternalRaftRequest = messageType('docker.swarmkit.v1.InternalRaftRequest', createInternalRaftRequest, writeInternalRaftRequest, readInternalRaftRequest);
 
 export function createStoreTransaction(init) {
-  return { version: 0, actions: [], ...init };
+  return { version: 0, actions: [], actor: '', timeMs: 0, records: [], ...init };
 }
 export function writeStoreTransaction(m, w) {
   if (m.version !== 0) writeUint64(w.uint32(8), m.version);
   for (const v of m.actions) writeStoreAction(v, w.uint32(18).fork()).ldelim();
+  if (m.actor !== '') w.uint32(26).string(m.actor);
+  if (m.timeMs !== 0) writeUint64(w.uint32(32), m.timeMs);
+  for (const v of m.records) writeStoreRecord(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readStoreTransaction(r, end) {
@@ -9655,6 +9658,18 @@ export function readStoreTransaction(r, end) {
         m.actions.push(readStoreAction(r, readEnd(r)));
         break;
       }
+      case 3: {
+        m.actor = r.string();
+        break;
+      }
+      case 4: {
+        m.timeMs = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.records.push(readStoreRecord(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -9662,6 +9677,179 @@ export function readStoreTransaction(r, end) {
   return m;
 }
 export const StoreTransaction = messageType('docker.swarmkit.v1.StoreTransaction', createStoreTransaction, writeStoreTransaction, readStoreTransaction);
+
+export function createStoreRecord(init) {
+  return { type: '', action: '', id: '', attributes: {}, stack: '', ...init };
+}
+export function writeStoreRecord(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.action !== '') w.uint32(18).string(m.action);
+  if (m.id !== '') w.uint32(26).string(m.id);
+  for (const k of globalThis.Object.keys(m.attributes)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.attributes[k]);
+    w.ldelim();
+  }
+  if (m.stack !== '') w.uint32(42).string(m.stack);
+  return w;
+}
+export function readStoreRecord(r, end) {
+  const m = createStoreRecord();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.action = r.string();
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.attributes, key, value);
+        break;
+      }
+      case 5: {
+        m.stack = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreRecord = messageType('docker.swarmkit.v1.StoreRecord', createStoreRecord, writeStoreRecord, readStoreRecord);
+
+export function createStoreEvent(init) {
+  return { type: '', action: '', id: '', attributes: {}, stack: '', version: 0, index: 0, actor: '', timeMs: 0, isTimeEstimated: false, ...init };
+}
+export function writeStoreEvent(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.action !== '') w.uint32(18).string(m.action);
+  if (m.id !== '') w.uint32(26).string(m.id);
+  for (const k of globalThis.Object.keys(m.attributes)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.attributes[k]);
+    w.ldelim();
+  }
+  if (m.stack !== '') w.uint32(42).string(m.stack);
+  if (m.version !== 0) writeUint64(w.uint32(48), m.version);
+  if (m.index !== 0) w.uint32(56).uint32(m.index);
+  if (m.actor !== '') w.uint32(66).string(m.actor);
+  if (m.timeMs !== 0) writeUint64(w.uint32(72), m.timeMs);
+  if (m.isTimeEstimated !== false) w.uint32(80).bool(m.isTimeEstimated);
+  return w;
+}
+export function readStoreEvent(r, end) {
+  const m = createStoreEvent();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.action = r.string();
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.attributes, key, value);
+        break;
+      }
+      case 5: {
+        m.stack = r.string();
+        break;
+      }
+      case 6: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.index = r.uint32();
+        break;
+      }
+      case 8: {
+        m.actor = r.string();
+        break;
+      }
+      case 9: {
+        m.timeMs = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.isTimeEstimated = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreEvent = messageType('docker.swarmkit.v1.StoreEvent', createStoreEvent, writeStoreEvent, readStoreEvent);
+
+export function createStoreEventFloor(init) {
+  return { lane: '', version: 0, index: 0, ...init };
+}
+export function writeStoreEventFloor(m, w) {
+  if (m.lane !== '') w.uint32(10).string(m.lane);
+  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
+  if (m.index !== 0) w.uint32(24).uint32(m.index);
+  return w;
+}
+export function readStoreEventFloor(r, end) {
+  const m = createStoreEventFloor();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.lane = r.string();
+        break;
+      }
+      case 2: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.index = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreEventFloor = messageType('docker.swarmkit.v1.StoreEventFloor', createStoreEventFloor, writeStoreEventFloor, readStoreEventFloor);
 
 export function createStoreAction(init) {
   return { action: 0, node: undefined, service: undefined, task: undefined, network: undefined, cluster: undefined, secret: undefined, resource: undefined, extension: undefined, config: undefined, volume: undefined, ...init };
@@ -9738,7 +9926,7 @@ export function readStoreAction(r, end) {
 export const StoreAction = messageType('docker.swarmkit.v1.StoreAction', createStoreAction, writeStoreAction, readStoreAction);
 
 export function createStoreSnapshot(init) {
-  return { nodes: [], services: [], networks: [], tasks: [], clusters: [], secrets: [], resources: [], extensions: [], configs: [], volumes: [], version: 0, ...init };
+  return { nodes: [], services: [], networks: [], tasks: [], clusters: [], secrets: [], resources: [], extensions: [], configs: [], volumes: [], version: 0, events: [], eventFloors: [], ...init };
 }
 export function writeStoreSnapshot(m, w) {
   for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
@@ -9752,6 +9940,8 @@ export function writeStoreSnapshot(m, w) {
   for (const v of m.configs) writeConfig(v, w.uint32(74).fork()).ldelim();
   for (const v of m.volumes) writeVolume(v, w.uint32(82).fork()).ldelim();
   if (m.version !== 0) writeUint64(w.uint32(8000), m.version);
+  for (const v of m.events) writeStoreEvent(v, w.uint32(8082).fork()).ldelim();
+  for (const v of m.eventFloors) writeStoreEventFloor(v, w.uint32(8090).fork()).ldelim();
   return w;
 }
 export function readStoreSnapshot(r, end) {
@@ -9801,6 +9991,14 @@ export function readStoreSnapshot(r, end) {
       }
       case 1000: {
         m.version = readUint64(r);
+        break;
+      }
+      case 1010: {
+        m.events.push(readStoreEvent(r, readEnd(r)));
+        break;
+      }
+      case 1011: {
+        m.eventFloors.push(readStoreEventFloor(r, readEnd(r)));
         break;
       }
       default:

@@ -120,13 +120,13 @@ async function callLocal(
   { handlers, self }: ControlRouteDeps,
   name: MethodName,
   request: unknown,
-  { signal }: CallOptions,
+  { signal, actor }: CallOptions,
 ): Promise<unknown> {
   const handler = handlers[name] as AnyHandler | undefined;
   if (handler === undefined) {
     throw new ShoalError('unimplemented', `${name} is not offered by this version`);
   }
-  return handler(request, { peer: self, signal: signal ?? new AbortController().signal });
+  return handler(request, { peer: self, actor, signal: signal ?? new AbortController().signal });
 }
 
 async function callRemote(
@@ -143,7 +143,7 @@ async function callRemote(
   const signal = options.signal ? AbortSignal.any([options.signal, abort.signal]) : abort.signal;
   try {
     const call = deps.connect(leader.address)[name] as AnyCall;
-    return await call(request, { deadlineMs: leaderDeadlineMs, signal });
+    return await call(request, { deadlineMs: leaderDeadlineMs, signal, actor: options.actor });
   } finally {
     stopWatching();
   }

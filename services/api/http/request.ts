@@ -20,6 +20,8 @@ export class ApiRequest {
   readonly connection: Duplex;
   /** Headers that the server adds to the answer. */
   readonly answerHeaders = new Map<string, string>();
+  /** Who asks, as in `proto/model/events/actor.ts`. Undefined on the unix socket. */
+  actor: string | undefined;
   readonly #query: URLSearchParams;
   readonly #message: RequestSource;
 

@@ -20,7 +20,7 @@ const staleHeader = 'shoal-stale';
  * a header for clients that cannot change the query, allows reads while the cluster has no leader.
  */
 export function callOptions(request: ApiRequest): ClusterCallOptions {
-  const options = { signal: request.signal, deadlineMs: controlDeadlineMs };
+  const options = { signal: request.signal, deadlineMs: controlDeadlineMs, actor: request.actor };
   if (!request.flag('stale') && request.header(staleHeader) === '') return options;
   return { ...options, onStale: (note) => request.answerHeaders.set(staleHeader, note) };
 }

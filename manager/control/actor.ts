@@ -1,0 +1,9 @@
+/** Finds out in whose name a call of the control API is made. */
+import type { CallContext } from '#lib/rpc/types';
+import type { ReadTx } from '#manager/store/types';
+import { localActor } from '#proto/model/events/actor';
+
+/** A manager that names no user passes on a request from its unix socket. */
+export function actorOf({ actor, peer }: CallContext, view: ReadTx): string {
+  return actor ?? localActor(view.node.get(peer.nodeId)?.description?.hostname || peer.nodeId);
+}
