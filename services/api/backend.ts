@@ -17,7 +17,7 @@ import type { StandaloneRecord } from '#agent/standalone/types';
 import type { VolumeArchives } from '#agent/volumes/volume-archives';
 import type { LocalVolumes } from '#agent/volumes/volumes';
 import type { CallOptions, Client } from '#lib/rpc/types';
-import type { Commit } from '#manager/store/types';
+import type { Commit, Store } from '#manager/store/types';
 import type { AgentService, ImageLocation, VerificationsResponse } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
 import type { Builds } from '#services/build/builds';
@@ -117,6 +117,11 @@ export interface Swarm {
    * Calls `listener` after every change of the replicated state. Throws `unavailable` on workers.
    */
   watch(listener: (commit: Commit) => void): () => void;
+  /**
+   * This manager's copy of the state, with the objects of all stacks and their secret fields.
+   * Throws `unavailable` on workers.
+   */
+  localStore(): Pick<Store, 'view' | 'watch'>;
   /** The cluster from this manager's copy of the state, without a request; undefined on workers. */
   cluster(): Cluster | undefined;
   /**

@@ -17,7 +17,7 @@ import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
 import { newCluster } from '#manager/control/cluster-object';
 import { confirmLeadership } from '#manager/linearizable';
 import type { Manager } from '#manager/manager';
-import type { Commit } from '#manager/store/types';
+import type { Commit, Store } from '#manager/store/types';
 import {
   type Cluster,
   type ControlService,
@@ -43,7 +43,7 @@ import type { NodeLock } from './lock/node-lock.ts';
 import { AddressWatch } from './membership/address-watch.ts';
 import { availabilityOf } from './membership/availability.ts';
 import { MembershipChanges } from './membership/changes.ts';
-import { describeMember, describeNonMember } from './membership/describe.ts';
+import { describeMember, describeNonMember, isVoter } from './membership/describe.ts';
 import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { currentHost, withAdvertiseAddress, withHost } from './membership/own-address.ts';
@@ -229,6 +229,10 @@ export class SwarmBackend implements Swarm {
 
   watch(listener: (commit: Commit) => void): () => void {
     return this.manager().store.watch(listener);
+  }
+
+  localStore(): Store {
+    return this.manager().store;
   }
 
   cluster(): Cluster | undefined {
@@ -489,11 +493,4 @@ export class SwarmBackend implements Swarm {
   #newState(request: Parameters<typeof newNodeState>[0]): NodeState {
     return newNodeState(request, this.#options.defaultAdvertiseAddr, networkInterfaces());
   }
-}
-
-/** Whether this node votes, or is a worker. Before the first applied entry this is unknown. */
-function isVoter({ localManager, isManager }: SwarmNode): boolean {
-  if (localManager === undefined) return !isManager;
-  const { raftId, members, applied } = localManager.manager.raft.status();
-  return applied > 0 && members.some((member) => member.raftId === raftId && !member.learner);
 }

@@ -18,6 +18,7 @@ import { execRoutes } from './container/exec.ts';
 import { standaloneRoutes } from './container/standalone.ts';
 import { statsRoutes } from './container/stats.ts';
 import { updateRoutes } from './container/update.ts';
+import { dashboardRoutes } from './dashboard/dashboard.ts';
 import type { RouteDeps } from './deps.ts';
 import { eventRoutes } from './events.ts';
 import { diskUsageRoutes } from './image/disk-usage.ts';
@@ -55,6 +56,7 @@ export function routeTable(deps: RouteDeps): readonly Route[] {
     ...statsRoutes(deps),
     ...updateRoutes(deps),
     ...standaloneRoutes(deps),
+    ...dashboardRoutes(deps),
     ...eventRoutes(deps),
     ...volumeRoutes(deps),
     ...networkRoutes(deps),

@@ -218,6 +218,10 @@ export class FakeBackend implements Backend {
       if (this.swarmRole !== 'manager') throw new ShoalError('unavailable', notManagerText);
       return this.store.watch(listener);
     },
+    localStore: () => {
+      this.swarm.control();
+      return this.store;
+    },
     cluster: () => this.store.view.cluster.get(clusterId),
     backup: () => reject('no backup'),
     restore: () => reject('no backup'),

@@ -62,3 +62,10 @@ function localState(node: SwarmNode, isBusy: boolean): LocalNodeState {
   const isStarting = node.isManager && node.localManager === undefined;
   return isBusy || isStarting ? 'pending' : 'active';
 }
+
+/** Whether this node votes, or is a worker. Before the first applied entry this is unknown. */
+export function isVoter({ localManager, isManager }: SwarmNode): boolean {
+  if (localManager === undefined) return !isManager;
+  const { raftId, members, applied } = localManager.manager.raft.status();
+  return applied > 0 && members.some((member) => member.raftId === raftId && !member.learner);
+}

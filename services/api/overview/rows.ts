@@ -1,0 +1,176 @@
+/** Converts the objects of the store to the rows of the overview. */
+import type { Objects, ReadTx } from '#manager/store/types';
+import {
+  type Config,
+  type Network,
+  type Node,
+  NodeRole,
+  type PortConfig,
+  PortConfigProtocol,
+  type Secret,
+  type Service,
+  type Task,
+} from '#proto/gen/swarm';
+import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { matchesSpec } from '#proto/model/revision/revision';
+import { scheduleLabel } from '#proto/model/schedule/schedule';
+import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
+import { observedState, taskStateText } from '#proto/model/task-state';
+import { msOfTimestamp } from '#proto/model/time';
+import type {
+  Kind,
+  NetworkRow,
+  NodeRow,
+  Rows,
+  ServiceRow,
+  StackedRow,
+  TaskRow,
+} from '#services/dashboard/overview';
+import { availabilityWords, nodeStateText } from '../convert/node.ts';
+import { updateStateText } from '../convert/service.ts';
+
+const stackLabel = 'com.docker.stack.namespace';
+
+/** Whether the client may see the objects of a stack. The empty name stands for all others. */
+export type StackFilter = (stack: string) => boolean;
+
+type Stacked = Service | Network | Secret | Config;
+
+function stackOf({ spec }: Stacked): string {
+  return spec?.annotations?.labels[stackLabel] ?? '';
+}
+
+function keyOf(words: Readonly<Record<string, number>>, value: number): string {
+  return Object.keys(words).find((word) => words[word] === value) ?? 'unknown';
+}
+
+function nodeRow({ id, spec, role, status, description }: Node): NodeRow {
+  const { platform, resources } = description ?? {};
+  return {
+    ID: id,
+    Name: description?.hostname || id,
+    Role: role === NodeRole.MANAGER ? 'manager' : 'worker',
+    State: nodeStateText(status),
+    Availability: keyOf(availabilityWords, spec?.availability ?? availabilityWords.active),
+    Message: status?.message || (description?.lacks.join('; ') ?? ''),
+    Address: status?.addr ?? '',
+    Platform: platform === undefined ? '' : `${platform.os}/${platform.architecture}`,
+    Engine: description?.engine?.engineVersion ?? '',
+    Cpus: (resources?.nanoCpus ?? 0) / 1e9,
+    Memory: resources?.memoryBytes ?? 0,
+    Labels: spec?.annotations?.labels ?? {},
+  };
+}
+
+function stackedRow(object: Stacked): StackedRow {
+  return {
+    ID: object.id,
+    Name: object.spec?.annotations?.name ?? '',
+    Stack: stackOf(object),
+    CreatedAt: msOfTimestamp(object.meta?.createdAt),
+  };
+}
+
+function portText({ publishedPort, targetPort, protocol }: PortConfig): string {
+  return `${publishedPort || '*'}:${targetPort}/${keyOf(PortConfigProtocol, protocol).toLowerCase()}`;
+}
+
+function serviceRow(service: Service): ServiceRow {
+  const { spec, previousSpec, updateStatus, endpoint } = service;
+  const container = spec?.task?.container;
+  const mode = serviceModeOf(spec);
+  const uses = new Set([
+    ...attachmentsOf(spec?.task, spec).map(({ target }) => target),
+    ...(endpoint?.virtualIps ?? []).map(({ networkId }) => networkId),
+    ...(container?.secrets ?? []).map(({ secretId }) => secretId),
+    ...(container?.configs ?? []).map(({ configId }) => configId),
+  ]);
+  return {
+    ...stackedRow(service),
+    Version: service.meta?.version?.index ?? 0,
+    Image: container?.image ?? '',
+    Mode: mode,
+    Replicas:
+      mode === 'replicated' ? replicasOf(spec) : (spec?.replicatedJob?.totalCompletions ?? null),
+    Autoscale: null,
+    Schedule: spec?.annotations?.labels[scheduleLabel] ?? '',
+    Ports: (endpoint?.ports ?? []).map(portText),
+    Uses: [...uses],
+    HasTerminal: container?.tty === true,
+    PreviousImage: previousSpec?.task?.container?.image ?? null,
+    UpdateState: updateStateText(updateStatus),
+    UpdateMessage: updateStatus?.message ?? '',
+  };
+}
+
+function isCurrent(view: ReadTx, task: Task, service: Service): boolean {
+  if (isJob(service.spec)) return isOfIteration(service, task);
+  const defaultLog = view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
+  return matchesSpec(task, service, view.node.get(task.nodeId), defaultLog);
+}
+
+function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefined {
+  const service = view.service.get(task.serviceId);
+  if (service === undefined || !sees(stackOf(service))) return undefined;
+  return {
+    ID: task.id,
+    ServiceID: task.serviceId,
+    NodeID: task.nodeId,
+    Slot: task.slot,
+    Image: task.spec?.container?.image.split('@', 1)[0] ?? '',
+    State: taskStateText(observedState(task)),
+    DesiredState: taskStateText(task.desiredState),
+    Since: msOfTimestamp(task.status?.timestamp),
+    ...(task.status?.err ? { Error: task.status.err } : {}),
+    ...(isCurrent(view, task, service) ? {} : { Outdated: true }),
+  };
+}
+
+function networkRow(network: Network): NetworkRow | undefined {
+  if (isPredefined(network)) return undefined;
+  const { spec, ipam } = network;
+  const { ingress, internal, attachable } = spec ?? {};
+  const traits = Object.entries({ ingress, encrypted: isEncrypted(spec), internal, attachable });
+  return {
+    ...stackedRow(network),
+    Driver: driverOf(spec),
+    Subnets: (ipam?.configs ?? []).map(({ subnet }) => subnet),
+    Traits: traits.filter(([, applies]) => applies).map(([name]) => name),
+  };
+}
+
+type Converter<T, R> = (object: T, view: ReadTx, sees: StackFilter) => R | undefined;
+
+function ifSeen<T extends Stacked, R>(convert: (object: T) => R | undefined): Converter<T, R> {
+  return (object, _view, sees) => (sees(stackOf(object)) ? convert(object) : undefined);
+}
+
+const converters: { readonly [K in Kind]: Converter<Objects[K], Rows[K]> } = {
+  node: nodeRow,
+  service: ifSeen(serviceRow),
+  network: ifSeen(networkRow),
+  secret: ifSeen(stackedRow),
+  config: ifSeen(stackedRow),
+  task: taskRow,
+};
+
+/** Undefined if the object does not exist or the client may not see it. */
+export function rowOf<K extends Kind>(
+  view: ReadTx,
+  kind: K,
+  id: string,
+  sees: StackFilter,
+): Rows[K] | undefined {
+  const object = view[kind].get(id);
+  return object === undefined ? undefined : converters[kind](object, view, sees);
+}
+
+/** Whether an update of a service can change the rows of its tasks. */
+export function concernsTasks(previous: Service, service: Service): boolean {
+  return (
+    previous.specVersion?.index !== service.specVersion?.index ||
+    previous.jobStatus?.jobIteration?.index !== service.jobStatus?.jobIteration?.index ||
+    stackOf(previous) !== stackOf(service)
+  );
+}

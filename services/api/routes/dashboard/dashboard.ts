@@ -1,0 +1,8 @@
+/** The routes that exist for the dashboard. For all else it uses the routes of other clients. */
+import type { Route } from '../../http/router.ts';
+import type { RouteDeps } from '../deps.ts';
+import { overviewRoutes } from './overview.ts';
+
+export function dashboardRoutes(deps: RouteDeps): readonly Route[] {
+  return [...overviewRoutes(deps)];
+}

@@ -1,0 +1,23 @@
+/** `GET /shoal/v1/overview`: the whole cluster in short rows, and then their changes. */
+import { type Answer, jsonLine, stream } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import { overviewFeed } from '../../overview/feed.ts';
+import type { RouteDeps } from '../deps.ts';
+
+function overview({ backend: { swarm }, clock }: RouteDeps, request: ApiRequest): Answer {
+  // A worker must refuse before the answer begins.
+  swarm.localStore();
+  const sees = (): boolean => true;
+  async function* lines(): AsyncGenerator<string> {
+    for await (const message of overviewFeed({ swarm, clock }, sees, request.signal))
+      yield jsonLine(message);
+  }
+  return stream(lines());
+}
+
+export function overviewRoutes(deps: RouteDeps): readonly Route[] {
+  return [
+    { verb: 'GET', pattern: '/shoal/v1/overview', handle: (request) => overview(deps, request) },
+  ];
+}
