@@ -1,10 +1,13 @@
 /**
- * Client of the API: JSON over the daemon's unix socket. An error response becomes an `ApiError`
+ * Client of the API: JSON over a connection to the daemon. An error response becomes an `ApiError`
  * with the daemon's message.
  */
-import { type IncomingMessage, request } from 'node:http';
+
+import { Agent, type IncomingMessage, request } from 'node:http';
 import { type Duplex, Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { connectionError, dialerOf } from './connection/dial.ts';
+import type { Endpoint } from './connection/endpoint.ts';
 
 export class ApiError extends Error {
   override readonly name = 'ApiError';
@@ -90,22 +93,27 @@ export async function* linesOf(answer: IncomingMessage): AsyncGenerator<string> 
   if (rest !== '') yield rest;
 }
 
+/** Shorter than the time after which the daemon closes an idle connection. */
+const idleMs = 5_000;
+
 export class Client {
   readonly host: string;
-  readonly #socketPath: string;
+  readonly endpoint: Endpoint;
+  /** Opens a connection of its own to the daemon. */
+  readonly connect: () => Duplex;
+  readonly #agent = new Agent({ keepAlive: true, timeout: idleMs });
   readonly #onStale: ((note: string) => void) | undefined;
 
   /**
-   * `host` is `unix:///path`. With `onStale`, the node may answer from its own copy while the swarm
-   * has no leader; `onStale` gets a note about the age of that copy.
+   * With `onStale`, the node may answer from its own copy while the swarm has no leader; `onStale`
+   * gets a note about the age of that copy.
    */
-  constructor(host: string, onStale?: (note: string) => void) {
-    if (!host.startsWith('unix://')) {
-      throw new Error(`host "${host}": shoal supports only unix:///path sockets`);
-    }
-    this.host = host;
+  constructor(daemon: string | Endpoint, onStale?: (note: string) => void) {
+    this.endpoint = typeof daemon === 'string' ? { host: daemon } : daemon;
+    this.host = this.endpoint.host;
+    this.connect = dialerOf(this.endpoint);
+    Object.assign(this.#agent, { createConnection: this.connect });
     this.#onStale = onStale;
-    this.#socketPath = host.slice('unix://'.length);
   }
 
   async get<T = Json>(
@@ -173,10 +181,10 @@ export class Client {
     }
     return new Promise((resolve, reject) => {
       const call = request(
-        { socketPath: this.#socketPath, method, path: pathOf(path, options.query), headers },
+        { agent: this.#agent, method, path: pathOf(path, options.query), headers },
         resolve,
       );
-      call.on('error', (cause) => reject(this.#unreachable(cause)));
+      call.on('error', (cause) => reject(connectionError(this.endpoint, cause)));
       call.on('upgrade', (answer, socket, head) => {
         if (head.length > 0) socket.unshift(head);
         onUpgrade?.(socket);
@@ -195,13 +203,6 @@ export class Client {
         });
       });
     });
-  }
-
-  #unreachable(cause: Error): Error {
-    const { code, syscall } = cause as NodeJS.ErrnoException;
-    if (syscall !== 'connect') return new Error(`${this.host}: ${cause.message}`, { cause });
-    const why = code === 'EACCES' ? 'permission denied (are you root?)' : 'is shoald running?';
-    return new Error(`cannot connect to ${this.host}: ${why}`, { cause });
   }
 }
 

@@ -60,7 +60,8 @@ export class ShoalCommand extends Command {
     const rest: string[] = [];
     for (let at = 0; at < argv.length; at++) {
       const arg = argv[at] ?? '';
-      const ends = arg === '--' || (this.#stopsAtArgument && !arg.startsWith('-'));
+      const stops = this.#stopsAtArgument || this.commands.length > 0;
+      const ends = arg === '--' || (stops && !arg.startsWith('-'));
       if (ends) return [...rest, ...argv.slice(at)];
       if (this.#takeSwitch(arg)) continue;
       rest.push(arg);

@@ -1,4 +1,5 @@
 /** What a command gets: the daemon, where to print, what is typed, and the time. */
+
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
@@ -6,6 +7,7 @@ import { sleep, systemClock } from '#lib/clock';
 import { visibleLines } from '#lib/text/visible';
 import { localMachine, type MachineReader } from '#services/doctor/read/machine';
 import { Client } from './client.ts';
+import { type Environment, endpointOf } from './connection/endpoint.ts';
 import { type Console, systemConsole } from './console.ts';
 import { type RunWith, runWith } from './run-with.ts';
 
@@ -40,19 +42,6 @@ export interface Context {
   onInterrupt(callback: () => void): () => void;
 }
 
-export const defaultHost = 'unix:///run/shoal/docker.sock';
-
-export interface Environment {
-  readonly DOCKER_HOST?: string | undefined;
-  readonly SHOAL_HOST?: string | undefined;
-}
-
-/** The daemon's socket: -H, else SHOAL_HOST, else DOCKER_HOST, else the default. */
-export function hostOf(program: Command, env: Environment): string {
-  const { host } = program.opts<{ host?: string }>();
-  return host ?? (env.SHOAL_HOST || env.DOCKER_HOST || defaultHost);
-}
-
 /** With --stale, answers may be outdated, and each one is marked on standard error. */
 function staleOf(program: Command): ((note: string) => void) | undefined {
   const { stale } = program.opts<{ stale?: boolean }>();
@@ -82,7 +71,7 @@ export function makeContext(program: Command, env: Environment): Context {
   let client: Client | undefined;
   return {
     client: () => {
-      client ??= new Client(hostOf(program, env), staleOf(program));
+      client ??= new Client(endpointOf(program.opts(), env), staleOf(program));
       return client;
     },
     print: (text) => {

@@ -26,6 +26,5 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   throw error;
 });
 
-const { DOCKER_HOST, SHOAL_HOST } = process.env;
-const { command, context } = makeProgram(await readVersion(), { DOCKER_HOST, SHOAL_HOST });
+const { command, context } = makeProgram(await readVersion(), process.env);
 process.exitCode = await run(command, context, process.argv.slice(2));

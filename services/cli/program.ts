@@ -1,4 +1,5 @@
 /** The tree of commands: docker's verbs, and `init` and `join` as shortcuts. */
+
 import { type Command, Option } from 'commander';
 import { ShoalCommand } from './command.ts';
 import { buildCommand, builderCommand } from './commands/build/build.ts';
@@ -21,7 +22,9 @@ import { stackCommand } from './commands/stack/stack.ts';
 import { initCommand, joinCommandOf, swarmCommand } from './commands/swarm.ts';
 import { systemCommands } from './commands/system.ts';
 import { volumeCommand } from './commands/volume/volume.ts';
-import { type Context, defaultHost, type Environment, makeContext } from './context.ts';
+import { dialStdioCommand } from './connection/dial-stdio.ts';
+import { defaultHost, type Environment } from './connection/endpoint.ts';
+import { type Context, makeContext } from './context.ts';
 import { completionCommand } from './reference/completion.ts';
 
 export interface Program {
@@ -38,11 +41,16 @@ export function makeProgram(version: string, env: Environment, context?: Context
   const program = new ShoalCommand('shoal')
     .description('A drop-in replacement for Docker Swarm')
     .addOption(
-      new Option('-H, --host <string>', 'Socket of the daemon ($SHOAL_HOST, $DOCKER_HOST)').default(
-        undefined,
-        defaultHost,
-      ),
+      new Option(
+        '-H, --host <string>',
+        'Daemon: unix://, tcp:// or ssh:// ($SHOAL_HOST, $DOCKER_HOST)',
+      ).default(undefined, defaultHost),
     )
+    .option('-c, --context <string>', 'Docker context to connect with ($DOCKER_CONTEXT)')
+    .option('--tlsverify', 'Use TLS and verify the daemon ($DOCKER_TLS_VERIFY)')
+    .option('--tlscacert <file>', 'Trust only this authority ($DOCKER_CERT_PATH/ca.pem)')
+    .option('--tlscert <file>', 'Client certificate ($DOCKER_CERT_PATH/cert.pem)')
+    .option('--tlskey <file>', 'Key of the client certificate ($DOCKER_CERT_PATH/key.pem)')
     .option('--stale', "Without a leader, answer from this node's copy of the state")
     .version(`shoal version ${version}`, '-v, --version', 'Print version information and quit')
     .enablePositionalOptions()
@@ -69,7 +77,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(buildCommand(shared));
   program.addCommand(builderCommand(shared));
   program.addCommand(volumeCommand(shared));
-  program.addCommand(diskCommand(shared));
+  program.addCommand(diskCommand(shared).addCommand(dialStdioCommand(shared)));
   for (const command of systemCommands(shared, version)) program.addCommand(command);
   program.addCommand(doctorCommand(shared));
   program.addCommand(completionCommand(shared, program));

@@ -2,9 +2,11 @@
  * `stack deploy --dry-run`: the same steps against a client that reads and does not write. Below each
  * update it prints what would change.
  */
+
 import type { DataSpecJson, StackSpecs } from '#services/compose/specs/stack-specs';
 import type { ServiceJson, ServiceSpecJson } from '../../../../parse/json.ts';
 import { type CallOptions, Client, path } from '../../../client.ts';
+import type { Endpoint } from '../../../connection/endpoint.ts';
 import type { Context } from '../../../context.ts';
 import { humanSize } from '../../../output/human.ts';
 import type { DataJson } from '../../secret/data-json.ts';
@@ -21,8 +23,8 @@ class ReadingClient extends Client {
   /** What would have been created, by the path of its list: services refer to it. */
   readonly #created = new Map<string, unknown[]>();
 
-  constructor(host: string, print: Print) {
-    super(host);
+  constructor(endpoint: Endpoint, print: Print) {
+    super(endpoint);
     this.#print = print;
   }
 
@@ -96,6 +98,6 @@ export async function planVolumes(context: Context, { services }: StackSpecs): P
 }
 
 export function withoutWrites(context: Context): Context {
-  const client = new ReadingClient(context.client().host, context.print);
+  const client = new ReadingClient(context.client().endpoint, context.print);
   return { ...context, client: () => client };
 }

@@ -1,0 +1,67 @@
+/** Opens connections to a daemon: on a unix socket, over TCP with or without TLS, or through ssh. */
+import { connect, isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
+import { explain } from '#lib/errors';
+import type { ClientTls, Endpoint } from './endpoint.ts';
+import { SshConnection, sshArguments } from './ssh.ts';
+
+const plainPort = 2375;
+const tlsPort = 2376;
+
+function urlOf(host: string): URL {
+  const url = URL.canParse(host) ? new URL(host) : undefined;
+  if (url?.password) throw new Error('the address of the daemon must not contain a password');
+  if (url?.hostname && url.port !== '0' && ['tcp:', 'ssh:'].includes(url.protocol)) return url;
+  throw new Error(`host "${host}": want unix:///path, tcp://host:port or ssh://user@host`);
+}
+
+function secureContextOf({ ca, cert, key }: ClientTls): SecureContext {
+  try {
+    // As for Docker's client, ca.pem may hold an intermediate certificate.
+    return createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+  } catch (error) {
+    throw new Error(`cannot use the client certificate and its key: ${explain(error)}`);
+  }
+}
+
+/** Throws if the address or the certificate is malformed. */
+export function dialerOf({ host, tls }: Endpoint): () => Duplex {
+  if (host.startsWith('unix://')) return () => connect({ path: host.slice('unix://'.length) });
+  const url = urlOf(host);
+  const name = url.hostname.replace(/^\[(.*)\]$/, '$1');
+  if (url.protocol === 'ssh:') return () => new SshConnection('ssh', sshArguments(url, name));
+  const address = { host: name, port: Number(url.port || (tls ? tlsPort : plainPort)) };
+  if (tls === undefined) return () => connect(address).setNoDelay();
+  const options = {
+    ...address,
+    ...(isIP(name) === 0 ? { servername: name } : {}),
+    secureContext: secureContextOf(tls),
+    rejectUnauthorized: tls.verifiesDaemon,
+  };
+  return () => connectTls(options).setNoDelay();
+}
+
+function hintAt({ host, tls }: Endpoint, { code = '', message }: NodeJS.ErrnoException): string {
+  if (!host.startsWith('tcp://')) return '';
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return '; start shoald with --tls-san for this name';
+  if (/SELF_SIGNED|UNABLE_TO_|CERT_SIGNATURE/.test(code)) {
+    return "; the daemon belongs to another swarm, or the users' authority was replaced";
+  }
+  if (code !== 'ECONNRESET') return '';
+  if (tls === undefined) return '; if the daemon expects TLS, use --context or --tlsverify';
+  return message.includes('TLS') ? '; only unlocked managers of a swarm with users answer' : '';
+}
+
+/** Says why a connection failed and what may help. */
+export function connectionError(endpoint: Endpoint, cause: NodeJS.ErrnoException): Error {
+  const { host } = endpoint;
+  // A name with several addresses fails with one error for each.
+  if (cause.syscall !== 'connect' && !(cause instanceof AggregateError)) {
+    return new Error(`${host}: ${cause.message.trim()}${hintAt(endpoint, cause)}`, { cause });
+  }
+  const flag = host.startsWith('tcp://') ? ' with -H tcp://' : '';
+  const why =
+    cause.code === 'EACCES' ? 'permission denied (are you root?)' : `is shoald running${flag}?`;
+  return new Error(`cannot connect to ${host}: ${why}`, { cause });
+}
