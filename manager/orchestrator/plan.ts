@@ -39,6 +39,8 @@ export type ServicePatch = Partial<
     | 'previousSpecVersion'
     | 'updateStatus'
     | 'jobStatus'
+    | 'autoscale'
+    | 'rebalance'
     | 'dependenciesMet'
   >
 >;

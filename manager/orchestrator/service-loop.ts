@@ -9,6 +9,7 @@ import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import type { Node, Service, Task } from '#proto/gen/swarm';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
 import { Dependents } from './depends-on/dependents.ts';
@@ -49,14 +50,17 @@ export interface OrchestratorDeps {
 interface PendingPlan {
   readonly serviceId: string;
   readonly specVersion: number;
+  /** The autoscaler changes this number without a new revision. */
+  readonly replicas: number;
   /** Of a job. */
   readonly iteration: number | undefined;
   readonly plan: Plan;
   readonly next: number;
 }
 
-function isCurrent({ specVersion, iteration }: PendingPlan, service: Service): boolean {
-  const isSameSpec = specVersionOf(service) === specVersion;
+function isCurrent({ specVersion, replicas, iteration }: PendingPlan, service: Service): boolean {
+  const isSameSpec =
+    specVersionOf(service) === specVersion && desiredReplicas(service) === replicas;
   return isSameSpec && service.jobStatus?.jobIteration?.index === iteration;
 }
 
@@ -164,6 +168,7 @@ export class ServiceLoop implements Planner {
         {
           serviceId,
           specVersion: specVersionOf(service),
+          replicas: desiredReplicas(service),
           iteration: service.jobStatus?.jobIteration?.index,
           plan,
           next: 0,

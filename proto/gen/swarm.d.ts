@@ -269,6 +269,14 @@ export declare const VolumePublishStatusState: {
 };
 export type VolumePublishStatusState = (typeof VolumePublishStatusState)[keyof typeof VolumePublishStatusState];
 
+export declare const RebalanceStatusState: {
+  readonly RUNNING: 0;
+  readonly COMPLETED: 1;
+  readonly FAILED: 2;
+  readonly CANCELLED: 3;
+};
+export type RebalanceStatusState = (typeof RebalanceStatusState)[keyof typeof RebalanceStatusState];
+
 export declare const AssignmentsMessageType: {
   readonly COMPLETE: 0;
   readonly INCREMENTAL: 1;
@@ -2486,6 +2494,10 @@ export interface Service {
   readonly jobStatus: JobStatus | undefined;
   /** Shoal only. Set once the service's dependencies were met. Until then its tasks do not start. */
   readonly dependenciesMet: DependenciesMet | undefined;
+  /** Shoal only. Set while the service is autoscaled. */
+  readonly autoscale: AutoscaleStatus | undefined;
+  /** Shoal only. Set once the service has been rebalanced. */
+  readonly rebalance: RebalanceStatus | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
@@ -3005,6 +3017,58 @@ export declare const Object: MessageType<Object>;
 export declare function createObject(init?: Partial<Object>): Object;
 export declare function readObject(reader: Reader, end: number): Object;
 export declare function writeObject(message: Object, writer: Writer): Writer;
+
+/** Shoal only. The number of replicas of an autoscaled service. It is not part of the spec, so a change makes no new revision. */
+export interface AutoscaleStatus {
+  readonly replicas: number;
+  /** When and why the autoscaler last changed the number. */
+  readonly scaledAt: Timestamp | undefined;
+  readonly reason: string;
+  /** What keeps the autoscaler from following the load; empty if nothing does. */
+  readonly problem: string;
+}
+export declare const AutoscaleStatus: MessageType<AutoscaleStatus>;
+export declare function createAutoscaleStatus(init?: Partial<AutoscaleStatus>): AutoscaleStatus;
+export declare function readAutoscaleStatus(reader: Reader, end: number): AutoscaleStatus;
+export declare function writeAutoscaleStatus(message: AutoscaleStatus, writer: Writer): Writer;
+
+/** Shoal only. The current or last rebalancing of a service. The rebalancer adds moves, and the orchestrator carries them out and removes them. */
+export interface RebalanceStatus {
+  readonly state: RebalanceStatusState;
+  /** Started by the service's policy, not by a user. */
+  readonly automatic: boolean;
+  /** The number of moves at a time; 0 means the parallelism of the service's updates. */
+  readonly parallelism: number;
+  readonly startedAt: Timestamp | undefined;
+  readonly finishedAt: Timestamp | undefined;
+  /** The moves under way. */
+  readonly moves: readonly TaskMove[];
+  /** The number of finished moves, and the time of the last one. */
+  readonly moved: number;
+  readonly movedAt: Timestamp | undefined;
+  /** This rebalancing moves no more tasks to the target nodes of these moves. */
+  readonly failures: readonly TaskMove[];
+  /** What the rebalancing waits for, or why it failed. */
+  readonly message: string;
+}
+export declare const RebalanceStatus: MessageType<RebalanceStatus>;
+export declare function createRebalanceStatus(init?: Partial<RebalanceStatus>): RebalanceStatus;
+export declare function readRebalanceStatus(reader: Reader, end: number): RebalanceStatus;
+export declare function writeRebalanceStatus(message: RebalanceStatus, writer: Writer): Writer;
+
+/** Shoal only. The replacement of a running task by one on another node. */
+export interface TaskMove {
+  readonly taskId: string;
+  readonly slot: number;
+  readonly fromNodeId: string;
+  readonly toNodeId: string;
+  /** Why the move failed. */
+  readonly err: string;
+}
+export declare const TaskMove: MessageType<TaskMove>;
+export declare function createTaskMove(init?: Partial<TaskMove>): TaskMove;
+export declare function readTaskMove(reader: Reader, end: number): TaskMove;
+export declare function writeTaskMove(message: TaskMove, writer: Writer): Writer;
 
 export interface SessionRequest {
   readonly description: NodeDescription | undefined;

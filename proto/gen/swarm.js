@@ -233,6 +233,13 @@ export const VolumePublishStatusState = globalThis.Object.freeze({
   PENDING_UNPUBLISH: 3,
 });
 
+export const RebalanceStatusState = globalThis.Object.freeze({
+  RUNNING: 0,
+  COMPLETED: 1,
+  FAILED: 2,
+  CANCELLED: 3,
+});
+
 export const AssignmentsMessageType = globalThis.Object.freeze({
   COMPLETE: 0,
   INCREMENTAL: 1,
@@ -6827,7 +6834,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -6841,6 +6848,8 @@ export function writeService(m, w) {
   if (m.previousSpecVersion !== undefined) writeVersion(m.previousSpecVersion, w.uint32(90).fork()).ldelim();
   if (m.jobStatus !== undefined) writeJobStatus(m.jobStatus, w.uint32(98).fork()).ldelim();
   if (m.dependenciesMet !== undefined) writeDependenciesMet(m.dependenciesMet, w.uint32(8002).fork()).ldelim();
+  if (m.autoscale !== undefined) writeAutoscaleStatus(m.autoscale, w.uint32(8082).fork()).ldelim();
+  if (m.rebalance !== undefined) writeRebalanceStatus(m.rebalance, w.uint32(8090).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -6890,6 +6899,14 @@ export function readService(r, end) {
       }
       case 1000: {
         m.dependenciesMet = readDependenciesMet(r, readEnd(r));
+        break;
+      }
+      case 1010: {
+        m.autoscale = readAutoscaleStatus(r, readEnd(r));
+        break;
+      }
+      case 1011: {
+        m.rebalance = readRebalanceStatus(r, readEnd(r));
         break;
       }
       default:
@@ -8466,6 +8483,158 @@ export function readObject(r, end) {
   return m;
 }
 export const Object = messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
+
+export function createAutoscaleStatus(init) {
+  return { replicas: 0, scaledAt: undefined, reason: '', problem: '', ...init };
+}
+export function writeAutoscaleStatus(m, w) {
+  if (m.replicas !== 0) writeUint64(w.uint32(8), m.replicas);
+  if (m.scaledAt !== undefined) writeTimestamp(m.scaledAt, w.uint32(18).fork()).ldelim();
+  if (m.reason !== '') w.uint32(26).string(m.reason);
+  if (m.problem !== '') w.uint32(34).string(m.problem);
+  return w;
+}
+export function readAutoscaleStatus(r, end) {
+  const m = createAutoscaleStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.replicas = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.scaledAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.reason = r.string();
+        break;
+      }
+      case 4: {
+        m.problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AutoscaleStatus = messageType('docker.swarmkit.v1.AutoscaleStatus', createAutoscaleStatus, writeAutoscaleStatus, readAutoscaleStatus);
+
+export function createRebalanceStatus(init) {
+  return { state: 0, automatic: false, parallelism: 0, startedAt: undefined, finishedAt: undefined, moves: [], moved: 0, movedAt: undefined, failures: [], message: '', ...init };
+}
+export function writeRebalanceStatus(m, w) {
+  if (m.state !== 0) w.uint32(8).int32(m.state);
+  if (m.automatic !== false) w.uint32(16).bool(m.automatic);
+  if (m.parallelism !== 0) w.uint32(24).uint32(m.parallelism);
+  if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(34).fork()).ldelim();
+  if (m.finishedAt !== undefined) writeTimestamp(m.finishedAt, w.uint32(42).fork()).ldelim();
+  for (const v of m.moves) writeTaskMove(v, w.uint32(50).fork()).ldelim();
+  if (m.moved !== 0) w.uint32(56).uint32(m.moved);
+  if (m.movedAt !== undefined) writeTimestamp(m.movedAt, w.uint32(66).fork()).ldelim();
+  for (const v of m.failures) writeTaskMove(v, w.uint32(74).fork()).ldelim();
+  if (m.message !== '') w.uint32(82).string(m.message);
+  return w;
+}
+export function readRebalanceStatus(r, end) {
+  const m = createRebalanceStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.state = r.int32();
+        break;
+      }
+      case 2: {
+        m.automatic = r.bool();
+        break;
+      }
+      case 3: {
+        m.parallelism = r.uint32();
+        break;
+      }
+      case 4: {
+        m.startedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.finishedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.moves.push(readTaskMove(r, readEnd(r)));
+        break;
+      }
+      case 7: {
+        m.moved = r.uint32();
+        break;
+      }
+      case 8: {
+        m.movedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.failures.push(readTaskMove(r, readEnd(r)));
+        break;
+      }
+      case 10: {
+        m.message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebalanceStatus = messageType('docker.swarmkit.v1.RebalanceStatus', createRebalanceStatus, writeRebalanceStatus, readRebalanceStatus);
+
+export function createTaskMove(init) {
+  return { taskId: '', slot: 0, fromNodeId: '', toNodeId: '', err: '', ...init };
+}
+export function writeTaskMove(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.slot !== 0) writeUint64(w.uint32(16), m.slot);
+  if (m.fromNodeId !== '') w.uint32(26).string(m.fromNodeId);
+  if (m.toNodeId !== '') w.uint32(34).string(m.toNodeId);
+  if (m.err !== '') w.uint32(42).string(m.err);
+  return w;
+}
+export function readTaskMove(r, end) {
+  const m = createTaskMove();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.slot = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.fromNodeId = r.string();
+        break;
+      }
+      case 4: {
+        m.toNodeId = r.string();
+        break;
+      }
+      case 5: {
+        m.err = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskMove = messageType('docker.swarmkit.v1.TaskMove', createTaskMove, writeTaskMove, readTaskMove);
 
 export function createSessionRequest(init) {
   return { description: undefined, sessionId: '', ...init };

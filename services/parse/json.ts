@@ -3,6 +3,7 @@ import type { MountJson } from './mount.ts';
 import type { NetworkAttachmentJson } from './network.ts';
 import type { PortJson } from './port.ts';
 import type { ConfigReferenceJson, SecretReferenceJson } from './reference.ts';
+import type { AutoscaleStatusJson, RebalanceStatusJson } from './scaling-json.ts';
 
 export interface NodeJson {
   readonly ID: string;
@@ -133,6 +134,8 @@ export interface ServiceJson {
     readonly CompletedAt?: string;
   };
   readonly JobStatus?: { readonly LastExecution?: string; readonly Schedule?: JobScheduleJson };
+  readonly AutoscaleStatus?: AutoscaleStatusJson;
+  readonly RebalanceStatus?: RebalanceStatusJson;
 }
 
 /** Only Shoal has it. */

@@ -16,6 +16,7 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from '#proto/gen/swarm';
+import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { newJobStatus } from '#proto/model/schedule/status';
 import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
@@ -93,7 +94,7 @@ function createService({ store, random, clock }: ControlDeps, sent: ServiceSpec)
     const jobStatus = newJobStatus(spec, clock.now());
     return tx.create(
       'service',
-      Service.create({ id, spec: withNetworkIds(tx, spec), specVersion, jobStatus }),
+      Service.create({ id, ...withAutoscaling(withNetworkIds(tx, spec)), specVersion, jobStatus }),
     );
   });
 }

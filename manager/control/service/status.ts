@@ -11,7 +11,8 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 
 /** A removed service counts as one without tasks. */
@@ -40,7 +41,7 @@ function desiredCount(service: Service, tasks: readonly Task[]): number {
   const { spec } = service;
   switch (serviceModeOf(spec)) {
     case 'replicated':
-      return replicasOf(spec);
+      return desiredReplicas(service);
     case 'replicated-job':
       return must(spec?.replicatedJob, 'the mode says so').maxConcurrent;
     case 'global':

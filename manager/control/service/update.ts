@@ -17,6 +17,7 @@ import {
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { isJob } from '#proto/model/revision/iteration';
+import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { updatedJobStatus } from '#proto/model/schedule/status';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { timestampOfMs } from '#proto/model/time';
@@ -119,7 +120,7 @@ function versionToUpdate(service: Service, meta: Meta): Meta {
 function withNewSpec(service: Service, spec: ServiceSpec, nowMs: number): Service {
   return {
     ...service,
-    spec,
+    ...withAutoscaling(spec, service),
     specVersion: service.meta?.version,
     previousSpec: service.spec,
     previousSpecVersion: service.specVersion,

@@ -3,6 +3,7 @@ import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import type { Dependency } from '#proto/model/depends-on/depends-on';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { groupSlots, representatives, type Slot } from '../slot.ts';
@@ -64,7 +65,7 @@ function hasCompleted(service: Service, slots: readonly Slot[], nodeOf: NodeLook
   const completed = slots.filter(({ tasks }) => tasks.some((task) => isCompletion(service, task)));
   if (completed.length === 0) return false;
   const mode = serviceModeOf(service.spec);
-  if (mode === 'replicated') return completed.length >= replicasOf(service.spec);
+  if (mode === 'replicated') return completed.length >= desiredReplicas(service);
   if (mode === 'replicated-job') {
     return completed.length >= (service.spec?.replicatedJob?.totalCompletions ?? 0);
   }

@@ -3,7 +3,7 @@
  * that has the current spec. The plan depends only on the stored objects and the time.
  */
 import { TaskState } from '#proto/gen/swarm';
-import { replicasOf } from '#proto/model/spec-defaults';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import type { Plan, PlanInput } from '../plan.ts';
@@ -35,7 +35,7 @@ export function planReplicated(info: PlanInput): Plan {
 function scale(draft: Draft): SlotKey[] {
   const slots = draft.slots();
   const filled = slots.filter((slot) => isFilled(draft, slot));
-  const replicas = replicasOf(draft.service.spec);
+  const replicas = desiredReplicas(draft.service);
   const kept = filled.length > replicas ? chooseSlotsToKeep(filled, replicas) : filled;
   const keptSlots = new Set(kept);
   for (const slot of slots) {

@@ -7,8 +7,9 @@ import { assert, must } from '#lib/assert';
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { isBetweenRuns } from '#proto/model/schedule/status';
-import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
+import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
 import { groupSlots, type Slot } from '../slot.ts';
@@ -50,7 +51,7 @@ function checkCounts(view: ReadTx, service: Service, commit: Commit): void {
     ({ table, kind, object }) =>
       table === 'task' && kind === 'create' && object.serviceId === service.id,
   );
-  const isAllowed = wanted <= replicasOf(service.spec) || !hasNew;
+  const isAllowed = wanted <= desiredReplicas(service) || !hasNew;
   assert(isAllowed, 'no task is created beyond the replicas');
 }
 

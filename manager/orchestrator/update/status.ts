@@ -4,6 +4,7 @@
  */
 import type { Timestamp } from '#proto/gen/google';
 import { type Service, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { timestampOfMs } from '#proto/model/time';
 import type { ServicePatch } from '../plan.ts';
 import { isRollback } from './config.ts';
@@ -70,7 +71,7 @@ export function paused(service: Service, failure: Failure, note = ''): ServicePa
  */
 export function rolledBack(service: Service, failure: Failure, nowMs: number): ServicePatch {
   return {
-    spec: service.previousSpec,
+    ...withAutoscaling(service.previousSpec, service),
     specVersion: service.meta?.version,
     previousSpec: undefined,
     previousSpecVersion: undefined,

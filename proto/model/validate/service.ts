@@ -16,6 +16,8 @@ import {
 import { validateDependsOn } from '../depends-on/depends-on.ts';
 import { completionsMax, portMax, portsMax, replicasMax, specBytesMax } from '../limits.ts';
 import { affinities, affinityLabel } from '../mesh/affinity.ts';
+import { parseRebalancePolicy } from '../scaling/rebalance.ts';
+import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { validateSchedule } from '../schedule/schedule.ts';
 import { validateAway } from '../volumes/away.ts';
 import {
@@ -49,6 +51,8 @@ export function validateServiceSpec(
   validateEndpoint(spec);
   validateAffinity(spec);
   validateSchedule(spec);
+  parseScalePolicy(spec);
+  parseRebalancePolicy(spec);
   validateAway(spec);
   validateDependsOn(spec);
   const bytes = ServiceSpec.encode(spec).length;

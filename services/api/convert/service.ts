@@ -14,6 +14,7 @@ import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
+import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling/scaling.ts';
 import { port } from './spec/common.ts';
 import { endpointSpec, serviceSpec } from './spec/service-spec.ts';
 
@@ -92,7 +93,7 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
   return {
     ID: service.id,
     ...metaJson(service.meta),
-    Spec: encodeOrEmpty(ServiceSpec, serviceSpec, service.spec),
+    Spec: encodeOrEmpty(ServiceSpec, serviceSpec, specWithLiveReplicas(service)),
     ...(previousSpec === undefined ? {} : { PreviousSpec: serviceSpec.encode(previousSpec) }),
     Endpoint: endpointJson(service.endpoint),
     ...(updateStatus === undefined ? {} : { UpdateStatus: updateStatusJson(updateStatus) }),
@@ -106,5 +107,7 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
           },
         }),
     ...(jobStatus === undefined ? {} : { JobStatus: jobStatusJson(service, jobStatus) }),
+    ...ifSet('AutoscaleStatus', autoscaleJson(service)),
+    ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
   };
 }

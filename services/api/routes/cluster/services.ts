@@ -19,6 +19,7 @@ import {
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
+import { scalingWarnings } from '../../convert/scaling/scaling.ts';
 import { serviceJson } from '../../convert/service.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -90,12 +91,21 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
   const { id } = must(service, 'control returns the created service');
-  return json({ ID: id, Warnings: warningsJson(deps, spec) }, 201);
+  return json({ ID: id, Warnings: warningsJson(deps, spec, service) }, 201);
 }
 
 /** Null if there are no warnings, as in Docker. */
-function warningsJson({ pinWarnings }: RouteDeps, spec: ServiceSpec): readonly string[] | null {
-  const warnings = [...serviceWarnings(spec), ...pinWarnings.warningsOf(spec)];
+function warningsJson(
+  { pinWarnings }: RouteDeps,
+  spec: ServiceSpec,
+  stored?: Service,
+  before?: Service,
+): readonly string[] | null {
+  const warnings = [
+    ...serviceWarnings(spec),
+    ...pinWarnings.warningsOf(spec),
+    ...scalingWarnings(spec, stored, before),
+  ];
   return warnings.length === 0 ? null : warnings;
 }
 
@@ -125,8 +135,10 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     registryAuthFrom: registryAuthSource(request, current),
     rollback,
   });
-  await control.updateService(query, callOptions(request));
-  return json({ Warnings: rollback === Rollback.NONE ? warningsJson(deps, sent) : null });
+  const { service } = await control.updateService(query, callOptions(request));
+  return json({
+    Warnings: rollback === Rollback.NONE ? warningsJson(deps, sent, service, current) : null,
+  });
 }
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

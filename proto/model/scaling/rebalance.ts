@@ -1,0 +1,83 @@
+/** Which services can be rebalanced, which ask for it, and the states of a rebalancing. */
+import {
+  RebalanceStatus,
+  RebalanceStatusState,
+  type Service,
+  type ServiceSpec,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
+import { serviceModeOf } from '../spec-defaults.ts';
+import { timestampOfMs } from '../time.ts';
+import { nodeBoundSources } from '../volumes/node-bound.ts';
+import {
+  delayMsOf,
+  firstLabel,
+  forStoredSpecs,
+  invalidLabel,
+  rebalanceDelayDefault,
+  rebalanceLabels,
+  rebalanceModes,
+} from './labels.ts';
+
+/** Moves at a time in the whole cluster, so that a node that returns is not flooded with starts. */
+export const movesMax = 16;
+
+export interface RebalancePolicy {
+  /** How long the service must be out of balance before its tasks move. */
+  readonly delayMs: number;
+}
+
+/** Undefined unless the service rebalances by itself. Throws `invalid_argument` with the label. */
+export function parseRebalancePolicy(spec: ServiceSpec): RebalancePolicy | undefined {
+  const labels = spec.annotations?.labels ?? {};
+  if (firstLabel(labels, rebalanceLabels.mode, rebalanceLabels) === undefined) return undefined;
+  const mode = labels[rebalanceLabels.mode] ?? 'manual';
+  if (!rebalanceModes.some((known) => known === mode)) {
+    throw invalidLabel(rebalanceLabels.mode, `"${mode}" is not ${rebalanceModes.join(' or ')}`);
+  }
+  if (mode === 'manual') {
+    if (labels[rebalanceLabels.delay] === undefined) return undefined;
+    const reason = `it has no effect without ${rebalanceLabels.mode}=auto`;
+    throw invalidLabel(rebalanceLabels.delay, reason);
+  }
+  const reason = whyImmovable(spec);
+  if (reason !== undefined) throw invalidLabel(rebalanceLabels.mode, reason);
+  return { delayMs: delayMsOf(labels, rebalanceLabels.delay, rebalanceDelayDefault) };
+}
+
+export const rebalancePolicyOf: (spec: ServiceSpec | undefined) => RebalancePolicy | undefined =
+  forStoredSpecs(parseRebalancePolicy);
+
+function whyImmovable(spec: ServiceSpec | undefined): string | undefined {
+  const mode = serviceModeOf(spec);
+  if (mode !== 'replicated')
+    return `only tasks of replicated services move, and this one is ${mode}`;
+  const [volume] = nodeBoundSources(spec?.task);
+  return volume && `its tasks would leave the data of volume ${volume} behind`;
+}
+
+/** Why the service cannot be rebalanced until a user changes it. */
+export function rebalanceObjection({ spec, updateStatus }: Service): string | undefined {
+  const { PAUSED, ROLLBACK_PAUSED } = UpdateStatusUpdateState;
+  const isPaused = updateStatus?.state === PAUSED || updateStatus?.state === ROLLBACK_PAUSED;
+  const paused = isPaused ? 'its update is paused: update it again or roll it back' : undefined;
+  return whyImmovable(spec) ?? paused;
+}
+
+export function isRebalancing({ rebalance }: Service): boolean {
+  return rebalance?.state === RebalanceStatusState.RUNNING;
+}
+
+/** Keeps the moves of a cancelled rebalancing that the orchestrator has not undone yet. */
+export function startedRebalance({ rebalance }: Service, nowMs: number): RebalanceStatus {
+  return RebalanceStatus.create({ startedAt: timestampOfMs(nowMs), moves: rebalance?.moves ?? [] });
+}
+
+export function finishedRebalance(
+  status: RebalanceStatus,
+  state: RebalanceStatusState,
+  nowMs: number,
+  message = '',
+): RebalanceStatus {
+  return { ...status, state, message, finishedAt: timestampOfMs(nowMs) };
+}
