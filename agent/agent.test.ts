@@ -187,7 +187,7 @@ test('agent: the leader assigns a task → it runs, and the leader gets its stat
     assert.equal(agent.session.manager, 'm1');
     assert.equal(agent.tasks()[0]?.task.id, 'task1');
     assert.equal((await agent.containers()).length, 1);
-    assert.match(agent.network?.attachments()[0]?.address.v4 ?? '', /^10\.240\.[45]\./);
+    assert.match(agent.networks?.gateway.attachments()[0]?.address.v4 ?? '', /^10\.240\.[45]\./);
     const [container] = await agent.containers();
     const { health, network } = agent.containerStatus(container?.id ?? '');
     assert.equal(health, undefined, 'nothing is checked');
@@ -216,7 +216,7 @@ test('agent: restarted without managers → resumes its tasks and keeps its addr
     const isFailed = () => second.tasks()[0]?.status.state === TaskState.FAILED;
     await bench.until('noticed that it ended', isFailed);
     assert.equal(second.tasks()[0]?.status.err, 'task: non-zero exit (3)');
-    assert.equal(second.network?.block, '10.240.4.0/23');
+    assert.equal(second.networks?.gateway.block, '10.240.4.0/23');
     assert.match(second.session.reason, /no manager is known/);
     await stop(bench, second);
   }));
@@ -245,7 +245,11 @@ test('agent: cleaning up old networks takes long → the leader knows the node, 
     const isRunning = () => manager?.statuses.get('task1')?.state === TaskState.RUNNING;
     await bench.until('reported as running', isRunning);
     assert.ok(bench.tablesAsked > 0);
-    assert.equal(agent.network?.block, '10.240.4.0/23', 'what the leader said before counts');
+    assert.equal(
+      agent.networks?.gateway.block,
+      '10.240.4.0/23',
+      'what the leader said before counts',
+    );
     await stop(bench, agent);
   }));
 

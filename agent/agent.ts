@@ -256,8 +256,8 @@ export class Agent {
   }
 
   /** Undefined until `start` has created it. */
-  get network(): NodeNetwork | undefined {
-    return this.#parts?.networks.gateway;
+  get resolver(): NodeResolver | undefined {
+    return this.#parts?.names;
   }
 
   /** The networks of all containers; undefined until `start` has created them. */

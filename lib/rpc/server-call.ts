@@ -2,10 +2,12 @@
  * The server side of one call, unary or streaming: reads the requests, runs the handler, sends its
  * responses and ends the call with its result or error.
  */
+
 import { Metadata, type ServerInterceptingCallInterface, status } from '@grpc/grpc-js';
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { type EndTiming, probes } from '#lib/metrics/probes';
 import { Inbox } from './inbox.ts';
 import { asBuffer, Outbox } from './outbox.ts';
 import { actorHeader, trustedActor } from './protocol/actor.ts';
@@ -39,6 +41,7 @@ export class ServerCall {
   readonly #abort = new AbortController();
   readonly #inbox: Inbox<unknown>;
   readonly #outbox: Outbox;
+  readonly #endTiming: EndTiming<'method' | 'code'> | undefined;
   #isEnded = false;
 
   constructor(
@@ -51,6 +54,7 @@ export class ServerCall {
     this.#call = call;
     this.#deps = deps;
     this.#onEnd = onEnd;
+    this.#endTiming = this.isStream ? undefined : probes.rpcCall.start(deps.clock);
     this.#inbox = new Inbox({ onResume: () => call.startRead(), onLeave: () => {} });
     this.#outbox = new Outbox({ inFlightMax }, (bytes, done) => call.sendMessage(bytes, done));
   }
@@ -171,6 +175,7 @@ export class ServerCall {
   #complete(): void {
     if (this.#isEnded) return;
     this.#call.sendStatus({ code: status.OK, details: '' });
+    this.#endTiming?.({ method: this.#method.path, code: 'ok' });
     this.#isEnded = true;
     if (this.#method.requestStream) {
       // Ends loops over the requests that the handler left running.
@@ -212,6 +217,7 @@ export class ServerCall {
     this.#isEnded = true;
     this.#inbox.close({ error: reason });
     this.#outbox.fail(reason);
+    this.#endTiming?.({ method: this.#method.path, code: reason.code });
     this.#onEnd(this);
   }
 

@@ -2,8 +2,10 @@
  * `RaftNode` implements the `Raft` interface of types.ts: it starts and stops a member and reports
  * its status. The driver around the pure core does the work.
  */
+
 import { assert, must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { probes } from '#lib/metrics/probes';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { noNode } from './core/types.ts';
 import { Driver } from './driver/driver.ts';
@@ -134,6 +136,13 @@ export class RaftNode implements Raft {
     const driver = this.#leadingDriver();
     if (driver === undefined) return Promise.reject(this.#notLeaderError());
     const position = driver.proposals.propose(data);
+    const endTiming = probes.raftProposal.start(this.#deps.clock);
+    if (endTiming !== undefined) {
+      position.then(
+        () => endTiming({ result: 'committed' }),
+        () => endTiming({ result: 'failed' }),
+      );
+    }
     driver.wake();
     return position;
   }

@@ -4,9 +4,11 @@
  * are written in batches, and each transaction checks again that they are still valid.
  * `manager/dispatcher/dispatcher.ts` sends the ASSIGNED tasks to their nodes.
  */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { probes } from '#lib/metrics/probes';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import {
@@ -66,6 +68,7 @@ export class Scheduler implements Planner {
     const { view } = this.#deps.store;
     const mirror = this.#mirror ?? new Mirror(view);
     this.#mirror = mirror;
+    const endTiming = probes.schedulerRound.start(this.#deps.clock);
     const decisions = mirror.hasWork
       ? planSchedule(
           mirror.pending.values(),
@@ -75,6 +78,7 @@ export class Scheduler implements Planner {
           allowedIn(view),
         )
       : [];
+    if (decisions.length > 0) endTiming?.({});
     mirror.hasWork = false;
     const steps: Step[] = decisions.filter(changesTask);
     for (const { kind, task } of steps) if (kind === 'assign') mirror.pending.delete(task.id);

@@ -67,6 +67,7 @@ export class Daemon {
   #swarm: SwarmBackend | undefined;
   #localRegistry: LocalRegistry | undefined;
   #api: ApiServer | undefined;
+  #stopMetrics: (() => Promise<void>) | undefined;
 
   constructor(flags: Flags, deps: DaemonDeps) {
     this.#flags = flags;
@@ -155,8 +156,20 @@ export class Daemon {
       },
       { backend, clock, random, log },
     );
+    await this.#serveMetrics(version, runtime, swarm);
     await this.#api.start();
     await swarm.resume();
+  }
+
+  async #serveMetrics(
+    version: string,
+    runtime: ContainerdRuntime,
+    swarm: SwarmBackend,
+  ): Promise<void> {
+    const address = this.#flags.metricsAddr;
+    if (address === undefined) return;
+    const { serveMetrics } = await import('../metrics/metrics.ts');
+    this.#stopMetrics = await serveMetrics({ address, version }, { ...this.#deps, runtime, swarm });
   }
 
   #readMachine(version: string): Promise<EngineInfo> {
@@ -224,6 +237,7 @@ export class Daemon {
    */
   async stop(containersEndWithinMs?: number): Promise<void> {
     const graces = this.#stopGracePeriods();
+    await this.#stopMetrics?.();
     await this.#api?.stop();
     await this.#localRegistry?.close();
     await this.#swarm?.stop();

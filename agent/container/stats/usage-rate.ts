@@ -5,7 +5,7 @@ import type { ContainerUsage, DeviceCount, MemoryUsage, TrafficCounters } from '
 const msPerSecond = 1_000;
 
 /** As Docker's client: without files that the kernel can drop at once. */
-function usedBytes({ bytes, details }: MemoryUsage): number {
+export function usedBytes({ bytes, details }: MemoryUsage): number {
   const cached = details.total_inactive_file ?? details.inactive_file ?? 0;
   return cached < bytes ? bytes - cached : bytes;
 }

@@ -13,7 +13,7 @@ export interface UsageDeps {
   readonly readKernelFile: ReadKernelFile;
 }
 
-async function findSource(
+export async function findSource(
   { runtime }: UsageDeps,
   id: string,
 ): Promise<UsageSource | 'stopped' | 'removed'> {

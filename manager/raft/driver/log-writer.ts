@@ -3,9 +3,11 @@
  * responses that wait for this. While one batch is being written, the next messages are collected
  * into a single batch.
  */
+
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { probes } from '#lib/metrics/probes';
 import { type Deferred, deferred } from '#lib/signal';
 import type { MemoryStorage } from '../core/log/memory-storage.ts';
 import type { Entry, HardState, Message, Snapshot } from '../core/types.ts';
@@ -160,9 +162,11 @@ export class LogWriter {
 
   async #append(record: WalRecord): Promise<void> {
     const { clock, log, wal } = this.#deps;
+    const endTiming = probes.walWrite.start(clock);
     const startMs = clock.monotonic();
     await wal.append(record);
     const endMs = clock.monotonic();
+    endTiming?.({});
     if (endMs - startMs < slowWriteMs || endMs - this.#lastSlowLogMs < slowWriteLogPeriodMs) return;
     this.#lastSlowLogMs = endMs;
     log.warn('raft log write was slow', { durationMs: Math.round(endMs - startMs) });

@@ -2,6 +2,7 @@
  * The HTTP server: API versions, routing, errors as JSON, upgrades, and a stop that lets requests
  * finish. One handler serves all sockets.
  */
+
 import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -11,6 +12,7 @@ import { newId } from '#lib/ids';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { headerBytesMax, headersTimeoutMs, keepAliveMs, stopGraceMs } from '../limits.ts';
+import { RequestTiming } from '../request-timing.ts';
 import type { Answer } from './answer.ts';
 import { hasBody } from './body.ts';
 import { HttpError, statusOf } from './http-error.ts';
@@ -107,6 +109,7 @@ export class HttpServer {
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const aborter = this.#track(response);
     const { signal } = aborter;
+    const timing = new RequestTiming(this.#deps.clock);
     try {
       for (const [name, value] of Object.entries(this.#deps.headers)) {
         response.setHeader(name, value);
@@ -114,6 +117,7 @@ export class HttpServer {
       const url = splitUrl(message.url ?? '/');
       const { path, version } = splitVersion(url.path);
       const { route, params } = this.#deps.router.find(message.method ?? 'GET', path);
+      timing.route = route;
       const request = new ApiRequest({
         ...url,
         path,
@@ -124,10 +128,12 @@ export class HttpServer {
         connection: message.socket,
       });
       const answer = await route.handle(request);
+      timing.end('status' in answer ? answer.status : 200);
       for (const [name, value] of request.answerHeaders) response.setHeader(name, value);
       if (answer.kind !== 'connection') await writeAnswer(response, answer, signal);
       else await this.#serveConnection(takeSocket(message, response), answer, false, aborter);
     } catch (error) {
+      timing.end(statusOf(signal.aborted ? signal.reason : error) ?? 500);
       this.#fail(message, response, error);
     }
     // Discard the rest of a refused upload; it would be parsed as the next request.

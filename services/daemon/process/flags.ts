@@ -2,6 +2,7 @@
  * The command line of shoald, with dockerd's names for options of the same meaning. Options may
  * also be in the JSON file of --config-file; an option in both places is an error, as for dockerd.
  */
+
 import { parseArgs } from 'node:util';
 import { type RegistrySettings, registrySettings } from '#agent/containerd/registry/settings';
 import { proxyUrl } from '#agent/containerd/registry/transport/proxy';
@@ -10,6 +11,8 @@ import type { LogLevel } from '#lib/log';
 import { parseDuration } from '#lib/text/duration';
 import { jsonProblem } from '#lib/text/json-problem';
 import { restartMsMax } from '#proto/model/limits';
+import { parseMetricsAddress } from '#services/metrics/address';
+import type { HostPort } from '#services/node/address';
 
 const nsPerMs = 1_000_000;
 const msPerSecond = 1_000;
@@ -39,8 +42,7 @@ export interface Flags {
   /** `key=value` labels of this engine, matched by `engine.labels.*` constraints. */
   readonly labels: readonly string[];
   readonly defaultAdvertiseAddr: string;
-  /** `host:port` of a metrics listener; empty for none. */
-  readonly metricsAddr: string;
+  readonly metricsAddr: HostPort | undefined;
   readonly cgroupParent: string;
   readonly registries: RegistrySettings;
 }
@@ -291,7 +293,7 @@ export function flagsOf(values: Values, environment: Environment = {}): Flags {
     logLevel: levelOf(values),
     labels: list('label'),
     defaultAdvertiseAddr: text('swarm-default-advertise-addr', ''),
-    metricsAddr: text('metrics-addr', ''),
+    metricsAddr: parseMetricsAddress(text('metrics-addr', '')),
     cgroupParent: text('cgroup-parent', '/shoal'),
     registries: registrySettings({
       insecure: list('insecure-registry'),
