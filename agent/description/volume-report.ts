@@ -29,6 +29,7 @@ export function reportedVolumes(volumes: readonly Volume[]): readonly NodeVolume
       name,
       driver: driver === 'local' ? '' : driver,
       nodeBound: isNodeBound(driver, options),
+      hasOptions: Object.keys(options).length > 0,
       createdAt: timestampOfMs(Math.floor((Date.parse(createdAt) || 0) / 1000) * 1000),
     }),
   );

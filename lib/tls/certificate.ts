@@ -3,6 +3,7 @@
  * the signature is reproducible.
  */
 import { createHash, type KeyObject, sign, X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
 // `toLegacyObject` loads a part of this module, which breaks a later import of the whole module.
 import 'node:tls';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
@@ -28,7 +29,9 @@ export interface Validity {
 /** The content of a leaf certificate. */
 export interface LeafContent extends Validity {
   readonly subject: Subject;
-  /** DNS names of the subject. */
+  /** Limits the certificate to one end of a connection. */
+  readonly only?: 'client' | 'server';
+  /** DNS names and IP addresses of the subject. */
   readonly names: readonly string[];
   /** SubjectPublicKeyInfo in DER. */
   readonly publicKey: Uint8Array;
@@ -62,13 +65,18 @@ export function createRoot(
   return { certPem, keyPem };
 }
 
-/** Issues a leaf certificate for use as server and as client, signed by `issuer`. */
+/** Issues a leaf certificate, signed by `issuer`. */
 export function issueLeaf(content: LeafContent, issuer: KeyPair, random: Random): string {
   const issuerKey = privateKeyOf(issuer.keyPem);
   const authority = bodyOf(issuer.certPem);
   const usage = asn1.KeyUsageFlags.digitalSignature | asn1.KeyUsageFlags.keyEncipherment;
-  const purposes = [asn1.id_kp_serverAuth, asn1.id_kp_clientAuth];
-  const names = content.names.map((dNSName) => new asn1.GeneralName({ dNSName }));
+  const purposes = [
+    ...(content.only === 'client' ? [] : [asn1.id_kp_serverAuth]),
+    ...(content.only === 'server' ? [] : [asn1.id_kp_clientAuth]),
+  ];
+  const names = content.names.map(
+    (name) => new asn1.GeneralName(isIP(name) === 0 ? { dNSName: name } : { iPAddress: name }),
+  );
   return signed(issuerKey, {
     ...content,
     issuer: authority.subject,
@@ -80,7 +88,9 @@ export function issueLeaf(content: LeafContent, issuer: KeyPair, random: Random)
       extension(asn1.id_ce_basicConstraints, true, new asn1.BasicConstraints({ cA: false })),
       extension(asn1.id_ce_subjectKeyIdentifier, false, keyIdentifier(content.publicKey)),
       ...authorityKeyIdentifier(authority),
-      extension(asn1.id_ce_subjectAltName, false, new asn1.SubjectAlternativeName(names)),
+      ...(names.length === 0
+        ? []
+        : [extension(asn1.id_ce_subjectAltName, false, new asn1.SubjectAlternativeName(names))]),
     ],
   });
 }
@@ -142,6 +152,11 @@ export function parseCertificate(certPem: string): X509Certificate {
   } catch (cause) {
     throw new ShoalError('invalid_argument', 'not a certificate in PEM form', { cause });
   }
+}
+
+/** SHA-256 of a certificate in DER, in hexadecimal. */
+export function fingerprintOf(der: Uint8Array): string {
+  return createHash('sha256').update(der).digest('hex');
 }
 
 function single(value: string | string[] | undefined): string {

@@ -17,6 +17,7 @@ import { updateService } from './service/update.ts';
 import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
+import { userHandlers } from './users/users.ts';
 
 export type { ControlDeps, GroupMember, Membership } from './types.ts';
 
@@ -45,6 +46,7 @@ function handlersOf(deps: ControlDeps): ControlHandlers {
     ...taskHandlers(deps),
     ...clusterHandlers(deps),
     ...dataHandlers(deps),
+    ...userHandlers(deps),
     ...unimplementedHandlers(deps),
   };
 }

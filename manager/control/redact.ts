@@ -2,15 +2,18 @@
  * Removes keys and credentials from objects before they leave the manager. Clients cannot send back
  * what they never got, so updates keep the stored values.
  */
+
 import type {
   Cluster,
   ClusterSpec,
+  Resource,
   Secret,
   Service,
   ServiceSpec,
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
+import { authorityKind } from '#proto/model/access/users';
 
 const nothing = new Uint8Array(0);
 
@@ -37,6 +40,10 @@ export function redactTask(task: Task): Task {
 
 export function redactSecret(secret: Secret): Secret {
   return { ...secret, spec: secret.spec && { ...secret.spec, data: nothing } };
+}
+
+export function redactResource(resource: Resource): Resource {
+  return resource.kind === authorityKind ? { ...resource, payload: undefined } : resource;
 }
 
 function redactClusterSpec(spec: ClusterSpec | undefined): ClusterSpec | undefined {

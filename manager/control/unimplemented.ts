@@ -2,6 +2,7 @@
  * Kinds of objects that this version cannot create yet. Reads work, and return what the store
  * contains, which is nothing unless the state was imported.
  */
+
 import { ShoalError } from '#lib/errors';
 import type { Objects, ReadTx, TableName } from '#manager/store/types';
 import {
@@ -13,6 +14,7 @@ import {
   type Volume,
 } from '#proto/gen/swarm';
 import { type CommonFilters, emptyOrSome, matchesFilters } from './filters.ts';
+import { redactResource } from './redact.ts';
 import { requireObject } from './request.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -44,7 +46,7 @@ function readHandlers(view: () => ReadTx): Pick<ControlHandlers, ReadMethods> {
     getVolume: async ({ volumeId }) =>
       GetVolumeResponse.create({ volume: get('volume', volumeId) }),
     getResource: async ({ resourceId }) =>
-      GetResourceResponse.create({ resource: get('resource', resourceId) }),
+      GetResourceResponse.create({ resource: redactResource(get('resource', resourceId)) }),
     getExtension: async ({ extensionId }) =>
       GetExtensionResponse.create({ extension: get('extension', extensionId) }),
     listVolumes: async ({ filters }) =>
@@ -59,6 +61,7 @@ function readHandlers(view: () => ReadTx): Pick<ControlHandlers, ReadMethods> {
       ListResourcesResponse.create({
         resources: view()
           .resource.all()
+          .map(redactResource)
           .filter(({ id, annotations, kind }) => {
             const { name = '', labels = {} } = annotations ?? {};
             const wanted = filters?.kind ?? '';

@@ -1134,6 +1134,8 @@ export interface NodeVolume {
   /** Whether the data exists only on this node. False for a network share or memory. */
   readonly nodeBound: boolean;
   readonly createdAt: Timestamp | undefined;
+  /** Whether it has driver options, which can name any directory or device of the node. */
+  readonly hasOptions: boolean;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
@@ -3070,6 +3072,152 @@ export declare function createTaskMove(init?: Partial<TaskMove>): TaskMove;
 export declare function readTaskMove(reader: Reader, end: number): TaskMove;
 export declare function writeTaskMove(message: TaskMove, writer: Writer): Writer;
 
+export interface UserSpec {
+  readonly name: string;
+  /** `viewer`, `operator` or `admin`. */
+  readonly role: string;
+  /** The stacks to which the role applies; empty for the whole swarm. */
+  readonly stacks: readonly string[];
+  /** Other objects that the user's services may use, such as `network:proxy`. */
+  readonly shared: readonly string[];
+}
+export declare const UserSpec: MessageType<UserSpec>;
+export declare function createUserSpec(init?: Partial<UserSpec>): UserSpec;
+export declare function readUserSpec(reader: Reader, end: number): UserSpec;
+export declare function writeUserSpec(message: UserSpec, writer: Writer): Writer;
+
+export interface UserCertificate {
+  /** SHA-256 of the certificate in DER, in hexadecimal. */
+  readonly fingerprint: string;
+  readonly expiresAtMs: number;
+  /** The id of the authority that signed it. It is valid only as long as that one. */
+  readonly authorityId: string;
+}
+export declare const UserCertificate: MessageType<UserCertificate>;
+export declare function createUserCertificate(init?: Partial<UserCertificate>): UserCertificate;
+export declare function readUserCertificate(reader: Reader, end: number): UserCertificate;
+export declare function writeUserCertificate(message: UserCertificate, writer: Writer): Writer;
+
+export interface User {
+  readonly spec: UserSpec | undefined;
+  /** Only these certificates identify the user. The newest is last. */
+  readonly certificates: readonly UserCertificate[];
+  /** The following fields are those of the resource, and are not stored in the payload. */
+  readonly id: string;
+  readonly version: number;
+  readonly createdAtMs: number;
+}
+export declare const User: MessageType<User>;
+export declare function createUser(init?: Partial<User>): User;
+export declare function readUser(reader: Reader, end: number): User;
+export declare function writeUser(message: User, writer: Writer): Writer;
+
+/** Signs the certificates of users and of the managers' API listeners. No node trusts it. */
+export interface UserAuthority {
+  readonly certPem: string;
+  /** Never in a response. */
+  readonly keyPem: string;
+}
+export declare const UserAuthority: MessageType<UserAuthority>;
+export declare function createUserAuthority(init?: Partial<UserAuthority>): UserAuthority;
+export declare function readUserAuthority(reader: Reader, end: number): UserAuthority;
+export declare function writeUserAuthority(message: UserAuthority, writer: Writer): Writer;
+
+export interface ListUsersRequest {
+}
+export declare const ListUsersRequest: MessageType<ListUsersRequest>;
+export declare function createListUsersRequest(init?: Partial<ListUsersRequest>): ListUsersRequest;
+export declare function readListUsersRequest(reader: Reader, end: number): ListUsersRequest;
+export declare function writeListUsersRequest(message: ListUsersRequest, writer: Writer): Writer;
+
+export interface ListUsersResponse {
+  readonly users: readonly User[];
+}
+export declare const ListUsersResponse: MessageType<ListUsersResponse>;
+export declare function createListUsersResponse(init?: Partial<ListUsersResponse>): ListUsersResponse;
+export declare function readListUsersResponse(reader: Reader, end: number): ListUsersResponse;
+export declare function writeListUsersResponse(message: ListUsersResponse, writer: Writer): Writer;
+
+export interface CreateUserRequest {
+  readonly spec: UserSpec | undefined;
+  /** A certificate request in PEM. Only its public key is used. */
+  readonly csr: string;
+  /** 0 = the default. */
+  readonly validSeconds: number;
+}
+export declare const CreateUserRequest: MessageType<CreateUserRequest>;
+export declare function createCreateUserRequest(init?: Partial<CreateUserRequest>): CreateUserRequest;
+export declare function readCreateUserRequest(reader: Reader, end: number): CreateUserRequest;
+export declare function writeCreateUserRequest(message: CreateUserRequest, writer: Writer): Writer;
+
+export interface RenewUserRequest {
+  readonly name: string;
+  readonly csr: string;
+  readonly validSeconds: number;
+  /** Earlier certificates stay valid until they expire. */
+  readonly keepOld: boolean;
+}
+export declare const RenewUserRequest: MessageType<RenewUserRequest>;
+export declare function createRenewUserRequest(init?: Partial<RenewUserRequest>): RenewUserRequest;
+export declare function readRenewUserRequest(reader: Reader, end: number): RenewUserRequest;
+export declare function writeRenewUserRequest(message: RenewUserRequest, writer: Writer): Writer;
+
+export interface IssuedUserResponse {
+  readonly user: User | undefined;
+  readonly certPem: string;
+  readonly authorityPem: string;
+}
+export declare const IssuedUserResponse: MessageType<IssuedUserResponse>;
+export declare function createIssuedUserResponse(init?: Partial<IssuedUserResponse>): IssuedUserResponse;
+export declare function readIssuedUserResponse(reader: Reader, end: number): IssuedUserResponse;
+export declare function writeIssuedUserResponse(message: IssuedUserResponse, writer: Writer): Writer;
+
+export interface UpdateUserRequest {
+  readonly spec: UserSpec | undefined;
+  /** The version of the user that the caller has read. */
+  readonly version: number;
+}
+export declare const UpdateUserRequest: MessageType<UpdateUserRequest>;
+export declare function createUpdateUserRequest(init?: Partial<UpdateUserRequest>): UpdateUserRequest;
+export declare function readUpdateUserRequest(reader: Reader, end: number): UpdateUserRequest;
+export declare function writeUpdateUserRequest(message: UpdateUserRequest, writer: Writer): Writer;
+
+export interface UpdateUserResponse {
+}
+export declare const UpdateUserResponse: MessageType<UpdateUserResponse>;
+export declare function createUpdateUserResponse(init?: Partial<UpdateUserResponse>): UpdateUserResponse;
+export declare function readUpdateUserResponse(reader: Reader, end: number): UpdateUserResponse;
+export declare function writeUpdateUserResponse(message: UpdateUserResponse, writer: Writer): Writer;
+
+export interface RemoveUserRequest {
+  readonly name: string;
+}
+export declare const RemoveUserRequest: MessageType<RemoveUserRequest>;
+export declare function createRemoveUserRequest(init?: Partial<RemoveUserRequest>): RemoveUserRequest;
+export declare function readRemoveUserRequest(reader: Reader, end: number): RemoveUserRequest;
+export declare function writeRemoveUserRequest(message: RemoveUserRequest, writer: Writer): Writer;
+
+export interface RemoveUserResponse {
+}
+export declare const RemoveUserResponse: MessageType<RemoveUserResponse>;
+export declare function createRemoveUserResponse(init?: Partial<RemoveUserResponse>): RemoveUserResponse;
+export declare function readRemoveUserResponse(reader: Reader, end: number): RemoveUserResponse;
+export declare function writeRemoveUserResponse(message: RemoveUserResponse, writer: Writer): Writer;
+
+export interface RotateUserAuthorityRequest {
+}
+export declare const RotateUserAuthorityRequest: MessageType<RotateUserAuthorityRequest>;
+export declare function createRotateUserAuthorityRequest(init?: Partial<RotateUserAuthorityRequest>): RotateUserAuthorityRequest;
+export declare function readRotateUserAuthorityRequest(reader: Reader, end: number): RotateUserAuthorityRequest;
+export declare function writeRotateUserAuthorityRequest(message: RotateUserAuthorityRequest, writer: Writer): Writer;
+
+export interface RotateUserAuthorityResponse {
+}
+export declare const RotateUserAuthorityResponse: MessageType<RotateUserAuthorityResponse>;
+export declare function createRotateUserAuthorityResponse(init?: Partial<RotateUserAuthorityResponse>): RotateUserAuthorityResponse;
+export declare function readRotateUserAuthorityResponse(reader: Reader, end: number): RotateUserAuthorityResponse;
+export declare function writeRotateUserAuthorityResponse(message: RotateUserAuthorityResponse, writer: Writer): Writer;
+
 export interface SessionRequest {
   readonly description: NodeDescription | undefined;
   /** Empty for a new session. An unknown id starts a new one, too. */
@@ -3652,6 +3800,12 @@ export declare const ControlService: {
     readonly listNodes: Method<ListNodesRequest, ListNodesResponse, false, false>;
     readonly updateNode: Method<UpdateNodeRequest, UpdateNodeResponse, false, false>;
     readonly removeNode: Method<RemoveNodeRequest, RemoveNodeResponse, false, false>;
+    readonly listUsers: Method<ListUsersRequest, ListUsersResponse, false, false>;
+    readonly createUser: Method<CreateUserRequest, IssuedUserResponse, false, false>;
+    readonly renewUser: Method<RenewUserRequest, IssuedUserResponse, false, false>;
+    readonly updateUser: Method<UpdateUserRequest, UpdateUserResponse, false, false>;
+    readonly removeUser: Method<RemoveUserRequest, RemoveUserResponse, false, false>;
+    readonly rotateUserAuthority: Method<RotateUserAuthorityRequest, RotateUserAuthorityResponse, false, false>;
     readonly getTask: Method<GetTaskRequest, GetTaskResponse, false, false>;
     readonly listTasks: Method<ListTasksRequest, ListTasksResponse, false, false>;
     readonly removeTask: Method<RemoveTaskRequest, RemoveTaskResponse, false, false>;

@@ -2755,13 +2755,14 @@ export function readNodeDescription(r, end) {
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.driver !== '') w.uint32(18).string(m.driver);
   if (m.nodeBound !== false) w.uint32(24).bool(m.nodeBound);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(34).fork()).ldelim();
+  if (m.hasOptions !== false) w.uint32(40).bool(m.hasOptions);
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -2783,6 +2784,10 @@ export function readNodeVolume(r, end) {
       }
       case 4: {
         m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.hasOptions = r.bool();
         break;
       }
       default:
@@ -8636,6 +8641,431 @@ export function readTaskMove(r, end) {
 }
 export const TaskMove = messageType('docker.swarmkit.v1.TaskMove', createTaskMove, writeTaskMove, readTaskMove);
 
+export function createUserSpec(init) {
+  return { name: '', role: '', stacks: [], shared: [], ...init };
+}
+export function writeUserSpec(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.role !== '') w.uint32(18).string(m.role);
+  for (const v of m.stacks) w.uint32(26).string(v);
+  for (const v of m.shared) w.uint32(34).string(v);
+  return w;
+}
+export function readUserSpec(r, end) {
+  const m = createUserSpec();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.role = r.string();
+        break;
+      }
+      case 3: {
+        m.stacks.push(r.string());
+        break;
+      }
+      case 4: {
+        m.shared.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UserSpec = messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
+
+export function createUserCertificate(init) {
+  return { fingerprint: '', expiresAtMs: 0, authorityId: '', ...init };
+}
+export function writeUserCertificate(m, w) {
+  if (m.fingerprint !== '') w.uint32(10).string(m.fingerprint);
+  if (m.expiresAtMs !== 0) writeUint64(w.uint32(16), m.expiresAtMs);
+  if (m.authorityId !== '') w.uint32(26).string(m.authorityId);
+  return w;
+}
+export function readUserCertificate(r, end) {
+  const m = createUserCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.fingerprint = r.string();
+        break;
+      }
+      case 2: {
+        m.expiresAtMs = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.authorityId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UserCertificate = messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
+
+export function createUser(init) {
+  return { spec: undefined, certificates: [], id: '', version: 0, createdAtMs: 0, ...init };
+}
+export function writeUser(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  for (const v of m.certificates) writeUserCertificate(v, w.uint32(18).fork()).ldelim();
+  if (m.id !== '') w.uint32(26).string(m.id);
+  if (m.version !== 0) writeUint64(w.uint32(32), m.version);
+  if (m.createdAtMs !== 0) writeUint64(w.uint32(40), m.createdAtMs);
+  return w;
+}
+export function readUser(r, end) {
+  const m = createUser();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.certificates.push(readUserCertificate(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.createdAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const User = messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
+
+export function createUserAuthority(init) {
+  return { certPem: '', keyPem: '', ...init };
+}
+export function writeUserAuthority(m, w) {
+  if (m.certPem !== '') w.uint32(10).string(m.certPem);
+  if (m.keyPem !== '') w.uint32(18).string(m.keyPem);
+  return w;
+}
+export function readUserAuthority(r, end) {
+  const m = createUserAuthority();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certPem = r.string();
+        break;
+      }
+      case 2: {
+        m.keyPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UserAuthority = messageType('docker.swarmkit.v1.UserAuthority', createUserAuthority, writeUserAuthority, readUserAuthority);
+
+export function createListUsersRequest(init) {
+  return { ...init };
+}
+export function writeListUsersRequest(m, w) {
+  return w;
+}
+export function readListUsersRequest(r, end) {
+  const m = createListUsersRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListUsersRequest = messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
+
+export function createListUsersResponse(init) {
+  return { users: [], ...init };
+}
+export function writeListUsersResponse(m, w) {
+  for (const v of m.users) writeUser(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readListUsersResponse(r, end) {
+  const m = createListUsersResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.users.push(readUser(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListUsersResponse = messageType('docker.swarmkit.v1.ListUsersResponse', createListUsersResponse, writeListUsersResponse, readListUsersResponse);
+
+export function createCreateUserRequest(init) {
+  return { spec: undefined, csr: '', validSeconds: 0, ...init };
+}
+export function writeCreateUserRequest(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.csr !== '') w.uint32(18).string(m.csr);
+  if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
+  return w;
+}
+export function readCreateUserRequest(r, end) {
+  const m = createCreateUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.csr = r.string();
+        break;
+      }
+      case 3: {
+        m.validSeconds = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CreateUserRequest = messageType('docker.swarmkit.v1.CreateUserRequest', createCreateUserRequest, writeCreateUserRequest, readCreateUserRequest);
+
+export function createRenewUserRequest(init) {
+  return { name: '', csr: '', validSeconds: 0, keepOld: false, ...init };
+}
+export function writeRenewUserRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.csr !== '') w.uint32(18).string(m.csr);
+  if (m.validSeconds !== 0) w.uint32(24).uint32(m.validSeconds);
+  if (m.keepOld !== false) w.uint32(32).bool(m.keepOld);
+  return w;
+}
+export function readRenewUserRequest(r, end) {
+  const m = createRenewUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.csr = r.string();
+        break;
+      }
+      case 3: {
+        m.validSeconds = r.uint32();
+        break;
+      }
+      case 4: {
+        m.keepOld = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RenewUserRequest = messageType('docker.swarmkit.v1.RenewUserRequest', createRenewUserRequest, writeRenewUserRequest, readRenewUserRequest);
+
+export function createIssuedUserResponse(init) {
+  return { user: undefined, certPem: '', authorityPem: '', ...init };
+}
+export function writeIssuedUserResponse(m, w) {
+  if (m.user !== undefined) writeUser(m.user, w.uint32(10).fork()).ldelim();
+  if (m.certPem !== '') w.uint32(18).string(m.certPem);
+  if (m.authorityPem !== '') w.uint32(26).string(m.authorityPem);
+  return w;
+}
+export function readIssuedUserResponse(r, end) {
+  const m = createIssuedUserResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.user = readUser(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.certPem = r.string();
+        break;
+      }
+      case 3: {
+        m.authorityPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const IssuedUserResponse = messageType('docker.swarmkit.v1.IssuedUserResponse', createIssuedUserResponse, writeIssuedUserResponse, readIssuedUserResponse);
+
+export function createUpdateUserRequest(init) {
+  return { spec: undefined, version: 0, ...init };
+}
+export function writeUpdateUserRequest(m, w) {
+  if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
+  return w;
+}
+export function readUpdateUserRequest(r, end) {
+  const m = createUpdateUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readUserSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.version = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateUserRequest = messageType('docker.swarmkit.v1.UpdateUserRequest', createUpdateUserRequest, writeUpdateUserRequest, readUpdateUserRequest);
+
+export function createUpdateUserResponse(init) {
+  return { ...init };
+}
+export function writeUpdateUserResponse(m, w) {
+  return w;
+}
+export function readUpdateUserResponse(r, end) {
+  const m = createUpdateUserResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UpdateUserResponse = messageType('docker.swarmkit.v1.UpdateUserResponse', createUpdateUserResponse, writeUpdateUserResponse, readUpdateUserResponse);
+
+export function createRemoveUserRequest(init) {
+  return { name: '', ...init };
+}
+export function writeRemoveUserRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  return w;
+}
+export function readRemoveUserRequest(r, end) {
+  const m = createRemoveUserRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveUserRequest = messageType('docker.swarmkit.v1.RemoveUserRequest', createRemoveUserRequest, writeRemoveUserRequest, readRemoveUserRequest);
+
+export function createRemoveUserResponse(init) {
+  return { ...init };
+}
+export function writeRemoveUserResponse(m, w) {
+  return w;
+}
+export function readRemoveUserResponse(r, end) {
+  const m = createRemoveUserResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveUserResponse = messageType('docker.swarmkit.v1.RemoveUserResponse', createRemoveUserResponse, writeRemoveUserResponse, readRemoveUserResponse);
+
+export function createRotateUserAuthorityRequest(init) {
+  return { ...init };
+}
+export function writeRotateUserAuthorityRequest(m, w) {
+  return w;
+}
+export function readRotateUserAuthorityRequest(r, end) {
+  const m = createRotateUserAuthorityRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RotateUserAuthorityRequest = messageType('docker.swarmkit.v1.RotateUserAuthorityRequest', createRotateUserAuthorityRequest, writeRotateUserAuthorityRequest, readRotateUserAuthorityRequest);
+
+export function createRotateUserAuthorityResponse(init) {
+  return { ...init };
+}
+export function writeRotateUserAuthorityResponse(m, w) {
+  return w;
+}
+export function readRotateUserAuthorityResponse(r, end) {
+  const m = createRotateUserAuthorityResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
+
 export function createSessionRequest(init) {
   return { description: undefined, sessionId: '', ...init };
 }
@@ -10456,6 +10886,55 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/RemoveNode',
       request: RemoveNodeRequest,
       response: RemoveNodeResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    listUsers: {
+      path: '/docker.swarmkit.v1.Control/ListUsers',
+      request: ListUsersRequest,
+      response: ListUsersResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    createUser: {
+      path: '/docker.swarmkit.v1.Control/CreateUser',
+      request: CreateUserRequest,
+      response: IssuedUserResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    renewUser: {
+      path: '/docker.swarmkit.v1.Control/RenewUser',
+      request: RenewUserRequest,
+      response: IssuedUserResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    updateUser: {
+      path: '/docker.swarmkit.v1.Control/UpdateUser',
+      request: UpdateUserRequest,
+      response: UpdateUserResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    removeUser: {
+      path: '/docker.swarmkit.v1.Control/RemoveUser',
+      request: RemoveUserRequest,
+      response: RemoveUserResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    rotateUserAuthority: {
+      path: '/docker.swarmkit.v1.Control/RotateUserAuthority',
+      request: RotateUserAuthorityRequest,
+      response: RotateUserAuthorityResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

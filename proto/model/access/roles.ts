@@ -1,0 +1,76 @@
+/** The roles of users, and the stacks to which a role applies. */
+import { ShoalError } from '#lib/errors';
+import type { Annotations, UserSpec } from '#proto/gen/swarm';
+import { wordOf } from '../host-access/settings.ts';
+
+/** Each role has the rights of those before it. */
+export const roles = ['viewer', 'operator', 'admin'] as const;
+export type Role = (typeof roles)[number];
+
+export const stackLabel = 'com.docker.stack.namespace';
+
+const sharedKinds = ['network', 'secret', 'config', 'volume'] as const;
+export type SharedKind = (typeof sharedKinds)[number];
+
+/** A common name in a certificate has at most 64 characters. */
+const namePattern = /^[a-z0-9][a-z0-9_.@-]{0,63}$/;
+const objectNamePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
+/** Lists are searched for each object of an answer. */
+const entriesMax = 100;
+
+/** An unknown role, which a later version may store, has no rights. */
+export function hasRole({ role }: UserSpec, needed: Role): boolean {
+  return roles.indexOf(role as Role) >= roles.indexOf(needed);
+}
+
+/** Empty for an object outside all stacks. */
+export function stackOf(annotations: Annotations | undefined): string {
+  return annotations?.labels[stackLabel] ?? '';
+}
+
+export function coversStack({ stacks }: UserSpec, stack: string): boolean {
+  return stacks.length === 0 || stacks.includes(stack);
+}
+
+export function isSharedWith({ shared }: UserSpec, kind: SharedKind, name: string): boolean {
+  return shared.includes(`${kind}:${name}`);
+}
+
+/** For example `operator of shop, blog`. */
+export function roleText({ role, stacks }: UserSpec): string {
+  return stacks.length === 0 ? role : `${role} of ${stacks.join(', ')}`;
+}
+
+function check(isValid: boolean, message: string): void {
+  if (!isValid) throw new ShoalError('invalid_argument', message);
+}
+
+/** Throws `invalid_argument`. */
+export function validateUserSpec({ name, role, stacks, shared }: UserSpec): void {
+  check(
+    namePattern.test(name),
+    `invalid user name ${JSON.stringify(name)}: want up to 64 lower-case letters, digits and ` +
+      '_.@-, beginning with a letter or digit',
+  );
+  wordOf('role', roles, role);
+  check(
+    Math.max(stacks.length, shared.length) <= entriesMax,
+    `user ${name}: a user has at most ${entriesMax} stacks and ${entriesMax} shared objects`,
+  );
+  check(
+    role !== 'admin' || stacks.length + shared.length === 0,
+    `user ${name}: an admin is root on every node and cannot be limited to stacks or shared ` +
+      'objects: use the role operator',
+  );
+  for (const stack of stacks) {
+    check(objectNamePattern.test(stack), `invalid stack name ${JSON.stringify(stack)}`);
+  }
+  for (const entry of shared) {
+    const kind = sharedKinds.find((each) => entry.startsWith(`${each}:`));
+    check(
+      kind !== undefined && objectNamePattern.test(entry.slice(kind.length + 1)),
+      `invalid shared object ${JSON.stringify(entry)}: want KIND:NAME, where KIND is one of ` +
+        sharedKinds.join(', '),
+    );
+  }
+}
