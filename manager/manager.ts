@@ -30,6 +30,7 @@ import {
   RaftMembershipService,
   ResourceAllocatorService,
 } from '#proto/gen/swarm';
+import { systemActor } from '#proto/model/events/actor';
 import { newUnlockKey } from '#proto/model/unlock-key';
 import { allocateNetwork } from './allocator/network/allocate.ts';
 import { Releases } from './allocator/releases.ts';
@@ -38,16 +39,18 @@ import { rotateJoinTokens } from './ca/join-token.ts';
 import { updatedRootCa } from './ca/rotation/next-root.ts';
 import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
+import { EventLog } from './events/event-log.ts';
 import { ImageDirectory } from './images/directory.ts';
 import { BlobTransfers } from './images/transfers.ts';
 import { Leader, type LeaderDeps } from './leader.ts';
 import { delegate, notLeader } from './leader-only.ts';
-import { linearizableReads } from './linearizable.ts';
+import { confirmLeadership, linearizableReads } from './linearizable.ts';
 import { Membership } from './membership/membership.ts';
 import { RaftNode } from './raft/node.ts';
 import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
 import { NodeCalls } from './relay/node-calls.ts';
 import { MemoryStore } from './store/store.ts';
+import { actingAs } from './store/types.ts';
 
 type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 
@@ -64,6 +67,7 @@ export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
 
 export class Manager {
   readonly store: MemoryStore;
+  readonly events: EventLog;
   readonly raft: RaftNode;
   /** The control API. Its writes and linearizable reads work only while this manager leads. */
   readonly control: Handlers<typeof ControlService>;
@@ -92,12 +96,17 @@ export class Manager {
       propose: (data: Uint8Array) => this.raft.propose(data),
       confirm: (signal: AbortSignal) => this.raft.readIndex(signal),
     };
-    this.store = new MemoryStore({}, { clock, proposer, log });
+    this.events = new EventLog(
+      {},
+      { clock, catchUp: (signal) => confirmLeadership(proposer.confirm, clock, signal) },
+    );
+    this.store = new MemoryStore({}, { clock, proposer, log, journal: this.events });
     this.#releases = new Releases(() => clock.now());
     this.store.watch((commit) => this.#releases.follow(commit));
     this.raft = new RaftNode(options, { ...deps, stateMachine: this.store });
     const leaderAddress = (): string | undefined => this.#leaderAddress();
-    this.#ca = new CaService({ store: this.store, clock, random, log, leaderAddress });
+    const caStore = actingAs(this.store, systemActor('ca'));
+    this.#ca = new CaService({ store: caStore, clock, random, log, leaderAddress });
     this.#membership = new Membership({ raft: this.raft, store: this.store, log });
     const control = createControl({
       store: this.store,
@@ -147,6 +156,7 @@ export class Manager {
       });
     }
     this.#unsubscribe();
+    this.events.close();
     this.#nodeCalls.stop();
     this.#leadershipChanged(false);
     await this.#transition;
@@ -233,7 +243,7 @@ export class Manager {
     await this.store.update((tx) => {
       tx.create('cluster', cluster);
       tx.create('node', node);
-    });
+    }, systemActor('init'));
   }
 
   readonly #health: Handlers<typeof HealthService> = {

@@ -8,6 +8,7 @@ import type { CallContext } from '#lib/rpc/types';
 import { actingAs } from '#manager/store/types';
 import { ControlService } from '#proto/gen/swarm';
 import { actorOf } from './actor.ts';
+import { auditHandlers } from './audit.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './network/networks.ts';
@@ -44,6 +45,7 @@ function handlersOf(deps: ControlDeps): ControlHandlers {
     updateService: (request) => updateService(deps, request),
     ...networkHandlers(deps),
     ...taskHandlers(deps),
+    ...auditHandlers(deps),
     ...clusterHandlers(deps),
     ...dataHandlers(deps),
     ...userHandlers(deps),

@@ -5,14 +5,19 @@
  */
 import { ShoalError } from '#lib/errors';
 import { Reader, Writer } from '#proto/codec/runtime';
-import { StoreSnapshot, writeStoreSnapshot } from '#proto/gen/swarm';
+import {
+  type StoreEvent,
+  type StoreEventFloor,
+  StoreSnapshot,
+  writeStoreSnapshot,
+} from '#proto/gen/swarm';
 import { deepFreeze } from './freeze.ts';
 import { snapshotChunkBytes, snapshotObjectBytesMax } from './limits.ts';
 import type { Owner } from './ordered-map.ts';
 import { tableNames } from './schema.ts';
 import { emptyState, type State, type Tables, versionOf } from './state.ts';
 import { type StoredObject, withObject } from './table.ts';
-import type { TableName } from './types.ts';
+import type { Backlog, TableName } from './types.ts';
 
 const fields = {
   node: 'nodes',
@@ -27,18 +32,30 @@ const fields = {
   volume: 'volumes',
 } as const satisfies Record<TableName, keyof StoreSnapshot>;
 
-/** `state` is immutable, so the stream may be slow. Other work can run between chunks. */
-export async function* encodeSnapshot(state: State): AsyncGenerator<Uint8Array, void, void> {
-  let writer = Writer.create();
-  writeStoreSnapshot(StoreSnapshot.create({ version: state.version }), writer);
+export interface Decoded extends State {
+  readonly backlog: Backlog;
+}
+
+function* partsOf(state: State, backlog: Backlog | undefined): Generator<Partial<StoreSnapshot>> {
+  yield { version: state.version, eventFloors: backlog?.eventFloors ?? [] };
   for (const table of tableNames) {
-    for (const object of state.tables[table].objects.values()) {
-      writeStoreSnapshot(StoreSnapshot.create({ [fields[table]]: [object] }), writer);
-      if (writer.len < snapshotChunkBytes) continue;
-      yield writer.finish();
-      writer = Writer.create();
-      await nextTurn();
-    }
+    for (const object of state.tables[table].objects.values()) yield { [fields[table]]: [object] };
+  }
+  for (const event of backlog?.events ?? []) yield { events: [event] };
+}
+
+/** The arguments are immutable, so the stream may be slow. Other work can run between chunks. */
+export async function* encodeSnapshot(
+  state: State,
+  backlog?: Backlog,
+): AsyncGenerator<Uint8Array, void, void> {
+  let writer = Writer.create();
+  for (const part of partsOf(state, backlog)) {
+    writeStoreSnapshot(StoreSnapshot.create(part), writer);
+    if (writer.len < snapshotChunkBytes) continue;
+    yield writer.finish();
+    writer = Writer.create();
+    await nextTurn();
   }
   if (writer.len > 0) yield writer.finish();
 }
@@ -50,7 +67,7 @@ export async function* encodeSnapshot(state: State): AsyncGenerator<Uint8Array, 
 export async function decodeSnapshot(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   current: State,
-): Promise<State> {
+): Promise<Decoded> {
   const loader = new Loader(current);
   let rest: Uint8Array = new Uint8Array(0);
   for await (const chunk of chunks) {
@@ -105,6 +122,8 @@ function wholeFieldsLength(bytes: Uint8Array): number {
 class Loader {
   readonly #owner: Owner = {};
   readonly #current: State;
+  readonly #events: StoreEvent[] = [];
+  readonly #eventFloors: StoreEventFloor[] = [];
   #tables: Record<TableName, Tables[TableName]> = { ...emptyState().tables };
   #version = 0;
   #newestObject = 0;
@@ -115,6 +134,8 @@ class Loader {
 
   load(part: StoreSnapshot): void {
     this.#version = Math.max(this.#version, part.version);
+    for (const event of part.events) this.#events.push(event);
+    for (const floor of part.eventFloors) this.#eventFloors.push(floor);
     for (const table of tableNames) {
       for (const object of part[fields[table]]) this.#add(table, object);
     }
@@ -129,7 +150,8 @@ class Loader {
   }
 
   /** SwarmKit's snapshots have no version; the newest version of an object takes its place. */
-  finish(): State {
-    return { version: this.#version || this.#newestObject, tables: this.#tables };
+  finish(): Decoded {
+    const backlog = { events: this.#events, eventFloors: this.#eventFloors };
+    return { version: this.#version || this.#newestObject, tables: this.#tables, backlog };
   }
 }

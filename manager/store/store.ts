@@ -17,7 +17,7 @@ import { confirmRefusal, refusalWaiter } from './refusal.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
 import { asChange, difference, emptyState, readers, type State, withChange } from './state.ts';
 import { type Outcome, Transaction } from './transaction.ts';
-import type { Change, Commit, ReadTx, Store, WriteTx } from './types.ts';
+import type { Change, Commit, Journal, ReadTx, Store, WriteTx } from './types.ts';
 import { Watchers } from './watchers.ts';
 
 export type { Proposer } from './pipeline.ts';
@@ -30,6 +30,7 @@ export interface StoreDeps {
   readonly clock: Clock;
   readonly proposer: Proposer;
   readonly log: Logger;
+  readonly journal?: Journal | undefined;
 }
 
 /** A committed log entry, as the Raft driver delivers it. */
@@ -130,7 +131,7 @@ export class MemoryStore implements Store {
 
   /** Returns a snapshot of the present state. Its chunks may be split differently on the way. */
   snapshot(): AsyncIterable<Uint8Array> {
-    return encodeSnapshot(this.#committed);
+    return encodeSnapshot(this.#committed, this.#deps.journal?.backlog());
   }
 
   /**
@@ -141,7 +142,7 @@ export class MemoryStore implements Store {
     assert(!this.#restoring && !this.#isLeader, 'only a follower restores, one snapshot at a time');
     this.#restoring = true;
     try {
-      const state = await decodeSnapshot(chunks, this.#committed);
+      const { backlog, ...state } = await decodeSnapshot(chunks, this.#committed);
       const { version } = this.#committed;
       if (state.version < version) {
         const message = `the snapshot (${state.version}) is older than the store (${version})`;
@@ -149,6 +150,7 @@ export class MemoryStore implements Store {
       }
       // States with the same version are equal on all managers.
       if (state.version === version) return;
+      this.#deps.journal?.restore(state.version, backlog);
       this.#commit({ state, changes: difference(this.#committed, state) });
     } finally {
       this.#restoring = false;
@@ -233,7 +235,9 @@ export class MemoryStore implements Store {
   #commit({ state, ...rest }: Outcome): void {
     this.#committed = state;
     this.#view = undefined;
-    this.#watchers.notify({ version: state.version, ...rest });
+    const commit = { version: state.version, ...rest };
+    if (!this.#restoring) this.#deps.journal?.append(commit, this.view);
+    this.#watchers.notify(commit);
   }
 }
 

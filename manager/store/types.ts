@@ -13,6 +13,7 @@ import type {
   Secret,
   Service,
   StoreRecord,
+  StoreSnapshot,
   Task,
   Volume,
 } from '#proto/gen/swarm';
@@ -110,6 +111,18 @@ export interface Commit {
   readonly actor?: string;
   readonly timeMs?: number;
   readonly records?: readonly StoreRecord[];
+}
+
+/** The kept events, as a snapshot holds them. */
+export type Backlog = Pick<StoreSnapshot, 'events' | 'eventFloors'>;
+
+/** State that follows from the commits and travels in snapshots: `manager/events/event-log.ts`. */
+export interface Journal {
+  /** Called for each transaction, before the watchers. */
+  append(commit: Commit, view: ReadTx): void;
+  /** A copy that later commits do not change. */
+  backlog(): Backlog;
+  restore(version: number, backlog: Backlog): void;
 }
 
 export interface Store {

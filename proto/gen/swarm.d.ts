@@ -277,19 +277,6 @@ export declare const RebalanceStatusState: {
 };
 export type RebalanceStatusState = (typeof RebalanceStatusState)[keyof typeof RebalanceStatusState];
 
-export declare const AssignmentsMessageType: {
-  readonly COMPLETE: 0;
-  readonly INCREMENTAL: 1;
-};
-export type AssignmentsMessageType = (typeof AssignmentsMessageType)[keyof typeof AssignmentsMessageType];
-
-export declare const HealthCheckResponseServingStatus: {
-  readonly UNKNOWN: 0;
-  readonly SERVING: 1;
-  readonly NOT_SERVING: 2;
-};
-export type HealthCheckResponseServingStatus = (typeof HealthCheckResponseServingStatus)[keyof typeof HealthCheckResponseServingStatus];
-
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
   readonly STORE_ACTION_CREATE: 1;
@@ -302,6 +289,19 @@ export declare const SnapshotVersion: {
   readonly V0: 0;
 };
 export type SnapshotVersion = (typeof SnapshotVersion)[keyof typeof SnapshotVersion];
+
+export declare const AssignmentsMessageType: {
+  readonly COMPLETE: 0;
+  readonly INCREMENTAL: 1;
+};
+export type AssignmentsMessageType = (typeof AssignmentsMessageType)[keyof typeof AssignmentsMessageType];
+
+export declare const HealthCheckResponseServingStatus: {
+  readonly UNKNOWN: 0;
+  readonly SERVING: 1;
+  readonly NOT_SERVING: 2;
+};
+export type HealthCheckResponseServingStatus = (typeof HealthCheckResponseServingStatus)[keyof typeof HealthCheckResponseServingStatus];
 
 export interface GetRootCACertificateRequest {
 }
@@ -1521,6 +1521,21 @@ export declare const RuntimeTarget: MessageType<RuntimeTarget>;
 export declare function createRuntimeTarget(init?: Partial<RuntimeTarget>): RuntimeTarget;
 export declare function readRuntimeTarget(reader: Reader, end: number): RuntimeTarget;
 export declare function writeRuntimeTarget(message: RuntimeTarget, writer: Writer): Writer;
+
+export interface RecordAuditRequest {
+  readonly records: readonly StoreRecord[];
+}
+export declare const RecordAuditRequest: MessageType<RecordAuditRequest>;
+export declare function createRecordAuditRequest(init?: Partial<RecordAuditRequest>): RecordAuditRequest;
+export declare function readRecordAuditRequest(reader: Reader, end: number): RecordAuditRequest;
+export declare function writeRecordAuditRequest(message: RecordAuditRequest, writer: Writer): Writer;
+
+export interface RecordAuditResponse {
+}
+export declare const RecordAuditResponse: MessageType<RecordAuditResponse>;
+export declare function createRecordAuditResponse(init?: Partial<RecordAuditResponse>): RecordAuditResponse;
+export declare function readRecordAuditResponse(reader: Reader, end: number): RecordAuditResponse;
+export declare function writeRecordAuditResponse(message: RecordAuditResponse, writer: Writer): Writer;
 
 /** Gets a node by its full id, like all requests for one object. */
 export interface GetNodeRequest {
@@ -3072,6 +3087,151 @@ export declare function createTaskMove(init?: Partial<TaskMove>): TaskMove;
 export declare function readTaskMove(reader: Reader, end: number): TaskMove;
 export declare function writeTaskMove(message: TaskMove, writer: Writer): Writer;
 
+/** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
+export interface InternalRaftRequest {
+  /** Identifies this entry among those of the same proposer. */
+  readonly id: number;
+  /** Swarm's format: a single transaction without a version. Shoal reads it, but never writes it. */
+  readonly action: readonly StoreAction[];
+  /** The version of the newest transaction when these were validated. If a manager's newest version differs when it applies the entry, it skips the whole entry, as do all other managers. */
+  readonly baseVersion: number;
+  /** In the order in which they were made, with increasing versions. */
+  readonly transactions: readonly StoreTransaction[];
+}
+export declare const InternalRaftRequest: MessageType<InternalRaftRequest>;
+export declare function createInternalRaftRequest(init?: Partial<InternalRaftRequest>): InternalRaftRequest;
+export declare function readInternalRaftRequest(reader: Reader, end: number): InternalRaftRequest;
+export declare function writeInternalRaftRequest(message: InternalRaftRequest, writer: Writer): Writer;
+
+/** The changes of one transaction, which are applied completely or not at all. */
+export interface StoreTransaction {
+  /** The version of the transaction, which becomes the `meta.version` of every object that it creates or updates. */
+  readonly version: number;
+  readonly actions: readonly StoreAction[];
+  /** Who made it; see proto/model/events/actor.ts. Empty from older leaders. */
+  readonly actor: string;
+  /** The leader's time, in milliseconds since 1970. Zero from older leaders. */
+  readonly timeMs: number;
+  /** Events that do not follow from the actions. A transaction may consist of them alone. */
+  readonly records: readonly StoreRecord[];
+}
+export declare const StoreTransaction: MessageType<StoreTransaction>;
+export declare function createStoreTransaction(init?: Partial<StoreTransaction>): StoreTransaction;
+export declare function readStoreTransaction(reader: Reader, end: number): StoreTransaction;
+export declare function writeStoreTransaction(message: StoreTransaction, writer: Writer): Writer;
+
+/** Something that happened without changing an object, such as an exec or a refused request. */
+export interface StoreRecord {
+  readonly type: string;
+  readonly action: string;
+  readonly id: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  /** The stack that the object belongs to, if any. */
+  readonly stack: string;
+}
+export declare const StoreRecord: MessageType<StoreRecord>;
+export declare function createStoreRecord(init?: Partial<StoreRecord>): StoreRecord;
+export declare function readStoreRecord(reader: Reader, end: number): StoreRecord;
+export declare function writeStoreRecord(message: StoreRecord, writer: Writer): Writer;
+
+/** An event of the cluster. Every manager derives the same ones from the log. */
+export interface StoreEvent {
+  /** These five are as in StoreRecord. */
+  readonly type: string;
+  readonly action: string;
+  readonly id: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  readonly stack: string;
+  /** The transaction, and the place among its actions and records. */
+  readonly version: number;
+  readonly index: number;
+  readonly actor: string;
+  readonly timeMs: number;
+  /** The transaction had no time, so managers may disagree about `time_ms`. */
+  readonly isTimeEstimated: boolean;
+  /** It comes from a StoreRecord, and only the audit log shows it. */
+  readonly isRecord: boolean;
+}
+export declare const StoreEvent: MessageType<StoreEvent>;
+export declare function createStoreEvent(init?: Partial<StoreEvent>): StoreEvent;
+export declare function readStoreEvent(reader: Reader, end: number): StoreEvent;
+export declare function writeStoreEvent(message: StoreEvent, writer: Writer): Writer;
+
+/** The newest event that one lane of the backlog no longer has. */
+export interface StoreEventFloor {
+  readonly lane: string;
+  readonly version: number;
+  readonly index: number;
+}
+export declare const StoreEventFloor: MessageType<StoreEventFloor>;
+export declare function createStoreEventFloor(init?: Partial<StoreEventFloor>): StoreEventFloor;
+export declare function readStoreEventFloor(reader: Reader, end: number): StoreEventFloor;
+export declare function writeStoreEventFloor(message: StoreEventFloor, writer: Writer): Writer;
+
+/** One object that was created, replaced or removed. */
+export interface StoreAction {
+  readonly action: StoreActionKind;
+  readonly node: Node | undefined;
+  readonly service: Service | undefined;
+  readonly task: Task | undefined;
+  readonly network: Network | undefined;
+  readonly cluster: Cluster | undefined;
+  readonly secret: Secret | undefined;
+  readonly resource: Resource | undefined;
+  readonly extension: Extension | undefined;
+  readonly config: Config | undefined;
+  readonly volume: Volume | undefined;
+}
+export declare const StoreAction: MessageType<StoreAction>;
+export declare function createStoreAction(init?: Partial<StoreAction>): StoreAction;
+export declare function readStoreAction(reader: Reader, end: number): StoreAction;
+export declare function writeStoreAction(message: StoreAction, writer: Writer): Writer;
+
+/** All objects of a store. It is written as a stream of messages with a few objects each. Because their lists are joined, they can be read as one message. */
+export interface StoreSnapshot {
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+  readonly networks: readonly Network[];
+  readonly tasks: readonly Task[];
+  readonly clusters: readonly Cluster[];
+  readonly secrets: readonly Secret[];
+  readonly resources: readonly Resource[];
+  readonly extensions: readonly Extension[];
+  readonly configs: readonly Config[];
+  readonly volumes: readonly Volume[];
+  /** The version of the newest transaction in the snapshot. */
+  readonly version: number;
+  /** The backlog of events. Older versions write neither field. */
+  readonly events: readonly StoreEvent[];
+  readonly eventFloors: readonly StoreEventFloor[];
+}
+export declare const StoreSnapshot: MessageType<StoreSnapshot>;
+export declare function createStoreSnapshot(init?: Partial<StoreSnapshot>): StoreSnapshot;
+export declare function readStoreSnapshot(reader: Reader, end: number): StoreSnapshot;
+export declare function writeStoreSnapshot(message: StoreSnapshot, writer: Writer): Writer;
+
+/** The managers at the time of the snapshot. */
+export interface ClusterSnapshot {
+  readonly members: readonly RaftMember[];
+  /** Raft ids of former members, which are never reused. */
+  readonly removed: readonly number[];
+}
+export declare const ClusterSnapshot: MessageType<ClusterSnapshot>;
+export declare function createClusterSnapshot(init?: Partial<ClusterSnapshot>): ClusterSnapshot;
+export declare function readClusterSnapshot(reader: Reader, end: number): ClusterSnapshot;
+export declare function writeClusterSnapshot(message: ClusterSnapshot, writer: Writer): Writer;
+
+/** A whole snapshot, as Swarm stores and sends it. */
+export interface Snapshot {
+  readonly version: SnapshotVersion;
+  readonly membership: ClusterSnapshot | undefined;
+  readonly store: StoreSnapshot | undefined;
+}
+export declare const Snapshot: MessageType<Snapshot>;
+export declare function createSnapshot(init?: Partial<Snapshot>): Snapshot;
+export declare function readSnapshot(reader: Reader, end: number): Snapshot;
+export declare function writeSnapshot(message: Snapshot, writer: Writer): Writer;
+
 export interface UserSpec {
   readonly name: string;
   /** `viewer`, `operator` or `admin`. */
@@ -3595,149 +3755,6 @@ export declare function createDetachNetworkResponse(init?: Partial<DetachNetwork
 export declare function readDetachNetworkResponse(reader: Reader, end: number): DetachNetworkResponse;
 export declare function writeDetachNetworkResponse(message: DetachNetworkResponse, writer: Writer): Writer;
 
-/** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
-export interface InternalRaftRequest {
-  /** Identifies this entry among those of the same proposer. */
-  readonly id: number;
-  /** Swarm's format: a single transaction without a version. Shoal reads it, but never writes it. */
-  readonly action: readonly StoreAction[];
-  /** The version of the newest transaction when these were validated. If a manager's newest version differs when it applies the entry, it skips the whole entry, as do all other managers. */
-  readonly baseVersion: number;
-  /** In the order in which they were made, with increasing versions. */
-  readonly transactions: readonly StoreTransaction[];
-}
-export declare const InternalRaftRequest: MessageType<InternalRaftRequest>;
-export declare function createInternalRaftRequest(init?: Partial<InternalRaftRequest>): InternalRaftRequest;
-export declare function readInternalRaftRequest(reader: Reader, end: number): InternalRaftRequest;
-export declare function writeInternalRaftRequest(message: InternalRaftRequest, writer: Writer): Writer;
-
-/** The changes of one transaction, which are applied completely or not at all. */
-export interface StoreTransaction {
-  /** The version of the transaction, which becomes the `meta.version` of every object that it creates or updates. */
-  readonly version: number;
-  readonly actions: readonly StoreAction[];
-  /** Who made it; see proto/model/events/actor.ts. Empty from older leaders. */
-  readonly actor: string;
-  /** The leader's time, in milliseconds since 1970. Zero from older leaders. */
-  readonly timeMs: number;
-  /** Events that do not follow from the actions. A transaction may consist of them alone. */
-  readonly records: readonly StoreRecord[];
-}
-export declare const StoreTransaction: MessageType<StoreTransaction>;
-export declare function createStoreTransaction(init?: Partial<StoreTransaction>): StoreTransaction;
-export declare function readStoreTransaction(reader: Reader, end: number): StoreTransaction;
-export declare function writeStoreTransaction(message: StoreTransaction, writer: Writer): Writer;
-
-/** Something that happened without changing an object, such as an exec or a refused request. */
-export interface StoreRecord {
-  readonly type: string;
-  readonly action: string;
-  readonly id: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  /** The stack that the object belongs to, if any. */
-  readonly stack: string;
-}
-export declare const StoreRecord: MessageType<StoreRecord>;
-export declare function createStoreRecord(init?: Partial<StoreRecord>): StoreRecord;
-export declare function readStoreRecord(reader: Reader, end: number): StoreRecord;
-export declare function writeStoreRecord(message: StoreRecord, writer: Writer): Writer;
-
-/** An event of the cluster. Every manager derives the same ones from the log. */
-export interface StoreEvent {
-  /** These five are as in StoreRecord. */
-  readonly type: string;
-  readonly action: string;
-  readonly id: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly stack: string;
-  /** The transaction, and the place among its actions and records. */
-  readonly version: number;
-  readonly index: number;
-  readonly actor: string;
-  readonly timeMs: number;
-  /** The transaction had no time, so managers may disagree about `time_ms`. */
-  readonly isTimeEstimated: boolean;
-}
-export declare const StoreEvent: MessageType<StoreEvent>;
-export declare function createStoreEvent(init?: Partial<StoreEvent>): StoreEvent;
-export declare function readStoreEvent(reader: Reader, end: number): StoreEvent;
-export declare function writeStoreEvent(message: StoreEvent, writer: Writer): Writer;
-
-/** The newest event that one lane of the backlog no longer has. */
-export interface StoreEventFloor {
-  readonly lane: string;
-  readonly version: number;
-  readonly index: number;
-}
-export declare const StoreEventFloor: MessageType<StoreEventFloor>;
-export declare function createStoreEventFloor(init?: Partial<StoreEventFloor>): StoreEventFloor;
-export declare function readStoreEventFloor(reader: Reader, end: number): StoreEventFloor;
-export declare function writeStoreEventFloor(message: StoreEventFloor, writer: Writer): Writer;
-
-/** One object that was created, replaced or removed. */
-export interface StoreAction {
-  readonly action: StoreActionKind;
-  readonly node: Node | undefined;
-  readonly service: Service | undefined;
-  readonly task: Task | undefined;
-  readonly network: Network | undefined;
-  readonly cluster: Cluster | undefined;
-  readonly secret: Secret | undefined;
-  readonly resource: Resource | undefined;
-  readonly extension: Extension | undefined;
-  readonly config: Config | undefined;
-  readonly volume: Volume | undefined;
-}
-export declare const StoreAction: MessageType<StoreAction>;
-export declare function createStoreAction(init?: Partial<StoreAction>): StoreAction;
-export declare function readStoreAction(reader: Reader, end: number): StoreAction;
-export declare function writeStoreAction(message: StoreAction, writer: Writer): Writer;
-
-/** All objects of a store. It is written as a stream of messages with a few objects each. Because their lists are joined, they can be read as one message. */
-export interface StoreSnapshot {
-  readonly nodes: readonly Node[];
-  readonly services: readonly Service[];
-  readonly networks: readonly Network[];
-  readonly tasks: readonly Task[];
-  readonly clusters: readonly Cluster[];
-  readonly secrets: readonly Secret[];
-  readonly resources: readonly Resource[];
-  readonly extensions: readonly Extension[];
-  readonly configs: readonly Config[];
-  readonly volumes: readonly Volume[];
-  /** The version of the newest transaction in the snapshot. */
-  readonly version: number;
-  /** The backlog of events. Older versions write neither field. */
-  readonly events: readonly StoreEvent[];
-  readonly eventFloors: readonly StoreEventFloor[];
-}
-export declare const StoreSnapshot: MessageType<StoreSnapshot>;
-export declare function createStoreSnapshot(init?: Partial<StoreSnapshot>): StoreSnapshot;
-export declare function readStoreSnapshot(reader: Reader, end: number): StoreSnapshot;
-export declare function writeStoreSnapshot(message: StoreSnapshot, writer: Writer): Writer;
-
-/** The managers at the time of the snapshot. */
-export interface ClusterSnapshot {
-  readonly members: readonly RaftMember[];
-  /** Raft ids of former members, which are never reused. */
-  readonly removed: readonly number[];
-}
-export declare const ClusterSnapshot: MessageType<ClusterSnapshot>;
-export declare function createClusterSnapshot(init?: Partial<ClusterSnapshot>): ClusterSnapshot;
-export declare function readClusterSnapshot(reader: Reader, end: number): ClusterSnapshot;
-export declare function writeClusterSnapshot(message: ClusterSnapshot, writer: Writer): Writer;
-
-/** A whole snapshot, as Swarm stores and sends it. */
-export interface Snapshot {
-  readonly version: SnapshotVersion;
-  readonly membership: ClusterSnapshot | undefined;
-  readonly store: StoreSnapshot | undefined;
-}
-export declare const Snapshot: MessageType<Snapshot>;
-export declare function createSnapshot(init?: Partial<Snapshot>): Snapshot;
-export declare function readSnapshot(reader: Reader, end: number): Snapshot;
-export declare function writeSnapshot(message: Snapshot, writer: Writer): Writer;
-
 export interface WatchRequest {
   readonly entries: readonly WatchRequestWatchEntry[];
   readonly resumeFrom: Version | undefined;
@@ -3845,6 +3862,7 @@ export declare const ControlService: {
     readonly updateVolume: Method<UpdateVolumeRequest, UpdateVolumeResponse, false, false>;
     readonly listVolumes: Method<ListVolumesRequest, ListVolumesResponse, false, false>;
     readonly removeVolume: Method<RemoveVolumeRequest, RemoveVolumeResponse, false, false>;
+    readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;
   };
 };
 

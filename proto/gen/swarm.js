@@ -240,17 +240,6 @@ export const RebalanceStatusState = globalThis.Object.freeze({
   CANCELLED: 3,
 });
 
-export const AssignmentsMessageType = globalThis.Object.freeze({
-  COMPLETE: 0,
-  INCREMENTAL: 1,
-});
-
-export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
-  UNKNOWN: 0,
-  SERVING: 1,
-  NOT_SERVING: 2,
-});
-
 export const StoreActionKind = globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
@@ -260,6 +249,17 @@ export const StoreActionKind = globalThis.Object.freeze({
 
 export const SnapshotVersion = globalThis.Object.freeze({
   V0: 0,
+});
+
+export const AssignmentsMessageType = globalThis.Object.freeze({
+  COMPLETE: 0,
+  INCREMENTAL: 1,
+});
+
+export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
+  UNKNOWN: 0,
+  SERVING: 1,
+  NOT_SERVING: 2,
 });
 
 export function createGetRootCACertificateRequest(init) {
@@ -3910,6 +3910,49 @@ export function readRuntimeTarget(r, end) {
   return m;
 }
 export const RuntimeTarget = messageType('docker.swarmkit.v1.RuntimeTarget', createRuntimeTarget, writeRuntimeTarget, readRuntimeTarget);
+
+export function createRecordAuditRequest(init) {
+  return { records: [], ...init };
+}
+export function writeRecordAuditRequest(m, w) {
+  for (const v of m.records) writeStoreRecord(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readRecordAuditRequest(r, end) {
+  const m = createRecordAuditRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.records.push(readStoreRecord(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RecordAuditRequest = messageType('docker.swarmkit.v1.RecordAuditRequest', createRecordAuditRequest, writeRecordAuditRequest, readRecordAuditRequest);
+
+export function createRecordAuditResponse(init) {
+  return { ...init };
+}
+export function writeRecordAuditResponse(m, w) {
+  return w;
+}
+export function readRecordAuditResponse(r, end) {
+  const m = createRecordAuditResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RecordAuditResponse = messageType('docker.swarmkit.v1.RecordAuditResponse', createRecordAuditResponse, writeRecordAuditResponse, readRecordAuditResponse);
 
 export function createGetNodeRequest(init) {
   return { nodeId: '', ...init };
@@ -8641,6 +8684,495 @@ export function readTaskMove(r, end) {
 }
 export const TaskMove = messageType('docker.swarmkit.v1.TaskMove', createTaskMove, writeTaskMove, readTaskMove);
 
+export function createInternalRaftRequest(init) {
+  return { id: 0, action: [], baseVersion: 0, transactions: [], ...init };
+}
+export function writeInternalRaftRequest(m, w) {
+  if (m.id !== 0) writeUint64(w.uint32(8), m.id);
+  for (const v of m.action) writeStoreAction(v, w.uint32(18).fork()).ldelim();
+  if (m.baseVersion !== 0) writeUint64(w.uint32(8000), m.baseVersion);
+  for (const v of m.transactions) writeStoreTransaction(v, w.uint32(8010).fork()).ldelim();
+  return w;
+}
+export function readInternalRaftRequest(r, end) {
+  const m = createInternalRaftRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.action.push(readStoreAction(r, readEnd(r)));
+        break;
+      }
+      case 1000: {
+        m.baseVersion = readUint64(r);
+        break;
+      }
+      case 1001: {
+        m.transactions.push(readStoreTransaction(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const InternalRaftRequest = messageType('docker.swarmkit.v1.InternalRaftRequest', createInternalRaftRequest, writeInternalRaftRequest, readInternalRaftRequest);
+
+export function createStoreTransaction(init) {
+  return { version: 0, actions: [], actor: '', timeMs: 0, records: [], ...init };
+}
+export function writeStoreTransaction(m, w) {
+  if (m.version !== 0) writeUint64(w.uint32(8), m.version);
+  for (const v of m.actions) writeStoreAction(v, w.uint32(18).fork()).ldelim();
+  if (m.actor !== '') w.uint32(26).string(m.actor);
+  if (m.timeMs !== 0) writeUint64(w.uint32(32), m.timeMs);
+  for (const v of m.records) writeStoreRecord(v, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readStoreTransaction(r, end) {
+  const m = createStoreTransaction();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.actions.push(readStoreAction(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.actor = r.string();
+        break;
+      }
+      case 4: {
+        m.timeMs = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.records.push(readStoreRecord(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreTransaction = messageType('docker.swarmkit.v1.StoreTransaction', createStoreTransaction, writeStoreTransaction, readStoreTransaction);
+
+export function createStoreRecord(init) {
+  return { type: '', action: '', id: '', attributes: {}, stack: '', ...init };
+}
+export function writeStoreRecord(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.action !== '') w.uint32(18).string(m.action);
+  if (m.id !== '') w.uint32(26).string(m.id);
+  for (const k of globalThis.Object.keys(m.attributes)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.attributes[k]);
+    w.ldelim();
+  }
+  if (m.stack !== '') w.uint32(42).string(m.stack);
+  return w;
+}
+export function readStoreRecord(r, end) {
+  const m = createStoreRecord();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.action = r.string();
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.attributes, key, value);
+        break;
+      }
+      case 5: {
+        m.stack = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreRecord = messageType('docker.swarmkit.v1.StoreRecord', createStoreRecord, writeStoreRecord, readStoreRecord);
+
+export function createStoreEvent(init) {
+  return { type: '', action: '', id: '', attributes: {}, stack: '', version: 0, index: 0, actor: '', timeMs: 0, isTimeEstimated: false, isRecord: false, ...init };
+}
+export function writeStoreEvent(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.action !== '') w.uint32(18).string(m.action);
+  if (m.id !== '') w.uint32(26).string(m.id);
+  for (const k of globalThis.Object.keys(m.attributes)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.attributes[k]);
+    w.ldelim();
+  }
+  if (m.stack !== '') w.uint32(42).string(m.stack);
+  if (m.version !== 0) writeUint64(w.uint32(48), m.version);
+  if (m.index !== 0) w.uint32(56).uint32(m.index);
+  if (m.actor !== '') w.uint32(66).string(m.actor);
+  if (m.timeMs !== 0) writeUint64(w.uint32(72), m.timeMs);
+  if (m.isTimeEstimated !== false) w.uint32(80).bool(m.isTimeEstimated);
+  if (m.isRecord !== false) w.uint32(88).bool(m.isRecord);
+  return w;
+}
+export function readStoreEvent(r, end) {
+  const m = createStoreEvent();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.action = r.string();
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.attributes, key, value);
+        break;
+      }
+      case 5: {
+        m.stack = r.string();
+        break;
+      }
+      case 6: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.index = r.uint32();
+        break;
+      }
+      case 8: {
+        m.actor = r.string();
+        break;
+      }
+      case 9: {
+        m.timeMs = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.isTimeEstimated = r.bool();
+        break;
+      }
+      case 11: {
+        m.isRecord = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreEvent = messageType('docker.swarmkit.v1.StoreEvent', createStoreEvent, writeStoreEvent, readStoreEvent);
+
+export function createStoreEventFloor(init) {
+  return { lane: '', version: 0, index: 0, ...init };
+}
+export function writeStoreEventFloor(m, w) {
+  if (m.lane !== '') w.uint32(10).string(m.lane);
+  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
+  if (m.index !== 0) w.uint32(24).uint32(m.index);
+  return w;
+}
+export function readStoreEventFloor(r, end) {
+  const m = createStoreEventFloor();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.lane = r.string();
+        break;
+      }
+      case 2: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.index = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreEventFloor = messageType('docker.swarmkit.v1.StoreEventFloor', createStoreEventFloor, writeStoreEventFloor, readStoreEventFloor);
+
+export function createStoreAction(init) {
+  return { action: 0, node: undefined, service: undefined, task: undefined, network: undefined, cluster: undefined, secret: undefined, resource: undefined, extension: undefined, config: undefined, volume: undefined, ...init };
+}
+export function writeStoreAction(m, w) {
+  if (m.action !== 0) w.uint32(8).int32(m.action);
+  if (m.node !== undefined) writeNode(m.node, w.uint32(18).fork()).ldelim();
+  if (m.service !== undefined) writeService(m.service, w.uint32(26).fork()).ldelim();
+  if (m.task !== undefined) writeTask(m.task, w.uint32(34).fork()).ldelim();
+  if (m.network !== undefined) writeNetwork(m.network, w.uint32(42).fork()).ldelim();
+  if (m.cluster !== undefined) writeCluster(m.cluster, w.uint32(50).fork()).ldelim();
+  if (m.secret !== undefined) writeSecret(m.secret, w.uint32(58).fork()).ldelim();
+  if (m.resource !== undefined) writeResource(m.resource, w.uint32(66).fork()).ldelim();
+  if (m.extension !== undefined) writeExtension(m.extension, w.uint32(74).fork()).ldelim();
+  if (m.config !== undefined) writeConfig(m.config, w.uint32(82).fork()).ldelim();
+  if (m.volume !== undefined) writeVolume(m.volume, w.uint32(90).fork()).ldelim();
+  return w;
+}
+export function readStoreAction(r, end) {
+  const m = createStoreAction();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.action = r.int32();
+        break;
+      }
+      case 2: {
+        m.node = readNode(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.service = readService(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.task = readTask(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.network = readNetwork(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.cluster = readCluster(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.secret = readSecret(r, readEnd(r));
+        break;
+      }
+      case 8: {
+        m.resource = readResource(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.extension = readExtension(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.config = readConfig(r, readEnd(r));
+        break;
+      }
+      case 11: {
+        m.volume = readVolume(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreAction = messageType('docker.swarmkit.v1.StoreAction', createStoreAction, writeStoreAction, readStoreAction);
+
+export function createStoreSnapshot(init) {
+  return { nodes: [], services: [], networks: [], tasks: [], clusters: [], secrets: [], resources: [], extensions: [], configs: [], volumes: [], version: 0, events: [], eventFloors: [], ...init };
+}
+export function writeStoreSnapshot(m, w) {
+  for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
+  for (const v of m.services) writeService(v, w.uint32(18).fork()).ldelim();
+  for (const v of m.networks) writeNetwork(v, w.uint32(26).fork()).ldelim();
+  for (const v of m.tasks) writeTask(v, w.uint32(34).fork()).ldelim();
+  for (const v of m.clusters) writeCluster(v, w.uint32(42).fork()).ldelim();
+  for (const v of m.secrets) writeSecret(v, w.uint32(50).fork()).ldelim();
+  for (const v of m.resources) writeResource(v, w.uint32(58).fork()).ldelim();
+  for (const v of m.extensions) writeExtension(v, w.uint32(66).fork()).ldelim();
+  for (const v of m.configs) writeConfig(v, w.uint32(74).fork()).ldelim();
+  for (const v of m.volumes) writeVolume(v, w.uint32(82).fork()).ldelim();
+  if (m.version !== 0) writeUint64(w.uint32(8000), m.version);
+  for (const v of m.events) writeStoreEvent(v, w.uint32(8082).fork()).ldelim();
+  for (const v of m.eventFloors) writeStoreEventFloor(v, w.uint32(8090).fork()).ldelim();
+  return w;
+}
+export function readStoreSnapshot(r, end) {
+  const m = createStoreSnapshot();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodes.push(readNode(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.services.push(readService(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.networks.push(readNetwork(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.tasks.push(readTask(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.clusters.push(readCluster(r, readEnd(r)));
+        break;
+      }
+      case 6: {
+        m.secrets.push(readSecret(r, readEnd(r)));
+        break;
+      }
+      case 7: {
+        m.resources.push(readResource(r, readEnd(r)));
+        break;
+      }
+      case 8: {
+        m.extensions.push(readExtension(r, readEnd(r)));
+        break;
+      }
+      case 9: {
+        m.configs.push(readConfig(r, readEnd(r)));
+        break;
+      }
+      case 10: {
+        m.volumes.push(readVolume(r, readEnd(r)));
+        break;
+      }
+      case 1000: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 1010: {
+        m.events.push(readStoreEvent(r, readEnd(r)));
+        break;
+      }
+      case 1011: {
+        m.eventFloors.push(readStoreEventFloor(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StoreSnapshot = messageType('docker.swarmkit.v1.StoreSnapshot', createStoreSnapshot, writeStoreSnapshot, readStoreSnapshot);
+
+export function createClusterSnapshot(init) {
+  return { members: [], removed: [], ...init };
+}
+export function writeClusterSnapshot(m, w) {
+  for (const v of m.members) writeRaftMember(v, w.uint32(10).fork()).ldelim();
+  if (m.removed.length > 0) {
+    w.uint32(18).fork();
+    for (const v of m.removed) writeUint64(w, v);
+    w.ldelim();
+  }
+  return w;
+}
+export function readClusterSnapshot(r, end) {
+  const m = createClusterSnapshot();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.members.push(readRaftMember(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.removed.push(readUint64(r));
+        } else m.removed.push(readUint64(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ClusterSnapshot = messageType('docker.swarmkit.v1.ClusterSnapshot', createClusterSnapshot, writeClusterSnapshot, readClusterSnapshot);
+
+export function createSnapshot(init) {
+  return { version: 0, membership: undefined, store: undefined, ...init };
+}
+export function writeSnapshot(m, w) {
+  if (m.version !== 0) w.uint32(8).int32(m.version);
+  if (m.membership !== undefined) writeClusterSnapshot(m.membership, w.uint32(18).fork()).ldelim();
+  if (m.store !== undefined) writeStoreSnapshot(m.store, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readSnapshot(r, end) {
+  const m = createSnapshot();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.version = r.int32();
+        break;
+      }
+      case 2: {
+        m.membership = readClusterSnapshot(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.store = readStoreSnapshot(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Snapshot = messageType('docker.swarmkit.v1.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
+
 export function createUserSpec(init) {
   return { name: '', role: '', stacks: [], shared: [], ...init };
 }
@@ -10194,490 +10726,6 @@ export function readDetachNetworkResponse(r, end) {
 }
 export const DetachNetworkResponse = messageType('docker.swarmkit.v1.DetachNetworkResponse', createDetachNetworkResponse, writeDetachNetworkResponse, readDetachNetworkResponse);
 
-export function createInternalRaftRequest(init) {
-  return { id: 0, action: [], baseVersion: 0, transactions: [], ...init };
-}
-export function writeInternalRaftRequest(m, w) {
-  if (m.id !== 0) writeUint64(w.uint32(8), m.id);
-  for (const v of m.action) writeStoreAction(v, w.uint32(18).fork()).ldelim();
-  if (m.baseVersion !== 0) writeUint64(w.uint32(8000), m.baseVersion);
-  for (const v of m.transactions) writeStoreTransaction(v, w.uint32(8010).fork()).ldelim();
-  return w;
-}
-export function readInternalRaftRequest(r, end) {
-  const m = createInternalRaftRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.id = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.action.push(readStoreAction(r, readEnd(r)));
-        break;
-      }
-      case 1000: {
-        m.baseVersion = readUint64(r);
-        break;
-      }
-      case 1001: {
-        m.transactions.push(readStoreTransaction(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const InternalRaftRequest = messageType('docker.swarmkit.v1.InternalRaftRequest', createInternalRaftRequest, writeInternalRaftRequest, readInternalRaftRequest);
-
-export function createStoreTransaction(init) {
-  return { version: 0, actions: [], actor: '', timeMs: 0, records: [], ...init };
-}
-export function writeStoreTransaction(m, w) {
-  if (m.version !== 0) writeUint64(w.uint32(8), m.version);
-  for (const v of m.actions) writeStoreAction(v, w.uint32(18).fork()).ldelim();
-  if (m.actor !== '') w.uint32(26).string(m.actor);
-  if (m.timeMs !== 0) writeUint64(w.uint32(32), m.timeMs);
-  for (const v of m.records) writeStoreRecord(v, w.uint32(42).fork()).ldelim();
-  return w;
-}
-export function readStoreTransaction(r, end) {
-  const m = createStoreTransaction();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.actions.push(readStoreAction(r, readEnd(r)));
-        break;
-      }
-      case 3: {
-        m.actor = r.string();
-        break;
-      }
-      case 4: {
-        m.timeMs = readUint64(r);
-        break;
-      }
-      case 5: {
-        m.records.push(readStoreRecord(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StoreTransaction = messageType('docker.swarmkit.v1.StoreTransaction', createStoreTransaction, writeStoreTransaction, readStoreTransaction);
-
-export function createStoreRecord(init) {
-  return { type: '', action: '', id: '', attributes: {}, stack: '', ...init };
-}
-export function writeStoreRecord(m, w) {
-  if (m.type !== '') w.uint32(10).string(m.type);
-  if (m.action !== '') w.uint32(18).string(m.action);
-  if (m.id !== '') w.uint32(26).string(m.id);
-  for (const k of globalThis.Object.keys(m.attributes)) {
-    w.uint32(34).fork().uint32(10).string(k);
-    w.uint32(18).string(m.attributes[k]);
-    w.ldelim();
-  }
-  if (m.stack !== '') w.uint32(42).string(m.stack);
-  return w;
-}
-export function readStoreRecord(r, end) {
-  const m = createStoreRecord();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.type = r.string();
-        break;
-      }
-      case 2: {
-        m.action = r.string();
-        break;
-      }
-      case 3: {
-        m.id = r.string();
-        break;
-      }
-      case 4: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        setEntry(m.attributes, key, value);
-        break;
-      }
-      case 5: {
-        m.stack = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StoreRecord = messageType('docker.swarmkit.v1.StoreRecord', createStoreRecord, writeStoreRecord, readStoreRecord);
-
-export function createStoreEvent(init) {
-  return { type: '', action: '', id: '', attributes: {}, stack: '', version: 0, index: 0, actor: '', timeMs: 0, isTimeEstimated: false, ...init };
-}
-export function writeStoreEvent(m, w) {
-  if (m.type !== '') w.uint32(10).string(m.type);
-  if (m.action !== '') w.uint32(18).string(m.action);
-  if (m.id !== '') w.uint32(26).string(m.id);
-  for (const k of globalThis.Object.keys(m.attributes)) {
-    w.uint32(34).fork().uint32(10).string(k);
-    w.uint32(18).string(m.attributes[k]);
-    w.ldelim();
-  }
-  if (m.stack !== '') w.uint32(42).string(m.stack);
-  if (m.version !== 0) writeUint64(w.uint32(48), m.version);
-  if (m.index !== 0) w.uint32(56).uint32(m.index);
-  if (m.actor !== '') w.uint32(66).string(m.actor);
-  if (m.timeMs !== 0) writeUint64(w.uint32(72), m.timeMs);
-  if (m.isTimeEstimated !== false) w.uint32(80).bool(m.isTimeEstimated);
-  return w;
-}
-export function readStoreEvent(r, end) {
-  const m = createStoreEvent();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.type = r.string();
-        break;
-      }
-      case 2: {
-        m.action = r.string();
-        break;
-      }
-      case 3: {
-        m.id = r.string();
-        break;
-      }
-      case 4: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        setEntry(m.attributes, key, value);
-        break;
-      }
-      case 5: {
-        m.stack = r.string();
-        break;
-      }
-      case 6: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 7: {
-        m.index = r.uint32();
-        break;
-      }
-      case 8: {
-        m.actor = r.string();
-        break;
-      }
-      case 9: {
-        m.timeMs = readUint64(r);
-        break;
-      }
-      case 10: {
-        m.isTimeEstimated = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StoreEvent = messageType('docker.swarmkit.v1.StoreEvent', createStoreEvent, writeStoreEvent, readStoreEvent);
-
-export function createStoreEventFloor(init) {
-  return { lane: '', version: 0, index: 0, ...init };
-}
-export function writeStoreEventFloor(m, w) {
-  if (m.lane !== '') w.uint32(10).string(m.lane);
-  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
-  if (m.index !== 0) w.uint32(24).uint32(m.index);
-  return w;
-}
-export function readStoreEventFloor(r, end) {
-  const m = createStoreEventFloor();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.lane = r.string();
-        break;
-      }
-      case 2: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 3: {
-        m.index = r.uint32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StoreEventFloor = messageType('docker.swarmkit.v1.StoreEventFloor', createStoreEventFloor, writeStoreEventFloor, readStoreEventFloor);
-
-export function createStoreAction(init) {
-  return { action: 0, node: undefined, service: undefined, task: undefined, network: undefined, cluster: undefined, secret: undefined, resource: undefined, extension: undefined, config: undefined, volume: undefined, ...init };
-}
-export function writeStoreAction(m, w) {
-  if (m.action !== 0) w.uint32(8).int32(m.action);
-  if (m.node !== undefined) writeNode(m.node, w.uint32(18).fork()).ldelim();
-  if (m.service !== undefined) writeService(m.service, w.uint32(26).fork()).ldelim();
-  if (m.task !== undefined) writeTask(m.task, w.uint32(34).fork()).ldelim();
-  if (m.network !== undefined) writeNetwork(m.network, w.uint32(42).fork()).ldelim();
-  if (m.cluster !== undefined) writeCluster(m.cluster, w.uint32(50).fork()).ldelim();
-  if (m.secret !== undefined) writeSecret(m.secret, w.uint32(58).fork()).ldelim();
-  if (m.resource !== undefined) writeResource(m.resource, w.uint32(66).fork()).ldelim();
-  if (m.extension !== undefined) writeExtension(m.extension, w.uint32(74).fork()).ldelim();
-  if (m.config !== undefined) writeConfig(m.config, w.uint32(82).fork()).ldelim();
-  if (m.volume !== undefined) writeVolume(m.volume, w.uint32(90).fork()).ldelim();
-  return w;
-}
-export function readStoreAction(r, end) {
-  const m = createStoreAction();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.action = r.int32();
-        break;
-      }
-      case 2: {
-        m.node = readNode(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.service = readService(r, readEnd(r));
-        break;
-      }
-      case 4: {
-        m.task = readTask(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.network = readNetwork(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.cluster = readCluster(r, readEnd(r));
-        break;
-      }
-      case 7: {
-        m.secret = readSecret(r, readEnd(r));
-        break;
-      }
-      case 8: {
-        m.resource = readResource(r, readEnd(r));
-        break;
-      }
-      case 9: {
-        m.extension = readExtension(r, readEnd(r));
-        break;
-      }
-      case 10: {
-        m.config = readConfig(r, readEnd(r));
-        break;
-      }
-      case 11: {
-        m.volume = readVolume(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StoreAction = messageType('docker.swarmkit.v1.StoreAction', createStoreAction, writeStoreAction, readStoreAction);
-
-export function createStoreSnapshot(init) {
-  return { nodes: [], services: [], networks: [], tasks: [], clusters: [], secrets: [], resources: [], extensions: [], configs: [], volumes: [], version: 0, events: [], eventFloors: [], ...init };
-}
-export function writeStoreSnapshot(m, w) {
-  for (const v of m.nodes) writeNode(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.services) writeService(v, w.uint32(18).fork()).ldelim();
-  for (const v of m.networks) writeNetwork(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.tasks) writeTask(v, w.uint32(34).fork()).ldelim();
-  for (const v of m.clusters) writeCluster(v, w.uint32(42).fork()).ldelim();
-  for (const v of m.secrets) writeSecret(v, w.uint32(50).fork()).ldelim();
-  for (const v of m.resources) writeResource(v, w.uint32(58).fork()).ldelim();
-  for (const v of m.extensions) writeExtension(v, w.uint32(66).fork()).ldelim();
-  for (const v of m.configs) writeConfig(v, w.uint32(74).fork()).ldelim();
-  for (const v of m.volumes) writeVolume(v, w.uint32(82).fork()).ldelim();
-  if (m.version !== 0) writeUint64(w.uint32(8000), m.version);
-  for (const v of m.events) writeStoreEvent(v, w.uint32(8082).fork()).ldelim();
-  for (const v of m.eventFloors) writeStoreEventFloor(v, w.uint32(8090).fork()).ldelim();
-  return w;
-}
-export function readStoreSnapshot(r, end) {
-  const m = createStoreSnapshot();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.nodes.push(readNode(r, readEnd(r)));
-        break;
-      }
-      case 2: {
-        m.services.push(readService(r, readEnd(r)));
-        break;
-      }
-      case 3: {
-        m.networks.push(readNetwork(r, readEnd(r)));
-        break;
-      }
-      case 4: {
-        m.tasks.push(readTask(r, readEnd(r)));
-        break;
-      }
-      case 5: {
-        m.clusters.push(readCluster(r, readEnd(r)));
-        break;
-      }
-      case 6: {
-        m.secrets.push(readSecret(r, readEnd(r)));
-        break;
-      }
-      case 7: {
-        m.resources.push(readResource(r, readEnd(r)));
-        break;
-      }
-      case 8: {
-        m.extensions.push(readExtension(r, readEnd(r)));
-        break;
-      }
-      case 9: {
-        m.configs.push(readConfig(r, readEnd(r)));
-        break;
-      }
-      case 10: {
-        m.volumes.push(readVolume(r, readEnd(r)));
-        break;
-      }
-      case 1000: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 1010: {
-        m.events.push(readStoreEvent(r, readEnd(r)));
-        break;
-      }
-      case 1011: {
-        m.eventFloors.push(readStoreEventFloor(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const StoreSnapshot = messageType('docker.swarmkit.v1.StoreSnapshot', createStoreSnapshot, writeStoreSnapshot, readStoreSnapshot);
-
-export function createClusterSnapshot(init) {
-  return { members: [], removed: [], ...init };
-}
-export function writeClusterSnapshot(m, w) {
-  for (const v of m.members) writeRaftMember(v, w.uint32(10).fork()).ldelim();
-  if (m.removed.length > 0) {
-    w.uint32(18).fork();
-    for (const v of m.removed) writeUint64(w, v);
-    w.ldelim();
-  }
-  return w;
-}
-export function readClusterSnapshot(r, end) {
-  const m = createClusterSnapshot();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.members.push(readRaftMember(r, readEnd(r)));
-        break;
-      }
-      case 2: {
-        if ((tag & 7) === 2) {
-          const packedEnd = readEnd(r);
-          while (r.pos < packedEnd) m.removed.push(readUint64(r));
-        } else m.removed.push(readUint64(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ClusterSnapshot = messageType('docker.swarmkit.v1.ClusterSnapshot', createClusterSnapshot, writeClusterSnapshot, readClusterSnapshot);
-
-export function createSnapshot(init) {
-  return { version: 0, membership: undefined, store: undefined, ...init };
-}
-export function writeSnapshot(m, w) {
-  if (m.version !== 0) w.uint32(8).int32(m.version);
-  if (m.membership !== undefined) writeClusterSnapshot(m.membership, w.uint32(18).fork()).ldelim();
-  if (m.store !== undefined) writeStoreSnapshot(m.store, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readSnapshot(r, end) {
-  const m = createSnapshot();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.version = r.int32();
-        break;
-      }
-      case 2: {
-        m.membership = readClusterSnapshot(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.store = readStoreSnapshot(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Snapshot = messageType('docker.swarmkit.v1.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
-
 export function createWatchRequest(init) {
   return { entries: [], resumeFrom: undefined, includeOldObject: false, ...init };
 }
@@ -11265,6 +11313,14 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/RemoveVolume',
       request: RemoveVolumeRequest,
       response: RemoveVolumeResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    recordAudit: {
+      path: '/docker.swarmkit.v1.Control/RecordAudit',
+      request: RecordAuditRequest,
+      response: RecordAuditResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -17,6 +17,7 @@ import type { StandaloneRecord } from '#agent/standalone/types';
 import type { VolumeArchives } from '#agent/volumes/volume-archives';
 import type { LocalVolumes } from '#agent/volumes/volumes';
 import type { CallOptions, Client } from '#lib/rpc/types';
+import type { EventLog } from '#manager/events/event-log';
 import type { Commit, Store } from '#manager/store/types';
 import type { AgentService, ImageLocation, VerificationsResponse } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
@@ -232,6 +233,8 @@ export interface BridgeAddresses {
 export interface Backend {
   readonly swarm: Swarm;
   readonly runtime: Runtime;
+  /** The cluster's events; undefined unless a manager runs on this node. */
+  events(): EventLog | undefined;
   machine(): EngineInfo;
   volumes(): Promise<readonly VolumeInfo[]>;
   readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes'>;

@@ -323,6 +323,7 @@ function makeBackend(
       attach: (request) => attachmentsOf(swarm).attach(request),
       detach: (id) => attachmentsOf(swarm).detach(id),
     },
+    events: () => swarm.node?.localManager?.manager.events,
     agentOf: (nodeId) => swarm.manager().agentOf(nodeId),
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
     resolveImage: async (name, signal) => swarm.node?.images.resolve(name, signal),

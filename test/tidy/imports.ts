@@ -68,6 +68,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'agent/local',
     'agent/standalone',
     'agent/volumes',
+    'manager/events',
     'manager/store',
     'services/build',
     'services/dashboard',

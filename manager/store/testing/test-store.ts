@@ -7,6 +7,7 @@ import { type Logger, nullLogger } from '#lib/log';
 import { type Deferred, deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { MemoryStore, type Proposer, type StoreOptions } from '../store.ts';
+import type { Journal } from '../types.ts';
 
 /** Commits each entry in its own microtask. */
 class ImmediateProposer implements Proposer {
@@ -24,9 +25,10 @@ export function createTestStore(
   clock: Clock = new FakeClock(),
   options: StoreOptions = {},
   log: Logger = nullLogger,
+  journal: Journal | undefined = undefined,
 ): MemoryStore {
   const proposer = new ImmediateProposer();
-  const store = new MemoryStore(options, { clock, proposer, log });
+  const store = new MemoryStore(options, { clock, proposer, log, journal });
   proposer.store = store;
   store.leadershipChanged(true);
   return store;

@@ -8,14 +8,13 @@ import {
   NodeRole,
   NodeSpec,
   NodeSpecMembership,
-  type NodeStatus,
-  NodeStatusState,
   NodeTLSInfo,
   Platform,
   PluginDescription,
   RaftMemberStatusReachability as Reachability,
   Resources,
 } from '#proto/gen/swarm';
+import { nodeStateText } from '#proto/model/events/state-texts';
 import { type Codec, encodeOrEmpty, fieldsOf, record } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { annotationFields, platform, resources } from './spec/common.ts';
@@ -85,17 +84,6 @@ function present<M>(type: { create(init?: Partial<M>): M }, codec: Codec<M>): Co
   return { ...optional(codec), encode: (message) => encodeOrEmpty(type, codec, message) };
 }
 
-const stateTexts: Readonly<Record<NodeStatusState, string>> = {
-  [NodeStatusState.UNKNOWN]: 'unknown',
-  [NodeStatusState.DOWN]: 'down',
-  [NodeStatusState.READY]: 'ready',
-  [NodeStatusState.DISCONNECTED]: 'disconnected',
-};
-
-export function nodeStateText(status: NodeStatus | undefined): string {
-  return stateTexts[status?.state ?? NodeStatusState.UNKNOWN] ?? 'unknown';
-}
-
 const reachabilityTexts: Readonly<Record<Reachability, string>> = {
   [Reachability.UNKNOWN]: 'unknown',
   [Reachability.UNREACHABLE]: 'unreachable',
@@ -134,3 +122,5 @@ export function nodeJson(node: Node) {
     ...(managerStatus === undefined ? {} : { ManagerStatus: managerStatusJson(managerStatus) }),
   };
 }
+
+export { nodeStateText };

@@ -7,9 +7,9 @@ import {
   type Service,
   ServiceSpec,
   type ListServiceStatusesResponseServiceStatus as ServiceStatus,
-  UpdateStatusUpdateState as UpdateState,
   type UpdateStatus,
 } from '#proto/gen/swarm';
+import { updateStateText } from '#proto/model/events/state-texts';
 import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { encodeOrEmpty } from './codec.ts';
@@ -17,20 +17,6 @@ import { ifSet, metaJson } from './meta.ts';
 import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling/scaling.ts';
 import { port } from './spec/common.ts';
 import { endpointSpec, serviceSpec } from './spec/service-spec.ts';
-
-const updateStateTexts: Readonly<Record<UpdateState, string>> = {
-  [UpdateState.UNKNOWN]: '',
-  [UpdateState.UPDATING]: 'updating',
-  [UpdateState.PAUSED]: 'paused',
-  [UpdateState.COMPLETED]: 'completed',
-  [UpdateState.ROLLBACK_STARTED]: 'rollback_started',
-  [UpdateState.ROLLBACK_PAUSED]: 'rollback_paused',
-  [UpdateState.ROLLBACK_COMPLETED]: 'rollback_completed',
-};
-
-export function updateStateText(status: UpdateStatus | undefined): string {
-  return updateStateTexts[status?.state ?? UpdateState.UNKNOWN] ?? '';
-}
 
 function updateStatusJson(status: UpdateStatus) {
   const { startedAt, completedAt } = status;
@@ -111,3 +97,5 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
   };
 }
+
+export { updateStateText };

@@ -1,28 +1,22 @@
 /**
- * Collects the events of this node: those of its containers and images and, while the node is a
- * manager, those of the cluster. Keeps the newest events for clients that ask with `since`.
+ * Collects the events of this node's containers, images, volumes and networks, and keeps the newest
+ * for clients that ask with `since`. The cluster's events are in `manager/events`.
  */
 import type { ContainerInfo, RuntimeEvent } from '#agent/containerd/types';
 import { BoundedQueue } from '#lib/bounded-queue';
-import type { Clock, Timer } from '#lib/clock';
-import { explain, isShoalError } from '#lib/errors';
+import type { Clock } from '#lib/clock';
+import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Wakeup } from '#lib/signal';
-import type { Commit } from '#manager/store/types';
 import type { Backend } from '../backend.ts';
-import {
-  eventContainersMax,
-  eventQueueItemsMax,
-  replayEventsMax,
-  roleCheckPeriodMs,
-} from '../limits.ts';
+import { eventContainersMax, eventQueueItemsMax, replayEventsMax } from '../limits.ts';
+import { AuditQueue, type AuditRecord } from './audit-queue.ts';
 import {
   type ContainerEvent,
   containerAttributes,
   containerEventDetails,
 } from './container-events.ts';
 import { type ApiEvent, type EventDetails, stamp } from './event.ts';
-import { eventDetailsOf } from './swarm-events.ts';
 
 export interface EventHubDeps {
   readonly backend: Backend;
@@ -38,7 +32,8 @@ interface Subscriber {
 
 export class EventHub {
   readonly #deps: EventHubDeps;
-  readonly #subscribers = new Set<Subscriber>();
+  readonly #listeners = new Set<(event: ApiEvent) => void>();
+  readonly #audit: AuditQueue;
   /** Details of containers that have not exited, kept for their later events. */
   readonly #containers = new Map<string, ContainerInfo>();
   #lastEmit: Promise<void> = Promise.resolve();
@@ -46,11 +41,10 @@ export class EventHub {
   #unwatchRuntime: (() => void) | undefined;
   #unwatchBridges: (() => void) | undefined;
   #unwatchRemovals: (() => void) | undefined;
-  #unwatchSwarm: (() => void) | undefined;
-  #timer: Timer | undefined;
 
   constructor(deps: EventHubDeps) {
     this.#deps = deps;
+    this.#audit = new AuditQueue({ ...deps, swarm: deps.backend.swarm });
   }
 
   start(): void {
@@ -70,31 +64,37 @@ export class EventHub {
         return { type: 'container', action: 'destroy', id: info.id, attributes, scope: 'local' };
       });
     });
-    this.#followRole();
   }
 
   stop(): void {
     this.#unwatchBridges?.();
     this.#unwatchRemovals?.();
-    this.#timer?.cancel();
+    this.#audit.stop();
     this.#unwatchRuntime?.();
-    this.#unwatchSwarm?.();
-    this.#unwatchSwarm = undefined;
   }
 
   /** Number of subscribed clients. */
   get listeners(): number {
-    return this.#subscribers.size;
+    return this.#listeners.size;
   }
 
   emit(details: EventDetails): void {
     const event = stamp(details, this.#deps.clock.now());
     this.#recent.push(event);
     if (this.#recent.length > replayEventsMax) this.#recent.shift();
-    for (const subscriber of this.#subscribers) {
-      if (!subscriber.queue.offer(event)) subscriber.overflowed = true;
-      subscriber.wakeup.signal();
-    }
+    for (const listener of this.#listeners) listener(event);
+  }
+
+  /** Adds something that is not a commit to the cluster's audit log, in the background. */
+  audit(record: AuditRecord): void {
+    this.#audit.add(record);
+  }
+
+  /** Calls `listener` with each new event until the signal aborts. */
+  listen(listener: (event: ApiEvent) => void, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    this.#listeners.add(listener);
+    signal.addEventListener('abort', () => this.#listeners.delete(listener), { once: true });
   }
 
   /** The kept events since `sinceMs`, oldest first. */
@@ -113,16 +113,19 @@ export class EventHub {
       wakeup: new Wakeup(),
       overflowed: false,
     };
-    this.#subscribers.add(subscriber);
-    const forget = (): void => {
-      this.#subscribers.delete(subscriber);
+    const listener = (event: ApiEvent): void => {
+      if (!subscriber.queue.offer(event)) subscriber.overflowed = true;
+      subscriber.wakeup.signal();
     };
-    signal.addEventListener('abort', forget, { once: true });
-    if (signal.aborted) forget();
-    return this.#drain(subscriber, signal);
+    this.listen(listener, signal);
+    return this.#drain(subscriber, signal, () => this.#listeners.delete(listener));
   }
 
-  async *#drain(subscriber: Subscriber, signal: AbortSignal): AsyncGenerator<ApiEvent> {
+  async *#drain(
+    subscriber: Subscriber,
+    signal: AbortSignal,
+    forget: () => void,
+  ): AsyncGenerator<ApiEvent> {
     try {
       while (!signal.aborted && !subscriber.overflowed) {
         const event = subscriber.queue.take();
@@ -135,37 +138,7 @@ export class EventHub {
         });
       }
     } finally {
-      this.#subscribers.delete(subscriber);
-    }
-  }
-
-  /**
-   * The node may become or cease to be a manager at any time, even both between two checks. The
-   * watched store may then belong to a manager that is gone, so every check subscribes again.
-   */
-  #followRole(): void {
-    this.#unwatchSwarm?.();
-    this.#unwatchSwarm = undefined;
-    this.#watchSwarm();
-    this.#timer = this.#deps.clock.schedule(roleCheckPeriodMs, () => this.#followRole());
-  }
-
-  #watchSwarm(): void {
-    const { swarm } = this.#deps.backend;
-    // On a worker `watch` throws, and an error every second is costly for an idle node.
-    if (!swarm.membership().controlAvailable) return;
-    try {
-      this.#unwatchSwarm = swarm.watch((commit) => this.#onCommit(commit));
-    } catch (error) {
-      // The manager is still starting; the next check tries again.
-      if (!isShoalError(error, 'unavailable')) throw error;
-    }
-  }
-
-  #onCommit(commit: Commit): void {
-    for (const change of commit.changes) {
-      const details = eventDetailsOf(change);
-      if (details !== undefined) this.emit(details);
+      forget();
     }
   }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { createTestStore } from '#manager/store/testing/test-store';
 import { Service } from '#proto/gen/swarm';
 import { roleCheckPeriodMs } from '../limits.ts';
+import { FakeBackend } from '../testing/fake-backend.ts';
 import { Harness, type Loose } from '../testing/harness.ts';
 import { makeContainer, webSpec } from '../testing/objects.ts';
 import { chunk, filters, lines, runPending } from '../testing/reading.ts';
@@ -44,10 +44,10 @@ describe('events', () => {
       const response = await harness.open('GET', `/events?${filters({ type: ['service'] })}`);
       const received: Loose[] = [];
       response.on('data', (data) => received.push(...lines(data.toString())));
-      const another = createTestStore(clock);
-      backend.swarm.watch = (listener) => another.watch(listener);
+      const another = new FakeBackend(clock);
+      backend.events = () => another.events();
       clock.advance(roleCheckPeriodMs);
-      await another.update((tx) => tx.create('service', Service.create({ id: 's1' })));
+      await another.store.update((tx) => tx.create('service', Service.create({ id: 's1' })));
       for (let tries = 0; tries < 100 && received.length === 0; tries++) await runPending();
       assert.deepEqual(
         received.map(({ Actor }) => Actor.ID),

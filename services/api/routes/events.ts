@@ -1,57 +1,25 @@
 /** `/events`: streams the events of this node and, on a manager, of the cluster. */
-import { type ApiEvent, eventFilterKeys, matchesEvent } from '../events/event.ts';
-import { type Answer, jsonLine, stream } from '../http/answer.ts';
-import type { Filters } from '../http/filters.ts';
+import { EventStream } from '../events/event-stream.ts';
+import { parseEventQuery } from '../events/query.ts';
+import { type Answer, stream } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
 import type { Route } from '../http/router.ts';
-import { timeParam } from '../http/times.ts';
 import type { RouteDeps } from './deps.ts';
-import { signalUntil } from './signal-until.ts';
 
-interface TimeRange {
-  readonly sinceMs: number | undefined;
-  readonly untilMs: number | undefined;
-}
-
-async function* follow(
-  replay: readonly ApiEvent[],
-  live: AsyncIterable<ApiEvent>,
-  filters: Filters,
-  done: () => void,
-): AsyncGenerator<string> {
-  try {
-    for (const event of replay) if (matchesEvent(event, filters)) yield jsonLine(event);
-    for await (const event of live) if (matchesEvent(event, filters)) yield jsonLine(event);
-  } finally {
-    done();
+async function events(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { signal } = request;
+  const query = parseEventQuery(request);
+  const answer = new EventStream(query, deps);
+  if (!query.isAudit) {
+    // Both happen in one turn, so no event is lost between them.
+    if (query.start === 'oldest') answer.replay(deps.events.recent(query.sinceMs ?? 0));
+    deps.events.listen((event) => answer.offer(event), signal);
   }
+  await answer.cluster.open(signal);
+  const { cursor } = answer.cluster;
+  if (cursor !== undefined) request.answerHeaders.set('shoal-cursor', cursor);
+  return stream(answer.chunks(signal));
 }
-
-function events({ events: hub, clock }: RouteDeps, request: ApiRequest): Answer {
-  const filters = request.filters(eventFilterKeys);
-  const window: TimeRange = {
-    sinceMs: timeParam(request, 'since'),
-    untilMs: timeParam(request, 'until'),
-  };
-  const isPast = window.untilMs !== undefined && window.untilMs <= clock.now();
-  const end = signalUntil(clock, window.untilMs, request.signal);
-  // Both are taken synchronously, so no event is lost between them.
-  const replay = replayOf(hub.recent(window.sinceMs ?? 0), window);
-  const live = isPast ? noEvents() : hub.subscribe(end.signal);
-  return stream(follow(replay, live, filters, end.cancel));
-}
-
-/** Past events are only for clients that give a time. */
-function replayOf(
-  recent: readonly ApiEvent[],
-  { sinceMs, untilMs }: TimeRange,
-): readonly ApiEvent[] {
-  if (sinceMs === undefined && untilMs === undefined) return [];
-  const untilNano = (untilMs ?? Number.POSITIVE_INFINITY) * 1_000_000;
-  return recent.filter((event) => event.timeNano <= untilNano);
-}
-
-async function* noEvents(): AsyncGenerator<ApiEvent> {}
 
 export function eventRoutes(deps: RouteDeps): readonly Route[] {
   return [{ verb: 'GET', pattern: '/events', handle: (request) => events(deps, request) }];

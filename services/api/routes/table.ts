@@ -1,4 +1,5 @@
 /** All routes. Earlier ones win, so fixed paths must come before those with an id. */
+import { withAudit } from '../events/audited-routes.ts';
 import type { Route } from '../http/router.ts';
 import { buildRoutes } from './build/build.ts';
 import { backupRoutes } from './cluster/backup.ts';
@@ -32,7 +33,7 @@ import { unsupportedRoutes } from './unsupported.ts';
 import { volumeArchiveRoutes } from './volume/archive.ts';
 
 export function routeTable(deps: RouteDeps): readonly Route[] {
-  return [
+  return withAudit(deps, [
     ...systemRoutes(deps),
     ...unsupportedRoutes(),
     ...swarmRoutes(deps),
@@ -62,5 +63,5 @@ export function routeTable(deps: RouteDeps): readonly Route[] {
     ...networkRoutes(deps),
     ...diskUsageRoutes(deps),
     ...loginRoutes(deps),
-  ];
+  ]);
 }

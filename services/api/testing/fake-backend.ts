@@ -12,10 +12,11 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import type { CallContext, Client } from '#lib/rpc/types';
+import type { CallContext, CallOptions, Client } from '#lib/rpc/types';
 import { allocateNetwork } from '#manager/allocator/network/allocate';
 import { Releases } from '#manager/allocator/releases';
 import { createControl } from '#manager/control/control';
+import { EventLog } from '#manager/events/event-log';
 import type { MemoryStore } from '#manager/store/store';
 import { createTestStore } from '#manager/store/testing/test-store';
 import type { AgentService } from '#proto/gen/shoal';
@@ -80,9 +81,9 @@ function controlClient(store: MemoryStore, clock: Clock): Client<typeof ControlS
     const handler = handlers[name as keyof typeof handlers] as
       | ((request: unknown, context: CallContext) => Promise<unknown>)
       | undefined;
-    const call = async (request: unknown): Promise<unknown> => {
+    const call = async (request: unknown, options?: CallOptions): Promise<unknown> => {
       if (handler === undefined) throw new ShoalError('unimplemented', name);
-      return handler(request, context);
+      return handler(request, { ...context, actor: options?.actor });
     };
     return [name, call];
   });
@@ -104,6 +105,7 @@ export type SwarmRole = 'manager' | 'worker' | 'outside';
 export class FakeBackend implements Backend {
   swarmRole: SwarmRole = 'manager';
   readonly runtime = new FakeRuntime();
+  readonly #events: EventLog;
   readonly store: MemoryStore;
   volumeFacts: VolumeInfo[] = [];
   readonly bridges = fakeBridges();
@@ -144,7 +146,8 @@ export class FakeBackend implements Backend {
   control: Client<typeof ControlService>;
 
   constructor(clock: Clock) {
-    this.store = createTestStore(clock);
+    this.#events = new EventLog({ laneBytesMax: 100_000 }, { clock, catchUp: async () => {} });
+    this.store = createTestStore(clock, {}, nullLogger, this.#events);
     this.control = controlClient(this.store, clock);
     this.containers = new NodeContainers({
       runtime: this.runtime,
@@ -167,6 +170,10 @@ export class FakeBackend implements Backend {
 
   async requesterOf(): Promise<Requester> {
     return { pid: 7, uid: 1000 };
+  }
+
+  events(): EventLog | undefined {
+    return this.swarmRole === 'manager' ? this.#events : undefined;
   }
 
   agentOf(nodeId: string): Client<typeof AgentService> {

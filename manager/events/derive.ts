@@ -1,0 +1,54 @@
+/** Derives the events of a commit. Every manager gets the same ones from the same log entry. */
+import type { Change, Commit, ReadTx } from '#manager/store/types';
+import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
+import { stackOfLabels } from '#proto/model/events/stack';
+import { msOfTimestamp } from '#proto/model/time';
+import { attributesOf } from './attributes.ts';
+
+function stackOf({ table, object }: Change): string {
+  if (table === 'task') return stackOfLabels(object.serviceAnnotations?.labels);
+  if (table === 'resource' || table === 'extension' || table === 'node' || table === 'cluster')
+    return '';
+  return stackOfLabels(object.spec?.annotations?.labels);
+}
+
+/** Older leaders put their time only into the objects that they write. */
+function estimatedTimeMs({ changes }: Commit, nowMs: number): number {
+  const written = changes.find(({ kind }) => kind !== 'remove')?.object.meta?.updatedAt;
+  return Math.floor(written === undefined ? nowMs : msOfTimestamp(written));
+}
+
+/**
+ * `view` is the state after the commit. An event's index is that of its change, so cursors stay
+ * valid between versions of Shoal that report different changes.
+ */
+export function eventsOf(commit: Commit, view: ReadTx, nowMs: number): StoreEvent[] {
+  const { version, changes, actor = '', records = [] } = commit;
+  const timeMs = commit.timeMs || estimatedTimeMs(commit, nowMs);
+  const isTimeEstimated = !commit.timeMs;
+  const events: StoreEvent[] = [];
+  const add = ({ type, action, id, attributes, stack }: StoreRecord, index: number): void => {
+    const isRecord = index >= changes.length;
+    events.push({
+      type,
+      action,
+      id,
+      attributes,
+      stack,
+      version,
+      index,
+      actor,
+      timeMs,
+      isTimeEstimated,
+      isRecord,
+    });
+  };
+  for (const [index, change] of changes.entries()) {
+    const attributes = attributesOf(change, view);
+    if (attributes === undefined) continue;
+    const { table: type, kind: action, object } = change;
+    add({ type, action, id: object.id, attributes, stack: stackOf(change) }, index);
+  }
+  for (const [index, record] of records.entries()) add(record, changes.length + index);
+  return events;
+}

@@ -1,0 +1,71 @@
+/**
+ * Records the requests that reach into containers or take data out of the swarm. Changes of the
+ * cluster's objects need no entry here: their commits name the actor.
+ */
+import type { Answer } from '../http/answer.ts';
+import type { ApiRequest } from '../http/request.ts';
+import type { Route } from '../http/router.ts';
+import type { RouteDeps } from '../routes/deps.ts';
+
+type Kind = readonly [type: string, action: string];
+
+export const auditedRoutes: Readonly<Record<string, Kind>> = {
+  'POST /containers/{id}/exec': ['container', 'exec'],
+  'POST /containers/{id}/attach': ['container', 'attach'],
+  'GET /containers/{id}/attach/ws': ['container', 'attach'],
+  'GET /containers/{id}/archive': ['container', 'copy-from'],
+  'PUT /containers/{id}/archive': ['container', 'copy-to'],
+  'GET /containers/{id}/export': ['container', 'export'],
+  'POST /shoal/v1/services/{id}/exec': ['service', 'exec'],
+  'GET /shoal/v1/services/{id}/archive': ['service', 'copy-from'],
+  'PUT /shoal/v1/services/{id}/archive': ['service', 'copy-to'],
+  'GET /shoal/v1/volumes/{name}/archive': ['volume', 'backup'],
+  'PUT /shoal/v1/volumes/{name}/archive': ['volume', 'restore'],
+  'POST /shoal/v1/cluster/backup': ['cluster', 'backup'],
+  'POST /shoal/v1/cluster/restore': ['cluster', 'restore'],
+  'GET /swarm/unlockkey': ['cluster', 'read-unlock-key'],
+};
+
+/** These make no commit. They are recorded for users only: local tools make them all day. */
+function changesNode({ verb, pattern }: Route): boolean {
+  if (verb === 'GET' || verb === 'HEAD' || /\/(wait|resize)$/.test(pattern)) return false;
+  return /^\/(containers|images|volumes|build|commit|swarm\/leave)\b/.test(pattern);
+}
+
+/** Arguments may hold passwords, so they stay in the node's log, under the same id. */
+function execAttributes({ backend }: RouteDeps, answer: Answer): Record<string, string> {
+  if (answer.kind !== 'whole') return {};
+  const { Id = '', TaskID = '', Name = '' }: Record<string, string> = JSON.parse(answer.body);
+  const { command, user } = backend.containers.execs.get(Id).request;
+  return { execID: Id, program: command[0] ?? '', user, 'task.id': TaskID, 'task.name': Name };
+}
+
+function record(deps: RouteDeps, route: Route, request: ApiRequest, answer: Answer): void {
+  const { actor } = request;
+  const kind = auditedRoutes[`${route.verb} ${route.pattern}`];
+  if (kind === undefined && actor === undefined) return;
+  const [type, action] = kind ?? ['request', 'allow'];
+  const object =
+    request.param('id') || request.param('name') || deps.backend.swarm.membership().clusterId;
+  const attributes = {
+    via: actor === undefined ? '' : deps.backend.machine().hostname,
+    path: request.text('path'),
+    node: request.text('node'),
+    ...(action === 'exec' ? execAttributes(deps, answer) : {}),
+  };
+  const id = kind === undefined ? `${route.verb} ${request.path}` : object;
+  deps.events.audit({ actor, type, action, id, attributes });
+}
+
+/** A request is recorded once its route has accepted it. */
+export function withAudit(deps: RouteDeps, routes: readonly Route[]): readonly Route[] {
+  return routes.map((route) => {
+    if (!(`${route.verb} ${route.pattern}` in auditedRoutes || changesNode(route))) return route;
+    const handle = async (request: ApiRequest): Promise<Answer> => {
+      const answer = await route.handle(request);
+      record(deps, route, request, answer);
+      return answer;
+    };
+    return { ...route, handle };
+  });
+}

@@ -1,0 +1,71 @@
+/**
+ * What a client asks of `/events`. Without any of Shoal's parameters and filters it gets Swarm's
+ * kinds of events with Swarm's attributes, because programs act on each event that they receive.
+ */
+import { ShoalError } from '#lib/errors';
+import { auditLanes, type LaneName } from '#manager/events/lanes';
+import type { Filters } from '../http/filters.ts';
+import type { ApiRequest } from '../http/request.ts';
+import { timeParam } from '../http/times.ts';
+import { type ApiEvent, eventFilterKeys, matchesEvent, ownFilterKeys } from './event.ts';
+
+export interface EventQuery {
+  readonly filters: Filters;
+  readonly sinceMs: number | undefined;
+  readonly untilMs: number | undefined;
+  /** A cursor, "oldest" or "now". */
+  readonly start: string;
+  /** Only a manager can answer. */
+  readonly needsCluster: boolean;
+  /** Includes the types that Swarm does not have. */
+  readonly hasAllTypes: boolean;
+  readonly hasBookmarks: boolean;
+  readonly isAudit: boolean;
+  readonly lanes: readonly LaneName[];
+}
+
+function afterOf(request: ApiRequest, filters: Filters): string | undefined {
+  // The parameter wins, so that a client can resume without touching its user's filters.
+  if (request.text('after') !== '') return request.text('after');
+  if (filters.get('after').length <= 1) return filters.get('after')[0];
+  throw new ShoalError('invalid_argument', 'filter "after" has several cursors: give one');
+}
+
+export function parseEventQuery(request: ApiRequest): EventQuery {
+  const filters = request.filters(eventFilterKeys);
+  const sinceMs = timeParam(request, 'since');
+  const untilMs = timeParam(request, 'until');
+  const after = afterOf(request, filters);
+  const isAudit = request.flag('audit');
+  const needsCluster = isAudit || after !== undefined;
+  const hasAllTypes =
+    needsCluster ||
+    request.flag('all') ||
+    ['type', ...ownFilterKeys].some((key) => filters.has(key));
+  const hasTasks = hasAllTypes && filters.allows('type', (type) => type === 'task');
+  const lanes: readonly LaneName[] = hasTasks
+    ? ['tasks', 'system', 'changes']
+    : ['system', 'changes'];
+  return {
+    filters,
+    sinceMs,
+    untilMs,
+    start: after ?? ((sinceMs ?? untilMs) === undefined ? 'now' : 'oldest'),
+    needsCluster,
+    hasAllTypes,
+    hasBookmarks: request.flag('bookmarks'),
+    isAudit,
+    lanes: isAudit ? auditLanes : lanes,
+  };
+}
+
+/** The event as this client gets it; undefined if it did not ask for it. */
+export function select(event: ApiEvent, query: EventQuery): ApiEvent | undefined {
+  const { filters, untilMs = Number.POSITIVE_INFINITY } = query;
+  if (event.Type === 'cluster' && !query.hasAllTypes) return undefined;
+  if (event.timeNano > untilMs * 1_000_000 || !matchesEvent(event, filters)) return undefined;
+  const { cursor, by = '', Actor } = event;
+  if (cursor === undefined || !filters.has('after')) return event;
+  // The docker client drops fields that it does not know, but shows all attributes.
+  return { ...event, Actor: { ...Actor, Attributes: { ...Actor.Attributes, by, cursor } } };
+}
