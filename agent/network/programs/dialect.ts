@@ -15,6 +15,7 @@ export interface Dialect {
 }
 
 const namespaceDirectory = '/run/netns';
+const missingDevice = /No such device|Device not found|Cannot find device/;
 const safeWord = /^[\w./=-]+$/;
 
 /** Undefined if the program has to be run for this call alone. */
@@ -63,6 +64,24 @@ export function resultOf(
     (_, line: string) => `Command failed -:${Number(line) - linesBefore}`,
   );
   return { code: /^Command failed /m.test(errors) ? 1 : 0, stdout: '', stderr };
+}
+
+/**
+ * The failed lines of a batch, if a new `ip` may succeed with them. A kept one remembers the index
+ * of every link in its namespace, and does not notice when another program creates a link again.
+ * Other lines become empty, so that errors keep their line numbers.
+ */
+export function linesToRepeat(input: string, { stderr }: CommandResult): string | undefined {
+  const errors = [...stderr.matchAll(/^(.*)\nCommand failed -:(\d+)$/gm)];
+  const lines = input.split('\n');
+  // Repeating the deletion of a missing link could delete one that a later line has added.
+  const isDeletion = (number: number): boolean => /^link delete /.test(lines[number - 1] ?? '');
+  const failed = errors.filter(([, reason = '', number]) => {
+    return !(missingDevice.test(reason) && isDeletion(Number(number)));
+  });
+  if (!failed.some(([, reason = '']) => missingDevice.test(reason))) return undefined;
+  const numbers = new Set(failed.map(([, , number]) => Number(number)));
+  return lines.map((line, index) => (numbers.has(index + 1) ? line : '')).join('\n');
 }
 
 function ipEnd(mark: string): RegExp {

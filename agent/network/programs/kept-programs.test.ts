@@ -5,7 +5,7 @@ import { KeptPrograms } from './kept-programs.ts';
 
 const batch = ['-force', '-batch', '-'];
 
-/** `ip` that fails lines with `bad` and ends at lines with `exit`. */
+/** `ip` that fails lines with `bad` or `stale` and ends at lines with `exit`. */
 function bench(isUsable = true) {
   const clock = new FakeClock();
   const alone: string[] = [];
@@ -29,7 +29,8 @@ function bench(isUsable = true) {
             if (line === 'exit') return ended();
             if (line.startsWith('end-of-batch')) print(`Object "${line}" is unknown\n`);
             else state.input += `${line}\n`;
-            if (/^(bad|end-of-batch)/.test(line)) print(`Command failed -:${count}\n`);
+            if (line.endsWith('stale')) print('RTNETLINK answers: No such device\n');
+            if (/^(bad|end-of-batch)|stale$/.test(line)) print(`Command failed -:${count}\n`);
           }
         },
         onText: (listener) => {
@@ -116,4 +117,11 @@ test('kept programs: a link is added again → a new program, which knows no old
   await run('link delete a\n');
   await run('link set b up\n');
   assert.equal(kept.length, 3);
+});
+
+test('kept programs: another program created a link again → a new one repeats the failed lines', async () => {
+  const { alone, run, burst } = bench();
+  await burst();
+  const { code } = await run('link delete stale\na\nlink set stale\nb\n');
+  assert.deepEqual([code, alone.slice(2)], [0, ['\n\nlink set stale\n\n']]);
 });

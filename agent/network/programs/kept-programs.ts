@@ -7,7 +7,7 @@ import type { Clock, Timer } from '#lib/clock';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { deferred } from '#lib/signal';
 import type { CommandResult, RunCommand } from '../command-shell.ts';
-import { type Dialect, dialectOf, requestText, resultOf } from './dialect.ts';
+import { type Dialect, dialectOf, linesToRepeat, requestText, resultOf } from './dialect.ts';
 import type { LineProgram, StartLineProgram } from './line-program.ts';
 
 /** A program is kept from the third batch on; a container's namespace gets two. */
@@ -42,8 +42,6 @@ interface Kept {
   lines: number;
   text: string;
   isEnded: boolean;
-  /** Whether another program has added a link under a name that this one remembers. */
-  isStale: boolean;
   onChange: () => void;
   idle: Timer | undefined;
 }
@@ -64,12 +62,13 @@ export class KeptPrograms {
   readonly run: RunCommand = (program, args, input) => {
     const dialect = input.length > inputLengthMax ? undefined : dialectOf(program, args);
     this.#leaveNamespaces(`${args.join(' ')}\n${input}`);
-    this.#notePeers(input);
     if (dialect === undefined) return this.#deps.run(program, args, input);
     return this.#mutex.run(dialect.key, async () => {
       const kept = await this.#programFor(dialect, input);
       if (kept === undefined) return this.#deps.run(program, args, input);
-      return this.#ask(dialect, kept, input);
+      const result = await this.#ask(dialect, kept, input);
+      const again = linesToRepeat(input, result);
+      return again === undefined ? result : this.#deps.run(program, args, again);
     });
   };
 
@@ -78,15 +77,6 @@ export class KeptPrograms {
     for (const [, name] of text.matchAll(/\bnetns (?:add|attach|delete) (\S+)/g)) {
       for (const key of this.#kept.keys()) {
         if (key.includes(` ${name} `) || key.includes(`/${name} `)) this.#end(key);
-      }
-    }
-  }
-
-  /** The peer of a new veth link appears in another namespace, whose program does not notice. */
-  #notePeers(input: string): void {
-    for (const [, name = '', namespace] of input.matchAll(/ peer name (\S+) .*netns (\S+)/g)) {
-      for (const [key, kept] of this.#kept) {
-        if (key.includes(` ${namespace} `) && kept.words.has(name)) kept.isStale = true;
       }
     }
   }
@@ -135,7 +125,6 @@ export class KeptPrograms {
       lines: 0,
       text: '',
       isEnded: false,
-      isStale: false,
       onChange: () => undefined,
       idle: undefined,
     };
@@ -188,9 +177,9 @@ export class KeptPrograms {
 }
 
 /** A name that the program has seen may belong to another device once a link is added. */
-function isUsable({ isEnded, isStale, lines, words }: Kept, input: string): boolean {
+function isUsable({ isEnded, lines, words }: Kept, input: string): boolean {
   const added = [...input.matchAll(/^link add (\S+)/gm)].map(([, name = '']) => name);
-  return !isEnded && !isStale && lines < linesMax && !added.some((name) => words.has(name));
+  return !isEnded && lines < linesMax && !added.some((name) => words.has(name));
 }
 
 function noteLines(kept: Kept, request: string): void {
