@@ -18,9 +18,10 @@ const gatewayId = 'gategategategategategateg';
 const tables = new SharedTables();
 /** The sizes of answered probes. */
 const answered = new Set<number>();
+const openProbe = probeFrom(`${prefix}-h1`);
 const watched: OpenProbe = (address, onAnswer) => {
   let asked = 0;
-  const socket = probeFrom(`${prefix}-h1`)(address, () => {
+  const socket = openProbe(address, () => {
     answered.add(asked);
     onAnswer();
   });

@@ -1,30 +1,43 @@
 /** Sends the agent's real probes from the namespace of a fake node. */
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { transformSync } from 'esbuild';
 import type { OpenProbe } from '#agent/network/mesh/prober';
 import { netnsDirectory } from './fake-hosts.ts';
 
-/** Runs one process per socket. It reads packet sizes from stdin and prints a line per answer. */
+const source = new URL('../../../agent/network/mesh/probe-socket.ts', import.meta.url);
+const program = `${transformSync(readFileSync(source, 'utf8'), { loader: 'ts' }).code}
+  const sockets = [];
+  process.on('disconnect', () => process.exit());
+  process.on('message', ({ id, order, value }) => {
+    if (order === 'open') sockets[id] = openProbe(value, () => process.send(id));
+    else sockets[id][order](value);
+  });`;
+
+function start(netns: string): ChildProcess {
+  const node = [process.execPath, '--input-type=module', '-e', program];
+  return spawn('nsenter', [`--net=${netnsDirectory}/${netns}`, ...node], {
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  });
+}
+
+/** One process holds all sockets: on a busy machine, its start takes longer than a probe waits. */
 export function probeFrom(netns: string): OpenProbe {
+  const listeners: ((() => void) | undefined)[] = [];
+  let child: ChildProcess | undefined;
   return (address, onAnswer) => {
-    const program = `
-      import { createInterface } from 'node:readline';
-      import { openProbe } from './agent/network/mesh/probe-socket.ts';
-      const probe = openProbe('${address}', () => console.log('answer'));
-      const orders = createInterface(process.stdin);
-      orders.on('line', (size) => probe.ask(size === '' ? undefined : Number(size)));
-      orders.on('close', () => process.exit());`;
-    const args = ['--conditions=source', '--import', 'tsx', '--input-type=module', '-e', program];
-    const path = `--net=${netnsDirectory}/${netns}`;
-    const child = spawn('nsenter', [path, process.execPath, ...args], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-    });
-    // The process may exit before the last probe.
-    child.stdin.on('error', () => undefined);
-    createInterface(child.stdout).on('line', onAnswer);
+    child ??= start(netns).on('message', (id) => listeners[Number(id)]?.());
+    child.unref();
+    child.channel?.unref();
+    const id = listeners.push(onAnswer) - 1;
+    child.send({ id, order: 'open', value: address });
     return {
-      ask: (packetBytes) => child.stdin.write(`${packetBytes ?? ''}\n`),
-      close: () => child.stdin.end(),
+      ask: (packetBytes) => child?.send({ id, order: 'ask', value: packetBytes }),
+      close: () => {
+        // An answer may still be on its way, and a closed socket must not report it.
+        listeners[id] = undefined;
+        child?.send({ id, order: 'close' });
+      },
     };
   };
 }

@@ -42,7 +42,8 @@ export function limitsOfTrust(): void {
     const unlockKey = await callAs('w1', 'getUnlockKey');
     assert.equal(unlockKey.code, 'permission_denied', unlockKey.message);
     const heartbeat = await callAs('w1', 'heartbeat');
-    assert.equal(heartbeat.code, 'invalid_argument', heartbeat.message);
+    // Both come from the handler: the session id is wrong, or w1 has not registered again yet.
+    assert.match(heartbeat.code, /^(invalid_argument|not_found)$/, heartbeat.message);
     const manager = await callAs('m2', 'listServices');
     assert.equal(manager.code, 'ok', manager.message);
   });

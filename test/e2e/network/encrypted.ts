@@ -448,7 +448,9 @@ export function encryptedNetworks(): void {
       'bound',
     );
     await lab.awaitRunning('m1', 'bound', 2, deadlineMs);
-    assert.notEqual(await on('w1', `wg show ${link} peers`), '');
+    await waitFor('w1 has a peer', deadlineMs, async () => {
+      return (await on('w1', `wg show ${link} peers`)) !== '';
+    });
     await lab.mustDocker('w1', 'swarm', 'leave');
     const rest = [
       `ip -o link show ${link}`,
