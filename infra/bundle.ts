@@ -3,9 +3,10 @@
  * The programs then need only Node.js, and start faster than from hundreds of modules. Collects the
  * licenses of the packages, which a copy of their code must include.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build, type OutputFile } from 'esbuild';
+import { bundleDashboard } from './bundle-dashboard.ts';
 import { bundleOptions } from './bundle-options.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -45,7 +46,11 @@ const { outputFiles, metafile } = await build({
   write: false,
 });
 for (const file of outputFiles) save(file);
-const licenses = packagesOf(Object.keys(metafile.inputs)).map(licenseOf);
+const dashboard = await bundleDashboard(root);
+const assets = join(dist, 'dashboard');
+for (const [name, contents] of dashboard.files) save({ path: join(assets, name), contents });
+for (const name of readdirSync(assets)) if (!dashboard.files.has(name)) rmSync(join(assets, name));
+const licenses = packagesOf([...Object.keys(metafile.inputs), ...dashboard.inputs]).map(licenseOf);
 const notice = `${relative(root, dist)}/ contains code of these packages:`;
 const separator = `\n\n${'-'.repeat(80)}\n\n`;
 save({

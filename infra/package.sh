@@ -67,6 +67,7 @@ fill_lib() {
     # Without "#!/usr/bin/env node", because only infra/commands/ starts these files.
     sed '1s/^#!.*//' "$ROOT/dist/services/$program/main.js" >"$1/dist/services/$program/main.js"
   done
+  install -D -m 644 -t "$1/dist/dashboard" "$ROOT"/dist/dashboard/*
   install -D -m 644 -t "$1/infra/commands" "$ROOT"/infra/commands/*.sh
   install -m 755 -t "$1/infra/commands" "$ROOT"/infra/commands/{shoal,shoald}
   printf '{ "name": "shoal", "version": "%s", "type": "module" }\n' \

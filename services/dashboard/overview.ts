@@ -3,6 +3,7 @@
  * rows that change. Rows contain no environment, credentials or data. Times are in milliseconds
  * since 1970.
  */
+import type { AutoscaleStatusJson } from '#services/parse/scaling-json';
 
 export interface NamedRow {
   readonly ID: string;
@@ -35,15 +36,12 @@ export interface ServiceRow extends StackedRow {
   readonly Mode: 'replicated' | 'global' | 'replicated-job' | 'global-job';
   /** Tasks that should run or, for a job, complete. Null in the global modes. */
   readonly Replicas: number | null;
-  /** The bounds within which the leader chooses `Replicas`. */
-  readonly Autoscale: { readonly Min: number; readonly Max: number } | null;
+  /** Null unless the leader chooses `Replicas`. */
+  readonly Autoscale: AutoscaleStatusJson | null;
   readonly Schedule: string;
   readonly Ports: readonly string[];
   /** Ids of the networks, secrets and configs in the spec. */
   readonly Uses: readonly string[];
-  readonly HasTerminal: boolean;
-  /** Null if there is no spec to roll back to. */
-  readonly PreviousImage: string | null;
   readonly UpdateState: string;
   readonly UpdateMessage: string;
 }

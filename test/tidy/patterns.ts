@@ -21,7 +21,9 @@ export function checkPatterns(source: Source): Finding[] {
   if (source.isTest) return [];
   const findings: Finding[] = [];
   let line = 1;
-  for (const { type, value } of jsTokens(source.lines.join('\n'))) {
+  for (const { type, value } of jsTokens(source.lines.join('\n'), {
+    jsx: source.path.endsWith('.tsx'),
+  })) {
     const slow = type === 'RegularExpressionLiteral' ? slowness(value, source.path) : undefined;
     if (slow !== undefined) {
       const message = `${value} ${slow} on some text: give each character one way to match`;

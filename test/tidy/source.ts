@@ -33,7 +33,7 @@ export function readSources(root: string): Source[] {
   for (const room of rooms) {
     for (const name of readdirSync(join(root, room), { recursive: true, encoding: 'utf8' })) {
       const path = `${room}/${name}`;
-      if (!name.endsWith('.ts') || path.startsWith('proto/gen/')) continue;
+      if (!/\.tsx?$/.test(name) || path.startsWith('proto/gen/')) continue;
       if (!statSync(join(root, path)).isFile()) continue;
       sources.push(makeSource(path, readFileSync(join(root, path), 'utf8')));
     }

@@ -14,8 +14,9 @@ import {
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
+import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { scheduleLabel } from '#proto/model/schedule/schedule';
-import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
+import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import type {
@@ -28,6 +29,7 @@ import type {
   TaskRow,
 } from '#services/dashboard/overview';
 import { availabilityWords, nodeStateText } from '../convert/node.ts';
+import { autoscaleJson } from '../convert/scaling/scaling.ts';
 import { updateStateText } from '../convert/service.ts';
 
 const stackLabel = 'com.docker.stack.namespace';
@@ -77,7 +79,7 @@ function portText({ publishedPort, targetPort, protocol }: PortConfig): string {
 }
 
 function serviceRow(service: Service): ServiceRow {
-  const { spec, previousSpec, updateStatus, endpoint } = service;
+  const { spec, updateStatus, endpoint } = service;
   const container = spec?.task?.container;
   const mode = serviceModeOf(spec);
   const uses = new Set([
@@ -92,13 +94,13 @@ function serviceRow(service: Service): ServiceRow {
     Image: container?.image ?? '',
     Mode: mode,
     Replicas:
-      mode === 'replicated' ? replicasOf(spec) : (spec?.replicatedJob?.totalCompletions ?? null),
-    Autoscale: null,
+      mode === 'replicated'
+        ? desiredReplicas(service)
+        : (spec?.replicatedJob?.totalCompletions ?? null),
+    Autoscale: autoscaleJson(service) ?? null,
     Schedule: spec?.annotations?.labels[scheduleLabel] ?? '',
     Ports: (endpoint?.ports ?? []).map(portText),
     Uses: [...uses],
-    HasTerminal: container?.tty === true,
-    PreviousImage: previousSpec?.task?.container?.image ?? null,
     UpdateState: updateStateText(updateStatus),
     UpdateMessage: updateStatus?.message ?? '',
   };

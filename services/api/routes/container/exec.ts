@@ -73,11 +73,42 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 const noStreams = { stdin: false, stdout: false, stderr: false };
 
-async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+interface StartOptions {
+  readonly size: TerminalSize | undefined;
+  readonly isDetached: boolean;
+  /** Whether the output has no frames. */
+  readonly isMixed: boolean;
+  readonly hasDetachKeys: boolean;
+}
+
+async function startByPost(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const body = await readBody(request);
+  return start(deps, request, {
+    size: sizeOf(body),
+    isDetached: body.flag('Detach'),
+    // As in Docker, this request decides about frames, even if the command has a terminal.
+    isMixed: body.flag('Tty'),
+    hasDetachKeys: true,
+  });
+}
+
+/** For browsers, which cannot take over the connection of a POST. */
+function startByWebSocket(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  if (request.header('upgrade').toLowerCase() !== 'websocket') {
+    throw new HttpError(400, `${request.path} is for WebSockets: use POST /exec/{id}/start`);
+  }
+  return start(deps, request, {
+    size: undefined,
+    isDetached: false,
+    isMixed: true,
+    hasDetachKeys: false,
+  });
+}
+
+async function start(deps: RouteDeps, request: ApiRequest, how: StartOptions): Promise<Answer> {
   const { backend } = deps;
   const { execs } = backend.containers;
   const id = request.param('id');
-  const body = await readBody(request);
   const exec = execs.get(id);
   const { streams, detachKeys } = exec.request;
   // Events are only about containers of this node.
@@ -92,18 +123,17 @@ async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     ignoreRejection(process.exit.then((code) => tell('exec_die', { exitCode: String(code) })));
     return process;
   };
-  const size = sizeOf(body) ?? exec.request.size;
-  if (body.flag('Detach')) {
+  const size = how.size ?? exec.request.size;
+  if (how.isDetached) {
     await launch({ size, streams: noStreams });
     return empty(200);
   }
   execs.requireStartable(id);
-  // As in Docker, this request decides about frames, even if the command has a terminal.
-  const isMixed = body.flag('Tty');
+  const { isMixed } = how;
   const options = {
     wanted: streams,
     isMixed,
-    detachKeys: parseDetachKeys(detachKeys),
+    detachKeys: how.hasDetachKeys ? parseDetachKeys(detachKeys) : [],
     endsInput: true,
   };
   return connectionAnswer(streamType(request, isMixed), async (connection) => {
@@ -166,7 +196,13 @@ export function execRoutes(deps: RouteDeps): readonly Route[] {
       verb: 'POST',
       pattern: '/exec/{id}/start',
       upgradable: true,
-      handle: (request) => start(deps, request),
+      handle: (request) => startByPost(deps, request),
+    },
+    {
+      verb: 'GET',
+      pattern: '/shoal/v1/exec/{id}/ws',
+      upgradable: true,
+      handle: (request) => startByWebSocket(deps, request),
     },
     {
       verb: 'GET',

@@ -4,33 +4,14 @@
  */
 
 import type { ServiceSpecJson } from '../../../parse/json.ts';
+import {
+  type DistributionJson,
+  distributionPath,
+  withPinnedImage,
+  withTag,
+} from '../../../parse/pinned-image.ts';
 import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
-
-interface DistributionJson {
-  readonly Descriptor: { readonly digest: string };
-  readonly Platforms?: readonly PlatformJson[] | null;
-}
-
-interface PlatformJson {
-  readonly architecture?: string;
-  readonly os?: string;
-}
-
-function withTag(image: string): string {
-  return image.slice(image.lastIndexOf('/') + 1).includes(':') ? image : `${image}:latest`;
-}
-
-/** Restricts the tasks to nodes with a platform that the image supports. */
-function withPlatforms(spec: ServiceSpecJson, found: readonly PlatformJson[]): ServiceSpecJson {
-  if (found.length === 0) return spec;
-  const Platforms = found.map(({ architecture = '', os = '' }) => ({
-    Architecture: architecture,
-    OS: os,
-  }));
-  const Placement = { ...spec.TaskTemplate.Placement, Platforms };
-  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement } };
-}
 
 /**
  * Returns `spec` unchanged, with a warning, if the registry does not answer. `headers` may hold
@@ -44,14 +25,11 @@ export async function pinImage(
   const { Image } = spec.TaskTemplate.ContainerSpec;
   if (Image.includes('@')) return spec;
   const image = withTag(Image);
-  const name = image.split('/').map(encodeURIComponent).join('/');
   try {
     const found = await context
       .client()
-      .get<DistributionJson>(`/distribution/${name}/json`, undefined, headers);
-    const pinned = structuredClone(spec);
-    pinned.TaskTemplate.ContainerSpec.Image = `${image}@${found.Descriptor.digest}`;
-    return withPlatforms(pinned, found.Platforms ?? []);
+      .get<DistributionJson>(distributionPath(image), undefined, headers);
+    return withPinnedImage(spec, found);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     context.note(

@@ -1,0 +1,66 @@
+/** Parses the answer of `/services/{id}/logs?timestamps=1&details=1`, however it is cut into chunks. */
+
+export interface LogLine {
+  /** Counts the lines of one stream. */
+  readonly number: number;
+  readonly timeMs: number;
+  readonly taskId: string;
+  readonly isError: boolean;
+  readonly text: string;
+}
+
+/** Longer lines are cut, because their layout would stall the page. */
+export const lineCharsMax = 4_000;
+/** Output of a terminal that has no line end, such as a progress bar, is shown at this size. */
+const unfinishedBytesMax = 64 * 1024;
+const headerBytes = 8;
+const newline = 10;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: matches the colour codes of terminals.
+const escapeSequence = /\x1b\[[\d;?]{0,64}[A-Za-z]/g;
+
+export class LogParser {
+  readonly #isFramed: boolean;
+  readonly #decoder = new TextDecoder();
+  #rest = new Uint8Array();
+  #count = 0;
+
+  /** The log of tasks with a terminal has no frames. */
+  constructor(isFramed: boolean) {
+    this.#isFramed = isFramed;
+  }
+
+  push(chunk: Uint8Array): LogLine[] {
+    let bytes = new Uint8Array(this.#rest.length + chunk.length);
+    bytes.set(this.#rest);
+    bytes.set(chunk, this.#rest.length);
+    const lines: LogLine[] = [];
+    for (let end = this.#endOf(bytes); end > 0; end = this.#endOf(bytes)) {
+      const text = this.#decoder.decode(bytes.subarray(this.#isFramed ? headerBytes : 0, end));
+      lines.push(this.#parse(text, this.#isFramed && bytes[0] !== 1));
+      bytes = bytes.subarray(end);
+    }
+    this.#rest = bytes;
+    return lines;
+  }
+
+  /** Zero if the first line is incomplete. */
+  #endOf(bytes: Uint8Array): number {
+    if (!this.#isFramed)
+      return bytes.indexOf(newline) + 1 || (bytes.length > unfinishedBytesMax ? bytes.length : 0);
+    if (bytes.length < headerBytes) return 0;
+    const end = headerBytes + new DataView(bytes.buffer, bytes.byteOffset).getUint32(4);
+    return end <= bytes.length ? end : 0;
+  }
+
+  #parse(line: string, isError: boolean): LogLine {
+    const [prefix = '', time = '', details = ''] = /^(\d\S+) (com\.docker\S+) /.exec(line) ?? [];
+    const text = line.slice(prefix.length).replace(escapeSequence, '').trimEnd();
+    return {
+      number: this.#count++,
+      timeMs: Date.parse(time),
+      taskId: /\.task\.id=(\w+)/.exec(details)?.[1] ?? '',
+      isError,
+      text: text.length > lineCharsMax ? `${text.slice(0, lineCharsMax)}…` : text,
+    };
+  }
+}

@@ -1,0 +1,74 @@
+/** How the page names, orders and classifies tasks. */
+import type { TaskRow } from '../overview.ts';
+import { type Cluster, slotOf } from './cluster.ts';
+import { compareNames } from './text.ts';
+
+/** Observed state, desired state and the node's state in one word. */
+export type Phase = 'running' | 'outdated' | 'starting' | 'stopping' | 'lost' | 'failed' | 'ended';
+
+const failedStates = new Set(['failed', 'rejected']);
+const endedStates = new Set(['complete', 'shutdown', 'remove', 'orphaned']);
+
+export function isWanted({ DesiredState }: TaskRow): boolean {
+  return DesiredState === 'running' || DesiredState === 'ready' || DesiredState === 'complete';
+}
+
+export function phaseOf(cluster: Cluster, task: TaskRow): Phase {
+  if (failedStates.has(task.State)) return 'failed';
+  if (endedStates.has(task.State)) return 'ended';
+  if (task.NodeID === '') return isWanted(task) ? 'starting' : 'ended';
+  // The last report of a node that is down may still say "running".
+  if ((cluster.rows.node.get(task.NodeID)?.State ?? 'down') === 'down') return 'lost';
+  if (!isWanted(task)) return 'stopping';
+  if (task.State !== 'running') return 'starting';
+  return task.Outdated ? 'outdated' : 'running';
+}
+
+export function isUp(phase: Phase): boolean {
+  return phase === 'running' || phase === 'outdated';
+}
+
+export function stateText(task: TaskRow, phase: Phase): string {
+  if (phase === 'outdated') return 'running, old version';
+  return phase === 'lost' || phase === 'stopping' ? phase : task.State;
+}
+
+export function taskName(cluster: Cluster, { ServiceID, Slot, NodeID }: TaskRow): string {
+  // The slots of a job count from 0.
+  const isGlobal = cluster.rows.service.get(ServiceID)?.Replicas === null;
+  return `${cluster.nameOf('service', ServiceID)}.${isGlobal ? cluster.nameOf('node', NodeID) : Slot}`;
+}
+
+/** The task that has taken over the slot. */
+export function successorOf(cluster: Cluster, task: TaskRow): TaskRow | undefined {
+  return cluster.tasksBySlot.get(slotOf(task)).find((other) => other !== task && isWanted(other));
+}
+
+/** False for history. The last failure of a slot counts until another task has made up for it. */
+export function isPresent(cluster: Cluster, task: TaskRow): boolean {
+  const phase = phaseOf(cluster, task);
+  if (phase !== 'failed') return phase !== 'ended';
+  if (task.Outdated || task.DesiredState === 'remove') return false;
+  return !cluster.tasksBySlot.get(slotOf(task)).some((other) => {
+    const otherPhase = phaseOf(cluster, other);
+    return isUp(otherPhase) || (otherPhase !== 'starting' && other.Since > task.Since);
+  });
+}
+
+/** By name, and within a slot the newest first. */
+export function sortTasks(cluster: Cluster, tasks: readonly TaskRow[]): TaskRow[] {
+  const byName = (kind: 'service' | 'node', a: string, b: string): number =>
+    a === b ? 0 : compareNames(cluster.nameOf(kind, a), cluster.nameOf(kind, b));
+  return tasks.toSorted(
+    (a, b) =>
+      byName('service', a.ServiceID, b.ServiceID) ||
+      a.Slot - b.Slot ||
+      (a.Slot === 0 ? byName('node', a.NodeID, b.NodeID) : 0) ||
+      Number(isWanted(b)) - Number(isWanted(a)) ||
+      b.Since - a.Since,
+  );
+}
+
+export function runningOf(cluster: Cluster, tasks: readonly TaskRow[]): TaskRow[] {
+  return tasks.filter((task) => isUp(phaseOf(cluster, task)));
+}

@@ -1,0 +1,52 @@
+/** Short texts for the page, and the search in them. */
+
+export const compareNames: (a: string, b: string) => number = new Intl.Collator('en', {
+  numeric: true,
+}).compare;
+export const numberText: (value: number) => string = new Intl.NumberFormat('en').format;
+
+/** `1 task`, `1,000 tasks`. */
+export function counted(count: number, noun: string): string {
+  return `${numberText(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
+
+export function bytesText(bytes: number): string {
+  const power = Math.floor(Math.log2(Math.max(1, bytes)) / 10);
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${byteUnits[power]}`;
+}
+
+const ageUnits = [
+  ['d', 86_400_000],
+  ['h', 3_600_000],
+  ['min', 60_000],
+  ['s', 1_000],
+] as const;
+
+export function ageText(ms: number): string {
+  const unit = ageUnits.find(([, size]) => ms >= size);
+  return unit === undefined ? 'just now' : `${Math.floor(ms / unit[1])} ${unit[0]} ago`;
+}
+
+export function withoutDigest(image: string): string {
+  return image.split('@', 1)[0] ?? '';
+}
+
+export function tagOf(image: string): string {
+  return /:([\w.-]{1,128})$/.exec(withoutDigest(image))?.[1] ?? '';
+}
+
+/** Whether every word of the query occurs in one of the fields, ignoring case. */
+export function matches(query: string, ...fields: readonly string[]): boolean {
+  if (query === '') return true;
+  const text = fields.join(' ').toLowerCase();
+  return query
+    .toLowerCase()
+    .split(' ')
+    .every((word) => text.includes(word));
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,51 @@
+/** Turns the reports of `/shoal/v1/services/{id}/stats` into the points of charts. */
+
+export interface TaskUsage {
+  readonly TaskID: string;
+  readonly Name: string;
+  readonly Node: string;
+  /** Absent if the node does not answer. */
+  readonly Usage?: {
+    readonly CpuNanoseconds: number;
+    readonly Memory: number;
+    readonly Received: number;
+    readonly Sent: number;
+    readonly Processes: number;
+  };
+}
+
+export interface UsageReport {
+  readonly Tasks: readonly TaskUsage[];
+  readonly Problems: readonly string[];
+}
+
+/** Sums over the tasks. */
+export interface UsagePoint {
+  readonly timeMs: number;
+  readonly cpuPercent: number;
+  readonly memoryBytes: number;
+  /** Received and sent since the previous report, which is a second older. */
+  readonly networkBytes: number;
+}
+
+export function cpuPercentOf(nanosecondsPerSecond: number): number {
+  return nanosecondsPerSecond / 1e7;
+}
+
+/** Subtracts the network counters task by task, so that a task that comes or goes causes no spike. */
+export function usagePoint(
+  timeMs: number,
+  report: UsageReport,
+  previous: UsageReport | undefined,
+): UsagePoint {
+  const earlier = new Map(previous?.Tasks.map(({ TaskID, Usage }) => [TaskID, Usage]));
+  const point = { timeMs, cpuPercent: 0, memoryBytes: 0, networkBytes: 0 };
+  for (const { TaskID, Usage } of report.Tasks) {
+    if (Usage === undefined) continue;
+    const { Received, Sent } = earlier.get(TaskID) ?? Usage;
+    point.cpuPercent += cpuPercentOf(Usage.CpuNanoseconds);
+    point.memoryBytes += Usage.Memory;
+    point.networkBytes += Math.max(0, Usage.Received + Usage.Sent - Received - Sent);
+  }
+  return point;
+}

@@ -1,0 +1,64 @@
+/** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
+import type { ServiceSpecJson } from '#services/parse/json';
+import {
+  type DistributionJson,
+  distributionPath,
+  withPinnedImage,
+} from '#services/parse/pinned-image';
+import { messageOf } from '../../model/text.ts';
+import { get, post } from './api.ts';
+
+/** The leader writes objects too, for example during a rollout. */
+const attemptsMax = 3;
+
+export type Warnings = readonly string[];
+
+/** Edits the current spec, so that changes made since the dialog opened are kept. */
+async function update<S>(path: string, edit: (spec: S) => S): Promise<Warnings> {
+  for (let attempt = 1; ; attempt++) {
+    const { Spec, Version } = await get<{ Spec: S; Version: { Index: number } }>(path);
+    try {
+      const answer = await post<{ Warnings?: Warnings | null }>(
+        `${path}/update?version=${Version.Index}`,
+        edit(Spec),
+      );
+      return answer.Warnings ?? [];
+    } catch (error) {
+      if (attempt === attemptsMax || !messageOf(error).includes('out of sequence')) throw error;
+    }
+  }
+}
+
+export function setAvailability(nodeId: string, Availability: string): Promise<Warnings> {
+  return update<object>(`/nodes/${nodeId}`, (spec) => ({ ...spec, Availability }));
+}
+
+export function scale(serviceId: string, Replicas: number): Promise<Warnings> {
+  return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => ({
+    ...spec,
+    Mode: { Replicated: { Replicas } },
+  }));
+}
+
+export function restart(serviceId: string): Promise<Warnings> {
+  return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
+    spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
+    return spec;
+  });
+}
+
+/** Undefined if the image names its digest. */
+export async function findImage(image: string): Promise<DistributionJson | undefined> {
+  return image.includes('@') ? undefined : get(distributionPath(image));
+}
+
+export function setImage(
+  serviceId: string,
+  image: string,
+  found: DistributionJson | undefined,
+): Promise<Warnings> {
+  return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => {
+    spec.TaskTemplate.ContainerSpec.Image = image;
+    return found === undefined ? spec : withPinnedImage(spec, found);
+  });
+}

@@ -1,0 +1,85 @@
+/** Follows the overview, and gives the cluster and the user to all components. */
+import { createContext } from 'preact';
+import { useContext, useRef } from 'preact/hooks';
+import { systemClock, type Timer } from '#lib/clock';
+import { withEither } from '#lib/signal';
+import { Cluster } from '../../model/cluster.ts';
+import type { OverviewMessage } from '../../overview.ts';
+import { get, open, readJsonLines } from './api.ts';
+import { useRedraw, useStream } from './hooks.ts';
+
+/** A manager sends a message at least every six seconds. */
+const silenceMsMax = 15_000;
+
+export interface User {
+  readonly Name: string;
+  readonly Role: 'viewer' | 'operator' | 'admin';
+  /** Empty for all. */
+  readonly Stacks: readonly string[];
+}
+
+export interface Live {
+  readonly cluster: Cluster;
+  readonly user: User;
+  /** By the manager's clock. */
+  readonly nowMs: number;
+}
+
+export const LiveContext = createContext<Live | undefined>(undefined);
+
+export function useLive(): Live {
+  const live = useContext(LiveContext);
+  if (live === undefined) throw new Error('pages are drawn only after the first overview');
+  return live;
+}
+
+/** Reports nothing before the picture is complete. */
+async function follow(signal: AbortSignal, onChange: (live: Live) => void): Promise<void> {
+  const silence = new AbortController();
+  const watch = (): Timer =>
+    systemClock.schedule(silenceMsMax, () =>
+      silence.abort(new Error('The manager has stopped answering.')),
+    );
+  let watchdog = watch();
+  try {
+    await withEither([signal, silence.signal], async (either) => {
+      const user = await get<User>('/shoal/v1/whoami', either);
+      const cluster = new Cluster();
+      let isSynced = false;
+      let skewMs = 0;
+      await readJsonLines<OverviewMessage>(
+        await open('/shoal/v1/overview', { signal: either }),
+        (messages) => {
+          watchdog.cancel();
+          watchdog = watch();
+          for (const message of messages) {
+            cluster.apply(message);
+            isSynced ||= message.Synced === true;
+            if (message.Now !== undefined) skewMs = message.Now - systemClock.now();
+          }
+          if (isSynced) onChange({ cluster, user, nowMs: systemClock.now() + skewMs });
+        },
+      );
+    });
+  } catch (error) {
+    throw silence.signal.reason ?? error;
+  } finally {
+    watchdog.cancel();
+  }
+}
+
+/** While there is an error, `live` is the last known picture. */
+export function useOverview(): { readonly live: Live | undefined; readonly error: unknown } {
+  const latest = useRef<Live | undefined>(undefined);
+  const redraw = useRedraw();
+  const error = useStream(
+    (signal, onOpen) =>
+      follow(signal, (live) => {
+        latest.current = live;
+        onOpen();
+        redraw();
+      }),
+    [],
+  );
+  return { live: latest.current, error };
+}

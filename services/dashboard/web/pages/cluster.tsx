@@ -1,0 +1,108 @@
+/** The first page: totals, the services that need attention, and every node with its tasks. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { compareHealth, isFine, isJob, serviceHealth } from '../../model/health.ts';
+import { counted, numberText, withoutDigest } from '../../model/text.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { Filter, PageHead } from '../parts/layout.tsx';
+import { Badge, Progress } from '../parts/status.tsx';
+import { Picture } from './picture.tsx';
+import { NoServices } from './services.tsx';
+
+const attentionRowsMax = 4;
+
+interface TotalProps {
+  readonly title: string;
+  readonly count: number;
+  readonly of: number;
+}
+
+function Total({ title, count, of }: TotalProps): VNode {
+  return (
+    <div class={count < of ? 'card total warn' : 'card total'}>
+      <dt>{title}</dt>
+      <dd>
+        <b>{numberText(count)}</b> of {numberText(of)}
+      </dd>
+    </div>
+  );
+}
+
+function Totals(): VNode {
+  const { cluster } = useLive();
+  const nodes = cluster.list('node');
+  const managers = nodes.filter(({ Role }) => Role === 'manager').length;
+  const services = cluster.list('service');
+  const lasting = services
+    .filter((each) => !isJob(each))
+    .map((each) => serviceHealth(cluster, each));
+  const { Problem, Unreachable } = cluster.managers;
+  return (
+    <dl class="totals">
+      <Total
+        title="Nodes up"
+        count={nodes.filter(({ State }) => State === 'ready').length}
+        of={nodes.length}
+      />
+      {Problem === '' && (
+        <Total title="Managers reachable" count={managers - Unreachable.length} of={managers} />
+      )}
+      <Total
+        title="Services steady"
+        count={services.filter((each) => isFine(serviceHealth(cluster, each))).length}
+        of={services.length}
+      />
+      <Total
+        title="Replicas running"
+        count={lasting.reduce((sum, { running, desired }) => sum + Math.min(running, desired), 0)}
+        of={lasting.reduce((sum, { desired }) => sum + desired, 0)}
+      />
+    </dl>
+  );
+}
+
+function Attention(): VNode | null {
+  const { cluster } = useLive();
+  const rows = cluster
+    .list('service')
+    .map((service) => ({ service, health: serviceHealth(cluster, service) }))
+    .filter(({ health }) => !isFine(health))
+    .sort((a, b) => compareHealth(a.health, b.health));
+  if (rows.length === 0) return null;
+  return (
+    <ul class="card attention" aria-label="Services that are changing or need attention">
+      {rows.slice(0, attentionRowsMax).map(({ service, health }) => (
+        <li key={service.ID}>
+          <Badge {...health} />
+          <a class="name" href={href('services', service.Name)}>
+            {service.Name}
+          </a>
+          <span class="muted clip">{health.error || withoutDigest(service.Image)}</span>
+          <Progress service={service} />
+        </li>
+      ))}
+      {rows.length > attentionRowsMax && (
+        <li>
+          <a href={href('services')}>{counted(rows.length - attentionRowsMax, 'more service')}</a>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+export function ClusterPage(): VNode {
+  const { cluster } = useLive();
+  const [query, setQuery] = useState('');
+  return (
+    <>
+      <PageHead title="Cluster" note="Every node with its tasks, as they change.">
+        <Filter label="Filter nodes and tasks" value={query} onChange={setQuery} />
+      </PageHead>
+      <Totals />
+      <Attention />
+      <Picture query={query.trim()} />
+      {cluster.rows.service.size === 0 && <NoServices />}
+    </>
+  );
+}

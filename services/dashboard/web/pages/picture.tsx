@@ -1,0 +1,183 @@
+/** The nodes as cards with their tasks. In a large cluster a task is a square without text. */
+import { Component, type VNode } from 'preact';
+import type { Cluster } from '../../model/cluster.ts';
+import { nodeHealth } from '../../model/health.ts';
+import {
+  isPresent,
+  isUp,
+  type Phase,
+  phaseOf,
+  sortTasks,
+  stateText,
+  successorOf,
+  taskName,
+} from '../../model/tasks.ts';
+import { counted, matches, numberText, tagOf } from '../../model/text.ts';
+import type { NodeRow, TaskRow } from '../../overview.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { Empty } from '../parts/layout.tsx';
+import { Badge } from '../parts/status.tsx';
+import { roleText, sizeText } from './node.tsx';
+
+/** Up to this many nodes, tasks have labels. */
+const labelledNodesMax = 24;
+const labelledTasksPerNodeMax = 30;
+const squaresPerNodeMax = 300;
+
+const legend: readonly (readonly [Phase, string])[] = [
+  ['running', 'Running'],
+  ['starting', 'Starting'],
+  ['outdated', 'Old version'],
+  ['stopping', 'Stopping'],
+  ['failed', 'Failed'],
+  ['lost', 'Lost with its node'],
+];
+
+function noteOf(cluster: Cluster, task: TaskRow, phase: Phase): string {
+  if (isUp(phase)) return tagOf(task.Image);
+  const target = phase === 'lost' || phase === 'stopping' ? successorOf(cluster, task)?.NodeID : '';
+  return target && target !== task.NodeID
+    ? `moved to ${cluster.nameOf('node', target)}`
+    : stateText(task, phase);
+}
+
+function taskMark(cluster: Cluster, task: TaskRow, isSquare: boolean): VNode {
+  const phase = phaseOf(cluster, task);
+  const name = taskName(cluster, task);
+  const title = `${name}: ${stateText(task, phase)}\n${task.Error ?? task.Image}`;
+  const link = href('services', cluster.nameOf('service', task.ServiceID));
+  return (
+    <a
+      key={task.ID}
+      class={`${isSquare ? 'square' : 'task'} ${phase}`}
+      href={link}
+      title={title}
+      tabIndex={isSquare ? -1 : 0}
+    >
+      {!isSquare && (
+        <>
+          <span class="clip">{name}</span>
+          <small class="clip">{noteOf(cluster, task, phase)}</small>
+        </>
+      )}
+    </a>
+  );
+}
+
+interface CardProps {
+  readonly cluster: Cluster;
+  /** Undefined for the tasks that wait for a node. */
+  readonly node: NodeRow | undefined;
+  readonly tasks: readonly TaskRow[];
+  readonly isDense: boolean;
+  /** Changes with the leader and the reachability of the managers. */
+  readonly managers: string;
+}
+
+class NodeCard extends Component<CardProps> {
+  /** Of a thousand cards, few change from one frame to the next. */
+  override shouldComponentUpdate(next: CardProps): boolean {
+    const { node, tasks, isDense, managers } = this.props;
+    if (!isDense || !next.isDense || node !== next.node || managers !== next.managers) return true;
+    return tasks.length !== next.tasks.length || tasks.some((task, at) => task !== next.tasks[at]);
+  }
+
+  override render({ cluster, node, tasks, isDense }: CardProps): VNode {
+    const health = node && nodeHealth(cluster, node);
+    const isSquare = isDense || tasks.length > labelledTasksPerNodeMax;
+    return (
+      <article
+        class="card node"
+        data-tone={health?.tone ?? 'none'}
+        aria-label={node?.Name ?? 'No node yet'}
+      >
+        <header>
+          {node ? (
+            <a class="name clip" href={href('nodes', node.ID)}>
+              {node.Name}
+            </a>
+          ) : (
+            <b>No node yet</b>
+          )}
+          {node && (!isDense || (node.Role === 'manager' && health?.tone === 'good')) && (
+            <span class="detail">{roleText(cluster, node)}</span>
+          )}
+          {health && (!isDense || health.tone !== 'good') && <Badge {...health} />}
+        </header>
+        {!isDense && (
+          <p class="detail">
+            {node
+              ? node.Message || `${node.Address} · ${sizeText(node)}`
+              : `${counted(tasks.length, 'task')} waiting`}
+          </p>
+        )}
+        <div class={isSquare ? 'squares' : 'tasks'}>
+          {sortTasks(cluster, tasks.slice(0, squaresPerNodeMax)).map((task) =>
+            taskMark(cluster, task, isSquare),
+          )}
+          {tasks.length > squaresPerNodeMax && (
+            <span class="detail">+{numberText(tasks.length - squaresPerNodeMax)}</span>
+          )}
+          {tasks.length === 0 && !isDense && <span class="detail">No tasks</span>}
+        </div>
+      </article>
+    );
+  }
+}
+
+type Card = Pick<CardProps, 'node' | 'tasks'>;
+
+/** A node that matches shows all its tasks; any other node shows those that match. */
+function cardsOf(cluster: Cluster, query: string): Card[] {
+  const fits = (task: TaskRow): boolean =>
+    matches(query, taskName(cluster, task), task.Image, stateText(task, phaseOf(cluster, task)));
+  return [...cluster.list('node'), undefined].flatMap((node) => {
+    const isMatch =
+      node !== undefined &&
+      matches(query, node.Name, node.Role, node.Address, nodeHealth(cluster, node).label);
+    const tasks = cluster.tasksByNode
+      .get(node?.ID ?? '')
+      .filter((task) => isPresent(cluster, task) && (isMatch || fits(task)));
+    return isMatch || tasks.length > 0 ? [{ node, tasks }] : [];
+  });
+}
+
+export function Picture({ query }: { readonly query: string }): VNode {
+  const { cluster } = useLive();
+  const cards = cardsOf(cluster, query);
+  const isDense = cards.filter(({ node }) => node).length > labelledNodesMax;
+  // Few cards keep their places. Among many, a node that is down would be out of sight.
+  const rank = ({ node }: Card): number =>
+    node?.Role === 'manager' ? 0 : isDense && node?.State === 'down' ? 1 : 2;
+  const managers = JSON.stringify(cluster.managers);
+  return (
+    <>
+      <div class="row spread">
+        <h2>Nodes</h2>
+        <ul class="row legend" aria-label="Colours of tasks">
+          {legend.map(([phase, text]) => (
+            <li key={phase}>
+              <i class={`square ${phase}`} />
+              {text}
+            </li>
+          ))}
+        </ul>
+      </div>
+      <div class={isDense ? 'nodes dense' : 'nodes'}>
+        {cards
+          .sort((a, b) => rank(a) - rank(b))
+          .map((card) => (
+            <NodeCard
+              key={card.node?.ID ?? ''}
+              {...card}
+              cluster={cluster}
+              isDense={isDense}
+              managers={managers}
+            />
+          ))}
+      </div>
+      {cards.length === 0 && <Empty>No node or task matches.</Empty>}
+    </>
+  );
+}

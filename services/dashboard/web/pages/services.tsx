@@ -1,0 +1,98 @@
+/** The list of services. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { serviceHealth } from '../../model/health.ts';
+import { counted, matches, withoutDigest } from '../../model/text.ts';
+import type { ServiceRow } from '../../overview.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { Empty, Filter, PageHead } from '../parts/layout.tsx';
+import { Badge, Progress } from '../parts/status.tsx';
+import { Table } from '../parts/table.tsx';
+
+const linksMax = 5;
+
+interface OfServices {
+  readonly services: readonly ServiceRow[];
+}
+
+export function modeText({ Mode, Autoscale }: ServiceRow): string {
+  return Autoscale === null
+    ? Mode.replace('-', ' ')
+    : `autoscaled ${Autoscale.Min}–${Autoscale.Max}`;
+}
+
+export function NoServices(): VNode {
+  return (
+    <Empty command="shoal service create --name web --replicas 3 -p 8080:80 nginx">
+      No services yet. Create one and watch its tasks appear.
+    </Empty>
+  );
+}
+
+export function ServiceLinks({ services }: OfServices): VNode {
+  return (
+    <span class="row links">
+      {services.slice(0, linksMax).map(({ Name }) => (
+        <a key={Name} href={href('services', Name)}>
+          {Name}
+        </a>
+      ))}
+      {services.length > linksMax && (
+        <span class="muted">and {services.length - linksMax} more</span>
+      )}
+      {services.length === 0 && <span class="muted">no service</span>}
+    </span>
+  );
+}
+
+/** The services that use a network, secret or config. */
+export function UsedBy({ id }: { readonly id: string }): VNode {
+  return (
+    <ServiceLinks
+      services={useLive()
+        .cluster.list('service')
+        .filter(({ Uses }) => Uses.includes(id))}
+    />
+  );
+}
+
+export function ServiceTable({ services }: OfServices): VNode {
+  const { cluster } = useLive();
+  return (
+    <Table
+      rows={services}
+      empty={cluster.rows.service.size === 0 ? <NoServices /> : <Empty>No service matches.</Empty>}
+      columns={{
+        Service: ({ Name }) => (
+          <a class="name" href={href('services', Name)}>
+            {Name}
+          </a>
+        ),
+        State: (service) => <Badge {...serviceHealth(cluster, service)} />,
+        Tasks: (service) => <Progress service={service} />,
+        Image: ({ Image }) => <code title={Image}>{withoutDigest(Image)}</code>,
+        Mode: modeText,
+        Ports: ({ Ports }) => Ports.join(', '),
+      }}
+    />
+  );
+}
+
+export function ServicesPage(): VNode {
+  const { cluster } = useLive();
+  const [query, setQuery] = useState('');
+  const all = cluster.list('service');
+  return (
+    <>
+      <PageHead title="Services" note={counted(all.length, 'service')}>
+        <Filter label="Filter by name, image or state" value={query} onChange={setQuery} />
+      </PageHead>
+      <ServiceTable
+        services={all.filter((each) =>
+          matches(query, each.Name, withoutDigest(each.Image), serviceHealth(cluster, each).label),
+        )}
+      />
+    </>
+  );
+}

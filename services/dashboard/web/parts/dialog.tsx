@@ -1,0 +1,116 @@
+/** Modal dialogs. The browser keeps the focus inside and closes them with Escape. */
+import type { VNode } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { messageOf } from '../../model/text.ts';
+import type { Warnings } from '../data/changes.ts';
+import { Notice, type Parent } from './layout.tsx';
+
+export interface Closable {
+  onClose(): void;
+}
+
+interface DialogProps extends Parent, Closable {
+  readonly title: string;
+}
+
+export function Dialog({ title, onClose, children }: DialogProps): VNode {
+  const element = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const dialog = element.current;
+    dialog?.showModal();
+    dialog?.querySelector('input')?.select();
+    // Closing returns the focus to where it was.
+    return () => dialog?.close();
+  }, []);
+  return (
+    <dialog ref={element} aria-label={title} onCancel={onClose}>
+      <h2>{title}</h2>
+      {children}
+    </dialog>
+  );
+}
+
+interface ConfirmProps extends DialogProps {
+  readonly verb: string;
+  readonly isDanger?: boolean;
+  readonly isDisabled?: boolean;
+  /** The command line that does the same. */
+  readonly command: string;
+  run(): Promise<Warnings>;
+}
+
+/** Asks before a change. Stays open to show a refusal or warnings. */
+export function Confirm({
+  title,
+  verb,
+  isDanger,
+  isDisabled,
+  command,
+  run,
+  onClose,
+  children,
+}: ConfirmProps): VNode {
+  const [state, setState] = useState<{ isBusy?: true; error?: string; warnings?: Warnings }>({});
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    if (state.isBusy) return;
+    setState({ isBusy: true });
+    run().then(
+      (warnings) => (warnings.length === 0 ? onClose() : setState({ warnings })),
+      (error: unknown) => setState({ error: messageOf(error) }),
+    );
+  };
+  if (state.warnings !== undefined) {
+    return (
+      <Dialog key="done" title="Done, with a warning" onClose={onClose}>
+        <Notice tone="warn">{state.warnings.join('\n')}</Notice>
+        <footer>
+          <button type="button" onClick={onClose}>
+            Close
+          </button>
+        </footer>
+      </Dialog>
+    );
+  }
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <form class="column" onSubmit={submit}>
+        {children}
+        <code class="command">{command}</code>
+        <Notice>{state.error}</Notice>
+        <footer>
+          <button type="button" onClick={onClose}>
+            {state.isBusy ? 'Close' : 'Cancel'}
+          </button>
+          <button
+            type="submit"
+            class={isDanger ? 'danger' : 'primary'}
+            disabled={isDisabled === true}
+            aria-busy={state.isBusy === true}
+          >
+            {verb}
+          </button>
+        </footer>
+      </form>
+    </Dialog>
+  );
+}
+
+interface ActionProps {
+  readonly label: string;
+  readonly shortcut?: string;
+  dialog(onClose: () => void): VNode;
+}
+
+/** A button that opens a dialog. */
+export function Action({ label, shortcut, dialog }: ActionProps): VNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button type="button" data-key={shortcut} onClick={() => setOpen(true)}>
+        {label}
+      </button>
+      {isOpen && dialog(() => setOpen(false))}
+    </>
+  );
+}

@@ -1,0 +1,53 @@
+/** Small signs of state. Each has a text, so that colour is never the only sign. */
+import type { VNode } from 'preact';
+import { hasRollout, isJob, serviceHealth, type Tone } from '../../model/health.ts';
+import type { Phase } from '../../model/tasks.ts';
+import { ageText, numberText } from '../../model/text.ts';
+import type { ServiceRow } from '../../overview.ts';
+import { useLive } from '../data/live.ts';
+
+export interface OfService {
+  readonly service: ServiceRow;
+}
+
+export function Badge({
+  label,
+  tone,
+}: {
+  readonly label: string;
+  readonly tone: Tone | Phase;
+}): VNode {
+  return <span class={`badge ${tone}`}>{label}</span>;
+}
+
+export function Age({ ms }: { readonly ms: number }): VNode {
+  return <time title={new Date(ms).toString()}>{ageText(useLive().nowMs - ms)}</time>;
+}
+
+/** A bar of the tasks of a service, in the colours of the cluster's picture. */
+export function Progress({ service }: OfService): VNode {
+  const { desired, running, outdated, starting, completed, error } = serviceHealth(
+    useLive().cluster,
+    service,
+  );
+  const parts = isJob(service)
+    ? { running: completed, starting: running }
+    : { running: running - outdated, starting: error === '' ? starting : 0, outdated };
+  const [count, word] = isJob(service)
+    ? [completed, 'done']
+    : hasRollout(service)
+      ? [parts.running, 'updated']
+      : [running, 'running'];
+  return (
+    <span class="progress">
+      <span class="bar">
+        {Object.entries(parts).map(([phase, size]) => (
+          <i key={phase} class={phase} style={{ width: `${(100 * size) / (desired || 1)}%` }} />
+        ))}
+      </span>
+      <span>
+        {numberText(count)}/{numberText(desired)} <span class="muted">{word}</span>
+      </span>
+    </span>
+  );
+}

@@ -1,0 +1,148 @@
+/** The revisions of a service, and the rollback to one of them. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/parse/history/json';
+import { get, post } from '../data/api.ts';
+import { useLoad } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+import { Action, type Closable, Confirm, Dialog } from '../parts/dialog.tsx';
+import { Checkbox, Notice, Pending } from '../parts/layout.tsx';
+import { Age, Badge, type OfService } from '../parts/status.tsx';
+
+const causes: Readonly<Record<RevisionJson['Cause'], string>> = {
+  create: 'Created',
+  update: 'Updated',
+  scale: 'Scaled',
+  rollback: 'Rolled back',
+  'auto-rollback': 'Rolled back automatically',
+};
+
+function shortDigest(text: string): string {
+  return text.replace(/@sha256:(\w{12})\w{52}/, '@$1');
+}
+
+function Changes({ changes }: { readonly changes: readonly FieldChangeJson[] }): VNode {
+  return (
+    <ul class="changes">
+      {changes.map(({ Field, Kind, Old, New }) => (
+        <li key={`${Field} ${Old} ${New}`}>
+          <span>{Field}</span>
+          <span>
+            {Old !== undefined && <del>{shortDigest(Old)}</del>}
+            {Old !== undefined && New !== undefined && ' → '}
+            {New !== undefined && <ins>{shortDigest(New)}</ins>}
+            {(Old ?? New) === undefined && <span class="muted">{Kind} (value not shown)</span>}
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function RestoreDialog({
+  service,
+  to,
+  onClose,
+}: OfService & Closable & { readonly to: number }): VNode {
+  const [keepsReplicas, setKeepsReplicas] = useState(false);
+  const path = `/shoal/v1/services/${service.ID}/rollback?to=${to}&keepReplicas=${keepsReplicas}`;
+  const { value, error } = useLoad((dryRun) => post<RollbackJson>(dryRun), `${path}&dryRun=1`, [
+    service.Version,
+  ]);
+  const scales = keepsReplicas || value?.Changes.some(({ Field }) => /\bReplicas$/.test(Field));
+  return (
+    <Confirm
+      title={`Roll back ${service.Name} to revision ${to}?`}
+      verb="Roll back"
+      isDisabled={value === undefined}
+      onClose={onClose}
+      command={`shoal service rollback --to ${to}${keepsReplicas ? ' --keep-replicas' : ''} ${service.Name}`}
+      run={() => post(path).then(() => [])}
+    >
+      {value === undefined ? <Pending error={error} /> : <Changes changes={value.Changes} />}
+      {value?.Changes.length === 0 && <p>This changes nothing.</p>}
+      {scales && (
+        <Checkbox checked={keepsReplicas} onChange={setKeepsReplicas}>
+          Keep the current number of replicas
+        </Checkbox>
+      )}
+    </Confirm>
+  );
+}
+
+/** Offers the revision before the one that was current when the dialog opened. */
+export function RollbackDialog({ service, onClose }: OfService & Closable): VNode {
+  const { value, error } = useLoad(get<RevisionJson[]>, `/shoal/v1/services/${service.ID}/history`);
+  const previous = value?.at(-2);
+  if (previous !== undefined)
+    return <RestoreDialog service={service} to={previous.Revision} onClose={onClose} />;
+  return (
+    <Dialog title={`Roll back ${service.Name}`} onClose={onClose}>
+      {value === undefined ? (
+        <Pending error={error} />
+      ) : (
+        <p>The service has no earlier revision.</p>
+      )}
+      <footer>
+        <button type="button" onClick={onClose}>
+          Close
+        </button>
+      </footer>
+    </Dialog>
+  );
+}
+
+function Revision({ service, revision }: OfService & { readonly revision: RevisionJson }): VNode {
+  const { user } = useLive();
+  const { Revision: number, Cause, Restored, Actor, CreatedAt, Current } = revision;
+  return (
+    <li>
+      <span class="number" title="Revision">
+        {number}
+      </span>
+      <div class="column">
+        <div class="row spread">
+          <span>
+            <b>
+              {causes[Cause]}
+              {Restored !== undefined && ` to revision ${Restored}`}
+            </b>{' '}
+            <span class="muted">
+              {CreatedAt && <Age ms={Date.parse(CreatedAt)} />}
+              {Actor && ` by ${Actor}`}
+            </span>
+          </span>
+          {Current && <Badge label="Current" tone="busy" />}
+          {!Current && user.Role !== 'viewer' && (
+            <Action
+              label="Restore"
+              dialog={(close) => <RestoreDialog service={service} to={number} onClose={close} />}
+            />
+          )}
+        </div>
+        {Cause === 'create' || revision.Changes === null ? (
+          <code>{shortDigest(revision.Image)}</code>
+        ) : (
+          <Changes changes={revision.Changes} />
+        )}
+        <Notice tone="warn">{revision.Message}</Notice>
+      </div>
+    </li>
+  );
+}
+
+export function History({ service }: OfService): VNode {
+  const { value, error } = useLoad(
+    get<RevisionJson[]>,
+    `/shoal/v1/services/${service.ID}/history`,
+    [service.Version],
+  );
+  if (value === undefined) return <Pending error={error} />;
+  return (
+    <ol class="card history">
+      {value.toReversed().map((each) => (
+        <Revision key={each.Revision} service={service} revision={each} />
+      ))}
+    </ol>
+  );
+}

@@ -1,0 +1,125 @@
+/** Follows the output of a service or of one task. Scrolling up holds the view. */
+import type { VNode } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { Cluster } from '../../model/cluster.ts';
+import { type LogLine, LogParser } from '../../model/log-parser.ts';
+import { taskName } from '../../model/tasks.ts';
+import { matches, messageOf } from '../../model/text.ts';
+import { open, readChunks } from '../data/api.ts';
+import { useRedraw, useStream } from '../data/hooks.ts';
+import { useLive } from '../data/live.ts';
+import { Filter, Notice } from '../parts/layout.tsx';
+import { type OfTask, TaskSelect } from './task-select.tsx';
+
+/** The filter searches the kept lines. */
+const keptLinesMax = 5_000;
+const shownLinesMax = 500;
+/** Within this distance from the end, the view follows new lines. */
+const endPixels = 24;
+
+const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
+function useLog({ service, taskId }: OfTask): {
+  readonly lines: readonly LogLine[];
+  readonly error: unknown;
+} {
+  const { cluster } = useLive();
+  const path = taskId === '' ? `/services/${service.ID}` : `/tasks/${encodeURIComponent(taskId)}`;
+  const kept = useMemo(() => ({ path, lines: [] as LogLine[] }), [path]);
+  const redraw = useRedraw();
+  const error = useStream(
+    async (signal, onOpen) => {
+      // The tail counts for each task.
+      const tasks = taskId === '' ? cluster.tasksByService.get(service.ID).length : 1;
+      const tail = Math.ceil(keptLinesMax / Math.max(1, tasks));
+      const response = await open(
+        `${path}/logs?follow=1&stdout=1&stderr=1&timestamps=1&details=1&tail=${tail}`,
+        { signal },
+      );
+      const parser = new LogParser(
+        response.headers.get('content-type')?.includes('multiplexed') === true,
+      );
+      onOpen();
+      kept.lines = [];
+      await readChunks(response, (chunk) => {
+        kept.lines = kept.lines.concat(parser.push(chunk)).slice(-keptLinesMax);
+        redraw();
+      });
+      // The log of a task ends with the task. A daemon that stops ends it too, but also the overview.
+      if (taskId !== '') await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    },
+    [path, cluster],
+  );
+  return { lines: kept.lines, error };
+}
+
+function lineOf(cluster: Cluster, { number, timeMs, taskId, isError, text }: LogLine): VNode {
+  const task = cluster.rows.task.get(taskId);
+  return (
+    <div key={number} class="line">
+      <time>{Number.isNaN(timeMs) ? '' : timeFormat.format(timeMs)}</time>
+      <span class="source">
+        {task === undefined ? taskId.slice(0, 12) : taskName(cluster, task)}
+      </span>
+      <span class={isError ? 'text stderr' : 'text'}>{text}</span>
+    </div>
+  );
+}
+
+export function Logs(props: OfTask): VNode {
+  const { cluster } = useLive();
+  const { lines, error } = useLog(props);
+  const [query, setQuery] = useState('');
+  const [held, setHeld] = useState<readonly LogLine[] | undefined>(undefined);
+  const view = useRef<HTMLDivElement>(null);
+  const followedTop = useRef(0);
+  const source = held ?? lines;
+  const shown = useMemo(
+    () =>
+      source
+        .filter(({ text }) => matches(query, text))
+        .slice(-shownLinesMax)
+        .map((line) => lineOf(cluster, line)),
+    [source, query, cluster],
+  );
+  useLayoutEffect(() => setHeld(undefined), [props.taskId]);
+  useLayoutEffect(() => {
+    if (held !== undefined || view.current === null) return;
+    view.current.scrollTop = view.current.scrollHeight;
+    followedTop.current = view.current.scrollTop;
+  }, [shown, held]);
+  const onScroll = (): void => {
+    if ((view.current?.scrollTop ?? 0) < followedTop.current - endPixels) setHeld(source);
+  };
+  return (
+    <>
+      <div class="row">
+        <TaskSelect {...props} tab="logs" />
+        <Filter label="Filter lines" value={query} onChange={setQuery} />
+        <button
+          type="button"
+          class={held && 'primary'}
+          onClick={() => setHeld(held ? undefined : lines)}
+        >
+          {held ? 'Follow' : 'Pause'}
+        </button>
+      </div>
+      {error !== undefined && <Notice>{messageOf(error)}</Notice>}
+      <div
+        ref={view}
+        class="screen log"
+        role="log"
+        aria-live="off"
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+        tabIndex={0}
+        onScroll={onScroll}
+      >
+        {shown.length > 0 ? (
+          shown
+        ) : (
+          <p>{source.length > 0 ? 'No line matches.' : 'No output yet.'}</p>
+        )}
+      </div>
+    </>
+  );
+}

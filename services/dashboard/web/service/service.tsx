@@ -1,0 +1,89 @@
+/** One service: its state, what keeps it from running, and its tabs. */
+import type { VNode } from 'preact';
+import { isFine, serviceHealth } from '../../model/health.ts';
+import { withoutDigest } from '../../model/text.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { modeText } from '../pages/services.tsx';
+import { Facts, NotFound, Notice, PageHead } from '../parts/layout.tsx';
+import { Badge, type OfService, Progress } from '../parts/status.tsx';
+import { TaskTable } from '../parts/task-table.tsx';
+import { ServiceActions } from './actions.tsx';
+import { History } from './history.tsx';
+import { Logs } from './logs.tsx';
+import { Reasons } from './reasons.tsx';
+import { TerminalTab } from './terminal.tsx';
+import { Usage } from './usage.tsx';
+
+const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal'];
+
+function ServiceFacts({ service }: OfService): VNode {
+  const { cluster } = useLive();
+  const { Image, Stack, Schedule, Ports, Uses } = service;
+  const used = (kind: 'network' | 'secret' | 'config'): string =>
+    Uses.flatMap((id) => cluster.rows[kind].get(id)?.Name ?? []).join(', ');
+  return (
+    <Facts
+      of={{
+        Tasks: <Progress service={service} />,
+        Image: <code title={Image}>{withoutDigest(Image)}</code>,
+        Mode: modeText(service),
+        Schedule,
+        Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
+        Ports: Ports.join(', '),
+        Networks: used('network'),
+        Secrets: used('secret'),
+        Configs: used('config'),
+      }}
+    />
+  );
+}
+
+interface ServicePageProps {
+  readonly name: string;
+  readonly tab: string;
+  /** The task for the logs or the terminal; may be empty. */
+  readonly taskId: string;
+}
+
+export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
+  const { cluster, user } = useLive();
+  const service = cluster.list('service').find(({ Name }) => Name === name);
+  if (service === undefined) return <NotFound what={`service "${name}"`} />;
+  const health = serviceHealth(cluster, service);
+  const offered = tabs.filter((each) => each !== 'terminal' || user.Role !== 'viewer');
+  const shown = offered.includes(tab) ? tab : 'tasks';
+  return (
+    <>
+      <PageHead title={name} badge={<Badge {...health} />} note={`Service ${service.ID}`}>
+        {user.Role !== 'viewer' && <ServiceActions key={service.ID} service={service} />}
+      </PageHead>
+      <ServiceFacts service={service} />
+      <Notice tone="warn">{service.Autoscale?.Problem}</Notice>
+      <nav class="tabs" aria-label="Service">
+        {offered.map((each, at) => (
+          <a
+            key={each}
+            href={href('services', name, each)}
+            data-key={at + 1}
+            aria-current={each === shown ? 'page' : undefined}
+          >
+            {each}
+          </a>
+        ))}
+      </nav>
+      {shown === 'tasks' && service.UpdateState === 'rollback_completed' && (
+        <Notice tone="idle">
+          The last update was rolled back.{' '}
+          <a href={href('services', name, 'history')}>See the history</a>
+        </Notice>
+      )}
+      {shown === 'tasks' && !isFine(health) && <Reasons service={service} />}
+      {shown === 'tasks' && <TaskTable tasks={cluster.tasksByService.get(service.ID)} />}
+      {shown === 'logs' && <Logs service={service} taskId={taskId} />}
+      {shown === 'history' && <History service={service} />}
+      {shown === 'usage' && <Usage key={service.ID} service={service} />}
+      {shown === 'terminal' && <TerminalTab key={taskId} service={service} taskId={taskId} />}
+    </>
+  );
+}

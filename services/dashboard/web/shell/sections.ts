@@ -1,0 +1,19 @@
+/** The sections of the dashboard, in the order of the menu. */
+import type { IconName } from '../parts/icon.tsx';
+
+export interface Section {
+  /** The first part of its address. */
+  readonly name: IconName;
+  readonly title: string;
+  readonly keys: string;
+}
+
+export const sections: readonly Section[] = [
+  { name: 'cluster', title: 'Cluster', keys: 'g c' },
+  { name: 'services', title: 'Services', keys: 'g s' },
+  { name: 'stacks', title: 'Stacks', keys: 'g t' },
+  { name: 'networks', title: 'Networks', keys: 'g n' },
+  { name: 'secrets', title: 'Secrets', keys: 'g x' },
+  { name: 'configs', title: 'Configs', keys: 'g o' },
+  { name: 'events', title: 'Events', keys: 'g e' },
+];

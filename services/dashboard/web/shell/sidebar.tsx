@@ -1,0 +1,88 @@
+/** The menu, the user and the state of the connection. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Health } from '../../model/health.ts';
+import { useLive } from '../data/live.ts';
+import { href } from '../data/route.ts';
+import { Icon } from '../parts/icon.tsx';
+import { Badge } from '../parts/status.tsx';
+import { GoTo } from './go-to.tsx';
+import { KeysDialog } from './keys.tsx';
+import { sections } from './sections.ts';
+import { toggleTheme } from './theme.ts';
+
+export function Brand(): VNode {
+  // The build gives the file a name with a hash.
+  const logo = document.querySelector<HTMLLinkElement>('link[rel=icon]')?.href;
+  return (
+    <a class="brand" href="#/">
+      <img src={logo} alt="" />
+      Shoal
+    </a>
+  );
+}
+
+export function Sidebar({
+  current,
+  connection,
+}: {
+  readonly current: string;
+  readonly connection: Health;
+}): VNode {
+  const { user } = useLive();
+  const [dialog, setDialog] = useState<'go-to' | 'keys' | undefined>(undefined);
+  const close = (): void => setDialog(undefined);
+  return (
+    <aside class="sidebar">
+      <Brand />
+      <button
+        type="button"
+        class="go-to"
+        aria-label="Go to"
+        data-key="Ctrl k"
+        onClick={() => setDialog('go-to')}
+      >
+        <Icon name="search" />
+        <span class="wide">Go to…</span>
+        <kbd>Ctrl K</kbd>
+      </button>
+      <nav aria-label="Sections">
+        {sections.map(({ name, title, keys }) => (
+          <a
+            key={name}
+            href={href(name)}
+            data-key={keys}
+            aria-current={name === current ? 'page' : undefined}
+          >
+            <Icon name={name} />
+            {title}
+          </a>
+        ))}
+      </nav>
+      <div class="user wide">
+        <b>{user.Name}</b>
+        <p class="detail">
+          {user.Role}
+          {user.Stacks.length > 0 && ` of ${user.Stacks.join(', ')}`}
+        </p>
+      </div>
+      <footer>
+        <Badge {...connection} />
+        <button
+          type="button"
+          class="plain wide"
+          title="Keyboard shortcuts"
+          data-key="?"
+          onClick={() => setDialog('keys')}
+        >
+          <Icon name="keys" />
+        </button>
+        <button type="button" class="plain" title="Light or dark" onClick={toggleTheme}>
+          <Icon name="theme" />
+        </button>
+      </footer>
+      {dialog === 'go-to' && <GoTo onClose={close} />}
+      {dialog === 'keys' && <KeysDialog onClose={close} />}
+    </aside>
+  );
+}
