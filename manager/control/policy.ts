@@ -11,6 +11,7 @@ import {
   predatesPolicy,
 } from '#proto/model/host-access/policy';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
+import { prometheusLabels } from '#proto/model/scaling/labels';
 
 /**
  * After a permission was withdrawn, a service can still be changed in ways that keep the containers
@@ -25,14 +26,16 @@ export function refuseAgainstPolicy(view: ReadTx, spec: ServiceSpec, before?: Se
 }
 
 /**
- * Keeps the policy if the new spec does not mention it, because some clients send no labels at all.
- * An empty value removes it.
+ * Keeps the policy and the Prometheus settings if the new spec does not mention them, because some
+ * clients send no labels at all. An empty value removes a setting.
  */
 export function withStoredPolicy(spec: ClusterSpec, stored: ClusterSpec | undefined): ClusterSpec {
   if (spec.annotations === undefined) return spec;
-  const { [allowLabel]: sent, ...others } = spec.annotations.labels;
-  const policy = sent ?? stored?.annotations?.labels[allowLabel] ?? '';
-  const labels = policy === '' ? others : { ...others, [allowLabel]: policy };
+  const labels = { ...spec.annotations.labels };
+  for (const label of [allowLabel, ...Object.values(prometheusLabels)]) {
+    labels[label] ??= stored?.annotations?.labels[label] ?? '';
+    if (labels[label] === '') delete labels[label];
+  }
   return { ...spec, annotations: { ...spec.annotations, labels } };
 }
 

@@ -248,6 +248,9 @@ export interface TaskUsage {
   readonly readBytes: number;
   readonly writtenBytes: number;
   readonly processes: number;
+  /** Processor time since the container started, and when the node read it, on its own clock. Older nodes send neither. */
+  readonly cpuTotalUs: number;
+  readonly readAtMs: number;
 }
 export declare const TaskUsage: MessageType<TaskUsage>;
 export declare function createTaskUsage(init?: Partial<TaskUsage>): TaskUsage;

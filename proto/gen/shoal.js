@@ -680,7 +680,7 @@ export function readWatchTaskUsageResponse(r, end) {
 export const WatchTaskUsageResponse = messageType('shoal.v1.WatchTaskUsageResponse', createWatchTaskUsageResponse, writeWatchTaskUsageResponse, readWatchTaskUsageResponse);
 
 export function createTaskUsage(init) {
-  return { taskId: '', cpuNs: 0, memoryBytes: 0, memoryLimitBytes: 0, receivedBytes: 0, sentBytes: 0, readBytes: 0, writtenBytes: 0, processes: 0, ...init };
+  return { taskId: '', cpuNs: 0, memoryBytes: 0, memoryLimitBytes: 0, receivedBytes: 0, sentBytes: 0, readBytes: 0, writtenBytes: 0, processes: 0, cpuTotalUs: 0, readAtMs: 0, ...init };
 }
 export function writeTaskUsage(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -692,6 +692,8 @@ export function writeTaskUsage(m, w) {
   if (m.readBytes !== 0) writeUint64(w.uint32(56), m.readBytes);
   if (m.writtenBytes !== 0) writeUint64(w.uint32(64), m.writtenBytes);
   if (m.processes !== 0) writeUint64(w.uint32(72), m.processes);
+  if (m.cpuTotalUs !== 0) writeUint64(w.uint32(80), m.cpuTotalUs);
+  if (m.readAtMs !== 0) writeUint64(w.uint32(88), m.readAtMs);
   return w;
 }
 export function readTaskUsage(r, end) {
@@ -733,6 +735,14 @@ export function readTaskUsage(r, end) {
       }
       case 9: {
         m.processes = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.cpuTotalUs = readUint64(r);
+        break;
+      }
+      case 11: {
+        m.readAtMs = readUint64(r);
         break;
       }
       default:

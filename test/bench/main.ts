@@ -7,6 +7,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   interactive 'docker exec' and logs, compared with Docker Swarm
   images      a task whose image another node has, compared with a registry
   scheduler   placement of many tasks on many nodes, in memory
+  autoscale   the autoscaler's damping and its alternatives, in a simulation
   raft        proposals, reads and leader changes, compared with etcd if it is installed
   network     tunnels, virtual addresses, published ports and names, compared with a plain path
 `;
@@ -18,6 +19,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   interactive: async (options) => (await import('./interactive/suite.ts')).runInteractive(options),
   images: async (options) => (await import('./images.ts')).runImages(options),
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
+  autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),
   raft: async (options) => (await import('./raft/suite.ts')).runRaft(options),
   network: async (options) => (await import('./network/suite.ts')).runNetwork(options),
 };

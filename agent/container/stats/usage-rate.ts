@@ -3,6 +3,7 @@ import { createTaskUsage, type TaskUsage } from '#proto/gen/shoal';
 import type { ContainerUsage, DeviceCount, MemoryUsage, TrafficCounters } from '../usage.ts';
 
 const msPerSecond = 1_000;
+const nsPerUs = 1_000;
 
 /** As Docker's client: without files that the kernel can drop at once. */
 export function usedBytes({ bytes, details }: MemoryUsage): number {
@@ -33,5 +34,7 @@ export function usageRate(taskId: string, now: ContainerUsage, before: Container
     readBytes: ioOf('read'),
     writtenBytes: ioOf('write'),
     processes: now.processes.count,
+    cpuTotalUs: Math.round(now.cpu.totalNs / nsPerUs),
+    readAtMs: Math.round(now.readAtMs),
   });
 }

@@ -3,6 +3,7 @@
 import type { ClusterSpec, ExternalCA } from '#proto/gen/swarm';
 import { allowLabel, parsePermissions } from '../host-access/policy.ts';
 import { encryptedTunnelPort } from '../mesh/tunnel-ports.ts';
+import { parsePrometheus } from '../scaling/prometheus.ts';
 import { msOfDuration } from '../time.ts';
 import { invalid, validateAnnotations, validateCount, validateDuration, within } from './common.ts';
 
@@ -21,6 +22,7 @@ export function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec
   if (spec === undefined) throw invalid('Spec', 'a cluster needs a spec');
   validateAnnotations('', spec.annotations);
   within(`Labels[${allowLabel}]`, () => parsePermissions(spec.annotations?.labels[allowLabel]));
+  parsePrometheus(spec.annotations?.labels);
   validateRaft(spec);
   validateHeartbeat(spec);
   validateCa(spec);

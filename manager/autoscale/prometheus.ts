@@ -1,0 +1,94 @@
+/** Evaluates a query on the cluster's Prometheus server. */
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { decodeLoosely } from '#lib/text/text-file';
+import type { ReadTx } from '#manager/store/types';
+import { parsePrometheus } from '#proto/model/scaling/prometheus';
+
+/** One number takes about 150 bytes. */
+const answerBytesMax = 64 * 1024;
+const aggregate = 'make it one number, for example with sum()';
+
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
+interface AnswerJson {
+  readonly error?: unknown;
+  readonly data?: { readonly resultType?: unknown; readonly result?: unknown } | null;
+}
+
+function failure(message: string): ShoalError {
+  return new ShoalError('unavailable', message);
+}
+
+/** Returns a finite number that is not negative. Throws a `ShoalError` that tells the user why not. */
+export async function queryPrometheus(
+  query: string,
+  view: ReadTx,
+  fetch: Fetch,
+  signal: AbortSignal,
+): Promise<number> {
+  const server = parsePrometheus(view.cluster.all()[0]?.spec?.annotations?.labels);
+  if (server === undefined) {
+    throw failure(
+      'the swarm has no Prometheus server: run "shoal swarm update --prometheus-url URL"',
+    );
+  }
+  const headers = server.secret === '' ? {} : { authorization: authorization(view, server.secret) };
+  const body = new URLSearchParams({ query });
+  try {
+    const init: RequestInit = { method: 'POST', headers, body, signal, redirect: 'manual' };
+    const response = await fetch(`${server.url}/api/v1/query`, init);
+    return numberIn(response.status, await readAnswer(response));
+  } catch (error) {
+    if (isShoalError(error)) throw error;
+    const cause = (error as Error).cause as NodeJS.ErrnoException | undefined;
+    const reason = cause?.code ?? explain(cause ?? error);
+    throw failure(`cannot reach Prometheus at ${server.url}: ${reason}`);
+  }
+}
+
+/** The secret holds `USER:PASSWORD` or a bearer token. */
+function authorization(view: ReadTx, name: string): string {
+  const data = view.secret.where('name', name.toLowerCase())[0]?.spec?.data;
+  if (data === undefined) throw failure(`secret ${name} for Prometheus does not exist`);
+  const text = decodeLoosely(Buffer.from(data)).trim();
+  if (text.includes(':')) return `Basic ${Buffer.from(text).toString('base64')}`;
+  // Checked here, because the error for an invalid header would quote the secret.
+  if (/^[!-~]+$/.test(text)) return `Bearer ${text}`;
+  throw failure(`secret ${name} for Prometheus is neither USER:PASSWORD nor a token`);
+}
+
+async function readAnswer({ body }: Response): Promise<AnswerJson> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length;
+    if (bytes > answerBytesMax) throw failure(`the query returns over 64 KiB: ${aggregate}`);
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString()) ?? {};
+  } catch {
+    // A proxy answers with a page of its own, and its status says enough.
+    return {};
+  }
+}
+
+function numberIn(status: number, { error, data }: AnswerJson): number {
+  if (typeof error === 'string') throw failure(`Prometheus refuses the query: ${error}`);
+  if (status !== 200 || !Array.isArray(data?.result)) {
+    const flag = status === 401 || status === 403 ? '--prometheus-secret' : '--prometheus-url';
+    throw failure(
+      `Prometheus answers with HTTP ${status} and no result: check the swarm's ${flag}`,
+    );
+  }
+  const { resultType, result } = data;
+  if (resultType === 'vector' && result.length === 0) {
+    throw failure('the query has no result: if that means no load, append "or vector(0)"');
+  }
+  const isSingle = resultType === 'scalar' || (resultType === 'vector' && result.length === 1);
+  if (!isSingle) throw failure(`the query has several values: ${aggregate}`);
+  const text: unknown = (resultType === 'scalar' ? result : result[0]?.value)?.[1];
+  const value = typeof text === 'string' ? parseFloat(text) : Number.NaN;
+  if (Number.isFinite(value) && value >= 0) return value;
+  throw failure('the value of the query is negative, infinite or not a number');
+}
