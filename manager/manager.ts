@@ -49,6 +49,7 @@ import { Membership } from './membership/membership.ts';
 import { RaftNode } from './raft/node.ts';
 import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
 import { NodeCalls } from './relay/node-calls.ts';
+import { previewMoves } from './scheduler/rebalance/preview.ts';
 import { MemoryStore } from './store/store.ts';
 import { actingAs } from './store/types.ts';
 
@@ -116,6 +117,7 @@ export class Manager {
       allocateNetwork: (view, network) => allocateNetwork(view, network, this.#releases),
       rotateJoinTokens: ({ joinTokens }, roles) =>
         rotateJoinTokens(must(joinTokens, 'a cluster has join tokens'), roles, random),
+      previewMoves,
       newUnlockKey: () => newUnlockKey(random),
       updateRootCa: (rootCa, stored, requested) =>
         updatedRootCa(rootCa, stored, requested, clock.now(), random),

@@ -44,6 +44,7 @@ import { allocateNetwork } from './allocator/network/allocate.ts';
 import { Releases } from './allocator/releases.ts';
 import { createControl } from './control/control.ts';
 import { NetworkTables } from './network-tables/network-tables.ts';
+import { previewMoves } from './scheduler/rebalance/preview.ts';
 import { createTestStore } from './store/testing/test-store.ts';
 
 function contextOf(nodeId: string): CallContext {
@@ -64,6 +65,7 @@ function setUp() {
     updateRootCa: (rootCa) => rootCa,
     rotateJoinTokens: () => JoinTokens.create(),
     allocateNetwork: (view, network) => allocateNetwork(view, network, releases),
+    previewMoves,
     newUnlockKey: () => newUnlockKey(random),
   }) as Required<Handlers<typeof ControlService>>;
   const allocator = new Allocator({}, { ...deps, releases });

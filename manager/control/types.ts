@@ -13,6 +13,8 @@ import type {
   JoinTokens,
   Network,
   RootCA,
+  Service,
+  TaskMove,
 } from '#proto/gen/swarm';
 
 /** A manager in the Raft group. */
@@ -52,6 +54,8 @@ export interface ControlDeps {
    * with the conflict if there are none.
    */
   readonly allocateNetwork: (view: ReadTx, network: Network) => Network;
+  /** The first moves that would spread the tasks of the service more evenly. */
+  readonly previewMoves: (view: ReadTx, service: Service, count: number) => readonly TaskMove[];
   /** Creates a key that locks the managers' disks. */
   readonly newUnlockKey: () => EncryptionKey;
 }

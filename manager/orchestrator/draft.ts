@@ -99,11 +99,14 @@ export class Draft {
   replace(retired: readonly Task[], to: TaskState, key: SlotKey, desired: TaskState): void {
     const changes = retired.map((task) => this.#desire(task, to));
     const first = this.#waitReason === '' ? desired : TaskState.READY;
-    const task = newTask(this.info, this.#service, key, first);
-    const slot = this.slotAt(key);
-    this.#slots.set(slotKeyText(key), { key, tasks: [...slot.tasks, task] });
-    changes.push({ kind: 'create-task', task });
+    changes.push(this.#create(key, newTask(this.info, this.#service, key, first)));
     this.#steps.push(changes);
+  }
+
+  /** Adds a step: the slot gets another task, which the scheduler may place on this node only. */
+  addOn(nodeId: string, key: SlotKey, desired: TaskState): void {
+    const task = newTask(this.info, this.#service, { ...key, nodeId }, desired);
+    this.#steps.push([this.#create(key, task)]);
   }
 
   finish(): Plan {
@@ -117,6 +120,11 @@ export class Draft {
       .filter(({ restarts }) => mayWait || restarts)
       .map(({ service }) => service);
     return { steps, wakeAtMs: this.#wakeAtMs, waitsFor };
+  }
+
+  #create(key: SlotKey, task: Task): Change {
+    this.#slots.set(slotKeyText(key), { key, tasks: [...this.slotAt(key).tasks, task] });
+    return { kind: 'create-task', task };
   }
 
   #desire(task: Task, desired: TaskState): Change {

@@ -9,6 +9,8 @@ import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import type { Node, Service, Task } from '#proto/gen/swarm';
+import { isUpdateOpen } from '#proto/model/scaling/open-update';
+import { isRebalancing } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
@@ -24,7 +26,6 @@ import { ServiceQueue } from './service-queue.ts';
 import { specVersionOf } from './task.ts';
 import { RunTimes } from './update/run-times.ts';
 import { SpecComparer } from './update/spec-comparer.ts';
-import { isPaused, isUnderWay } from './update/status.ts';
 
 interface ModeRules {
   readonly plan: (info: PlanInput) => Plan;
@@ -101,7 +102,7 @@ export class ServiceLoop implements Planner {
     const { view } = this.#deps.store;
     const isUpdating = (serviceId: string): boolean => {
       const service = view.service.get(serviceId);
-      return service !== undefined && (isUnderWay(service) || isPaused(service));
+      return service !== undefined && (isUpdateOpen(service) || isRebalancing(service));
     };
     for (const serviceId of affectedServices(commit, isUpdating)) this.#queue.add(serviceId);
     for (const serviceId of this.#dependents.affectedBy(commit)) this.#queue.add(serviceId);

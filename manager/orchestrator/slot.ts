@@ -1,6 +1,6 @@
 /**
  * A slot is one replica over time: the tasks with this number (replicated services) or on this node
- * (global services), oldest first. Only a start-first update may have two active tasks in a slot.
+ * (global services), oldest first. Only a start-first update or a move has two active tasks in a slot.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { createdAtMs, isActive } from './task.ts';

@@ -32,6 +32,13 @@ function labelOf(descriptor: string): LabelOf | undefined {
   return undefined;
 }
 
+/** Leaves out preferences without a known label. */
+export function spreadLevels(preferences: readonly PlacementPreference[]): LabelOf[] {
+  return preferences
+    .map((preference) => labelOf(preference.spread?.spreadDescriptor ?? ''))
+    .filter((level) => level !== undefined);
+}
+
 class Branch {
   /** Active tasks of the service in this branch, also on nodes that are not suitable. */
   tasks = 0;
@@ -99,9 +106,7 @@ export function makePicker(
   nodes: NodeSet,
   preferences: readonly PlacementPreference[],
 ): Picker {
-  const levels = preferences
-    .map((preference) => labelOf(preference.spread?.spreadDescriptor ?? ''))
-    .filter((level) => level !== undefined);
+  const levels = spreadLevels(preferences);
   if (levels.length > 0) return new Branch(group, pipeline, [...nodes.all()], levels);
   return new Candidates(group, pipeline, nodes.withService(group.serviceId), nodes.byLoad());
 }

@@ -3087,6 +3087,44 @@ export declare function createTaskMove(init?: Partial<TaskMove>): TaskMove;
 export declare function readTaskMove(reader: Reader, end: number): TaskMove;
 export declare function writeTaskMove(message: TaskMove, writer: Writer): Writer;
 
+export interface RebalanceServiceRequest {
+  readonly serviceId: string;
+  /** See `RebalanceStatus`. */
+  readonly parallelism: number;
+  /** Ends the rebalancing. Tasks that are moving stay on their old nodes. */
+  readonly cancel: boolean;
+}
+export declare const RebalanceServiceRequest: MessageType<RebalanceServiceRequest>;
+export declare function createRebalanceServiceRequest(init?: Partial<RebalanceServiceRequest>): RebalanceServiceRequest;
+export declare function readRebalanceServiceRequest(reader: Reader, end: number): RebalanceServiceRequest;
+export declare function writeRebalanceServiceRequest(message: RebalanceServiceRequest, writer: Writer): Writer;
+
+export interface RebalanceServiceResponse {
+  readonly status: RebalanceStatus | undefined;
+}
+export declare const RebalanceServiceResponse: MessageType<RebalanceServiceResponse>;
+export declare function createRebalanceServiceResponse(init?: Partial<RebalanceServiceResponse>): RebalanceServiceResponse;
+export declare function readRebalanceServiceResponse(reader: Reader, end: number): RebalanceServiceResponse;
+export declare function writeRebalanceServiceResponse(message: RebalanceServiceResponse, writer: Writer): Writer;
+
+export interface PlanRebalanceRequest {
+  readonly serviceId: string;
+}
+export declare const PlanRebalanceRequest: MessageType<PlanRebalanceRequest>;
+export declare function createPlanRebalanceRequest(init?: Partial<PlanRebalanceRequest>): PlanRebalanceRequest;
+export declare function readPlanRebalanceRequest(reader: Reader, end: number): PlanRebalanceRequest;
+export declare function writePlanRebalanceRequest(message: PlanRebalanceRequest, writer: Writer): Writer;
+
+export interface PlanRebalanceResponse {
+  readonly moves: readonly TaskMove[];
+  /** Whether more moves would follow. */
+  readonly truncated: boolean;
+}
+export declare const PlanRebalanceResponse: MessageType<PlanRebalanceResponse>;
+export declare function createPlanRebalanceResponse(init?: Partial<PlanRebalanceResponse>): PlanRebalanceResponse;
+export declare function readPlanRebalanceResponse(reader: Reader, end: number): PlanRebalanceResponse;
+export declare function writePlanRebalanceResponse(message: PlanRebalanceResponse, writer: Writer): Writer;
+
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */

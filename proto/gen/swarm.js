@@ -8684,6 +8684,117 @@ export function readTaskMove(r, end) {
 }
 export const TaskMove = messageType('docker.swarmkit.v1.TaskMove', createTaskMove, writeTaskMove, readTaskMove);
 
+export function createRebalanceServiceRequest(init) {
+  return { serviceId: '', parallelism: 0, cancel: false, ...init };
+}
+export function writeRebalanceServiceRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.parallelism !== 0) writeUint64(w.uint32(16), m.parallelism);
+  if (m.cancel !== false) w.uint32(24).bool(m.cancel);
+  return w;
+}
+export function readRebalanceServiceRequest(r, end) {
+  const m = createRebalanceServiceRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.parallelism = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.cancel = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebalanceServiceRequest = messageType('docker.swarmkit.v1.RebalanceServiceRequest', createRebalanceServiceRequest, writeRebalanceServiceRequest, readRebalanceServiceRequest);
+
+export function createRebalanceServiceResponse(init) {
+  return { status: undefined, ...init };
+}
+export function writeRebalanceServiceResponse(m, w) {
+  if (m.status !== undefined) writeRebalanceStatus(m.status, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readRebalanceServiceResponse(r, end) {
+  const m = createRebalanceServiceResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.status = readRebalanceStatus(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebalanceServiceResponse = messageType('docker.swarmkit.v1.RebalanceServiceResponse', createRebalanceServiceResponse, writeRebalanceServiceResponse, readRebalanceServiceResponse);
+
+export function createPlanRebalanceRequest(init) {
+  return { serviceId: '', ...init };
+}
+export function writePlanRebalanceRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  return w;
+}
+export function readPlanRebalanceRequest(r, end) {
+  const m = createPlanRebalanceRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PlanRebalanceRequest = messageType('docker.swarmkit.v1.PlanRebalanceRequest', createPlanRebalanceRequest, writePlanRebalanceRequest, readPlanRebalanceRequest);
+
+export function createPlanRebalanceResponse(init) {
+  return { moves: [], truncated: false, ...init };
+}
+export function writePlanRebalanceResponse(m, w) {
+  for (const v of m.moves) writeTaskMove(v, w.uint32(10).fork()).ldelim();
+  if (m.truncated !== false) w.uint32(16).bool(m.truncated);
+  return w;
+}
+export function readPlanRebalanceResponse(r, end) {
+  const m = createPlanRebalanceResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.moves.push(readTaskMove(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.truncated = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const PlanRebalanceResponse = messageType('docker.swarmkit.v1.PlanRebalanceResponse', createPlanRebalanceResponse, writePlanRebalanceResponse, readPlanRebalanceResponse);
+
 export function createInternalRaftRequest(init) {
   return { id: 0, action: [], baseVersion: 0, transactions: [], ...init };
 }

@@ -7,6 +7,7 @@ import { isShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import type { CallContext } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { previewMoves } from '#manager/scheduler/rebalance/preview';
 import type { MemoryStore } from '#manager/store/store';
 import { createTestStore } from '#manager/store/testing/test-store';
 import {
@@ -63,6 +64,7 @@ export function createFixture(overrides: Partial<ControlDeps> = {}): Fixture {
       lastForcedRotation: forceRotate,
     }),
     allocateNetwork: (_view, network) => ({ ...network, ipam: IPAMOptions.create() }),
+    previewMoves,
     newUnlockKey: () =>
       EncryptionKey.create({ subsystem: managerSubsystem, key: Uint8Array.of(1, 2, 3) }),
     ...overrides,

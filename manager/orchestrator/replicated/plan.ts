@@ -15,17 +15,22 @@ import { adoptSpec } from '../update/adopt.ts';
 import { isRollback } from '../update/config.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
+import { advanceMoves } from './moves.ts';
 import { chooseSlotsToKeep, freeNumbers } from './scale.ts';
 
 export function planReplicated(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-number');
   checkDependencies(draft);
   adoptSpec(draft);
+  const moving = advanceMoves(draft);
   const before = draft.slots().map(({ key }) => key);
   if (draft.waitReason === '' && stopFailedUpdate(draft, before)) return draft.finish();
   for (const key of before) restartTasks(draft, key, true);
   const keys = scale(draft);
-  rollOut(draft, keys);
+  rollOut(
+    draft,
+    keys.filter(({ slot }) => !moving.includes(slot)),
+  );
   // After the update, which may retire the tasks that a held one replaces.
   for (const key of keys) startHeldTasks(draft, key);
   return draft.finish();

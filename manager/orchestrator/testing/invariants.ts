@@ -1,7 +1,7 @@
 /**
  * Checks the invariants of a service's tasks after every commit: desired states only move forward,
  * there are no more tasks than requested, a slot has one active task except during a start-first
- * update, and a task does not start while its predecessor may still run.
+ * update or a move, and a task does not start while its predecessor may still run.
  */
 import { assert, must } from '#lib/assert';
 import type { Change, Commit, ReadTx } from '#manager/store/types';
@@ -44,7 +44,8 @@ function checkCounts(view: ReadTx, service: Service, commit: Commit): void {
   const slots = [...groupSlots(tasks, isReplicated ? 'by-number' : 'by-node').values()];
   const orders = [service.spec?.update?.order, service.spec?.rollback?.order];
   const startsFirst = orders.includes(UpdateConfigUpdateOrder.START_FIRST);
-  for (const slot of slots) checkSlot(slot, startsFirst);
+  const moving = service.rebalance?.moves.map(({ slot }) => slot) ?? [];
+  for (const slot of slots) checkSlot(slot, startsFirst || moving.includes(slot.key.slot));
   if (!isReplicated) return;
   const wanted = slots.filter(({ tasks: members }) => members.some(isActive)).length;
   const hasNew = commit.changes.some(

@@ -17,6 +17,7 @@ import { allocateNetwork } from '#manager/allocator/network/allocate';
 import { Releases } from '#manager/allocator/releases';
 import { createControl } from '#manager/control/control';
 import { EventLog } from '#manager/events/event-log';
+import { previewMoves } from '#manager/scheduler/rebalance/preview';
 import type { MemoryStore } from '#manager/store/store';
 import { createTestStore } from '#manager/store/testing/test-store';
 import type { AgentService } from '#proto/gen/shoal';
@@ -62,6 +63,7 @@ function controlClient(store: MemoryStore, clock: Clock): Client<typeof ControlS
       members: [{ nodeId: managerId, raftId: 1, address: '10.77.0.11:2377', reachable: true }],
     }),
     allocateNetwork: (view, network) => allocateNetwork(view, network, releases),
+    previewMoves,
     newUnlockKey: () => newUnlockKey(seededRandom(++rotations)),
     updateRootCa: (rootCa) => rootCa,
     rotateJoinTokens: (rootCa, roles) => {

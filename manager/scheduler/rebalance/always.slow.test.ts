@@ -1,0 +1,3 @@
+import { testHistories } from './testing/always.ts';
+
+testHistories(150);
