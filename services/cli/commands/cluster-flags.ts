@@ -2,11 +2,14 @@
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { allowLabel, parsePermissions, permissions } from '#proto/model/host-access/policy';
+import { prometheusLabels } from '#proto/model/scaling/labels';
 import { parseInteger } from '../../parse/units.ts';
 import { collect } from '../collect.ts';
 
 export interface ClusterFlags {
   readonly allow?: readonly string[];
+  readonly prometheusUrl?: string;
+  readonly prometheusSecret?: string;
   readonly autolock?: boolean;
   readonly taskHistoryLimit?: string;
   readonly dispatcherHeartbeat?: string;
@@ -34,6 +37,8 @@ export function addClusterFlags(command: Command): void {
       collect,
     )
     .option('--autolock', 'Require an unlock key to start a stopped manager')
+    .option('--prometheus-url <url>', 'Prometheus server for --scale-query of services')
+    .option('--prometheus-secret <name>', 'Secret with USER:PASSWORD or a token for that server')
     .option('--task-history-limit <int>', 'Number of ended tasks to retain per slot')
     .option('--cert-expiry <duration>', 'Validity period for node certificates')
     .option('--dispatcher-heartbeat <duration>', 'Dispatcher heartbeat period (no effect)')
@@ -70,8 +75,15 @@ export function applyClusterFlags(before: ClusterSpecJson, flags: ClusterFlags):
   if (flags.autolock !== undefined) {
     changed.EncryptionConfig = { ...before.EncryptionConfig, AutoLockManagers: flags.autolock };
   }
-  if (flags.allow === undefined) return { ...before, ...changed };
-  const named = flags.allow.join(',');
-  const policy = named === 'none' ? '' : parsePermissions(named).join(',');
-  return { ...before, ...changed, Labels: { ...before.Labels, [allowLabel]: policy } };
+  const labels = [
+    [allowLabel, flags.allow && policyOf(flags.allow.join(','))],
+    [prometheusLabels.url, flags.prometheusUrl],
+    [prometheusLabels.secret, flags.prometheusSecret],
+  ].filter(([, value]) => value !== undefined);
+  if (labels.length === 0) return { ...before, ...changed };
+  return { ...before, ...changed, Labels: { ...before.Labels, ...Object.fromEntries(labels) } };
+}
+
+function policyOf(named: string): string {
+  return named === 'none' ? '' : parsePermissions(named).join(',');
 }

@@ -58,6 +58,29 @@ function updateStatus({ UpdateStatus }: ServiceJson, nowMs: number): string {
   return section('UpdateStatus', body);
 }
 
+function autoscaling({ AutoscaleStatus }: ServiceJson, nowMs: number): string {
+  if (AutoscaleStatus === undefined) return '';
+  const { Min, Max, ScaledAt, Reason, Problem } = AutoscaleStatus;
+  const rows = [
+    ['Range', `${Min} to ${Max} replicas`],
+    ['Scaled', ScaledAt && `${ago(nowMs, ScaledAt)}, ${Reason}`],
+    ['Problem', Problem],
+  ] as const;
+  return section('Autoscaling', lines(rows, ' '));
+}
+
+function rebalancing({ RebalanceStatus }: ServiceJson, nowMs: number): string {
+  if (RebalanceStatus === undefined) return '';
+  const { State, Automatic, StartedAt, Moved, Message } = RebalanceStatus;
+  const rows = [
+    ['State', State],
+    ['Started', `${ago(nowMs, StartedAt)}${Automatic ? ', automatically' : ''}`],
+    ['Tasks moved', Moved],
+    ['Message', Message],
+  ] as const;
+  return section('Rebalancing', lines(rows, ' '));
+}
+
 function schedule({ Spec, JobStatus }: ServiceJson, nowMs: number): string {
   if (JobStatus?.Schedule === undefined) return '';
   const { LastExecution = zeroTimeText, Schedule } = JobStatus;
@@ -239,6 +262,8 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     ]),
     section('Labels', labelLines(Spec.Labels, ' ')),
     modeLines(service),
+    autoscaling(service, nowMs),
+    rebalancing(service, nowMs),
     schedule(service, nowMs),
     updateStatus(service, nowMs),
     placement(service),

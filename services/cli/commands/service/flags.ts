@@ -1,9 +1,10 @@
 /** Reads the flags of `service create` and `service update` from the parsed command line. */
 import type { Command } from 'commander';
 import { type ListName, listFlagName, listNames } from './options.ts';
+import type { ScalingFlags } from './scaling/flags.ts';
 
 /** Values as typed: undefined when the flag was not given. */
-export interface ServiceFlags {
+export interface ServiceFlags extends ScalingFlags {
   readonly name?: string;
   readonly mode?: string;
   readonly replicas?: string;

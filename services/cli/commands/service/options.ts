@@ -8,6 +8,7 @@ import {
   timezoneDefault,
 } from '#proto/model/schedule/schedule';
 import { collect } from '../../collect.ts';
+import { scalingOptions } from './scaling/flags.ts';
 
 /** Options that may be repeated. `update` has an `-add` and an `-rm` option for each. */
 export const listNames = [
@@ -55,7 +56,7 @@ interface PlainOption {
   readonly only?: 'create' | 'update';
 }
 
-interface Group {
+export interface Group {
   readonly heading: string;
   readonly options: readonly (PlainOption | ListOption)[];
 }
@@ -400,6 +401,7 @@ const groups: readonly Group[] = [
   hostAccess,
   networking,
   placement,
+  scalingOptions,
   restartAndHealth,
   rollout('update', ['pause', 'continue', 'rollback']),
   rollout('rollback', ['pause', 'continue']),

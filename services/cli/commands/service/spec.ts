@@ -29,6 +29,7 @@ import type { ServiceFlags } from './flags.ts';
 import { applyHostAccess } from './host-access.ts';
 import { applyLists } from './lists.ts';
 import { modeAfter } from './mode.ts';
+import { applyScaling } from './scaling/flags.ts';
 
 function given<T>(text: T | undefined, apply: (value: T) => void): void {
   if (text !== undefined) apply(text);
@@ -299,6 +300,7 @@ export function applyServiceFlags(before: ServiceSpecJson, flags: ServiceFlags):
     spec.Labels = { ...spec.Labels, [affinityLabel]: kind };
   });
   applySchedule(spec, flags);
+  applyScaling(spec, flags);
   if (flags.force === true) {
     spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
   }
