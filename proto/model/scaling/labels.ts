@@ -27,7 +27,7 @@ export const prometheusLabels = {
   secret: 'shoal.prometheus.secret',
 } as const;
 
-export const warmupDefault = '15s';
+export const warmupDefault = '30s';
 export const downDelayDefault = '5m';
 export const rebalanceModes = ['auto', 'manual'] as const;
 export const rebalanceDelayDefault = '1m';

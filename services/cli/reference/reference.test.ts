@@ -42,7 +42,7 @@ describe('completion', () => {
       [
         'service',
         'create',
-        '--replicas-max-per-node',
+        '--replicas-max-per-node --replicas-min --replicas-max',
         'drain',
         'active',
         'web db',

@@ -18,7 +18,7 @@ export function refuseIgnoredReplicas(before: ServiceJson, after: ServiceSpecJso
   );
 }
 
-/** Puts the autoscaler's number into a spec from a stack file, so that it is no difference. */
+/** Puts the autoscaler's number into a spec from a stack file, so that it causes no update. */
 export function keepLiveReplicas(before: ServiceJson, after: ServiceSpecJson): void {
   const { Mode } = before.Spec;
   if (Mode !== undefined && staysAutoscaled(before, after)) after.Mode = Mode;
