@@ -1,12 +1,15 @@
 /**
- * Serves Docker's HTTP API on the node's unix sockets, so that Docker's own tools work unmodified.
+ * Serves Docker's HTTP API on the node's sockets, so that Docker's own tools work unmodified.
  * Requests about the node are answered from its runtime, requests about the cluster by its
  * managers.
  */
+
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { NetworkApi, NetworkApiDeps } from './access/tls/network-api.ts';
+import type { NetworkOptions } from './access/tls/options.ts';
 import type { Backend } from './backend.ts';
 import { EventHub } from './events/hub.ts';
 import { socketPathOf } from './http/listener.ts';
@@ -14,6 +17,7 @@ import { Router } from './http/router.ts';
 import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
+import type { RouteDeps } from './routes/deps.ts';
 import { PinWarnings } from './routes/node/pin-warnings.ts';
 import { routeTable } from './routes/table.ts';
 
@@ -24,6 +28,8 @@ export interface ApiServerOptions {
   readonly optionalHosts?: readonly string[];
   /** File descriptors of listening sockets that another process, such as systemd, keeps open. */
   readonly inherited?: readonly number[];
+  /** Where to listen with TLS, for users with certificates. */
+  readonly network?: NetworkOptions | undefined;
   /** Version of the daemon, for the Server header. */
   readonly version: string;
   /** Group that may use the sockets besides root. */
@@ -42,25 +48,27 @@ export class ApiServer {
   readonly #log: Logger;
   readonly #events: EventHub;
   readonly #http: HttpServer;
+  readonly #networkDeps: NetworkApiDeps;
+  #network: NetworkApi | undefined;
 
   constructor(options: ApiServerOptions, deps: ApiServerDeps) {
     this.#options = options;
     this.#log = deps.log;
     this.#events = new EventHub(deps);
-    this.#http = new HttpServer({
-      router: new Router(
-        routeTable({ ...deps, events: this.#events, pinWarnings: new PinWarnings() }),
-      ),
-      headers: {
-        'api-version': apiVersion,
-        'docker-experimental': 'false',
-        ostype: 'linux',
-        server: `Shoal/${options.version} (linux)`,
-      },
-      clock: deps.clock,
-      random: deps.random,
-      log: deps.log,
-    });
+    const routeDeps: RouteDeps = {
+      ...deps,
+      events: this.#events,
+      pinWarnings: new PinWarnings(),
+      reachability: () => this.#network?.reachability(),
+    };
+    const headers = {
+      'api-version': apiVersion,
+      'docker-experimental': 'false',
+      ostype: 'linux',
+      server: `Shoal/${options.version} (linux)`,
+    };
+    this.#http = new HttpServer({ ...deps, headers, router: new Router(routeTable(routeDeps)) });
+    this.#networkDeps = { ...routeDeps, headers, routesOf: routeTable };
   }
 
   /**
@@ -76,10 +84,19 @@ export class ApiServer {
       for (const fd of inherited) await this.#http.adopt(fd);
       for (const path of paths) await this.#http.listen(path, socketGroupId);
       await this.#listenOnOptionalHosts();
+      await this.#listenOnNetwork();
     } catch (error) {
       await this.stop();
       throw error;
     }
+  }
+
+  async #listenOnNetwork(): Promise<void> {
+    const { network } = this.#options;
+    if (network === undefined) return;
+    const { NetworkApi } = await import('./access/tls/network-api.ts');
+    this.#network = new NetworkApi(network, this.#networkDeps);
+    await this.#network.start();
   }
 
   async #listenOnOptionalHosts(): Promise<void> {
@@ -103,6 +120,6 @@ export class ApiServer {
   /** Ends streams and lets requests in flight finish. Resolves when all sockets are closed. */
   async stop(): Promise<void> {
     this.#events.stop();
-    await this.#http.stop();
+    await Promise.all([this.#http.stop(), this.#network?.stop()]);
   }
 }

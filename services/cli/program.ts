@@ -21,6 +21,7 @@ import { serviceCommand } from './commands/service/service.ts';
 import { stackCommand } from './commands/stack/stack.ts';
 import { initCommand, joinCommandOf, swarmCommand } from './commands/swarm.ts';
 import { systemCommands } from './commands/system.ts';
+import { userCommand } from './commands/user/user.ts';
 import { volumeCommand } from './commands/volume/volume.ts';
 import { dialStdioCommand } from './connection/dial-stdio.ts';
 import { defaultHost, type Environment } from './connection/endpoint.ts';
@@ -66,6 +67,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(networkCommand(shared));
   program.addCommand(secretCommand(shared));
   program.addCommand(configCommand(shared));
+  program.addCommand(userCommand(shared));
   program.addCommand(clusterCommand(shared));
   program.commandsGroup('Commands for this node:');
   const ofContainers = [

@@ -151,6 +151,7 @@ export class Daemon {
     this.#api = new ApiServer(
       {
         ...sockets,
+        network: this.#flags.network,
         version,
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },

@@ -1,26 +1,8 @@
 /** Linux capabilities of a container: Docker's default set plus and minus those of the request. */
 import { ShoalError } from '#lib/errors';
-import { capabilityName, capabilityNames } from '#proto/model/kernel/names';
+import { capabilityName, capabilityNames, defaultCapabilities } from '#proto/model/kernel/names';
 import type { HostCapabilities } from './host-capabilities.ts';
 import type { OciCapabilities } from './oci.ts';
-
-/** Docker's default set. */
-const defaults = new Set([
-  'CHOWN',
-  'DAC_OVERRIDE',
-  'FSETID',
-  'FOWNER',
-  'MKNOD',
-  'NET_RAW',
-  'SETGID',
-  'SETUID',
-  'SETFCAP',
-  'SETPCAP',
-  'NET_BIND_SERVICE',
-  'SYS_CHROOT',
-  'KILL',
-  'AUDIT_WRITE',
-]);
 
 function normalize(text: string): string {
   const name = capabilityName(text);
@@ -45,7 +27,7 @@ export function resolveCapabilities(
       // A single name takes precedence over ALL, and with ALL in `add`, `drop` still applies.
       if (added.has('ALL')) return !dropped.has(name);
       if (added.has(name)) return true;
-      return defaults.has(name) && !dropped.has('ALL') && !dropped.has(name);
+      return defaultCapabilities.has(name) && !dropped.has('ALL') && !dropped.has(name);
     })
     .map((name) => `CAP_${name}`);
 }

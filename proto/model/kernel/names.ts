@@ -93,3 +93,21 @@ export function sysctlOwner(name: string): 'network' | 'ipc' | 'uts' | 'node' {
   if (name.startsWith('net.')) return 'network';
   return ipcSysctls.includes(name) || name.startsWith('fs.mqueue.') ? 'ipc' : 'node';
 }
+
+/** The capabilities that Docker gives every container. */
+export const defaultCapabilities: ReadonlySet<string> = new Set([
+  'CHOWN',
+  'DAC_OVERRIDE',
+  'FSETID',
+  'FOWNER',
+  'MKNOD',
+  'NET_RAW',
+  'SETGID',
+  'SETUID',
+  'SETFCAP',
+  'SETPCAP',
+  'NET_BIND_SERVICE',
+  'SYS_CHROOT',
+  'KILL',
+  'AUDIT_WRITE',
+]);

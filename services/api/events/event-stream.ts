@@ -1,9 +1,12 @@
 /** One answer of `/events`: merges the events of the cluster and of nodes into lines of JSON. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Timer } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Wakeup } from '#lib/signal';
+import type { UserSpec } from '#proto/gen/swarm';
+import { eventFor } from '../access/confine/events.ts';
 import { jsonLine } from '../http/answer.ts';
 import { eventQueueItemsMax, roleCheckPeriodMs } from '../limits.ts';
 import { ClusterTail, type ClusterTailDeps } from './cluster-tail.ts';
@@ -13,6 +16,7 @@ import { type EventQuery, select } from './query.ts';
 export interface EventStreamDeps extends Pick<ClusterTailDeps, 'backend'> {
   readonly clock: Clock;
   readonly log: Logger;
+  readonly user?: UserSpec;
 }
 
 function byTime(a: ApiEvent, b: ApiEvent): number {
@@ -46,8 +50,9 @@ export class EventStream {
 
   /** Adds an event of a node. */
   offer(event: ApiEvent): void {
-    if (select(event, this.#query) === undefined) return;
-    if (this.#local.length < this.#localMax) this.#local.push(event);
+    const shown = this.#select(event);
+    if (shown === undefined) return;
+    if (this.#local.length < this.#localMax) this.#local.push(shown);
     else this.#hasOverflowed = true;
     this.#wakeup.signal();
   }
@@ -78,6 +83,11 @@ export class EventStream {
     }
   }
 
+  #select(event: ApiEvent): ApiEvent | undefined {
+    const allowed = eventFor(this.#deps.user, event);
+    return allowed && select(allowed, this.#query);
+  }
+
   #leftMs(): number {
     return (this.#query.untilMs ?? Number.POSITIVE_INFINITY) - this.#deps.clock.now();
   }
@@ -104,7 +114,7 @@ export class EventStream {
     if (events === undefined) return this.#localLines(Number.POSITIVE_INFINITY) || undefined;
     let text = '';
     for (const event of events) {
-      const shown = select(event, this.#query);
+      const shown = this.#select(event);
       text += this.#localLines(event.timeNano) + (shown === undefined ? '' : jsonLine(shown));
     }
     return text;

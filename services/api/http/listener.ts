@@ -145,7 +145,7 @@ export async function listenInherited(server: Server, fd: number): Promise<UnixL
   return { close: () => closeServer(server) };
 }
 
-function closeServer(server: Server): Promise<void> {
+export function closeServer(server: Server): Promise<void> {
   return new Promise((resolve, reject) => {
     server.close((error) => (error === undefined ? resolve() : reject(error)));
   });

@@ -19,19 +19,28 @@ import { HttpError, statusOf } from './http-error.ts';
 import { listenInherited, listenUnix, type UnixListener } from './listener.ts';
 import { serveRaw, takeSocket, upgradeSource } from './raw-connection.ts';
 import { ApiRequest } from './request.ts';
-import type { Router } from './router.ts';
+import type { Match } from './router.ts';
 import { splitVersion } from './versions.ts';
 import { acceptWebSocket, wantsWebSocket } from './web-socket.ts';
 import { errorBody, writeAnswer, writeError } from './writer.ts';
 
 export interface HttpServerDeps {
-  readonly router: Router;
+  /** A `Router` or, on the network, the gate of `services/api/access/gate.ts`. */
+  readonly router: { find(method: string, path: string, message: IncomingMessage): Match };
   /** Headers of every answer. */
   readonly headers: Readonly<Record<string, string>>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }
+
+export const serverOptions = {
+  // No limit: uploads and streams may take any time.
+  requestTimeout: 0,
+  maxHeaderSize: headerBytesMax,
+  headersTimeout: headersTimeoutMs,
+  keepAliveTimeout: keepAliveMs,
+} as const;
 
 /** Separates path and query. The path stays encoded; the router decodes it segment by segment. */
 function splitUrl(url: string): { readonly path: string; readonly query: URLSearchParams } {
@@ -53,24 +62,22 @@ export class HttpServer {
 
   /** Also serves on the unix socket at `path`. Throws `failed_precondition` if it is in use. */
   async listen(path: string, groupId: number | undefined): Promise<void> {
-    const server = this.#createServer(path);
+    const server = this.#attach(createServer(serverOptions), path);
     this.#servers.push({ server, listener: await listenUnix(server, path, groupId) });
   }
 
   /** Also serves on a listening socket that another process keeps open for this one. */
   async adopt(fd: number): Promise<void> {
-    const server = this.#createServer(`descriptor ${fd}`);
+    const server = this.#attach(createServer(serverOptions), `descriptor ${fd}`);
     this.#servers.push({ server, listener: await listenInherited(server, fd) });
   }
 
-  #createServer(socketName: string): Server {
-    const server = createServer({
-      // No limit: uploads and streams may take any time.
-      requestTimeout: 0,
-      maxHeaderSize: headerBytesMax,
-      headersTimeout: headersTimeoutMs,
-      keepAliveTimeout: keepAliveMs,
-    });
+  /** Also serves the requests of a server that the caller has opened. */
+  add(server: Server, socketName: string, listener: UnixListener): void {
+    this.#servers.push({ server: this.#attach(server, socketName), listener });
+  }
+
+  #attach(server: Server, socketName: string): Server {
     server.timeout = 0;
     server.on('request', (message, response) => {
       this.#serve(message, response).catch((error: unknown) => {
@@ -116,7 +123,7 @@ export class HttpServer {
       }
       const url = splitUrl(message.url ?? '/');
       const { path, version } = splitVersion(url.path);
-      const { route, params } = this.#deps.router.find(message.method ?? 'GET', path);
+      const { route, params } = this.#deps.router.find(message.method ?? 'GET', path, message);
       timing.route = route;
       const request = new ApiRequest({
         ...url,
@@ -208,7 +215,7 @@ export class HttpServer {
     try {
       const url = splitUrl(message.url ?? '/');
       const { path, version } = splitVersion(url.path);
-      const { route, params } = this.#deps.router.find(message.method ?? 'GET', path);
+      const { route, params } = this.#deps.router.find(message.method ?? 'GET', path, message);
       if (route.upgradable !== true && !hasBody(message)) {
         await this.#serve(message, this.#responseOn(message, socket));
         return;
@@ -274,6 +281,8 @@ function stoppingError(): HttpError {
 
 const reasons: Readonly<Record<number, string>> = {
   400: 'Bad Request',
+  401: 'Unauthorized',
+  403: 'Forbidden',
   404: 'Not Found',
   405: 'Method Not Allowed',
   409: 'Conflict',

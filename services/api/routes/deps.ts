@@ -1,7 +1,10 @@
 /** The dependencies of all routes. */
+
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { UserSpec } from '#proto/gen/swarm';
+import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
@@ -13,4 +16,8 @@ export interface RouteDeps {
   readonly log: Logger;
   readonly events: EventHub;
   readonly pinWarnings: PinWarnings;
+  /** Who uses these routes over the network. Undefined on the unix sockets. */
+  readonly user?: UserSpec;
+  /** Returns undefined if the daemon does not listen on the network. */
+  readonly reachability?: () => Reachability | undefined;
 }

@@ -1,4 +1,5 @@
 /** All routes. Earlier ones win, so fixed paths must come before those with an id. */
+
 import { withAudit } from '../events/audited-routes.ts';
 import type { Route } from '../http/router.ts';
 import { buildRoutes } from './build/build.ts';
@@ -30,6 +31,7 @@ import { loginRoutes } from './node/login.ts';
 import { systemRoutes } from './node/system.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { unsupportedRoutes } from './unsupported.ts';
+import { userRoutes } from './user/users.ts';
 import { volumeArchiveRoutes } from './volume/archive.ts';
 
 export function routeTable(deps: RouteDeps): readonly Route[] {
@@ -38,6 +40,7 @@ export function routeTable(deps: RouteDeps): readonly Route[] {
     ...unsupportedRoutes(),
     ...swarmRoutes(deps),
     ...backupRoutes(deps),
+    ...userRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps),
     ...taskRoutes(deps),

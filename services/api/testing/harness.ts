@@ -1,4 +1,5 @@
 /** Starts an API server for tests on a socket in a temporary directory, and sends it requests. */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { newCluster } from '#manager/control/cluster-object';
 import type { MemoryStore } from '#manager/store/store';
 import { JoinTokens, NodeRole, RootCA } from '#proto/gen/swarm';
+import type { NetworkOptions } from '../access/tls/options.ts';
 import { ApiServer } from '../api.ts';
 import type { StandaloneContainers } from '../backend.ts';
 import { FakeBackend, type SwarmRole } from './fake-backend.ts';
@@ -58,13 +60,14 @@ export class Harness {
     clock: Clock,
     log: Logger,
     standalone: StandaloneContainers | undefined,
+    network: NetworkOptions | undefined,
   ) {
     this.directory = directory;
     this.clock = clock;
     this.backend = new FakeBackend(clock);
     if (standalone !== undefined) this.backend.standalone = standalone;
     this.server = new ApiServer(
-      { hosts: [`unix://${join(directory, 'docker.sock')}`], version: '0.1.0' },
+      { hosts: [`unix://${join(directory, 'docker.sock')}`], version: '0.1.0', network },
       { backend: this.backend, clock, random: seededRandom(1), log },
     );
   }
@@ -74,9 +77,10 @@ export class Harness {
     swarmRole: SwarmRole = 'manager',
     log: Logger = nullLogger,
     standalone: StandaloneContainers | undefined = undefined,
+    network: NetworkOptions | undefined = undefined,
   ): Promise<Harness> {
     const directory = await mkdtemp(join(tmpdir(), 'shoal-api-'));
-    const harness = new Harness(directory, clock, log, standalone);
+    const harness = new Harness(directory, clock, log, standalone, network);
     harness.backend.swarmRole = swarmRole;
     await createCluster(harness.backend.store);
     await harness.server.start();

@@ -107,7 +107,14 @@ describe('flags', () => {
   const refused: [string, string[], RegExp][] = [
     ['unknown option', ['--nope'], /nope/],
     ['stray argument', ['run'], /unexpected argument: run/],
-    ['tcp host', ['-H', 'tcp://0.0.0.0:2375'], /only unix/],
+    ['http host', ['-H', 'http://0.0.0.0:2375'], /only unix/],
+    ['tcp port', ['-H', 'tcp://0.0.0.0:70000'], /want tcp:/],
+    [
+      'certificate without key',
+      ['-H', 'tcp://', '--tlscert', 'c.pem'],
+      /both --tlscert and --tlskey/,
+    ],
+    ['name of the daemon', ['-H', 'tcp://[::]', '--tls-san', 'a b'], /want a DNS name/],
     ['restart timeout', ['--restart-timeout', '2 days'], /--restart-timeout: invalid duration/],
     ['long restart', ['--restart-timeout', '1h30m'], /--restart-timeout 1h30m: must be at most 1h/],
     ['shutdown timeout', ['--shutdown-timeout', '2m'], /must be a number of seconds/],

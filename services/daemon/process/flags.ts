@@ -11,8 +11,10 @@ import type { LogLevel } from '#lib/log';
 import { parseDuration } from '#lib/text/duration';
 import { jsonProblem } from '#lib/text/json-problem';
 import { restartMsMax } from '#proto/model/limits';
+import type { NetworkOptions } from '#services/api/access/tls/options';
 import { parseMetricsAddress } from '#services/metrics/address';
 import type { HostPort } from '#services/node/address';
+import { isTcpHost, networkOptionsOf } from './network-flags.ts';
 
 const nsPerMs = 1_000_000;
 const msPerSecond = 1_000;
@@ -30,6 +32,8 @@ export interface Flags {
   readonly hosts: readonly string[];
   /** Served as well, unless another engine uses them. */
   readonly optionalHosts: readonly string[];
+  /** The API on `tcp://` addresses; undefined for none. */
+  readonly network: NetworkOptions | undefined;
   /** Name or id of the group that may use the sockets; empty means Docker's group, if it exists. */
   readonly group: string;
   /** How long the node keeps its tasks while the daemon restarts. */
@@ -55,6 +59,12 @@ export const options = {
   'exec-root': { type: 'string' },
   pidfile: { type: 'string', short: 'p' },
   host: { type: 'string', short: 'H', multiple: true },
+  'tls-san': { type: 'string', multiple: true },
+  tls: { type: 'boolean' },
+  tlsverify: { type: 'boolean' },
+  tlscacert: { type: 'string' },
+  tlscert: { type: 'string' },
+  tlskey: { type: 'string' },
   containerd: { type: 'string' },
   'config-file': { type: 'string' },
   debug: { type: 'boolean', short: 'D' },
@@ -79,6 +89,7 @@ type Values = Partial<Record<OptionName, string | boolean | readonly string[]>>;
 const plurals: Readonly<Record<string, OptionName>> = {
   hosts: 'host',
   labels: 'label',
+  'tls-sans': 'tls-san',
   'insecure-registries': 'insecure-registry',
   'registry-mirrors': 'registry-mirror',
 };
@@ -116,6 +127,7 @@ Options:
 
 API sockets:
   -H, --host list                            Sockets to listen on: unix:///path,
+                                             tcp://host:port for users with TLS,
                                              or fd:// for those of systemd
                                              (default
                                              "unix:///run/shoal/docker.sock",
@@ -123,6 +135,16 @@ API sockets:
                                              other engine uses it)
   -G, --group string                         Group for the unix sockets
                                              (default "docker")
+
+TLS for tcp://:
+      --tls-san list                         More names and addresses for the
+                                             daemon's certificate
+      --tlscert string                       Your own certificate for the daemon
+      --tlskey string                        Its private key
+      --tlscacert string                     Also admit the clients of this
+                                             authority, by default as admins
+      --tls                                  Use TLS (always on)
+      --tlsverify                            Verify clients (always on)
 
 Files and cgroups:
       --data-root string                     Directory of persistent state
@@ -271,10 +293,12 @@ export function flagsOf(values: Values, environment: Environment = {}): Flags {
     return Array.isArray(value) ? value : [];
   };
   const proxy = (name: OptionName): string => text(name, '') && proxyUrl(text(name, ''));
-  const areHostsGiven = list('host').length > 0;
-  for (const host of list('host')) {
+  // With only tcp:// the usual sockets stay: the first user is added there.
+  const sockets = list('host').filter((host) => !isTcpHost(host));
+  const areHostsGiven = sockets.length > 0;
+  for (const host of sockets) {
     if (host.startsWith('unix:///') || host === inheritedSockets) continue;
-    const offered = 'only unix:///path and fd:// are supported; for TCP, use a TLS proxy in front';
+    const offered = 'only unix:///path, tcp://host:port and fd:// are supported';
     throw invalid(`-H ${host}: ${offered}`);
   }
   for (const label of list('label')) {
@@ -284,8 +308,19 @@ export function flagsOf(values: Values, environment: Environment = {}): Flags {
     dataRoot: text('data-root', '/var/lib/shoal'),
     execRoot: text('exec-root', '/run/shoal'),
     pidfile: text('pidfile', '/run/shoal/shoald.pid'),
-    hosts: areHostsGiven ? list('host') : [ownSocket],
+    hosts: areHostsGiven ? sockets : [ownSocket],
     optionalHosts: areHostsGiven ? [] : [dockerSocket],
+    network: networkOptionsOf(
+      {
+        hosts: list('host'),
+        names: list('tls-san'),
+        caFile: text('tlscacert', ''),
+        certFile: text('tlscert', ''),
+        keyFile: text('tlskey', ''),
+        isTurnedOff: values.tls === false || values.tlsverify === false,
+      },
+      invalid,
+    ),
     group: text('group', ''),
     restartMs: restartMsOf(text('restart-timeout', '2m')),
     shutdownMs: shutdownMsOf(text('shutdown-timeout', '90')),

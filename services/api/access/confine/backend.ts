@@ -1,0 +1,135 @@
+/**
+ * The daemon as a viewer or operator has it. The routes run unchanged on it, so their lists,
+ * look-ups by name and error messages know only what the user may see.
+ */
+import type { ExecRequest } from '#agent/container/execs';
+import type { ContainerInfo } from '#agent/containerd/types';
+import { ShoalError } from '#lib/errors';
+import type { Change } from '#manager/store/types';
+import type { Task, UserSpec } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
+import { taskIdLabel } from '#proto/model/task-name';
+import type { Backend, Swarm, VolumeInfo } from '../../backend.ts';
+import type { Control } from '../../routes/cluster/control.ts';
+import { refusal } from '../refusal.ts';
+import { withoutTokens } from './control.ts';
+import type { Scope } from './scope.ts';
+import { seesVolume } from './volumes.ts';
+
+/** Who created each exec, with the rights of that time. */
+const execOwners = new WeakMap<ExecRequest, UserSpec>();
+
+/** Like a spread, but also for instances of classes. */
+function replacing<T extends object>(original: T, replaced: Partial<T>): T {
+  return new Proxy(original, {
+    get: (_, key) => {
+      if (Object.hasOwn(replaced, key)) return Reflect.get(replaced, key);
+      const value: unknown = Reflect.get(original, key);
+      return typeof value === 'function' ? value.bind(original) : value;
+    },
+  });
+}
+
+/** The task decides, because the stack label of a container is whatever its spec says. */
+export function taskOf(backend: Backend, { id, labels }: ContainerInfo): Task | undefined {
+  if (backend.agentStatus(id).standalone !== undefined) return undefined;
+  return backend.tasks().find((task) => task.id === labels[taskIdLabel]);
+}
+
+function confinedSwarm(swarm: Swarm, scope: Scope, control: Control): Swarm {
+  const sees = (change: Change): boolean => {
+    if (change.table === 'task') return scope.seesTask(change.object);
+    return change.table === 'service' ? scope.owns(change.object) : change.table === 'node';
+  };
+  return replacing(swarm, {
+    control: () => {
+      // Throws at once on a worker, as the routes expect.
+      swarm.control();
+      return control;
+    },
+    watch: (listener) =>
+      swarm.watch(({ version, changes }) => listener({ version, changes: changes.filter(sees) })),
+    cluster: () => {
+      const cluster = swarm.cluster();
+      return cluster && withoutTokens(cluster);
+    },
+  });
+}
+
+function confinedContainers(backend: Backend, scope: Scope): Partial<Backend> {
+  const { runtime, containers } = backend;
+  const { user } = scope;
+  const sees = (container: ContainerInfo): boolean => {
+    const task = taskOf(backend, container);
+    return task === undefined ? scope.isWholeSwarm : scope.seesTask(task);
+  };
+  return {
+    runtime: replacing(runtime, {
+      containers: replacing(runtime.containers, {
+        list: async (...args) => (await runtime.containers.list(...args)).filter(sees),
+        inspect: async (id) => {
+          const container = await runtime.containers.inspect(id);
+          return container && sees(container) ? container : undefined;
+        },
+      }),
+    }),
+    containers: replacing(containers, {
+      execs: replacing(containers.execs, {
+        create: (place, request, startElsewhere) => {
+          if (request.isPrivileged) throw refusal(user, 'run a privileged command', 'ask an admin');
+          execOwners.set(request, user);
+          return containers.execs.create(place, request, startElsewhere);
+        },
+        get: (id) => {
+          const exec = containers.execs.get(id);
+          if (deepEqual(execOwners.get(exec.request), user)) return exec;
+          throw new ShoalError('not_found', `No such exec instance: ${id}`);
+        },
+      }),
+    }),
+  };
+}
+
+/** The options of a network share may hold its password. */
+function withoutOptions<T extends Pick<VolumeInfo, 'options'>>(volume: T): T {
+  return { ...volume, options: {} };
+}
+
+export function confinedBackend(backend: Backend, scope: Scope, control: Control): Backend {
+  const { user } = scope;
+  const refuseBridges = (): never => {
+    throw refusal(user, "change a node's bridge networks", 'use --driver overlay');
+  };
+  return replacing(backend, {
+    ...confinedContainers(backend, scope),
+    swarm: confinedSwarm(backend.swarm, scope, control),
+    bridges: replacing(backend.bridges, {
+      list: () => (scope.isWholeSwarm ? backend.bridges.list() : []),
+      create: refuseBridges,
+      remove: refuseBridges,
+    }),
+    volumes: async () =>
+      (await backend.volumes()).filter(({ name }) => seesVolume(user, name)).map(withoutOptions),
+    localVolumes: replacing(backend.localVolumes, {
+      inspect: async (name) => {
+        if (seesVolume(user, name)) return withoutOptions(await backend.localVolumes.inspect(name));
+        throw new ShoalError('not_found', `get ${name}: no such volume`);
+      },
+    }),
+    networks: {
+      verifications: async (id, signal) => {
+        const response = await backend.networks.verifications(id, signal);
+        const seen = new Set(
+          scope.view.network
+            .all()
+            .filter(scope.seesNetwork)
+            .map((each) => each.id),
+        );
+        return {
+          ...response,
+          nodes: response.nodes.filter(({ networkId }) => seen.has(networkId)),
+        };
+      },
+    },
+  });
+}

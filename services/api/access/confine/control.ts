@@ -1,0 +1,99 @@
+/**
+ * The control service as a viewer or operator has it. The checks see the decoded messages with
+ * resolved ids, exactly as the leader will. A method that is not listed here is for admins.
+ */
+import type { Service as RpcService } from '#lib/rpc/service';
+import { type Cluster, ControlService, type Node, type Task, TaskState } from '#proto/gen/swarm';
+import { hasRole } from '#proto/model/access/roles';
+import type { Control } from '../../routes/cluster/control.ts';
+import { refusal } from '../refusal.ts';
+import { notFound, type Scope } from './scope.ts';
+import { seesVolume } from './volumes.ts';
+import { writeChecks } from './writes.ts';
+
+type Method = keyof Control;
+type Response<M extends Method> = Awaited<ReturnType<Control[M]>>;
+type ReadFilters = {
+  readonly [M in Method]?: (
+    response: Response<M>,
+    ...call: Parameters<Control[M]>
+  ) => Response<M> | Promise<Response<M>>;
+};
+type AnyFunctions = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+
+function seen<T extends { readonly id: string }>(
+  kind: string,
+  object: T | undefined,
+  sees: (object: T) => boolean,
+): T | undefined {
+  if (object === undefined || sees(object)) return object;
+  throw notFound(kind, object.id);
+}
+
+/** A client with a join token can add a node, and read the secrets of its tasks. */
+export function withoutTokens(cluster: Cluster): Cluster {
+  return { ...cluster, rootCa: cluster.rootCa && { ...cluster.rootCa, joinTokens: undefined } };
+}
+
+function readFilters(scope: Scope): ReadFilters {
+  const { owns, seesTask, seesNetwork, seesSecret, seesConfig, user } = scope;
+  const shown = ({ description, ...node }: Node): Node => ({
+    ...node,
+    description: description && {
+      ...description,
+      volumes: description.volumes.filter(({ name }) => seesVolume(user, name)),
+    },
+  });
+  return {
+    getCluster: ({ cluster }) => ({ cluster: cluster && withoutTokens(cluster) }),
+    getNode: ({ node }) => ({ node: node && shown(node) }),
+    listNodes: ({ nodes }) => ({ nodes: nodes.map(shown) }),
+    getService: ({ service }) => ({ service: seen('service', service, owns) }),
+    listServices: ({ services }) => ({ services: services.filter(owns) }),
+    // The ids in the request come from a filtered list.
+    listServiceStatuses: (response) => response,
+    getTask: ({ task }) => ({ task: seen('task', task, seesTask) }),
+    listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask) }),
+    getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),
+    listNetworks: ({ networks }) => ({ networks: networks.filter(seesNetwork) }),
+    getSecret: ({ secret }) => ({ secret: seen('secret', secret, seesSecret) }),
+    listSecrets: ({ secrets }) => ({ secrets: secrets.filter(seesSecret) }),
+    getConfig: ({ config }) => ({ config: seen('config', config, seesConfig) }),
+    listConfigs: ({ configs }) => ({ configs: configs.filter(seesConfig) }),
+  };
+}
+
+export function confinedControl(scope: Scope): Control {
+  const filters = readFilters(scope) as AnyFunctions;
+  const checks = (hasRole(scope.user, 'operator') ? writeChecks(scope) : {}) as AnyFunctions;
+  const call = async (name: string, ...args: unknown[]): Promise<unknown> => {
+    const [filter, check] = [filters[name], checks[name]];
+    if ((filter ?? check) === undefined) throw refusal(scope.user, `call ${name}`, 'ask an admin');
+    await check?.(...args);
+    const response = await (scope.control as unknown as AnyFunctions)[name]?.(...args);
+    return filter === undefined ? response : filter(response, ...args);
+  };
+  const { methods }: RpcService = ControlService;
+  const calls = Object.keys(methods).map((name) => [name, call.bind(undefined, name)]);
+  return Object.fromEntries(calls) as Control;
+}
+
+/** For routes that choose a task and work inside it: they get no task that the user may not enter. */
+export function enteringControl(scope: Scope, control: Control): Control {
+  return {
+    ...control,
+    getTask: async (request, options) => {
+      const response = await control.getTask(request, options);
+      if (response.task !== undefined) await scope.requireEntry(response.task, options);
+      return response;
+    },
+    listTasks: async (request, options) => {
+      const response = await control.listTasks(request, options);
+      const running = response.tasks.filter((task) => task.desiredState === TaskState.RUNNING);
+      const keyOf = (task: Task): string => JSON.stringify([task.serviceId, task.spec]);
+      const distinct = new Map(running.map((task) => [keyOf(task), task]));
+      for (const task of distinct.values()) await scope.requireEntry(task, options);
+      return response;
+    },
+  };
+}

@@ -1,0 +1,25 @@
+/** The events that a viewer or operator receives. */
+import type { UserSpec } from '#proto/gen/swarm';
+import { coversStack, stackLabel } from '#proto/model/access/roles';
+import type { ApiEvent } from '../../events/event.ts';
+import { seesVolume } from './volumes.ts';
+
+/** Other types, such as changes of users, are for admins. */
+const stackTypes = ['service', 'task', 'network', 'secret', 'config', 'container', 'image'];
+
+function sees(user: UserSpec, { Type, Actor, stack }: ApiEvent): boolean {
+  if (Type === 'node' || Type === 'cluster') return true;
+  if (Type === 'volume') return seesVolume(user, Actor.ID);
+  return (
+    stackTypes.includes(Type) && coversStack(user, stack ?? Actor.Attributes[stackLabel] ?? '')
+  );
+}
+
+/** Undefined if the user may not see the event. `user` is undefined on the unix sockets. */
+export function eventFor(user: UserSpec | undefined, event: ApiEvent): ApiEvent | undefined {
+  if (user === undefined || user.role === 'admin') return event;
+  if (!sees(user, event)) return undefined;
+  // The command that follows the action may hold a password.
+  const action = /^exec_\w+/.exec(event.Action)?.[0];
+  return action === undefined ? event : { ...event, ...{ Action: action, status: action } };
+}

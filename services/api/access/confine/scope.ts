@@ -1,0 +1,167 @@
+/** The part of the cluster that one viewer or operator sees and may change. */
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { CallOptions } from '#lib/rpc/types';
+import type { ReadTx } from '#manager/store/types';
+import {
+  type Annotations,
+  GetConfigRequest,
+  GetNetworkRequest,
+  GetSecretRequest,
+  GetServiceRequest,
+  type Network,
+  type Service,
+  type ServiceSpec,
+  type Task,
+  type UserSpec,
+} from '#proto/gen/swarm';
+import { coversStack, stackLabel, stackOf } from '#proto/model/access/roles';
+import { isPredefined, predefinedLabel } from '#proto/model/network';
+import type { Swarm } from '../../backend.ts';
+import type { Control } from '../../routes/cluster/control.ts';
+import { refusal } from '../refusal.ts';
+import { mayUse, nodeObjections, onlyScalesOrRestarts, taskObjections } from './service-spec.ts';
+
+export interface Labelled {
+  readonly spec: { readonly annotations: Annotations | undefined } | undefined;
+}
+
+/** Objects outside the scope look as if they did not exist. */
+export function notFound(kind: string, id: string): ShoalError {
+  return new ShoalError('not_found', `${kind} ${id} not found`);
+}
+
+/** Leaves out objects that do not exist: no task can get their data. */
+async function annotationsOf(
+  reads: readonly Promise<Labelled | undefined>[],
+): Promise<Annotations[]> {
+  return (await Promise.allSettled(reads)).flatMap((read) => {
+    if (read.status === 'fulfilled') return read.value?.spec?.annotations ?? [];
+    if (isShoalError(read.reason, 'not_found')) return [];
+    throw read.reason;
+  });
+}
+
+export class Scope {
+  readonly user: UserSpec;
+  readonly #swarm: Swarm;
+  readonly #nodePorts: readonly number[];
+
+  constructor(user: UserSpec, swarm: Swarm, nodePorts: readonly number[]) {
+    this.user = user;
+    this.#swarm = swarm;
+    this.#nodePorts = nodePorts;
+  }
+
+  /** Without any limits. */
+  get control(): Control {
+    return this.#swarm.control();
+  }
+
+  get view(): ReadTx {
+    return this.#swarm.localStore().view;
+  }
+
+  get isWholeSwarm(): boolean {
+    return this.user.stacks.length === 0;
+  }
+
+  readonly owns = ({ spec }: Labelled): boolean =>
+    coversStack(this.user, stackOf(spec?.annotations));
+  readonly seesSecret = ({ spec }: Labelled): boolean =>
+    mayUse(this.user, 'secret', spec?.annotations);
+  readonly seesConfig = ({ spec }: Labelled): boolean =>
+    mayUse(this.user, 'config', spec?.annotations);
+
+  readonly seesNetwork = (network: Network): boolean =>
+    isPredefined(network) ||
+    network.spec?.ingress === true ||
+    mayUse(this.user, 'network', network.spec?.annotations);
+
+  /** A task follows its service to another stack, although it keeps the old labels. */
+  readonly seesTask = ({ serviceId, serviceAnnotations: annotations }: Task): boolean =>
+    this.isWholeSwarm || this.owns(this.view.service.get(serviceId) ?? { spec: { annotations } });
+
+  /** Throws `not_found` unless the service is in the user's stacks. */
+  async service(serviceId: string, options?: CallOptions): Promise<Service> {
+    const { service } = await this.control.getService(
+      GetServiceRequest.create({ serviceId }),
+      options,
+    );
+    if (service === undefined || !this.owns(service)) throw notFound('service', serviceId);
+    return service;
+  }
+
+  /** Throws `permission_denied` unless these labels put the object into the user's stacks. */
+  requireOwn(action: string, annotations: Annotations | undefined): void {
+    if (coversStack(this.user, stackOf(annotations))) return;
+    const reason = `it needs the label ${stackLabel}=${this.user.stacks.join(' or ')}`;
+    throw refusal(this.user, `${action} ${annotations?.name}`, reason);
+  }
+
+  /** Names are unique in the swarm, so a user must not take those that other stacks look for. */
+  requireCreatable(kind: string, annotations: Annotations | undefined): void {
+    this.requireOwn(`create ${kind}`, annotations);
+    const { name = '', labels = {} } = annotations ?? {};
+    const action = `create ${kind} ${name}`;
+    if (Object.hasOwn(labels, predefinedLabel)) {
+      throw refusal(this.user, action, `the label ${predefinedLabel} is the swarm's own`);
+    }
+    const prefix = `${stackOf(annotations)}_`;
+    if (this.isWholeSwarm || name.startsWith(prefix)) return;
+    throw refusal(this.user, action, `its name must begin with ${prefix}`);
+  }
+
+  /** Asks the leader for the objects, because a deployment has created them a moment ago. */
+  async objections(
+    { task, annotations, networks }: Pick<ServiceSpec, 'task' | 'annotations' | 'networks'>,
+    options?: CallOptions,
+  ): Promise<readonly string[]> {
+    const { control } = this;
+    const { secrets = [], configs = [] } = task?.container ?? {};
+    const attached = await Promise.all(
+      [...networks, ...(task?.networks ?? [])].map(({ target }) =>
+        control.getNetwork(GetNetworkRequest.create({ networkId: target }), options),
+      ),
+    );
+    const secret = async ({ secretId }: GetSecretRequest): Promise<Labelled | undefined> =>
+      (await control.getSecret(GetSecretRequest.create({ secretId }), options)).secret;
+    const config = async ({ configId }: GetConfigRequest): Promise<Labelled | undefined> =>
+      (await control.getConfig(GetConfigRequest.create({ configId }), options)).config;
+    return taskObjections(task, {
+      user: this.user,
+      service: annotations,
+      networks: attached.flatMap(({ network }) => network ?? []),
+      secrets: await annotationsOf(secrets.map(secret)),
+      configs: await annotationsOf(configs.map(config)),
+      view: this.view,
+    });
+  }
+
+  /** Throws `permission_denied` unless the user may give a service this spec. */
+  async requireSpec(
+    spec: ServiceSpec,
+    before: ServiceSpec | undefined,
+    options?: CallOptions,
+  ): Promise<void> {
+    if (before === undefined) this.requireCreatable('service', spec.annotations);
+    else if (onlyScalesOrRestarts(spec, before)) return;
+    else this.requireOwn('update service', spec.annotations);
+    const action = `${before ? 'update' : 'create'} service ${spec.annotations?.name}`;
+    this.refuseUse(action, [
+      ...(await this.objections(spec, options)),
+      ...nodeObjections(spec, before, this.#nodePorts),
+    ]);
+  }
+
+  /** A command in a task has all that the task has. */
+  async requireEntry({ spec, serviceAnnotations }: Task, options?: CallOptions): Promise<void> {
+    const service = { task: spec, annotations: serviceAnnotations, networks: [] };
+    const action = `enter the tasks of ${serviceAnnotations?.name}`;
+    this.refuseUse(action, await this.objections(service, options));
+  }
+
+  refuseUse(action: string, objections: readonly string[]): void {
+    if (objections.length === 0) return;
+    throw refusal(this.user, action, `it uses ${objections.join(' and ')}; ask an admin`);
+  }
+}

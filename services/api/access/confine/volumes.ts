@@ -1,0 +1,87 @@
+/**
+ * Decides which volumes a user may see and mount. The cluster has no objects for volumes, so a
+ * volume belongs to the stack whose name it begins with, as `stack deploy` names it.
+ */
+import {
+  type Annotations,
+  type Mount,
+  MountType,
+  type Node,
+  type Service,
+  type UserSpec,
+} from '#proto/gen/swarm';
+import { coversStack, isSharedWith, stackOf } from '#proto/model/access/roles';
+
+export interface VolumeView {
+  readonly service: { all(): readonly Service[] };
+  readonly node: { all(): readonly Node[] };
+}
+
+/** One name or, for a template, all names that begin with `start`. */
+interface Names {
+  readonly start: string;
+  readonly isOpen: boolean;
+}
+
+function namesOf({ source }: Mount, service: Annotations | undefined): Names {
+  const text = source.replace(/\{\{ ?\.Service\.Name ?\}\}/g, () => service?.name ?? '');
+  const [start = '', ...rest] = text.split('{{');
+  // A template can trim the space before it.
+  return { start: start.trimEnd(), isOpen: rest.length > 0 };
+}
+
+function overlap(a: Names, b: Names): boolean {
+  if (a.start === b.start) return true;
+  return (a.isOpen && b.start.startsWith(a.start)) || (b.isOpen && a.start.startsWith(b.start));
+}
+
+function hasDriverSettings({ volumeOptions }: Mount): boolean {
+  const { name = '', options = {} } = volumeOptions?.driverConfig ?? {};
+  return !['', 'local'].includes(name) || Object.keys(options).length > 0;
+}
+
+export function seesVolume(user: UserSpec, name: string): boolean {
+  if (user.stacks.length === 0 || isSharedWith(user, 'volume', name)) return true;
+  return user.stacks.some((stack) => name.startsWith(`${stack}_`));
+}
+
+/** Names the volume and says why it needs an admin; undefined if the user may mount it. */
+export function volumeObjection(
+  user: UserSpec,
+  service: Annotations | undefined,
+  mount: Mount,
+  view: VolumeView,
+): string | undefined {
+  const what = `the volume ${mount.source || `at ${mount.target}`}`;
+  if (hasDriverSettings(mount)) return `${what} with a driver or driver options`;
+  if (mount.source === '' || isSharedWith(user, 'volume', mount.source)) return undefined;
+  const names = namesOf(mount, service);
+  if (!seesVolume({ ...user, shared: [] }, names.start)) {
+    return `${what}, whose name does not begin with ${stackOf(service)}_`;
+  }
+  const others = view.service.all().flatMap(({ spec }) =>
+    (spec?.task?.container?.mounts ?? [])
+      .filter(({ type, source }) => type === MountType.VOLUME && source !== '')
+      .map((other) => ({
+        other,
+        stack: stackOf(spec?.annotations),
+        ...namesOf(other, spec?.annotations),
+      }))
+      .filter((other) => overlap(names, other)),
+  );
+  // A mount without options gets the existing volume of that name, whatever that refers to.
+  const isSpecialOn = ({ description }: Node): boolean =>
+    (description?.volumes ?? []).some(
+      ({ name, driver, hasOptions, nodeBound }) =>
+        (hasOptions || driver !== '' || !nodeBound) &&
+        overlap(names, { start: name, isOpen: false }),
+    );
+  if (others.some(({ other }) => hasDriverSettings(other)) || view.node.all().some(isSpecialOn)) {
+    return `${what}, which exists with a driver or driver options`;
+  }
+  // The name shop_eu_data fits the stacks shop and shop_eu.
+  const isTaken = others.some(
+    ({ stack, start }) => !coversStack(user, stack) && start.startsWith(`${stack}_`),
+  );
+  return isTaken ? `${what}, which belongs to another stack` : undefined;
+}

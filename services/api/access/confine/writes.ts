@@ -1,0 +1,162 @@
+/** What is checked before each change of an operator reaches the leader. */
+import { ShoalError } from '#lib/errors';
+import type { CallOptions } from '#lib/rpc/types';
+import {
+  type Annotations,
+  GetConfigRequest,
+  GetNetworkRequest,
+  GetSecretRequest,
+  ListConfigsRequest,
+  ListConfigsRequestFilters,
+  ListSecretsRequest,
+  ListSecretsRequestFilters,
+  type NetworkSpec,
+  type Service,
+  ServiceSpec,
+  type UpdateServiceRequest,
+  UpdateServiceRequestRegistryAuthFrom,
+  UpdateServiceRequestRollback,
+  type Version,
+} from '#proto/gen/swarm';
+import { parseImageReference } from '#proto/model/image-reference';
+import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
+import type { Control } from '../../routes/cluster/control.ts';
+import { refusal } from '../refusal.ts';
+import type { Labelled, Scope } from './scope.ts';
+
+type WriteChecks = {
+  readonly [M in keyof Control]?: (...call: Parameters<Control[M]>) => unknown;
+};
+
+/** With a version from the future, the leader would change a service that was not checked. */
+function requireRead(service: Service, version: Version | undefined): void {
+  if ((version?.index ?? 0) <= (service.meta?.version?.index ?? 0)) return;
+  throw new ShoalError('aborted', 'update out of sequence');
+}
+
+/** An update keeps the stored credentials, and the nodes would send them to any registry. */
+function refuseMovedCredentials(
+  scope: Scope,
+  spec: ServiceSpec,
+  stored: ServiceSpec | undefined,
+): void {
+  const [next, before] = [spec.task?.container, stored?.task?.container];
+  if (!next || next.pullOptions?.registryAuth || !before?.pullOptions?.registryAuth) return;
+  const { domain } = parseImageReference(before.image);
+  if (parseImageReference(next.image).domain === domain) return;
+  throw refusal(
+    scope.user,
+    `move service ${spec.annotations?.name} to another registry`,
+    `it has credentials for ${domain}; replace them with --with-registry-auth`,
+  );
+}
+
+async function checkUpdate(
+  scope: Scope,
+  request: UpdateServiceRequest,
+  options?: CallOptions,
+): Promise<void> {
+  const service = await scope.service(request.serviceId, options);
+  requireRead(service, request.serviceVersion);
+  const isRollback = request.rollback === UpdateServiceRequestRollback.PREVIOUS;
+  const spec = isRollback ? service.previousSpec : request.spec;
+  // The leader refuses this itself.
+  if (spec === undefined) return;
+  await scope.requireSpec(spec, service.spec, options);
+  if (isRollback) return;
+  const stored = scope.view.service.get(service.id);
+  const isOld = request.registryAuthFrom === UpdateServiceRequestRegistryAuthFrom.PREVIOUS_SPEC;
+  refuseMovedCredentials(scope, spec, isOld ? stored?.previousSpec : stored?.spec);
+}
+
+function requireOverlay({ user }: Scope, verb: string, spec: NetworkSpec | undefined): void {
+  if (driverOf(spec) === overlayDriver && spec?.ingress !== true) return;
+  const reason = 'operators manage only overlay networks, except the ingress network';
+  throw refusal(user, `${verb} network ${spec?.annotations?.name}`, reason);
+}
+
+/** New data under an old name reaches the services that use it with their next deployment. */
+async function checkData(
+  scope: Scope,
+  kind: 'secret' | 'config',
+  annotations: Annotations | undefined,
+  holders: readonly (Labelled & { readonly id: string })[] | undefined,
+): Promise<void> {
+  // The leader's list matches the name exactly, but a replacement ignores its case.
+  const similar = scope.view[kind].where('name', annotations?.name.toLowerCase() ?? '');
+  const replaced = holders === undefined ? [] : [...holders, ...similar];
+  if (replaced.length === 0) scope.requireCreatable(kind, annotations);
+  for (const { id, spec } of replaced) {
+    for (const each of [spec?.annotations, annotations]) scope.requireOwn(`replace ${kind}`, each);
+    for (const service of scope.view.service.where(kind, id).filter(scope.owns)) {
+      const action = `replace a ${kind} of service ${service.spec?.annotations?.name}`;
+      scope.refuseUse(action, await scope.objections(service.spec ?? ServiceSpec.create()));
+    }
+  }
+}
+
+function dataChecks(scope: Scope): WriteChecks {
+  const secret = async (secretId: string, options?: CallOptions): Promise<void> => {
+    const found = await scope.control.getSecret(GetSecretRequest.create({ secretId }), options);
+    scope.requireOwn('change secret', found.secret?.spec?.annotations);
+  };
+  const config = async (configId: string, options?: CallOptions): Promise<void> => {
+    const found = await scope.control.getConfig(GetConfigRequest.create({ configId }), options);
+    scope.requireOwn('change config', found.config?.spec?.annotations);
+  };
+  return {
+    createSecret: async ({ spec, replace }, options) => {
+      const name = spec?.annotations?.name ?? '';
+      scope.refuseUse(`create secret ${name}`, spec?.driver?.name ? ['a driver'] : []);
+      const query = ListSecretsRequest.create({
+        filters: ListSecretsRequestFilters.create({ names: [name] }),
+      });
+      const replaced = replace
+        ? (await scope.control.listSecrets(query, options)).secrets
+        : undefined;
+      await checkData(scope, 'secret', spec?.annotations, replaced);
+    },
+    createConfig: async ({ spec, replace }, options) => {
+      const name = spec?.annotations?.name ?? '';
+      const query = ListConfigsRequest.create({
+        filters: ListConfigsRequestFilters.create({ names: [name] }),
+      });
+      const replaced = replace
+        ? (await scope.control.listConfigs(query, options)).configs
+        : undefined;
+      await checkData(scope, 'config', spec?.annotations, replaced);
+    },
+    updateSecret: async ({ secretId, spec }, options) => {
+      await secret(secretId, options);
+      scope.requireOwn('change secret', spec?.annotations);
+    },
+    updateConfig: async ({ configId, spec }, options) => {
+      await config(configId, options);
+      scope.requireOwn('change config', spec?.annotations);
+    },
+    removeSecret: ({ secretId }, options) => secret(secretId, options),
+    removeConfig: ({ configId }, options) => config(configId, options),
+  };
+}
+
+export function writeChecks(scope: Scope): WriteChecks {
+  return {
+    ...dataChecks(scope),
+    createService: ({ spec = ServiceSpec.create() }, options) =>
+      scope.requireSpec(spec, undefined, options),
+    updateService: (request, options) => checkUpdate(scope, request, options),
+    removeService: ({ serviceId }, options) => scope.service(serviceId, options),
+    createNetwork: ({ spec }) => {
+      requireOverlay(scope, 'create', spec);
+      scope.requireCreatable('network', spec?.annotations);
+      const hasVni = Object.hasOwn(spec?.driverConfig?.options ?? {}, vniOption);
+      scope.refuseUse(`create network ${spec?.annotations?.name}`, hasVni ? [vniOption] : []);
+    },
+    removeNetwork: async ({ networkId }, options) => {
+      const query = GetNetworkRequest.create({ networkId });
+      const { network } = await scope.control.getNetwork(query, options);
+      requireOverlay(scope, 'remove', network?.spec);
+      scope.requireOwn('remove network', network?.spec?.annotations);
+    },
+  };
+}

@@ -1,0 +1,200 @@
+/** `shoal user`: who may use the API over the network, and with which role. */
+import type { Command } from 'commander';
+import type { UserJson, UserSpecJson } from '../../../parse/user/json.ts';
+import { path } from '../../client.ts';
+import { collect } from '../../collect.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { printInspected, printObject } from '../../output/inspect.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { confirms } from '../confirm.ts';
+import { forEachName } from '../each.ts';
+import type { IssueFlags, issue as issueNow } from './issue.ts';
+
+type List = readonly string[];
+
+interface AddFlags extends IssueFlags {
+  readonly role: string;
+  readonly stack: List;
+  readonly share: List;
+}
+
+interface UpdateFlags {
+  readonly role?: string;
+  readonly allStacks?: boolean;
+  readonly stackAdd: List;
+  readonly stackRm: List;
+  readonly shareAdd: List;
+  readonly shareRm: List;
+}
+
+const roleHelp = 'Role (viewer, operator, admin)';
+const formatHelp = 'Format output: "json" or a template';
+const userPath = (name: string): string => path`/shoal/v1/users/${name}`;
+
+/** The libraries for certificates would slow the start of every other command. */
+const issue: typeof issueNow = async (...args) => (await import('./issue.ts')).issue(...args);
+
+function expiryText({ Certificates }: UserJson, nowMs: number): string {
+  const last = Certificates.map(({ ExpiresAt }) => ExpiresAt)
+    .sort()
+    .at(-1);
+  if (last === undefined) return 'revoked';
+  return Date.parse(last) < nowMs ? 'expired' : last.slice(0, last.indexOf('T'));
+}
+
+async function list(context: Context, flags: ListOptions): Promise<void> {
+  const columns: readonly Column<UserJson>[] = [
+    { head: 'NAME', name: 'Name', cell: ({ Name }) => Name },
+    { head: 'ROLE', name: 'Role', cell: ({ Role }) => Role },
+    { head: 'STACKS', name: 'Stacks', cell: ({ Stacks }) => Stacks.join(', ') || '*' },
+    { head: 'SHARED', name: 'Shared', cell: ({ Shared }) => Shared.join(', ') },
+    { head: 'EXPIRES', name: 'Expires', cell: (user) => expiryText(user, context.nowMs()) },
+  ];
+  const users = await context.client().get<UserJson[]>('/shoal/v1/users');
+  context.print(renderList(users, columns, ({ Name }) => Name, flags));
+}
+
+async function inspect(context: Context, names: List, format: string | undefined): Promise<void> {
+  const users: unknown[] = [];
+  try {
+    await forEachName(names, async (name) => {
+      users.push(await context.client().get(userPath(name)));
+    });
+  } finally {
+    printInspected(context, users, format);
+  }
+}
+
+async function update(context: Context, name: string, flags: UpdateFlags): Promise<void> {
+  if (flags.allStacks && flags.stackAdd.length > 0) {
+    throw new Error('conflicting options: give either --all-stacks or --stack-add, not both');
+  }
+  const user = await context.client().get<UserJson>(userPath(name));
+  // A typing error must not look like a right that was taken away.
+  const edited = (entries: List, added: List, removed: List): List => {
+    const unknown = removed.find((entry) => !entries.includes(entry));
+    if (unknown !== undefined) throw new Error(`user ${name} has no entry ${unknown} to remove`);
+    return [...entries.filter((entry) => !removed.includes(entry)), ...added];
+  };
+  const Stacks = flags.allStacks ? [] : edited(user.Stacks, flags.stackAdd, flags.stackRm);
+  if (Stacks.length === 0 && user.Stacks.length > 0 && !flags.allStacks) {
+    throw new Error(
+      `without a stack, user ${name} would have all of them: remove the user, or use --all-stacks`,
+    );
+  }
+  const Shared = edited(user.Shared, flags.shareAdd, flags.shareRm);
+  await context.client().post(`${userPath(name)}/update`, {
+    query: { version: String(user.Version.Index) },
+    body: { Role: flags.role ?? user.Role, Stacks, Shared },
+  });
+  context.print(`${name}\n`);
+}
+
+async function whoami(context: Context, format: string | undefined): Promise<void> {
+  const user = await context.client().get<UserSpecJson>('/shoal/v1/whoami');
+  const stacks = user.Stacks.join(', ') || 'the whole swarm';
+  if (format === undefined) context.print(`${user.Name} (${user.Role} of ${stacks})\n`);
+  else printObject(context, user, format);
+}
+
+async function rotate(context: Context, force: boolean | undefined): Promise<void> {
+  const warning = "This will lock out all users until they are renewed on a manager's unix socket.";
+  if (force !== true && !(await confirms(context, warning))) return;
+  await context.client().post('/shoal/v1/users/rotate-ca');
+  context.note('All certificates are revoked. Issue new ones with "shoal user renew".\n');
+}
+
+function withIssueFlags(command: ShoalCommand): ShoalCommand {
+  return command
+    .argument('<name>')
+    .option('--expiry <duration>', 'Validity of the certificate (default 365d)')
+    .option('--address <string>', 'HOST[:PORT] for the context (default: this manager)')
+    .option('--context-name <string>', "Name of the context (default: the user's)")
+    .option('-o, --output <file>', 'Write the context to a file for "docker context import"')
+    .option('--p12 <file>', 'Also write the certificate for a browser');
+}
+
+function addCertificateCommands(user: ShoalCommand, context: Context): void {
+  withIssueFlags(user.command('add'))
+    .alias('create')
+    .description('Add a user, with a certificate and a Docker context')
+    .requiredOption('--role <string>', roleHelp)
+    .option('--stack <list>', 'Limit the role to a stack', collect, [])
+    .option('--share <list>', 'Allow the use of another object, as KIND:NAME', collect, [])
+    .examples(
+      'shoal user add ana --role admin',
+      'shoal user add ci --role operator --stack shop --share network:proxy -o ci.tar',
+    )
+    .action((name: string, flags: AddFlags) => {
+      const fields = { Name: name, Role: flags.role, Stacks: flags.stack, Shared: flags.share };
+      return issue(context, name, flags, { path: '/shoal/v1/users/create', fields });
+    });
+  withIssueFlags(user.command('renew'))
+    .description('Issue a new certificate and revoke the old ones')
+    .option('--keep-old', 'Leave the old certificates valid until they expire')
+    .examples('shoal user renew ci --keep-old -o ci.tar')
+    .action((name: string, flags: IssueFlags & { readonly keepOld?: boolean }) =>
+      issue(context, name, flags, {
+        path: `${userPath(name)}/renew`,
+        fields: { KeepOld: flags.keepOld },
+      }),
+    );
+  user
+    .command('rotate-ca')
+    .description("Replace the users' authority and revoke all certificates")
+    .option('-f, --force', 'Do not prompt for confirmation')
+    .examples('shoal user rotate-ca')
+    .action(({ force }) => rotate(context, force));
+}
+
+export function userCommand(context: Context): Command {
+  const user = new ShoalCommand('user').description('Manage access over the network');
+  addCertificateCommands(user, context);
+  user
+    .command('ls')
+    .alias('list')
+    .description('List users')
+    .option('-q, --quiet', 'Only display names')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal user ls')
+    .action((flags: ListOptions) => list(context, flags));
+  user
+    .command('inspect')
+    .description('Display detailed information on one or more users')
+    .argument('<name...>')
+    .option('-f, --format <string>', formatHelp)
+    .examples('shoal user inspect ci')
+    .action((names: List, { format }) => inspect(context, names, format));
+  user
+    .command('update')
+    .description('Change the rights of a user')
+    .argument('<name>')
+    .option('--role <string>', roleHelp)
+    .option('--stack-add <list>', 'Add a stack to those that limit the role', collect, [])
+    .option('--stack-rm <list>', 'Remove a stack', collect, [])
+    .option('--all-stacks', 'Apply the role to the whole swarm')
+    .option('--share-add <list>', 'Allow the use of another object, as KIND:NAME', collect, [])
+    .option('--share-rm <list>', 'Remove a shared object', collect, [])
+    .examples('shoal user update ci --stack-add blog')
+    .action((name: string, flags: UpdateFlags) => update(context, name, flags));
+  user
+    .command('rm')
+    .alias('remove')
+    .description('Remove one or more users and end their connections')
+    .argument('<name...>')
+    .examples('shoal user rm ci')
+    .action((names: List) =>
+      forEachName(names, async (name) => {
+        await context.client().delete(userPath(name));
+        context.print(`${name}\n`);
+      }),
+    );
+  user
+    .command('whoami')
+    .description('Show your own name and role')
+    .option('-f, --format <string>', formatHelp)
+    .examples('shoal user whoami')
+    .action(({ format }) => whoami(context, format));
+  return user;
+}
