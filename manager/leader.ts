@@ -2,6 +2,7 @@
  * The parts of a manager that run only on the leader: the dispatcher and the reconcile loops. Each
  * term starts new ones; only the replicated state carries over.
  */
+
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -17,6 +18,7 @@ import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
 import type { ReadTcpTable } from './dispatcher/tcp-table.ts';
+import { createHistorySweeper } from './history/sweeper.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables } from './network-tables/network-tables.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
@@ -90,6 +92,7 @@ export class Leader {
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),
       new UnseenNodes(as('ca')),
+      createHistorySweeper(as('history')),
     ];
   }
 

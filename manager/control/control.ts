@@ -13,6 +13,7 @@ import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './network/networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
+import { historyHandlers } from './service/history.ts';
 import { serviceHandlers } from './service/services.ts';
 import { updateService } from './service/update.ts';
 import { taskHandlers } from './tasks.ts';
@@ -42,6 +43,7 @@ function handlersOf(deps: ControlDeps): ControlHandlers {
   return {
     ...nodeHandlers(deps),
     ...serviceHandlers(deps),
+    ...historyHandlers(deps),
     updateService: (request) => updateService(deps, request),
     ...networkHandlers(deps),
     ...taskHandlers(deps),

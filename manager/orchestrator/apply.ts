@@ -3,8 +3,9 @@
  * skipped, and the next plan replaces them. Created tasks are NEW: their commit wakes
  * `manager/allocator/allocator.ts`.
  */
+import { recordChange } from '#manager/history/revisions';
 import type { WriteTx } from '#manager/store/types';
-import { TaskState } from '#proto/gen/swarm';
+import { ServiceRevisionCause, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import type { Change, ServicePatch, Step } from './plan.ts';
 import { hasEnded } from './task.ts';
@@ -66,5 +67,9 @@ function applyChange(tx: WriteTx, serviceId: string, change: Change): void {
 
 function patchService(tx: WriteTx, serviceId: string, patch: ServicePatch): void {
   const stored = tx.service.get(serviceId);
-  if (stored !== undefined) tx.update('service', { ...stored, ...patch });
+  if (stored === undefined) return;
+  const after = tx.update('service', { ...stored, ...patch });
+  // Orchestrators change the spec only to roll back a failed update.
+  if (patch.spec === undefined) return;
+  recordChange(tx, { before: stored, after, cause: ServiceRevisionCause.AUTO_ROLLBACK });
 }

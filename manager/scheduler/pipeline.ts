@@ -18,26 +18,33 @@ import { resourceFilter } from './filters/resource.ts';
 import { tablesFilter } from './filters/tables.ts';
 import type { NodeInfo } from './node-info.ts';
 
+/** In the order in which they are asked. Each returns undefined if it does not apply to the task. */
+export const filterMakers = {
+  availability: (_task: Task): Filter => readyFilter,
+  resources: resourceFilter,
+  plugin: pluginFilter,
+  networks: tablesFilter,
+  encryption: encryptionFilter,
+  macvlan: lanFilter,
+  'image-mounts': imageMountsFilter,
+  constraint: constraintFilter,
+  'host-access': hostAccessFilter,
+  platform: platformFilter,
+  'host-port': hostPortFilter,
+  'max-replicas': maxReplicasFilter,
+} as const;
+
+export type FilterName = keyof typeof filterMakers;
+
+const makers = Object.values(filterMakers);
+
 export class Pipeline {
   readonly #filters: readonly Filter[];
   /** For each filter, the number of refused nodes by what they lack. */
   readonly #refused: readonly Map<string, number>[];
 
   constructor(task: Task) {
-    const optional = [
-      resourceFilter(task),
-      pluginFilter(task),
-      tablesFilter(task),
-      encryptionFilter(task),
-      lanFilter(task),
-      imageMountsFilter(task),
-      constraintFilter(task),
-      hostAccessFilter(task),
-      platformFilter(task),
-      hostPortFilter(task),
-      maxReplicasFilter(task),
-    ];
-    this.#filters = [readyFilter, ...optional.filter((filter) => filter !== undefined)];
+    this.#filters = makers.map((make) => make(task)).filter((filter) => filter !== undefined);
     this.#refused = this.#filters.map(() => new Map());
   }
 

@@ -236,6 +236,15 @@ export declare const UpdateServiceRequestRegistryAuthFrom: {
 };
 export type UpdateServiceRequestRegistryAuthFrom = (typeof UpdateServiceRequestRegistryAuthFrom)[keyof typeof UpdateServiceRequestRegistryAuthFrom];
 
+export declare const ServiceRevisionCause: {
+  readonly UPDATE: 0;
+  readonly CREATE: 1;
+  readonly SCALE: 2;
+  readonly ROLLBACK: 3;
+  readonly AUTO_ROLLBACK: 4;
+};
+export type ServiceRevisionCause = (typeof ServiceRevisionCause)[keyof typeof ServiceRevisionCause];
+
 export declare const AssignmentChangeAssignmentAction: {
   readonly UPDATE: 0;
   readonly REMOVE: 1;
@@ -1775,6 +1784,8 @@ export interface UpdateServiceRequest {
   /** PREVIOUS restores the previous spec and ignores `spec`. */
   readonly rollback: UpdateServiceRequestRollback;
   readonly registryAuthFrom: UpdateServiceRequestRegistryAuthFrom;
+  /** Set if `spec` is from GetRollbackSpec. It is then rolled out as a rollback. */
+  readonly restoredRevision: number;
 }
 export declare const UpdateServiceRequest: MessageType<UpdateServiceRequest>;
 export declare function createUpdateServiceRequest(init?: Partial<UpdateServiceRequest>): UpdateServiceRequest;
@@ -2450,6 +2461,145 @@ export declare const KeyRotation: MessageType<KeyRotation>;
 export declare function createKeyRotation(init?: Partial<KeyRotation>): KeyRotation;
 export declare function readKeyRotation(reader: Reader, end: number): KeyRotation;
 export declare function writeKeyRotation(message: KeyRotation, writer: Writer): Writer;
+
+/** A spec that a service has had. Stored as the payload of a Resource. */
+export interface ServiceRevision {
+  /** Counts from 1 in each service. */
+  readonly number: number;
+  readonly cause: ServiceRevisionCause;
+  /** Time and actor are absent if a version without history made the change. */
+  readonly createdAt: Timestamp | undefined;
+  readonly actor: string;
+  /** Without registry credentials. Absent if it is too large to keep. */
+  readonly spec: ServiceSpec | undefined;
+  /** The `spec_version` that the service got with this revision. */
+  readonly specVersion: number;
+  /** The revision that a rollback restored; 0 if that is no longer kept. */
+  readonly restored: number;
+  /** The replicas before this revision. The revision that set them may have been dropped. */
+  readonly previousReplicas: ReplicatedService | undefined;
+  /** The names of the spec's networks by id, which outlive the networks here. */
+  readonly networkNames: Readonly<Record<string, string>>;
+  /** How far its rollout came. */
+  readonly rollout: UpdateStatus | undefined;
+  /** The rollout failed and was rolled back. `rollout.message` has the reason. */
+  readonly hasFailed: boolean;
+}
+export declare const ServiceRevision: MessageType<ServiceRevision>;
+export declare function createServiceRevision(init?: Partial<ServiceRevision>): ServiceRevision;
+export declare function readServiceRevision(reader: Reader, end: number): ServiceRevision;
+export declare function writeServiceRevision(message: ServiceRevision, writer: Writer): Writer;
+
+export interface ListServiceRevisionsRequest {
+  readonly serviceId: string;
+}
+export declare const ListServiceRevisionsRequest: MessageType<ListServiceRevisionsRequest>;
+export declare function createListServiceRevisionsRequest(init?: Partial<ListServiceRevisionsRequest>): ListServiceRevisionsRequest;
+export declare function readListServiceRevisionsRequest(reader: Reader, end: number): ListServiceRevisionsRequest;
+export declare function writeListServiceRevisionsRequest(message: ListServiceRevisionsRequest, writer: Writer): Writer;
+
+export interface ListServiceRevisionsResponse {
+  /** Oldest first. The last one is the current spec. */
+  readonly revisions: readonly ServiceRevision[];
+}
+export declare const ListServiceRevisionsResponse: MessageType<ListServiceRevisionsResponse>;
+export declare function createListServiceRevisionsResponse(init?: Partial<ListServiceRevisionsResponse>): ListServiceRevisionsResponse;
+export declare function readListServiceRevisionsResponse(reader: Reader, end: number): ListServiceRevisionsResponse;
+export declare function writeListServiceRevisionsResponse(message: ListServiceRevisionsResponse, writer: Writer): Writer;
+
+/** Finds the spec that restores a revision. UpdateService then applies it, with all its checks. */
+export interface GetRollbackSpecRequest {
+  readonly serviceId: string;
+  readonly revision: number;
+  /** Keeps the current number of replicas. */
+  readonly keepReplicas: boolean;
+  /** Replaces removed secrets, configs and networks by those that have their names now. */
+  readonly replaceMissing: boolean;
+}
+export declare const GetRollbackSpecRequest: MessageType<GetRollbackSpecRequest>;
+export declare function createGetRollbackSpecRequest(init?: Partial<GetRollbackSpecRequest>): GetRollbackSpecRequest;
+export declare function readGetRollbackSpecRequest(reader: Reader, end: number): GetRollbackSpecRequest;
+export declare function writeGetRollbackSpecRequest(message: GetRollbackSpecRequest, writer: Writer): Writer;
+
+export interface GetRollbackSpecResponse {
+  readonly spec: ServiceSpec | undefined;
+  /** The service has this spec already. */
+  readonly isCurrent: boolean;
+  /** The names of the networks in this spec and the current one, by id. */
+  readonly networkNames: Readonly<Record<string, string>>;
+}
+export declare const GetRollbackSpecResponse: MessageType<GetRollbackSpecResponse>;
+export declare function createGetRollbackSpecResponse(init?: Partial<GetRollbackSpecResponse>): GetRollbackSpecResponse;
+export declare function readGetRollbackSpecResponse(reader: Reader, end: number): GetRollbackSpecResponse;
+export declare function writeGetRollbackSpecResponse(message: GetRollbackSpecResponse, writer: Writer): Writer;
+
+export interface GetServiceExplanationRequest {
+  readonly serviceId: string;
+}
+export declare const GetServiceExplanationRequest: MessageType<GetServiceExplanationRequest>;
+export declare function createGetServiceExplanationRequest(init?: Partial<GetServiceExplanationRequest>): GetServiceExplanationRequest;
+export declare function readGetServiceExplanationRequest(reader: Reader, end: number): GetServiceExplanationRequest;
+export declare function writeGetServiceExplanationRequest(message: GetServiceExplanationRequest, writer: Writer): Writer;
+
+export interface GetServiceExplanationResponse {
+  readonly summary: string;
+  /** Those that need action come first. */
+  readonly problems: readonly ServiceProblem[];
+}
+export declare const GetServiceExplanationResponse: MessageType<GetServiceExplanationResponse>;
+export declare function createGetServiceExplanationResponse(init?: Partial<GetServiceExplanationResponse>): GetServiceExplanationResponse;
+export declare function readGetServiceExplanationResponse(reader: Reader, end: number): GetServiceExplanationResponse;
+export declare function writeGetServiceExplanationResponse(message: GetServiceExplanationResponse, writer: Writer): Writer;
+
+/** One reason, with the tasks that it keeps from running. Lists are cut; the counts are complete. */
+export interface ServiceProblem {
+  readonly kind: string;
+  readonly needsAction: boolean;
+  readonly reason: string;
+  readonly taskCount: number;
+  readonly tasks: readonly ServiceProblemSubject[];
+  readonly refusals: readonly ServiceProblemRefusal[];
+  readonly hints: readonly ServiceProblemHint[];
+}
+export declare const ServiceProblem: MessageType<ServiceProblem>;
+export declare function createServiceProblem(init?: Partial<ServiceProblem>): ServiceProblem;
+export declare function readServiceProblem(reader: Reader, end: number): ServiceProblem;
+export declare function writeServiceProblem(message: ServiceProblem, writer: Writer): Writer;
+
+export interface ServiceProblemSubject {
+  readonly id: string;
+  readonly name: string;
+  /** For a task, the name of its node. For a node, what it has instead of what is needed. */
+  readonly detail: string;
+}
+export declare const ServiceProblemSubject: MessageType<ServiceProblemSubject>;
+export declare function createServiceProblemSubject(init?: Partial<ServiceProblemSubject>): ServiceProblemSubject;
+export declare function readServiceProblemSubject(reader: Reader, end: number): ServiceProblemSubject;
+export declare function writeServiceProblemSubject(message: ServiceProblemSubject, writer: Writer): Writer;
+
+/** A condition of the scheduler and the nodes that fail it. */
+export interface ServiceProblemRefusal {
+  readonly condition: string;
+  readonly reason: string;
+  readonly nodeCount: number;
+  /** The number of nodes that fail no other condition. */
+  readonly onlyCount: number;
+  readonly nodes: readonly ServiceProblemSubject[];
+}
+export declare const ServiceProblemRefusal: MessageType<ServiceProblemRefusal>;
+export declare function createServiceProblemRefusal(init?: Partial<ServiceProblemRefusal>): ServiceProblemRefusal;
+export declare function readServiceProblemRefusal(reader: Reader, end: number): ServiceProblemRefusal;
+export declare function writeServiceProblemRefusal(message: ServiceProblemRefusal, writer: Writer): Writer;
+
+export interface ServiceProblemHint {
+  readonly text: string;
+  /** A command line for a POSIX shell; may be empty. */
+  readonly command: string;
+}
+export declare const ServiceProblemHint: MessageType<ServiceProblemHint>;
+export declare function createServiceProblemHint(init?: Partial<ServiceProblemHint>): ServiceProblemHint;
+export declare function readServiceProblemHint(reader: Reader, end: number): ServiceProblemHint;
+export declare function writeServiceProblemHint(message: ServiceProblemHint, writer: Writer): Writer;
 
 /** What the store keeps about every object. */
 export interface Meta {
@@ -3866,6 +4016,9 @@ export declare const ControlService: {
     readonly removeTask: Method<RemoveTaskRequest, RemoveTaskResponse, false, false>;
     readonly getService: Method<GetServiceRequest, GetServiceResponse, false, false>;
     readonly listServices: Method<ListServicesRequest, ListServicesResponse, false, false>;
+    readonly listServiceRevisions: Method<ListServiceRevisionsRequest, ListServiceRevisionsResponse, false, false>;
+    readonly getRollbackSpec: Method<GetRollbackSpecRequest, GetRollbackSpecResponse, false, false>;
+    readonly getServiceExplanation: Method<GetServiceExplanationRequest, GetServiceExplanationResponse, false, false>;
     readonly createService: Method<CreateServiceRequest, CreateServiceResponse, false, false>;
     readonly updateService: Method<UpdateServiceRequest, UpdateServiceResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;

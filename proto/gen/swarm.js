@@ -204,6 +204,14 @@ export const UpdateServiceRequestRegistryAuthFrom = globalThis.Object.freeze({
   PREVIOUS_SPEC: 1,
 });
 
+export const ServiceRevisionCause = globalThis.Object.freeze({
+  UPDATE: 0,
+  CREATE: 1,
+  SCALE: 2,
+  ROLLBACK: 3,
+  AUTO_ROLLBACK: 4,
+});
+
 export const AssignmentChangeAssignmentAction = globalThis.Object.freeze({
   UPDATE: 0,
   REMOVE: 1,
@@ -4685,7 +4693,7 @@ export function readCreateServiceResponse(r, end) {
 export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
-  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, ...init };
+  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, ...init };
 }
 export function writeUpdateServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -4693,6 +4701,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(26).fork()).ldelim();
   if (m.rollback !== 0) w.uint32(32).int32(m.rollback);
   if (m.registryAuthFrom !== 0) w.uint32(8000).int32(m.registryAuthFrom);
+  if (m.restoredRevision !== 0) writeUint64(w.uint32(8008), m.restoredRevision);
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -4718,6 +4727,10 @@ export function readUpdateServiceRequest(r, end) {
       }
       case 1000: {
         m.registryAuthFrom = r.int32();
+        break;
+      }
+      case 1001: {
+        m.restoredRevision = readUint64(r);
         break;
       }
       default:
@@ -6762,6 +6775,441 @@ export function readKeyRotation(r, end) {
   return m;
 }
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
+
+export function createServiceRevision(init) {
+  return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: {}, rollout: undefined, hasFailed: false, ...init };
+}
+export function writeServiceRevision(m, w) {
+  if (m.number !== 0) writeUint64(w.uint32(8), m.number);
+  if (m.cause !== 0) w.uint32(16).int32(m.cause);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(26).fork()).ldelim();
+  if (m.actor !== '') w.uint32(34).string(m.actor);
+  if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(42).fork()).ldelim();
+  if (m.specVersion !== 0) writeUint64(w.uint32(48), m.specVersion);
+  if (m.restored !== 0) writeUint64(w.uint32(56), m.restored);
+  if (m.previousReplicas !== undefined) writeReplicatedService(m.previousReplicas, w.uint32(66).fork()).ldelim();
+  for (const k of globalThis.Object.keys(m.networkNames)) {
+    w.uint32(74).fork().uint32(10).string(k);
+    w.uint32(18).string(m.networkNames[k]);
+    w.ldelim();
+  }
+  if (m.rollout !== undefined) writeUpdateStatus(m.rollout, w.uint32(82).fork()).ldelim();
+  if (m.hasFailed !== false) w.uint32(88).bool(m.hasFailed);
+  return w;
+}
+export function readServiceRevision(r, end) {
+  const m = createServiceRevision();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.number = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.cause = r.int32();
+        break;
+      }
+      case 3: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.actor = r.string();
+        break;
+      }
+      case 5: {
+        m.spec = readServiceSpec(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.specVersion = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.restored = readUint64(r);
+        break;
+      }
+      case 8: {
+        m.previousReplicas = readReplicatedService(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.networkNames, key, value);
+        break;
+      }
+      case 10: {
+        m.rollout = readUpdateStatus(r, readEnd(r));
+        break;
+      }
+      case 11: {
+        m.hasFailed = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ServiceRevision = messageType('docker.swarmkit.v1.ServiceRevision', createServiceRevision, writeServiceRevision, readServiceRevision);
+
+export function createListServiceRevisionsRequest(init) {
+  return { serviceId: '', ...init };
+}
+export function writeListServiceRevisionsRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  return w;
+}
+export function readListServiceRevisionsRequest(r, end) {
+  const m = createListServiceRevisionsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListServiceRevisionsRequest = messageType('docker.swarmkit.v1.ListServiceRevisionsRequest', createListServiceRevisionsRequest, writeListServiceRevisionsRequest, readListServiceRevisionsRequest);
+
+export function createListServiceRevisionsResponse(init) {
+  return { revisions: [], ...init };
+}
+export function writeListServiceRevisionsResponse(m, w) {
+  for (const v of m.revisions) writeServiceRevision(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readListServiceRevisionsResponse(r, end) {
+  const m = createListServiceRevisionsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.revisions.push(readServiceRevision(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListServiceRevisionsResponse = messageType('docker.swarmkit.v1.ListServiceRevisionsResponse', createListServiceRevisionsResponse, writeListServiceRevisionsResponse, readListServiceRevisionsResponse);
+
+export function createGetRollbackSpecRequest(init) {
+  return { serviceId: '', revision: 0, keepReplicas: false, replaceMissing: false, ...init };
+}
+export function writeGetRollbackSpecRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.revision !== 0) writeUint64(w.uint32(16), m.revision);
+  if (m.keepReplicas !== false) w.uint32(24).bool(m.keepReplicas);
+  if (m.replaceMissing !== false) w.uint32(32).bool(m.replaceMissing);
+  return w;
+}
+export function readGetRollbackSpecRequest(r, end) {
+  const m = createGetRollbackSpecRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.keepReplicas = r.bool();
+        break;
+      }
+      case 4: {
+        m.replaceMissing = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRollbackSpecRequest = messageType('docker.swarmkit.v1.GetRollbackSpecRequest', createGetRollbackSpecRequest, writeGetRollbackSpecRequest, readGetRollbackSpecRequest);
+
+export function createGetRollbackSpecResponse(init) {
+  return { spec: undefined, isCurrent: false, networkNames: {}, ...init };
+}
+export function writeGetRollbackSpecResponse(m, w) {
+  if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.isCurrent !== false) w.uint32(16).bool(m.isCurrent);
+  for (const k of globalThis.Object.keys(m.networkNames)) {
+    w.uint32(26).fork().uint32(10).string(k);
+    w.uint32(18).string(m.networkNames[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readGetRollbackSpecResponse(r, end) {
+  const m = createGetRollbackSpecResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.spec = readServiceSpec(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.isCurrent = r.bool();
+        break;
+      }
+      case 3: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.networkNames, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRollbackSpecResponse = messageType('docker.swarmkit.v1.GetRollbackSpecResponse', createGetRollbackSpecResponse, writeGetRollbackSpecResponse, readGetRollbackSpecResponse);
+
+export function createGetServiceExplanationRequest(init) {
+  return { serviceId: '', ...init };
+}
+export function writeGetServiceExplanationRequest(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  return w;
+}
+export function readGetServiceExplanationRequest(r, end) {
+  const m = createGetServiceExplanationRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetServiceExplanationRequest = messageType('docker.swarmkit.v1.GetServiceExplanationRequest', createGetServiceExplanationRequest, writeGetServiceExplanationRequest, readGetServiceExplanationRequest);
+
+export function createGetServiceExplanationResponse(init) {
+  return { summary: '', problems: [], ...init };
+}
+export function writeGetServiceExplanationResponse(m, w) {
+  if (m.summary !== '') w.uint32(10).string(m.summary);
+  for (const v of m.problems) writeServiceProblem(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readGetServiceExplanationResponse(r, end) {
+  const m = createGetServiceExplanationResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.summary = r.string();
+        break;
+      }
+      case 2: {
+        m.problems.push(readServiceProblem(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetServiceExplanationResponse = messageType('docker.swarmkit.v1.GetServiceExplanationResponse', createGetServiceExplanationResponse, writeGetServiceExplanationResponse, readGetServiceExplanationResponse);
+
+export function createServiceProblem(init) {
+  return { kind: '', needsAction: false, reason: '', taskCount: 0, tasks: [], refusals: [], hints: [], ...init };
+}
+export function writeServiceProblem(m, w) {
+  if (m.kind !== '') w.uint32(10).string(m.kind);
+  if (m.needsAction !== false) w.uint32(16).bool(m.needsAction);
+  if (m.reason !== '') w.uint32(26).string(m.reason);
+  if (m.taskCount !== 0) w.uint32(32).uint32(m.taskCount);
+  for (const v of m.tasks) writeServiceProblemSubject(v, w.uint32(42).fork()).ldelim();
+  for (const v of m.refusals) writeServiceProblemRefusal(v, w.uint32(50).fork()).ldelim();
+  for (const v of m.hints) writeServiceProblemHint(v, w.uint32(58).fork()).ldelim();
+  return w;
+}
+export function readServiceProblem(r, end) {
+  const m = createServiceProblem();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.kind = r.string();
+        break;
+      }
+      case 2: {
+        m.needsAction = r.bool();
+        break;
+      }
+      case 3: {
+        m.reason = r.string();
+        break;
+      }
+      case 4: {
+        m.taskCount = r.uint32();
+        break;
+      }
+      case 5: {
+        m.tasks.push(readServiceProblemSubject(r, readEnd(r)));
+        break;
+      }
+      case 6: {
+        m.refusals.push(readServiceProblemRefusal(r, readEnd(r)));
+        break;
+      }
+      case 7: {
+        m.hints.push(readServiceProblemHint(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ServiceProblem = messageType('docker.swarmkit.v1.ServiceProblem', createServiceProblem, writeServiceProblem, readServiceProblem);
+
+export function createServiceProblemSubject(init) {
+  return { id: '', name: '', detail: '', ...init };
+}
+export function writeServiceProblemSubject(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  if (m.detail !== '') w.uint32(26).string(m.detail);
+  return w;
+}
+export function readServiceProblemSubject(r, end) {
+  const m = createServiceProblemSubject();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      case 3: {
+        m.detail = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ServiceProblemSubject = messageType('docker.swarmkit.v1.ServiceProblem.Subject', createServiceProblemSubject, writeServiceProblemSubject, readServiceProblemSubject);
+
+export function createServiceProblemRefusal(init) {
+  return { condition: '', reason: '', nodeCount: 0, onlyCount: 0, nodes: [], ...init };
+}
+export function writeServiceProblemRefusal(m, w) {
+  if (m.condition !== '') w.uint32(10).string(m.condition);
+  if (m.reason !== '') w.uint32(18).string(m.reason);
+  if (m.nodeCount !== 0) w.uint32(24).uint32(m.nodeCount);
+  if (m.onlyCount !== 0) w.uint32(32).uint32(m.onlyCount);
+  for (const v of m.nodes) writeServiceProblemSubject(v, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readServiceProblemRefusal(r, end) {
+  const m = createServiceProblemRefusal();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.condition = r.string();
+        break;
+      }
+      case 2: {
+        m.reason = r.string();
+        break;
+      }
+      case 3: {
+        m.nodeCount = r.uint32();
+        break;
+      }
+      case 4: {
+        m.onlyCount = r.uint32();
+        break;
+      }
+      case 5: {
+        m.nodes.push(readServiceProblemSubject(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ServiceProblemRefusal = messageType('docker.swarmkit.v1.ServiceProblem.Refusal', createServiceProblemRefusal, writeServiceProblemRefusal, readServiceProblemRefusal);
+
+export function createServiceProblemHint(init) {
+  return { text: '', command: '', ...init };
+}
+export function writeServiceProblemHint(m, w) {
+  if (m.text !== '') w.uint32(10).string(m.text);
+  if (m.command !== '') w.uint32(18).string(m.command);
+  return w;
+}
+export function readServiceProblemHint(r, end) {
+  const m = createServiceProblemHint();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.text = r.string();
+        break;
+      }
+      case 2: {
+        m.command = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ServiceProblemHint = messageType('docker.swarmkit.v1.ServiceProblem.Hint', createServiceProblemHint, writeServiceProblemHint, readServiceProblemHint);
 
 export function createMeta(init) {
   return { version: undefined, createdAt: undefined, updatedAt: undefined, ...init };
@@ -11137,6 +11585,33 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/ListServices',
       request: ListServicesRequest,
       response: ListServicesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    listServiceRevisions: {
+      path: '/docker.swarmkit.v1.Control/ListServiceRevisions',
+      request: ListServiceRevisionsRequest,
+      response: ListServiceRevisionsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    getRollbackSpec: {
+      path: '/docker.swarmkit.v1.Control/GetRollbackSpec',
+      request: GetRollbackSpecRequest,
+      response: GetRollbackSpecResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    getServiceExplanation: {
+      path: '/docker.swarmkit.v1.Control/GetServiceExplanation',
+      request: GetServiceExplanationRequest,
+      response: GetServiceExplanationResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

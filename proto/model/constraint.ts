@@ -76,34 +76,43 @@ export function firstUnmet(constraints: readonly Constraint[], node: Node): Cons
 const nodeLabelPrefix = 'node.labels.';
 const engineLabelPrefix = 'engine.labels.';
 
-function matches(constraint: Constraint, node: Node): boolean {
-  const { key, equal, value } = constraint;
+function matches({ key, equal, value }: Constraint, node: Node): boolean {
+  const actual = actualValue(key, node);
+  if (actual === undefined) return false;
+  switch (key.toLowerCase()) {
+    case 'node.ip':
+      return matchesAddress(actual, value, equal);
+    case 'node.platform.arch':
+      return (normalizeArchitecture(actual) === normalizeArchitecture(value)) === equal;
+    default:
+      return sameText(actual, value) === equal;
+  }
+}
+
+/** What the node has for a key: empty if it is not set, undefined if nodes have no such key. */
+export function actualValue(key: string, node: Node): string | undefined {
   const lowerKey = key.toLowerCase();
   if (lowerKey.startsWith(nodeLabelPrefix)) {
-    const labels = node.spec?.annotations?.labels;
-    return sameText(labelOf(labels, key.slice(nodeLabelPrefix.length)), value) === equal;
+    return labelOf(node.spec?.annotations?.labels, key.slice(nodeLabelPrefix.length));
   }
   if (lowerKey.startsWith(engineLabelPrefix)) {
-    const labels = node.description?.engine?.labels;
-    return sameText(labelOf(labels, key.slice(engineLabelPrefix.length)), value) === equal;
+    return labelOf(node.description?.engine?.labels, key.slice(engineLabelPrefix.length));
   }
   switch (lowerKey) {
     case 'node.id':
-      return sameText(node.id, value) === equal;
+      return node.id;
     case 'node.hostname':
-      return sameText(node.description?.hostname ?? '', value) === equal;
+      return node.description?.hostname ?? '';
     case 'node.ip':
-      return matchesAddress(node.status?.addr ?? '', value, equal);
+      return node.status?.addr ?? '';
     case 'node.role':
-      return sameText(node.role === NodeRole.MANAGER ? 'manager' : 'worker', value) === equal;
+      return node.role === NodeRole.MANAGER ? 'manager' : 'worker';
     case 'node.platform.os':
-      return sameText(node.description?.platform?.os ?? '', value) === equal;
-    case 'node.platform.arch': {
-      const architecture = node.description?.platform?.architecture ?? '';
-      return (normalizeArchitecture(architecture) === normalizeArchitecture(value)) === equal;
-    }
+      return node.description?.platform?.os ?? '';
+    case 'node.platform.arch':
+      return node.description?.platform?.architecture ?? '';
     default:
-      return false;
+      return undefined;
   }
 }
 

@@ -139,9 +139,16 @@ const managerPart = [
 ];
 const agentPart = ['lib', 'proto/gen', 'proto/model', 'agent/containerd', 'agent/*', 'node'];
 
+/** Functions over a view of the store that a part of the manager borrows from other parts. */
+const borrowed: Readonly<Record<string, readonly string[]>> = {
+  'manager/control': ['manager/explain', 'manager/history'],
+  'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
+  'manager/orchestrator': ['manager/history'],
+};
+
 function allowedFor(area: string): readonly string[] {
   if (allowed[area] !== undefined) return allowed[area];
-  if (area.startsWith('manager/')) return managerPart;
+  if (area.startsWith('manager/')) return [...managerPart, ...(borrowed[area] ?? [])];
   if (area.startsWith('agent/')) return agentPart;
   return [];
 }

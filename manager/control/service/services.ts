@@ -2,9 +2,12 @@
  * Creates, reads and removes services. A spec is stored as the client sent it; the orchestrators
  * create the tasks.
  */
+
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { randomName } from '#lib/text/random-name';
+import { recordCreation } from '#manager/history/revisions';
+import { removeRevisions } from '#manager/history/storage';
 import {
   Annotations,
   CreateServiceResponse,
@@ -64,7 +67,10 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
     },
     removeService: async ({ serviceId }) => {
       const id = requireId('service', serviceId);
-      await store.update((tx) => tx.remove('service', id));
+      await store.update((tx) => {
+        tx.remove('service', id);
+        removeRevisions(tx, id);
+      });
       return RemoveServiceResponse.create();
     },
     listServiceStatuses: async (request) => listServiceStatuses(store.view, request),
@@ -92,10 +98,12 @@ function createService({ store, random, clock }: ControlDeps, sent: ServiceSpec)
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };
     const jobStatus = newJobStatus(spec, clock.now());
-    return tx.create(
+    const service = tx.create(
       'service',
       Service.create({ id, ...withAutoscaling(withNetworkIds(tx, spec)), specVersion, jobStatus }),
     );
+    recordCreation(tx, service);
+    return service;
   });
 }
 

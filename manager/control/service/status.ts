@@ -24,7 +24,10 @@ export function listServiceStatuses(
   return ListServiceStatusesResponse.create({ statuses });
 }
 
-function statusOf(view: ReadTx, serviceId: string): ListServiceStatusesResponseServiceStatus {
+export function statusOf(
+  view: ReadTx,
+  serviceId: string,
+): ListServiceStatusesResponseServiceStatus {
   const service = view.service.get(serviceId);
   if (service === undefined) return ListServiceStatusesResponseServiceStatus.create({ serviceId });
   const tasks = view.task.where('service', serviceId);

@@ -3,11 +3,14 @@
  * revision, keeps the old spec for a rollback and ends an update that is still running. It is one
  * transaction of `manager/store/store.ts`; the orchestrators react to its commit.
  */
+
 import { ShoalError } from '#lib/errors';
+import { recordChange } from '#manager/history/revisions';
 import {
   ContainerSpecPullOptions,
   type Meta,
   type Service,
+  ServiceRevisionCause,
   type ServiceSpec,
   type UpdateServiceRequest,
   UpdateServiceRequestRegistryAuthFrom,
@@ -51,7 +54,7 @@ function replaceSpec(
   meta: Meta,
   request: UpdateServiceRequest,
 ): Promise<Service> {
-  const { spec } = request;
+  const { spec, restoredRevision: restored } = request;
   validateServiceSpec(spec, deps.store.view.service.get(id)?.spec);
   return deps.store.update((tx) => {
     const service = requireObject('service', id, tx.service.get(id));
@@ -65,11 +68,15 @@ function replaceSpec(
     refuseAgainstPolicy(tx, attached, service.spec);
     const next = withAuth(attached, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
-    return tx.update('service', {
-      ...withNewSpec(service, next, deps.clock.now()),
+    const nowMs = deps.clock.now();
+    const after = tx.update('service', {
+      ...withNewSpec(service, next, nowMs),
       meta: seen,
-      updateStatus: undefined,
+      updateStatus: restored === 0 ? undefined : rollbackStarted(next, nowMs),
     });
+    const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
+    recordChange(tx, { before: service, after, cause, restored });
+    return after;
   });
 }
 
@@ -87,16 +94,19 @@ function rollBack(deps: ControlDeps, id: string, meta: Meta): Promise<Service> {
     const spec = withNetworkIds(tx, previousSpec);
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);
-    return tx.update('service', {
+    const after = tx.update('service', {
       ...withNewSpec(service, spec, nowMs),
       meta: seen,
-      // A job starts a new iteration instead of replacing its tasks step by step.
-      updateStatus: isJob(spec) ? undefined : rollbackStarted(nowMs),
+      updateStatus: rollbackStarted(spec, nowMs),
     });
+    recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK });
+    return after;
   });
 }
 
-function rollbackStarted(nowMs: number): UpdateStatus {
+function rollbackStarted(spec: ServiceSpec, nowMs: number): UpdateStatus | undefined {
+  // A job starts a new iteration instead of replacing its tasks step by step.
+  if (isJob(spec)) return undefined;
   return UpdateStatus.create({
     state: UpdateStatusUpdateState.ROLLBACK_STARTED,
     startedAt: timestampOfMs(nowMs),

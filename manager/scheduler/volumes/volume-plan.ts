@@ -74,6 +74,11 @@ function explain(task: Task, info: NodeInfo, sources: readonly string[], reason:
   return { kind: 'explain', task, reason: text };
 }
 
+/** What `explain` said about the task's volume; undefined if the task does not wait for one. */
+export function awaitedVolume({ status }: Task): string | undefined {
+  return /^no suitable node \((volume ".*)\)$/.exec(status?.err ?? '')?.[1];
+}
+
 /** The name of the task's first volume that the node has. */
 function volumeAt(info: NodeInfo, task: Task, sources: readonly string[]): string | undefined {
   return namesOn(task, sources, info).find((name) => volumeOn(info, name) !== undefined);

@@ -55,17 +55,7 @@ export function humanSize(bytes: number): string {
   return `${Number(value.toPrecision(3))}${sizeUnits[unit]}`;
 }
 
-/** Powers of 1024, as docker shows memory. */
-export function humanMemory(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  return `${Number(value.toPrecision(4))}${units[unit]}`;
-}
+export { humanMemory } from '#lib/text/memory';
 
 /** The first twelve characters, which are enough to tell objects apart. */
 export function shortId(id: string, full = false): string {

@@ -3,9 +3,7 @@
 import type { Permission } from '#proto/model/host-access/policy';
 import type { Project } from '../load.ts';
 
-export const stackLabel = 'com.docker.stack.namespace';
-/** Keeps the image as the file names it, beside the digest that the service uses. */
-export const imageLabel = 'com.docker.stack.image';
+export { imageLabel, stackLabel } from '#services/parse/stack-labels';
 
 export interface Scope {
   readonly project: Project;

@@ -21,8 +21,8 @@ export interface RevisionJson {
   readonly Cause: 'create' | 'update' | 'scale' | 'rollback' | 'auto-rollback';
   /** The revision that a rollback restored. */
   readonly Restored?: number;
-  /** How far its rollout came: a value of `UpdateStatus.State`, or `failed` if it was rolled back. */
-  readonly State?: string;
+  /** How far its rollout came; `failed` if it was rolled back. Absent if it replaced no tasks. */
+  readonly State?: 'updating' | 'completed' | 'paused' | 'failed' | 'superseded';
   /** Why the rollout paused or failed. */
   readonly Message?: string;
   readonly Image: string;
@@ -35,6 +35,8 @@ export interface RevisionJson {
 export interface RollbackJson {
   /** From the spec that the service had to the restored one. */
   readonly Changes: readonly FieldChangeJson[];
+  /** The service had that spec already, and was not updated. */
+  readonly Unchanged?: true;
 }
 
 /** A condition of the scheduler and the nodes that fail it. A node can fail several. */
@@ -58,7 +60,7 @@ export interface RefusalJson {
 export interface ProblemJson {
   /** Such as `placement`, `image`, `failing` or `update`. */
   readonly Kind: string;
-  /** False if it is expected to pass by itself. */
+  /** False if it is expected to pass by itself, or is as the spec asks. */
   readonly NeedsAction: boolean;
   readonly Reason: string;
   readonly TaskCount: number;
@@ -72,7 +74,7 @@ export interface ProblemJson {
 export interface ExplanationJson {
   readonly ID: string;
   readonly Name: string;
-  /** Such as `2 of 3 tasks are running`. */
+  /** Such as `2 of 3 tasks running`. */
   readonly Summary: string;
   readonly Problems: readonly ProblemJson[];
 }

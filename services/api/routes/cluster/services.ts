@@ -2,6 +2,7 @@
  * `/services`: the services of the cluster. Calls of `control` reach the leader through
  * `services/node/control-route.ts`.
  */
+
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import {
@@ -26,6 +27,7 @@ import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
+import { historyRoutes } from '../history/history.ts';
 import { type Control, callOptions } from './control.ts';
 import { refuseOlderLeader } from './policy.ts';
 import { resolveService } from './resolve.ts';
@@ -160,5 +162,6 @@ export function serviceRoutes(deps: RouteDeps): readonly Route[] {
       handle: (request) => update(deps, request),
     },
     { verb: 'DELETE', pattern: '/services/{id}', handle: (request) => remove(deps, request) },
+    ...historyRoutes(deps),
   ];
 }

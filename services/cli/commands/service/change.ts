@@ -26,12 +26,12 @@ interface Warnings {
   readonly Warnings?: readonly string[] | null;
 }
 
-interface FollowFlags {
+export interface FollowFlags {
   readonly detach?: boolean;
   readonly quiet?: boolean;
 }
 
-async function finish(
+export async function finish(
   context: Context,
   id: string,
   flags: FollowFlags,
@@ -114,7 +114,7 @@ export async function sendService(
   });
 }
 
-async function rollback(context: Context, name: string, flags: FollowFlags): Promise<void> {
+export async function rollback(context: Context, name: string, flags: FollowFlags): Promise<void> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   showWarnings(context, await sendService(client, service, service.Spec, { rollback: 'previous' }));
@@ -264,14 +264,6 @@ export function addChangeCommands(service: ShoalCommand, context: Context): void
     .option('-q, --quiet', 'Suppress progress output')
     .examples('shoal service run-now backup')
     .action((name: string, flags: FollowFlags) => runNow(context, name, flags));
-  service
-    .command('rollback')
-    .description("Revert changes to a service's configuration")
-    .argument('<service>')
-    .option('-d, --detach', 'Do not wait for the service to converge')
-    .option('-q, --quiet', 'Suppress progress output')
-    .examples('shoal service rollback web')
-    .action((name: string, flags: FollowFlags) => rollback(context, name, flags));
   service
     .command('rm')
     .description('Remove one or more services')

@@ -1,4 +1,5 @@
 /** `shoal service`: shows services; change.ts has the commands that change them. */
+
 import type { Command } from 'commander';
 import type { ServiceJson, TaskJson } from '../../../parse/json.ts';
 import { type Client, filtersParameter, path } from '../../client.ts';
@@ -16,6 +17,9 @@ import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { findTasks, imageOf, printFound, type TaskFlags } from '../tasks.ts';
 import { addChangeCommands } from './change.ts';
+import { addExplainCommand } from './history/explain.ts';
+import { addHistoryCommand } from './history/history.ts';
+import { addRollbackCommand } from './history/rollback.ts';
 import { addInsideCommands } from './inside.ts';
 import { addLogsCommand } from './logs.ts';
 
@@ -94,6 +98,9 @@ export function serviceCommand(context: Context): Command {
     .description('Manage the services of the swarm')
     .enablePositionalOptions();
   addChangeCommands(service, context);
+  addRollbackCommand(service, context);
+  addHistoryCommand(service, context);
+  addExplainCommand(service, context);
   addLogsCommand(service, context);
   addInsideCommands(service, context);
   service

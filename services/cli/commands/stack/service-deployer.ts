@@ -1,5 +1,6 @@
 /** Creates or updates one service of a stack. */
 import { imageLabel } from '#services/compose/specs/scope';
+import { isSameService } from '#services/parse/history/compare';
 import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
@@ -8,7 +9,6 @@ import { pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
 import type { DeployFlags } from './deploy.ts';
 import { withNetworkIds } from './networks.ts';
-import { isSameService } from './plan/compare.ts';
 import { registryHeaders } from './registry-auth.ts';
 
 type Answer = { readonly ID?: string; readonly Warnings?: readonly string[] | null };

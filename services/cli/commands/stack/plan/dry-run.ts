@@ -4,13 +4,14 @@
  */
 
 import type { DataSpecJson, StackSpecs } from '#services/compose/specs/stack-specs';
+import { changeText, serviceChanges, valueChanges } from '#services/parse/history/changes';
+import type { FieldChangeJson } from '#services/parse/history/json';
 import type { ServiceJson, ServiceSpecJson } from '../../../../parse/json.ts';
 import { type CallOptions, Client, path } from '../../../client.ts';
 import type { Endpoint } from '../../../connection/endpoint.ts';
 import type { Context } from '../../../context.ts';
 import { humanSize } from '../../../output/human.ts';
 import type { DataJson } from '../../secret/data-json.ts';
-import { serviceChanges, valueChanges } from './changes.ts';
 
 type Print = Context['print'];
 
@@ -56,8 +57,8 @@ class ReadingClient extends Client {
     return undefined as T;
   }
 
-  #show(changes: readonly string[]): void {
-    for (const change of changes) this.#print(`  ${change}\n`);
+  #show(changes: readonly FieldChangeJson[]): void {
+    for (const change of changes) this.#print(`  ${changeText(change)}\n`);
   }
 
   async #showService(servicePath: string, after: ServiceSpecJson): Promise<void> {
@@ -77,7 +78,7 @@ class ReadingClient extends Client {
     const { Spec } = await super.get<DataJson>(path`/${list.slice(1)}/${after.Name}`);
     const { Labels = {}, Data, Templating } = Spec;
     if (list === '/configs' && Data !== after.Data) {
-      this.#show([`Data: ${sizeText(Data)} → ${sizeText(after.Data)}, other content`]);
+      this.#print(`  Data: ${sizeText(Data)} → ${sizeText(after.Data)}, other content\n`);
     }
     const before = { Labels, Templating: Templating?.Name };
     this.#show(valueChanges(before, { Labels: after.Labels, Templating: after.Templating?.Name }));

@@ -1,13 +1,14 @@
-/** Lists the fields in which two service specs differ, for `stack deploy --dry-run`. */
+/** Lists the fields in which two service specs differ, for `service history` and dry runs. */
 import { isDeepStrictEqual } from 'node:util';
+import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
-import { imageLabel, stackLabel } from '#services/compose/specs/scope';
-import type { ServiceSpecJson } from '../../../../parse/json.ts';
-import type { MountJson } from '../../../../parse/mount.ts';
-import type { ReferenceFileJson } from '../../../../parse/reference.ts';
-import { durationText } from '../../../../parse/units.ts';
-import { humanMemory } from '../../../output/human.ts';
+import type { ServiceSpecJson } from '../json.ts';
+import type { MountJson } from '../mount.ts';
+import type { ReferenceFileJson } from '../reference.ts';
+import { imageLabel, stackLabel } from '../stack-labels.ts';
+import { durationText } from '../units.ts';
 import { essential, modeOf } from './compare.ts';
+import type { FieldChangeJson } from './json.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -55,7 +56,12 @@ function unfolded(key: string, value: unknown): unknown {
   return Object.fromEntries(value.map((item: Fields) => [String(keyOf(item)), item]));
 }
 
-function differences(path: string, key: string, before: unknown, after: unknown): string[] {
+function differences(
+  path: string,
+  key: string,
+  before: unknown,
+  after: unknown,
+): FieldChangeJson[] {
   const [old, young] = [unfolded(key, before), unfolded(key, after)];
   if (isDeepStrictEqual(old, young)) return [];
   if (isFields(old) && isFields(young)) {
@@ -64,26 +70,43 @@ function differences(path: string, key: string, before: unknown, after: unknown)
       differences(path === '' ? name : `${path}.${name}`, name, old[name], young[name]),
     );
   }
-  if (key === 'Version') return [`${path}: other data`];
-  if (young === undefined) return [`${path}: removed (was ${valueText(key, old)})`];
-  if (old === undefined) return [`${path}: ${valueText(key, young)} (new)`];
-  return [`${path}: ${valueText(key, old)} → ${valueText(key, young)}`];
+  if (key === 'Version' && /^(Secrets|Configs)\./.test(path))
+    return [{ Field: path, Kind: 'changed' }];
+  if (young === undefined) return [{ Field: path, Kind: 'removed', Old: valueText(key, old) }];
+  if (old === undefined) return [{ Field: path, Kind: 'added', New: valueText(key, young) }];
+  return [{ Field: path, Kind: 'changed', Old: valueText(key, old), New: valueText(key, young) }];
+}
+
+/** One line, such as `Replicas: 2 → 3`. */
+export function changeText({ Field, Kind, Old, New }: FieldChangeJson): string {
+  switch (Kind) {
+    case 'added':
+      return `${Field}: ${New === undefined ? 'new' : `${New} (new)`}`;
+    case 'removed':
+      return `${Field}: removed${Old === undefined ? '' : ` (was ${Old})`}`;
+    case 'changed':
+      if (Old !== undefined) return `${Field}: ${Old} → ${New}`;
+      return `${Field}: ${Field.startsWith('Env.') ? 'another value' : 'other data'}`;
+  }
 }
 
 /** Lists the fields in which two JSON values differ. */
-export function valueChanges(before: Fields, after: Fields): string[] {
+export function valueChanges(before: Fields, after: Fields): FieldChangeJson[] {
   return differences('', '', before, after);
 }
 
 /** Values may be passwords, and plans are often kept in logs, so only names are shown. */
-function environmentChanges(before: readonly string[], after: readonly string[]): string[] {
+function environmentChanges(
+  before: readonly string[],
+  after: readonly string[],
+): FieldChangeJson[] {
   const byName = (list: readonly string[]): Map<string, string> =>
     new Map(list.map((entry) => [entry.split('=', 1)[0] ?? '', entry]));
   const [old, young] = [byName(before), byName(after)];
-  return [...new Set([...old.keys(), ...young.keys()])].flatMap((name) => {
+  return [...new Set([...old.keys(), ...young.keys()])].flatMap((name): FieldChangeJson[] => {
     if (old.get(name) === young.get(name)) return [];
-    if (!young.has(name)) return [`Env.${name}: removed`];
-    return [`Env.${name}: ${old.has(name) ? 'another value' : 'new'}`];
+    if (!young.has(name)) return [{ Field: `Env.${name}`, Kind: 'removed' }];
+    return [{ Field: `Env.${name}`, Kind: old.has(name) ? 'changed' : 'added' }];
   });
 }
 
@@ -128,6 +151,7 @@ function shown(spec: ServiceSpecJson, networkNames: ReadonlyMap<string, string>)
     })),
     ...service,
     Labels: withoutStackLabels(service.Labels),
+    Stack: service.Labels?.[stackLabel],
   };
   const mode = modeOf(spec);
   const named = typeof mode === 'number' ? { Replicas: mode } : { Mode: mode };
@@ -139,7 +163,7 @@ export function serviceChanges(
   before: ServiceSpecJson,
   after: ServiceSpecJson,
   networkNames: ReadonlyMap<string, string> = new Map(),
-): string[] {
+): FieldChangeJson[] {
   const envOf = ({ TaskTemplate }: ServiceSpecJson) => TaskTemplate.ContainerSpec.Env ?? [];
   return [
     ...differences('', '', shown(before, networkNames), shown(after, networkNames)),

@@ -1,10 +1,11 @@
 /** Compares a stored service spec with a new one, so that deploying again updates only what differs. */
 import { isDeepStrictEqual } from 'node:util';
-import type { ServiceSpecJson } from '../../../../parse/json.ts';
+import type { ServiceSpecJson } from '../json.ts';
 
 /** Fields in which 0 differs from an absent value. */
 const meaningfulZeros = new Set([
   ...['Replicas', 'Parallelism', 'TotalCompletions', 'MaxConcurrent', 'Mode'],
+  ...['StopGracePeriod', 'RestartPolicy.Delay'],
 ]);
 /** Maps with free keys, in which an empty text is a value. */
 const freeMaps = new Set(['Labels', 'Options', 'Sysctls', 'DriverOpts']);
@@ -19,10 +20,10 @@ const defaults: Readonly<Record<string, string>> = {
   Condition: 'any',
 };
 
-function isNothing(key: string, value: unknown): boolean {
+function isNothing(parent: string, key: string, value: unknown): boolean {
   if (Object.hasOwn(defaults, key) && defaults[key] === value) return true;
   if (value === undefined || value === null || value === false || value === '') return true;
-  if (value === 0) return !meaningfulZeros.has(key);
+  if (value === 0) return !meaningfulZeros.has(key) && !meaningfulZeros.has(`${parent}.${key}`);
   return typeof value === 'object' && Object.keys(value).length === 0;
 }
 
@@ -31,7 +32,7 @@ export function essential(value: unknown, key = ''): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value)
     .map(([name, item]) => [name, essential(item, name)] as const)
-    .filter(([name, item]) => freeMaps.has(key) || !isNothing(name, item));
+    .filter(([name, item]) => freeMaps.has(key) || !isNothing(key, name, item));
   return Object.fromEntries(entries);
 }
 

@@ -1,0 +1,26 @@
+/** The reads that tell a service's past, and why its tasks do not run. */
+import { explainService } from '#manager/explain/explain';
+import { listRevisions } from '#manager/history/revisions';
+import { planRollback } from '#manager/history/rollback';
+import type { Service } from '#proto/gen/swarm';
+import { requireId, requireObject } from '../request.ts';
+import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { statusOf } from './status.ts';
+
+type Methods = 'listServiceRevisions' | 'getRollbackSpec' | 'getServiceExplanation';
+
+export function historyHandlers({ store, clock }: ControlDeps): Pick<ControlHandlers, Methods> {
+  const find = (id: string): Service =>
+    requireObject('service', id, store.view.service.get(requireId('service', id)));
+  return {
+    listServiceRevisions: async ({ serviceId }) => ({
+      revisions: listRevisions(store.view, find(serviceId)),
+    }),
+    getRollbackSpec: async (request) => planRollback(store.view, find(request.serviceId), request),
+    getServiceExplanation: async ({ serviceId }) => {
+      const { view } = store;
+      const scope = { view, service: find(serviceId), nowMs: clock.now() };
+      return explainService(scope, statusOf(view, serviceId));
+    },
+  };
+}

@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { statusOf } from '#manager/control/service/status';
+import { listRevisions } from '#manager/history/revisions';
+import { type ServiceChange, TestCluster } from '#manager/orchestrator/testing/test-cluster';
+import {
+  Annotations,
+  NodeSpecAvailability,
+  Placement,
+  RestartPolicy,
+  RestartPolicyRestartCondition,
+  ServiceRevisionCause,
+  TaskState,
+  TaskStatus,
+  UpdateConfig,
+  UpdateConfigFailureAction,
+} from '#proto/gen/swarm';
+import { explainService } from './explain.ts';
+import { hint } from './finding.ts';
+import { recoveredAfterMs } from './task.ts';
+
+let cluster: TestCluster;
+
+/** A test with a new `cluster`. */
+function scenario(title: string, run: () => Promise<void>): void {
+  test(title, async (t) => {
+    cluster = new TestCluster();
+    cluster.behave = ({ spec }) => (spec?.container?.image.startsWith('bad') ? 'fails' : 'healthy');
+    await cluster.addNodes('a', 'b');
+    t.after(() => cluster.stop());
+    await run();
+  });
+}
+
+/** One line for each problem; `!` marks those that need action. */
+function explain(laterMs = 0): string {
+  const { view } = cluster.store;
+  const service = must(view.service.get('web'), 'it was created');
+  const scope = { view, service, nowMs: cluster.clock.now() + laterMs };
+  const { summary, problems } = explainService(scope, statusOf(view, 'web'));
+  const lines = problems.map(({ kind, needsAction, taskCount, reason, refusals, hints }) =>
+    [
+      `${kind}${needsAction ? '!' : ''} ${taskCount}: ${reason}`,
+      ...refusals.flatMap(({ nodes }) => nodes.map(({ name, detail }) => `${name} ${detail}`)),
+      ...hints.map(({ command }) => command).filter(Boolean),
+    ].join(' | '),
+  );
+  return [summary, ...lines].join('\n');
+}
+
+async function create(change: ServiceChange, ms = 1_000): Promise<void> {
+  await cluster.createService('web', { image: 'good', ...change });
+  await cluster.run(ms);
+}
+
+async function report(state: TaskState, err: string): Promise<void> {
+  await cluster.store.update((tx) => {
+    for (const task of tx.task.where('desiredState', String(TaskState.RUNNING))) {
+      tx.update('task', { ...task, status: TaskStatus.create({ ...task.status, state, err }) });
+    }
+  });
+}
+
+scenario('explain: tasks start, run and are scaled down → nothing needs action', async () => {
+  cluster.behave = () => 'slow';
+  await create({ replicas: 3 });
+  assert.match(explain(), /^0 of 3 tasks running\nstarting 3: .*health check/);
+  cluster.behave = () => 'healthy';
+  await cluster.updateService('web', { replicas: 1 });
+  await cluster.run(1_000);
+  assert.equal(explain(), '1 of 1 task running');
+});
+
+for (const [state, err, kind] of [
+  [TaskState.NEW, 'no free address', 'network'],
+  [TaskState.REJECTED, 'No such image: good', 'image'],
+  [TaskState.REJECTED, 'bind source path does not exist: /srv/registry', 'rejected'],
+  [TaskState.FAILED, 'task: non-zero exit (1)', 'failing'],
+] as const) {
+  scenario(`explain: "${err}" → ${kind}, also while the next attempt waits`, async () => {
+    await cluster.createService('web', { image: 'good', replicas: 2 });
+    await cluster.clock.advanceAsync(100);
+    await report(state, err);
+    if (state !== TaskState.NEW) await cluster.run(1_000);
+    assert.ok(explain().includes(`\n${kind}! 2: ${err}`), explain());
+  });
+}
+
+scenario(
+  'explain: a task runs between crashes → a problem from the second, until it stays up',
+  async () => {
+    await create({ replicas: 1 });
+    for (const expected of [/running$/, /failing! 1: running, but restarted repeatedly: boom/]) {
+      await report(TaskState.FAILED, 'boom');
+      await cluster.run(6_000);
+      assert.match(explain(), expected);
+    }
+    assert.equal(explain(recoveredAfterMs), '1 of 1 task running');
+  },
+);
+
+scenario('explain: the restart policy has given up → says so', async () => {
+  const restart = RestartPolicy.create({
+    condition: RestartPolicyRestartCondition.ANY,
+    maxAttempts: 1,
+  });
+  await create({ replicas: 1, image: 'bad', task: { restart } }, 7_000);
+  assert.match(explain(), /ended! 1: .*--restart-max-attempts 1 is used up.*--force web/);
+});
+
+scenario('explain: a dependency is missing, then slow → points to it', async () => {
+  const annotations = Annotations.create({ name: 'web', labels: { 'shoal.depends-on': 'db' } });
+  await create({ replicas: 1, spec: { annotations } });
+  assert.match(explain(), /dependency! 1: waiting for service db, which does not exist/);
+  cluster.behave = () => 'stuck';
+  await cluster.createService('db', { replicas: 1, image: 'good' });
+  await cluster.run(2_000);
+  assert.match(explain(), /dependency 1: .*shoal service explain db/);
+});
+
+scenario('explain: a paused update → proposes the revision before it', async () => {
+  await create({ replicas: 2 });
+  await cluster.updateService('web', { image: 'bad' });
+  await cluster.run(2_000);
+  assert.match(explain(), /update! 0: update paused.*shoal service rollback --to 1 web/);
+});
+
+scenario(
+  'explain: an update was rolled back → the history and the explanation keep the reason',
+  async () => {
+    const update = UpdateConfig.create({ failureAction: UpdateConfigFailureAction.ROLLBACK });
+    await create({ replicas: 1, spec: { update } });
+    await cluster.updateService('web', { image: 'bad' });
+    await cluster.run(15_000);
+    assert.match(
+      explain(),
+      /^1 of 1 task running\nupdate 0: revision 2: update rolled back due to/,
+    );
+    const { view } = cluster.store;
+    const last = listRevisions(view, must(view.service.get('web'), 'it was created')).at(-1);
+    assert.deepEqual([last?.cause, last?.restored], [ServiceRevisionCause.AUTO_ROLLBACK, 1]);
+  },
+);
+
+scenario(
+  'explain: a global service leaves out nodes → needs action only if none is left',
+  async () => {
+    await create({ task: { placement: Placement.create({ constraints: ['node.hostname==a'] }) } });
+    assert.equal(explain(), '1 of 1 task running\nnodes 0: some nodes get no task | b is b');
+    await cluster.setNode('a', { availability: NodeSpecAvailability.DRAIN });
+    await cluster.run(1_000);
+    assert.match(
+      explain(),
+      /^0 of 0 tasks running\nnodes! 0: .*a drained.*--availability active a/,
+    );
+  },
+);
+
+scenario('explain: a completed job → no problem', async () => {
+  cluster.behave = () => 'completes';
+  await create({ spec: { replicatedJob: { maxConcurrent: 2, totalCompletions: 2 } } });
+  assert.equal(explain(), '2 of 2 tasks completed, 0 running');
+});
+
+test('hint: words with characters of the shell → quoted', () => {
+  assert.equal(
+    hint('', '--x', 'a=b', 'a!=$(b)', "it's").command,
+    `shoal --x a=b 'a!=$(b)' 'it'\\''s'`,
+  );
+});

@@ -1,0 +1,117 @@
+/**
+ * Says why tasks of a service are not running, and what would help. It asks the scheduler's and the
+ * orchestrator's own rules about the stored state, so it needs no records and works on any manager.
+ */
+import { placementCheck } from '#manager/orchestrator/placement';
+import {
+  activeTasks,
+  compareSlotKeys,
+  groupSlots,
+  representatives,
+  type Slot,
+} from '#manager/orchestrator/slot';
+import { readyFilter } from '#manager/scheduler/filters/ready';
+import { isPending } from '#manager/scheduler/mirror';
+import { NodeInfo } from '#manager/scheduler/node-info';
+import {
+  type ListServiceStatusesResponseServiceStatus as Counts,
+  type GetServiceExplanationResponse,
+  type Service,
+  ServiceProblem,
+  type Task,
+} from '#proto/gen/swarm';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { type Finding, listedMax, nodeName, type Scope, serviceName } from './finding.ts';
+import { type Explained, explainPending, explainSkippedNodes } from './placement.ts';
+import { explainTask } from './task.ts';
+import { explainUpdate } from './update.ts';
+
+/** `counts` are those of `service ls`. */
+export function explainService(scope: Scope, counts: Counts): GetServiceExplanationResponse {
+  const slots = wantedSlots(scope);
+  const general = [explainUpdate(scope), skippedNodes(scope, slots)];
+  const all = [
+    ...explainSlots(scope, slots),
+    ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),
+  ].sort((a, b) => Number(b.finding.needsAction) - Number(a.finding.needsAction));
+  const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';
+  return {
+    summary: summaryOf(scope.service, counts, slots.length) + cut,
+    problems: all.slice(0, listedMax).map((explained) => problemOf(scope, explained)),
+  };
+}
+
+function isGlobal({ spec }: Service): boolean {
+  return serviceModeOf(spec).startsWith('global');
+}
+
+/** The slots that should have a running or completed task. */
+function wantedSlots({ view, service }: Scope): Slot[] {
+  const tasks = view.task.where('service', service.id).filter((one) => isOfIteration(service, one));
+  const slots = [...groupSlots(tasks, isGlobal(service) ? 'by-node' : 'by-number').values()];
+  slots.sort((a, b) => compareSlotKeys(a.key, b.key));
+  if (!isGlobal(service)) return slots;
+  const fits = placementCheck(service.spec?.task?.placement);
+  return slots.filter((slot) => {
+    if (activeTasks(slot).length > 0) return true;
+    const node = view.node.get(slot.key.nodeId);
+    return node !== undefined && fits(node) && readyFilter.lacks(new NodeInfo(node)) === undefined;
+  });
+}
+
+function skippedNodes(scope: Scope, slots: readonly Slot[]): Finding | undefined {
+  if (!isGlobal(scope.service)) return undefined;
+  const served = new Set(slots.map(({ key }) => key.nodeId));
+  const others = scope.view.node.all().filter(({ id }) => !served.has(id));
+  return explainSkippedNodes(scope, others);
+}
+
+/** The reasons with the most tasks come first. */
+function explainSlots(scope: Scope, slots: readonly Slot[]): Explained[] {
+  const groups = new Map<string, { readonly finding: Finding; readonly tasks: Task[] }>();
+  const add = (finding: Finding | undefined, tasks: readonly Task[]): void => {
+    if (finding === undefined) return;
+    const key = JSON.stringify([finding.kind, finding.reason, finding.refusals]);
+    const group = groups.get(key) ?? { finding, tasks: [] };
+    groups.set(key, group);
+    for (const task of tasks) group.tasks.push(task);
+  };
+  const pending: Task[] = [];
+  for (const slot of slots) {
+    for (const task of representatives(slot)) {
+      if (isPending(task)) pending.push(task);
+      else add(explainTask(scope, task, slot), [task]);
+    }
+  }
+  for (const { finding, tasks } of explainPending(scope, pending)) add(finding, tasks);
+  return [...groups.values()].sort((a, b) => b.tasks.length - a.tasks.length);
+}
+
+function problemOf(scope: Scope, { finding, tasks }: Explained): ServiceProblem {
+  const listed = tasks.slice(0, listedMax).map(({ id, slot, nodeId }) => {
+    const node = scope.view.node.get(nodeId);
+    const detail = node === undefined ? nodeId : nodeName(scope, node);
+    return { id, name: `${serviceName(scope)}.${isGlobal(scope.service) ? detail : slot}`, detail };
+  });
+  return ServiceProblem.create({ ...finding, taskCount: tasks.length, tasks: listed });
+}
+
+function summaryOf(service: Service, counts: Counts, slots: number): string {
+  const { runningTasks, completedTasks } = counts;
+  if (isJob(service.spec)) {
+    const total = service.spec?.replicatedJob?.totalCompletions ?? slots;
+    const dueMs = isBetweenRuns(service) ? nextDueMs(service) : undefined;
+    const next = dueMs === undefined ? '' : `; the next run is at ${rfc3339(timestampOfMs(dueMs))}`;
+    if (service.jobStatus?.lastExecution === undefined) return `has not run yet${next}`;
+    return `${completedTasks} of ${countTasks(total)} completed, ${runningTasks} running${next}`;
+  }
+  if (!isGlobal(service) && counts.desiredTasks === 0) return 'scaled to 0 replicas';
+  return `${runningTasks} of ${countTasks(isGlobal(service) ? slots : counts.desiredTasks)} running`;
+}
+
+function countTasks(count: number): string {
+  return count === 1 ? '1 task' : `${count} tasks`;
+}

@@ -1,0 +1,101 @@
+/** Explains why tasks have no node, and why nodes have no task of a global service. */
+import { must } from '#lib/assert';
+import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
+import { revisionOf } from '#manager/scheduler/plan';
+import { readSlotHistory } from '#manager/scheduler/volumes/slot-history';
+import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import { type Node, Task } from '#proto/gen/swarm';
+import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { awayLabel } from '#proto/model/volumes/away';
+import { conditionsOf } from './conditions.ts';
+import { type Finding, type Scope, updateHint } from './finding.ts';
+import { judgeNodes, type Verdict } from './refusals.ts';
+
+export interface Explained {
+  readonly finding: Finding;
+  readonly tasks: readonly Task[];
+}
+
+/** Like the scheduler, treats the tasks of one revision as a group. */
+export function explainPending(scope: Scope, pending: readonly Task[]): Explained[] {
+  const groups = new Map<string, Task[]>();
+  for (const task of pending) {
+    const key = `${revisionOf(task)} ${awaitedVolume(task) ?? ''}`;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [task]);
+    else group.push(task);
+  }
+  const nodes = loadNodes(scope, pending);
+  return [...groups.values()].map((tasks) => ({
+    tasks,
+    finding: explainGroup(scope, tasks, nodes),
+  }));
+}
+
+/** Counts the tasks of other services only if they can be in the way. */
+function loadNodes({ view, service }: Scope, pending: readonly Task[]): Map<string, NodeInfo> {
+  if (pending.length === 0) return new Map();
+  const nodes = new Map(view.node.all().map((node) => [node.id, new NodeInfo(node)]));
+  const tasks = pending.some(competes) ? view.task.all() : view.task.where('service', service.id);
+  for (const task of tasks) {
+    const matters = task.serviceId === service.id || competes(task);
+    if (matters && occupies(task)) nodes.get(task.nodeId)?.set(task);
+  }
+  return nodes;
+}
+
+function competes(task: Task): boolean {
+  const { nanoCpus = 0, memoryBytes = 0, generic = [] } = reservationsOf(task) ?? {};
+  return nanoCpus + memoryBytes + generic.length > 0 || hostPortsOf(task).length > 0;
+}
+
+function explainGroup(
+  scope: Scope,
+  tasks: readonly Task[],
+  nodes: ReadonlyMap<string, NodeInfo>,
+): Finding {
+  const task = must(tasks[0], 'a group has a task');
+  const objection = policyObjection(neededBy(task.spec?.container?.labels), allowedIn(scope.view));
+  if (objection !== undefined) return { kind: 'policy', needsAction: true, reason: objection };
+  const judge = (ids: Iterable<string>): Verdict => {
+    const infos = [...ids].flatMap((id) => nodes.get(id) ?? []);
+    return judgeNodes(scope, conditionsOf(scope, task), infos);
+  };
+  const volume = awaitedVolume(task);
+  if (volume !== undefined) {
+    const home = readSlotHistory(scope.view).lastNodeOf(task) ?? '';
+    return volumeFinding(scope, task, volume, judge([home]));
+  }
+  const isBound = task.nodeId !== '';
+  const { fits, refusals, hints } = judge(
+    isBound ? new Set(tasks.map(({ nodeId }) => nodeId)) : nodes.keys(),
+  );
+  if (isBound ? refusals.length === 0 : fits) {
+    return { kind: 'starting', needsAction: false, reason: 'waiting for the scheduler' };
+  }
+  const reason = isBound ? 'the node cannot run its task' : 'no suitable node';
+  return { kind: 'placement', needsAction: true, reason, refusals, hints };
+}
+
+function volumeFinding(scope: Scope, task: Task, reason: string, home: Verdict): Finding {
+  const { refusals, hints } = home;
+  if (refusals.length === 0) return { kind: 'volume', needsAction: false, reason };
+  // The label of the container wins over that of the service.
+  const isOwn = task.spec?.container?.labels[awayLabel] !== undefined;
+  const flags = [isOwn ? '--container-label-add' : '--label-add', `${awayLabel}=move`];
+  const move = updateHint(scope, 'Run on another node, without the data of the volume', ...flags);
+  return { kind: 'volume', needsAction: true, reason, refusals, hints: [...hints, move] };
+}
+
+/** `nodes` have no task of a global service. The orchestrator tests only two of the conditions. */
+export function explainSkippedNodes(scope: Scope, nodes: readonly Node[]): Finding | undefined {
+  const conditions = conditionsOf(scope, Task.create({ spec: scope.service.spec?.task })).filter(
+    ({ name }) => name === 'availability' || name === 'constraint',
+  );
+  const infos = nodes.map((node) => new NodeInfo(node));
+  const { fits, refusals, hints } = judgeNodes(scope, conditions, infos);
+  if (refusals.length === 0) return undefined;
+  return !fits && nodes.length === scope.view.node.size
+    ? { kind: 'nodes', needsAction: true, reason: 'no node gets a task', refusals, hints }
+    : { kind: 'nodes', needsAction: false, reason: 'some nodes get no task', refusals };
+}

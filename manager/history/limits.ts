@@ -1,0 +1,12 @@
+/** How much history a service keeps. Every manager holds it in memory. */
+
+export const revisionsMax = 30;
+/** Scaling is frequent, and must not push out the revisions that a rollback is wanted for. */
+export const scaleRevisionsMax = 10;
+/** All revisions of one service, encoded. A usual one takes less than 1 KiB. */
+export const historyBytesMax = 512 * 1024;
+/**
+ * Larger specs are not kept. A log entry of 1.5 MiB must hold a service with two specs of 512 KiB
+ * and up to three revisions.
+ */
+export const keptSpecBytesMax = 128 * 1024;

@@ -1,0 +1,111 @@
+/**
+ * The history of a service. The transaction that changes a spec also records the revision, so
+ * the two cannot disagree after a crash. Leaders of older versions record nothing; what the service
+ * still tells about their changes is filled in.
+ */
+import { must } from '#lib/assert';
+import type { ReadTx, WriteTx } from '#manager/store/types';
+import {
+  ServiceRevisionCause as Cause,
+  type Service,
+  ServiceRevision,
+  type ServiceSpec,
+  type Version,
+} from '#proto/gen/swarm';
+import { isSameSpec, keptSpec, networkNamesOf } from './specs.ts';
+import { decodeRevision, pruneRevisions, putRevision, storedRevisions } from './storage.ts';
+
+/** Oldest first. The last one is the current spec. */
+export function listRevisions(view: ReadTx, service: Service): readonly ServiceRevision[] {
+  const revisions = storedRevisions(view, service.id).map(decodeRevision);
+  revisions.push(...unrecorded(view, service, revisions.at(-1)));
+  const current = must(revisions.pop(), 'the current spec is a revision');
+  return [...revisions, { ...current, rollout: service.updateStatus ?? current.rollout }];
+}
+
+/** `service` is the stored object. */
+export function recordCreation(tx: WriteTx, service: Service): void {
+  putRevision(tx, service.id, { ...revisionOf(tx, service), number: 1, cause: Cause.CREATE });
+}
+
+export interface SpecChange {
+  /** The stored service before and after the change. */
+  readonly before: Service;
+  readonly after: Service;
+  readonly cause: Cause;
+  /** The revision that a rollback restores. By default, the newest with the same spec. */
+  readonly restored?: number;
+}
+
+/** An update that changes nothing, as each `docker stack deploy` sends them, is left out. */
+export function recordChange(tx: WriteTx, change: SpecChange): void {
+  const { before, after } = change;
+  const last = closeLast(tx, change);
+  if (!isSameSpec(last.spec, after.spec)) {
+    putRevision(tx, after.id, {
+      ...revisionOf(tx, after),
+      number: last.number + 1,
+      cause: isScaling(change) ? Cause.SCALE : change.cause,
+      restored: restoredBy(tx, change),
+      previousReplicas: before.spec?.replicated,
+    });
+  }
+  pruneRevisions(tx, after.id);
+}
+
+/** Saves how far the rollout of the replaced spec came, and returns its revision. */
+function closeLast(tx: WriteTx, { before, after, cause }: SpecChange): ServiceRevision {
+  const resource = storedRevisions(tx, before.id).at(-1);
+  const stored = resource && decodeRevision(resource);
+  const missing = unrecorded(tx, before, stored);
+  for (const revision of missing) putRevision(tx, before.id, revision);
+  const last = must(missing.at(-1) ?? stored, 'the replaced spec is a revision');
+  const hasFailed = cause === Cause.AUTO_ROLLBACK;
+  const rollout = hasFailed ? after.updateStatus : before.updateStatus;
+  if (rollout !== undefined) putRevision(tx, before.id, { ...last, rollout, hasFailed });
+  return last;
+}
+
+function revisionOf(tx: WriteTx, { spec, specVersion, meta }: Service): ServiceRevision {
+  return { ...describe(tx, spec, specVersion), createdAt: meta?.updatedAt, actor: tx.actor };
+}
+
+function describe(view: ReadTx, spec?: ServiceSpec, version?: Version): ServiceRevision {
+  return ServiceRevision.create({
+    spec: keptSpec(spec),
+    specVersion: version?.index ?? 0,
+    networkNames: networkNamesOf(view, spec),
+  });
+}
+
+function isScaling({ before: { spec: old }, after: { spec }, cause }: SpecChange): boolean {
+  if (cause !== Cause.UPDATE || spec?.replicated === undefined) return false;
+  if (spec.replicated.replicas === old?.replicated?.replicas) return false;
+  return isSameSpec(old, { ...spec, replicated: old?.replicated });
+}
+
+function restoredBy(view: ReadTx, { after, cause, restored }: SpecChange): number {
+  if (cause === Cause.UPDATE) return 0;
+  if (restored !== undefined) return restored;
+  const revisions = storedRevisions(view, after.id).map(decodeRevision);
+  return revisions.findLast(({ spec }) => isSameSpec(spec, after.spec))?.number ?? 0;
+}
+
+/** The previous and the current spec, as far as they came after the last stored revision. */
+function unrecorded(view: ReadTx, service: Service, stored?: ServiceRevision): ServiceRevision[] {
+  const revisions: ServiceRevision[] = [];
+  const add = (spec: ServiceSpec | undefined, version: Version | undefined): void => {
+    const last = revisions.at(-1) ?? stored;
+    const index = version?.index ?? 0;
+    if (last !== undefined && (index <= last.specVersion || isSameSpec(last.spec, spec))) return;
+    const origin = index === 0 ? { cause: Cause.CREATE, createdAt: service.meta?.createdAt } : {};
+    revisions.push({
+      ...describe(view, spec, version),
+      ...origin,
+      number: (last?.number ?? 0) + 1,
+    });
+  };
+  if (service.previousSpec !== undefined) add(service.previousSpec, service.previousSpecVersion);
+  add(service.spec, service.specVersion);
+  return revisions;
+}

@@ -1,0 +1,107 @@
+/** `history`, `rollback` and `explain` below `/shoal/v1/services/{id}`. */
+import { must } from '#lib/assert';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
+import { requireRevision } from '#proto/model/revision/history';
+import type { ExplanationJson, RevisionJson, RollbackJson } from '#services/parse/history/json';
+import { json } from '../../http/answer.ts';
+import { type ApiRequest, versionParam } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import { type Control, callOptions } from '../cluster/control.ts';
+import { resolveService } from '../cluster/resolve.ts';
+import { withRequestAuth } from '../cluster/service-spec.ts';
+import type { RouteDeps } from '../deps.ts';
+import { changesJson, problemJson, revisionJson, specJson } from './convert.ts';
+
+interface Call {
+  readonly control: Control;
+  readonly request: ApiRequest;
+  readonly service: Service;
+}
+
+function revisionNumber(text: string): number {
+  if (/^[1-9]\d{0,9}$/.test(text)) return Number(text);
+  const want = 'want a number that "shoal service history" shows';
+  throw new ShoalError('invalid_argument', `invalid revision ${JSON.stringify(text)}: ${want}`);
+}
+
+function blameOlderLeader(error: unknown): never {
+  if (!isShoalError(error, 'unimplemented')) throw error;
+  const message =
+    'the leader runs a version without history and explanations: upgrade all managers';
+  throw new ShoalError('unimplemented', message, { cause: error });
+}
+
+/** All revisions or, if the path names one, that one with its spec. */
+async function history({
+  control,
+  request,
+  service,
+}: Call): Promise<RevisionJson | RevisionJson[]> {
+  const { revisions } = await control
+    .listServiceRevisions({ serviceId: service.id }, callOptions(request))
+    .catch(blameOlderLeader);
+  const wanted = request.param('revision');
+  if (wanted === '') return revisions.map((revision) => revisionJson(revision, revisions));
+  const found = requireRevision(service, revisions, revisionNumber(wanted));
+  return { ...revisionJson(found, revisions), ...(found.spec && { Spec: specJson(found.spec) }) };
+}
+
+/** Sends the old spec as an update, so that it is checked like one, also against the user's role. */
+async function rollback({ control, request, service }: Call): Promise<RollbackJson> {
+  const query = {
+    serviceId: service.id,
+    revision: revisionNumber(request.text('to')),
+    keepReplicas: request.flag('keepReplicas'),
+    replaceMissing: request.flag('replaceMissing'),
+  };
+  const serviceVersion =
+    request.text('version') === ''
+      ? service.meta?.version
+      : { index: versionParam(request, 'service') };
+  const plan = await control.getRollbackSpec(query, callOptions(request)).catch(blameOlderLeader);
+  if (plan.isCurrent) return { Changes: [], Unchanged: true };
+  const spec = must(plan.spec, 'a plan has a spec');
+  if (!request.flag('dryRun')) {
+    const update = UpdateServiceRequest.create({
+      serviceId: service.id,
+      serviceVersion,
+      spec: withRequestAuth(spec, request),
+      restoredRevision: query.revision,
+    });
+    await control.updateService(update, callOptions(request));
+  }
+  return {
+    Changes: changesJson(must(service.spec, 'a service has a spec'), spec, plan.networkNames),
+  };
+}
+
+async function explain({ control, request, service }: Call): Promise<ExplanationJson> {
+  const { summary, problems } = await control
+    .getServiceExplanation({ serviceId: service.id }, callOptions(request))
+    .catch(blameOlderLeader);
+  const name = service.spec?.annotations?.name ?? '';
+  return { ID: service.id, Name: name, Summary: summary, Problems: problems.map(problemJson) };
+}
+
+export function historyRoutes({ backend }: RouteDeps): readonly Route[] {
+  const route = (
+    verb: Route['verb'],
+    end: string,
+    run: (call: Call) => Promise<object>,
+  ): Route => ({
+    verb,
+    pattern: `/shoal/v1/services/{id}/${end}`,
+    handle: async (request) => {
+      const control = backend.swarm.control();
+      const service = await resolveService(control, request, request.param('id'));
+      return json(await run({ control, request, service }));
+    },
+  });
+  return [
+    route('GET', 'history', history),
+    route('GET', 'history/{revision}', history),
+    route('POST', 'rollback', rollback),
+    route('GET', 'explain', explain),
+  ];
+}

@@ -1,0 +1,113 @@
+/** `service history`: who changed what in a service, and when. */
+import { changeText } from '#services/parse/history/changes';
+import type { RevisionJson } from '#services/parse/history/json';
+import { path } from '../../../client.ts';
+import type { ShoalCommand } from '../../../command.ts';
+import type { Context } from '../../../context.ts';
+import { ago, ellipsis } from '../../../output/human.ts';
+import { printInspected } from '../../../output/inspect.ts';
+import { type Column, type ListOptions, renderList } from '../../../output/list.ts';
+import { renderTable } from '../../../output/table.ts';
+
+interface HistoryFlags extends ListOptions {
+  readonly trunc: boolean;
+  readonly revision?: string;
+}
+
+/** What a revision takes of the table without `--no-trunc`. */
+const linesMax = 8;
+const lineCharsMax = 100;
+
+function causeText({ Cause, Restored }: RevisionJson): string {
+  return Restored === undefined ? Cause : `${Cause} to ${Restored}`;
+}
+
+function changeLines({ Cause, Changes, Image }: RevisionJson): string[] {
+  if (Image === '') return ['(the spec is too large to keep)'];
+  if (Cause === 'create') return [`Image: ${Image}`];
+  if (Changes === null) return [`Image: ${Image} (the spec before it is not kept)`];
+  return Changes.length === 0 ? ['(an equivalent spec)'] : Changes.map(changeText);
+}
+
+function shorten(line: string): string {
+  const short = line
+    .replaceAll(/@sha256:([0-9a-f]{12})[0-9a-f]{52}/g, '@$1')
+    .replace(/^.* due to failure or early termination of task \w+: /, 'A task failed: ');
+  // The tag, which is what differs, comes last.
+  return short.startsWith('Image: ') ? short : ellipsis(short, lineCharsMax);
+}
+
+function detailLines(revision: RevisionJson, trunc: boolean): string[] {
+  const lines = changeLines(revision);
+  if (trunc && lines.length > linesMax) {
+    const hidden = lines.splice(linesMax - 1);
+    lines.push(`… and ${hidden.length} more`);
+  }
+  if (revision.Message !== undefined) lines.push(revision.Message);
+  return trunc ? lines.map(shorten) : lines;
+}
+
+function columnsAt(nowMs: number, trunc: boolean): readonly Column<RevisionJson>[] {
+  return [
+    {
+      head: 'REVISION',
+      name: 'Revision',
+      cell: ({ Revision }) => String(Revision),
+      shown: ({ Revision, Current }) => `${Revision}${Current ? ' *' : ''}`,
+    },
+    {
+      head: 'CREATED',
+      name: 'CreatedAt',
+      cell: ({ CreatedAt = '' }) => CreatedAt,
+      shown: ({ CreatedAt = '' }) => (trunc && CreatedAt ? ago(nowMs, CreatedAt) : CreatedAt),
+    },
+    { head: 'BY', name: 'Actor', cell: ({ Actor = '' }) => Actor },
+    { head: 'CAUSE', name: 'Cause', cell: ({ Cause }) => Cause, shown: causeText },
+    { head: 'ROLLOUT', name: 'State', cell: ({ State = '' }) => State },
+    { head: 'CHANGES', name: 'Changes', cell: (one) => changeLines(one).join('; '), hidden: true },
+    { head: 'CURRENT', name: 'Current', cell: ({ Current }) => Current, hidden: true },
+    { head: 'IMAGE', name: 'Image', cell: ({ Image }) => Image, hidden: true },
+  ];
+}
+
+function render(revisions: readonly RevisionJson[], flags: HistoryFlags, nowMs: number): string {
+  const { format = 'table', quiet = false, trunc } = flags;
+  if (format === 'json') return revisions.map((one) => `${JSON.stringify(one)}\n`).join('');
+  const all = columnsAt(nowMs, trunc);
+  if (quiet || format !== 'table') {
+    return renderList(revisions, all, ({ Revision }) => String(Revision), flags);
+  }
+  // Each change gets a line of its own.
+  const columns = all.filter(({ hidden }) => hidden !== true);
+  const rows = revisions.flatMap((revision) =>
+    detailLines(revision, trunc).map((line, index) => [
+      ...columns.map(({ cell, shown = cell }) => (index === 0 ? String(shown(revision)) : '')),
+      line,
+    ]),
+  );
+  return renderTable([...columns.map(({ head }) => head), 'CHANGES'], rows);
+}
+
+async function history(context: Context, name: string, flags: HistoryFlags): Promise<void> {
+  const client = context.client();
+  if (flags.revision === undefined) {
+    const revisions = await client.get<RevisionJson[]>(path`/shoal/v1/services/${name}/history`);
+    context.print(render(revisions, flags, context.nowMs()));
+    return;
+  }
+  const revision = await client.get(path`/shoal/v1/services/${name}/history/${flags.revision}`);
+  printInspected(context, [revision], flags.format);
+}
+
+export function addHistoryCommand(service: ShoalCommand, context: Context): void {
+  service
+    .command('history')
+    .description('Show who changed what in a service')
+    .argument('<service>')
+    .option('--revision <number>', 'Display one revision with its whole spec')
+    .option('--no-trunc', 'Do not truncate output')
+    .option('-q, --quiet', 'Only display revision numbers')
+    .option('--format <string>', 'Format output: "table", "json" or a template')
+    .examples('shoal service history web', 'shoal service history --revision 3 web')
+    .action((name: string, flags: HistoryFlags) => history(context, name, flags));
+}

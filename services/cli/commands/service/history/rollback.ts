@@ -1,0 +1,58 @@
+/** `service rollback`: to the previous spec, as in Swarm, or to any revision that is kept. */
+import { visible } from '#lib/text/visible';
+import { changeText } from '#services/parse/history/changes';
+import type { RollbackJson } from '#services/parse/history/json';
+import type { ServiceJson } from '#services/parse/json';
+import { path } from '../../../client.ts';
+import type { ShoalCommand } from '../../../command.ts';
+import type { Context } from '../../../context.ts';
+import { type FollowFlags, finish, rollback } from '../change.ts';
+
+interface RollbackFlags extends FollowFlags {
+  readonly to?: string;
+  readonly dryRun?: boolean;
+  readonly keepReplicas?: boolean;
+  readonly replaceMissing?: boolean;
+}
+
+async function run(context: Context, name: string, flags: RollbackFlags): Promise<void> {
+  const { to, dryRun = false, keepReplicas = false, replaceMissing = false } = flags;
+  if (to === undefined) {
+    if (!dryRun && !keepReplicas && !replaceMissing) return rollback(context, name, flags);
+    throw new Error('--dry-run, --keep-replicas and --replace-missing need --to REVISION');
+  }
+  const client = context.client();
+  const { ID } = await client.get<ServiceJson>(path`/services/${name}`);
+  const query = {
+    to,
+    dryRun: String(dryRun),
+    keepReplicas: String(keepReplicas),
+    replaceMissing: String(replaceMissing),
+  };
+  const answer = await client.post<RollbackJson>(path`/shoal/v1/services/${ID}/rollback`, {
+    query,
+  });
+  if (answer.Unchanged === true) {
+    context.note(`${name} has the spec of revision ${to} already\n`);
+  } else if (dryRun) {
+    for (const change of answer.Changes) context.print(`${visible(changeText(change))}\n`);
+  } else {
+    context.print(`${name}\n`);
+    await finish(context, ID, flags, { isRollback: true });
+  }
+}
+
+export function addRollbackCommand(service: ShoalCommand, context: Context): void {
+  service
+    .command('rollback')
+    .description("Revert changes to a service's configuration")
+    .argument('<service>')
+    .option('--to <revision>', 'Restore this revision of "service history"')
+    .option('--dry-run', 'With --to: only show what would change')
+    .option('--keep-replicas', 'With --to: keep the current number of replicas')
+    .option('--replace-missing', 'With --to: find removed secrets, configs and networks by name')
+    .option('-d, --detach', 'Do not wait for the service to converge')
+    .option('-q, --quiet', 'Suppress progress output')
+    .examples('shoal service rollback web', 'shoal service rollback --to 3 --keep-replicas web')
+    .action((name: string, flags: RollbackFlags) => run(context, name, flags));
+}
