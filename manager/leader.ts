@@ -7,24 +7,28 @@ import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
+import type { Client } from '#lib/rpc/types';
 import { AgentService } from '#proto/gen/shoal';
 import { WeightedPeer } from '#proto/gen/swarm';
 import { systemActor } from '#proto/model/events/actor';
 import { Allocator } from './allocator/allocator.ts';
 import type { Releases } from './allocator/releases.ts';
 import { Attachments } from './attachments/attachments.ts';
+import { Autoscaler } from './autoscale/autoscaler.ts';
 import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
 import type { ReadTcpTable } from './dispatcher/tcp-table.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
+import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables } from './network-tables/network-tables.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { Raft } from './raft/types.ts';
 import { Listeners } from './relay/listeners.ts';
 import type { NodeCalls } from './relay/node-calls.ts';
+import { Rebalancer } from './scheduler/rebalance/rebalancer.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { actingAs, type Store } from './store/types.ts';
 
@@ -70,13 +74,14 @@ export class Leader {
       { nodeId },
       { ...as('dispatcher'), managers: () => this.#managers() },
     );
+    const agentOf = (id: string): Client<typeof AgentService> | undefined =>
+      this.listeners.has(id)
+        ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true }))
+        : undefined;
     this.networkTables = new NetworkTables({
       ...deps,
       epoch: deps.raft.status().term,
-      agentOf: (id) =>
-        this.listeners.has(id)
-          ? createClient(AgentService, deps.nodeCalls.channel(id, { useSession: true }))
-          : undefined,
+      agentOf,
     });
     this.attachments = new Attachments(as('attachments'));
     this.listeners = new Listeners(deps);
@@ -89,6 +94,8 @@ export class Leader {
       new Scheduler(as('scheduler')),
       new Orchestrator(as('orchestrator')),
       new JobSchedules(as('cron')),
+      new Autoscaler({ ...as('autoscaler'), agentOf, fetch }),
+      new LeaderLoop(new Rebalancer(deps), as('rebalancer')),
       new RoleManager(as('roles')),
       new RootRotation(as('ca')),
       new UnseenNodes(as('ca')),

@@ -14,6 +14,7 @@ import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './network/networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
 import { historyHandlers } from './service/history.ts';
+import { rebalanceHandlers } from './service/rebalance.ts';
 import { serviceHandlers } from './service/services.ts';
 import { updateService } from './service/update.ts';
 import { taskHandlers } from './tasks.ts';
@@ -45,6 +46,7 @@ function handlersOf(deps: ControlDeps): ControlHandlers {
     ...serviceHandlers(deps),
     ...historyHandlers(deps),
     updateService: (request) => updateService(deps, request),
+    ...rebalanceHandlers(deps),
     ...networkHandlers(deps),
     ...taskHandlers(deps),
     ...auditHandlers(deps),

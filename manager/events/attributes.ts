@@ -12,6 +12,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
+import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isTerminal, observedState, taskStateText } from '#proto/model/task-state';
@@ -31,6 +32,10 @@ function replicasText(service: Service): string {
   return counted ? String(desiredReplicas(service)) : '';
 }
 
+function rebalanceText({ rebalance }: Service): string {
+  return rebalance === undefined ? '' : rebalanceStateTexts[rebalance.state];
+}
+
 function imageOf(service: Service): string {
   return service.spec?.task?.container?.image ?? '';
 }
@@ -46,6 +51,7 @@ function serviceAttributes(service: Service, previous: Service | undefined): Att
   if (isAutoscaled && reason !== '') attributes.reason = reason;
   const states = [updateStateText(previous.updateStatus), updateStateText(service.updateStatus)];
   addChange(attributes, 'updatestate', states[0] ?? '', states[1] ?? '');
+  addChange(attributes, 'rebalancestate', rebalanceText(previous), rebalanceText(service));
   return attributes;
 }
 

@@ -4021,6 +4021,8 @@ export declare const ControlService: {
     readonly getServiceExplanation: Method<GetServiceExplanationRequest, GetServiceExplanationResponse, false, false>;
     readonly createService: Method<CreateServiceRequest, CreateServiceResponse, false, false>;
     readonly updateService: Method<UpdateServiceRequest, UpdateServiceResponse, false, false>;
+    readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
+    readonly planRebalance: Method<PlanRebalanceRequest, PlanRebalanceResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;
     readonly listServiceStatuses: Method<ListServiceStatusesRequest, ListServiceStatusesResponse, false, false>;
     readonly getNetwork: Method<GetNetworkRequest, GetNetworkResponse, false, false>;

@@ -11633,6 +11633,23 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
     },
+    rebalanceService: {
+      path: '/docker.swarmkit.v1.Control/RebalanceService',
+      request: RebalanceServiceRequest,
+      response: RebalanceServiceResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    planRebalance: {
+      path: '/docker.swarmkit.v1.Control/PlanRebalance',
+      request: PlanRebalanceRequest,
+      response: PlanRebalanceResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
     removeService: {
       path: '/docker.swarmkit.v1.Control/RemoveService',
       request: RemoveServiceRequest,

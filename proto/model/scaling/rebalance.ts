@@ -22,6 +22,13 @@ import {
 /** Moves at a time in the whole cluster, so that a node that returns is not flooded with starts. */
 export const movesMax = 16;
 
+export const rebalanceStateTexts = {
+  [RebalanceStatusState.RUNNING]: 'running',
+  [RebalanceStatusState.COMPLETED]: 'completed',
+  [RebalanceStatusState.FAILED]: 'failed',
+  [RebalanceStatusState.CANCELLED]: 'cancelled',
+} as const;
+
 export interface RebalancePolicy {
   /** How long the service must be out of balance before its tasks move. */
   readonly delayMs: number;

@@ -1,11 +1,6 @@
 /** The autoscaling and rebalancing of a service as the API shows them. */
-import {
-  type RebalanceStatus,
-  RebalanceStatusState,
-  type Service,
-  type ServiceSpec,
-  type TaskMove,
-} from '#proto/gen/swarm';
+import type { RebalanceStatus, Service, ServiceSpec, TaskMove } from '#proto/gen/swarm';
+import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
 import { replicasOf } from '#proto/model/spec-defaults';
 import { rfc3339 } from '#proto/model/time';
@@ -15,13 +10,6 @@ import type {
   TaskMoveJson,
 } from '#services/parse/scaling-json';
 import { ifSet } from '../meta.ts';
-
-const stateTexts: Readonly<Record<RebalanceStatusState, RebalanceStatusJson['State']>> = {
-  [RebalanceStatusState.RUNNING]: 'running',
-  [RebalanceStatusState.COMPLETED]: 'completed',
-  [RebalanceStatusState.FAILED]: 'failed',
-  [RebalanceStatusState.CANCELLED]: 'cancelled',
-};
 
 /** Docker's clients wait until as many tasks run as the spec says, so it must have the live number. */
 export function specWithLiveReplicas(service: Service): ServiceSpec | undefined {
@@ -50,7 +38,7 @@ export function moveJson({ taskId, slot, fromNodeId, toNodeId }: TaskMove): Task
 
 export function rebalanceJson(status: RebalanceStatus): RebalanceStatusJson {
   return {
-    State: stateTexts[status.state],
+    State: rebalanceStateTexts[status.state],
     Automatic: status.automatic,
     StartedAt: rfc3339(status.startedAt),
     ...ifSet('FinishedAt', status.finishedAt && rfc3339(status.finishedAt)),

@@ -28,6 +28,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { historyRoutes } from '../history/history.ts';
+import { rebalanceRoutes } from '../scaling/rebalance.ts';
 import { type Control, callOptions } from './control.ts';
 import { refuseOlderLeader } from './policy.ts';
 import { resolveService } from './resolve.ts';
@@ -162,6 +163,7 @@ export function serviceRoutes(deps: RouteDeps): readonly Route[] {
       handle: (request) => update(deps, request),
     },
     { verb: 'DELETE', pattern: '/services/{id}', handle: (request) => remove(deps, request) },
+    ...rebalanceRoutes(deps),
     ...historyRoutes(deps),
   ];
 }

@@ -20,6 +20,7 @@ import { addServiceOptions } from './options.ts';
 import { pinImage } from './pin-image.ts';
 import { requirePolicy } from './policy.ts';
 import { withReferenceIds } from './reference-ids.ts';
+import { refuseIgnoredReplicas } from './scaling/replicas.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
 
 interface Warnings {
@@ -107,6 +108,7 @@ export async function sendService(
   body: ServiceSpecJson,
   query: Record<string, string> = {},
 ): Promise<Warnings> {
+  refuseIgnoredReplicas(service, body);
   const version = String(service.Version.Index);
   return client.post<Warnings>(path`/services/${service.ID}/update`, {
     query: { version, ...query },
@@ -220,6 +222,7 @@ function createCommand(context: Context): Command {
     .argument('[arg...]')
     .examples(
       'shoal service create --name web --replicas 3 -p 8080:80 nginx',
+      'shoal service create --name api --replicas-max 10 --scale-cpu 70% api',
       'shoal service create --name exporter --mode global prom/node-exporter',
       'shoal service create --mode replicated-job --replicas 20 importer',
       'shoal service create --mode replicated-job --schedule "0 3 * * *" backup',

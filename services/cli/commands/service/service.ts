@@ -22,6 +22,7 @@ import { addHistoryCommand } from './history/history.ts';
 import { addRollbackCommand } from './history/rollback.ts';
 import { addInsideCommands } from './inside.ts';
 import { addLogsCommand } from './logs.ts';
+import { addRebalanceCommand } from './scaling/rebalance.ts';
 
 function modeOf({ Spec }: ServiceJson): string {
   if (Spec.Mode?.Global !== undefined) return 'global';
@@ -31,7 +32,7 @@ function modeOf({ Spec }: ServiceJson): string {
 
 /** For jobs, the docker client adds the completions and leaves out the limit per node. */
 function replicasOf(service: ServiceJson): string {
-  const { ServiceStatus, Spec } = service;
+  const { ServiceStatus, Spec, AutoscaleStatus: auto } = service;
   const { RunningTasks = 0, DesiredTasks = 0, CompletedTasks = 0 } = ServiceStatus ?? {};
   if (isJob(service)) {
     const total = Spec.Mode?.ReplicatedJob?.TotalCompletions ?? DesiredTasks + CompletedTasks;
@@ -40,7 +41,8 @@ function replicasOf(service: ServiceJson): string {
   const wanted = ServiceStatus?.DesiredTasks ?? Spec.Mode?.Replicated?.Replicas ?? 0;
   const max = Spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
   const limit = max === 0 ? '' : ` (max ${max} per node)`;
-  return `${RunningTasks}/${wanted}${limit}`;
+  const range = auto === undefined ? '' : ` (auto ${auto.Min}-${auto.Max})`;
+  return `${RunningTasks}/${wanted}${range}${limit}`;
 }
 
 const columns: readonly Column<ServiceJson>[] = [
@@ -85,6 +87,8 @@ async function ps(context: Context, names: readonly string[], flags: TaskFlags):
     const service = await client.get<ServiceJson>(path`/services/${name}`);
     const found = await findTasks(client, [`service=${service.ID}`, ...(flags.filter ?? [])]);
     tasks.push(...found);
+    const problem = service.AutoscaleStatus?.Problem;
+    if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
     const schedule = service.JobStatus?.Schedule;
     if (schedule !== undefined && found.length === 0 && flags.quiet !== true) {
       context.note(`${name}: no tasks; the job ${nextRunText(schedule)}\n`);
@@ -101,6 +105,7 @@ export function serviceCommand(context: Context): Command {
   addRollbackCommand(service, context);
   addHistoryCommand(service, context);
   addExplainCommand(service, context);
+  addRebalanceCommand(service, context);
   addLogsCommand(service, context);
   addInsideCommands(service, context);
   service

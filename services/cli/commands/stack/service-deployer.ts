@@ -7,6 +7,7 @@ import type { Context } from '../../context.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
 import { pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
+import { keepLiveReplicas } from '../service/scaling/replicas.ts';
 import type { DeployFlags } from './deploy.ts';
 import { withNetworkIds } from './networks.ts';
 import { registryHeaders } from './registry-auth.ts';
@@ -50,6 +51,7 @@ export class ServiceDeployer {
     }
     const { ForceUpdate } = before.Spec.TaskTemplate;
     if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
+    keepLiveReplicas(before, body);
     if (isSameService(body, before.Spec)) return undefined;
     this.#context.print(`Updating service ${spec.Name} (id: ${before.ID})\n`);
     const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };

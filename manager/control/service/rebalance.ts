@@ -1,0 +1,75 @@
+/** Starts, cancels and previews the rebalancing of a service. Its spec and revision stay as they are. */
+import { ShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import {
+  PlanRebalanceResponse,
+  type RebalanceServiceRequest,
+  RebalanceServiceResponse,
+  type RebalanceStatus,
+  RebalanceStatusState,
+  type Service,
+} from '#proto/gen/swarm';
+import {
+  finishedRebalance,
+  isRebalancing,
+  movesMax,
+  rebalanceObjection,
+  startedRebalance,
+} from '#proto/model/scaling/rebalance';
+import { invalid } from '#proto/model/validate/common';
+import { requireId, requireObject } from '../request.ts';
+import type { ControlDeps, ControlHandlers } from '../types.ts';
+
+/** Each move looks at every node, and the leader does nothing else meanwhile. */
+const plannedMovesMax = 100;
+
+export function rebalanceHandlers(
+  deps: ControlDeps,
+): Pick<ControlHandlers, 'planRebalance' | 'rebalanceService'> {
+  const { store, clock } = deps;
+  return {
+    planRebalance: async ({ serviceId }) => {
+      const service = findService(store.view, serviceId);
+      refuseImmovable(service);
+      const moves = deps.previewMoves(store.view, service, plannedMovesMax + 1);
+      const truncated = moves.length > plannedMovesMax;
+      return PlanRebalanceResponse.create({ moves: moves.slice(0, plannedMovesMax), truncated });
+    },
+    rebalanceService: (request) =>
+      store.update((tx) => {
+        const service = findService(tx, request.serviceId);
+        const status = statusAfter(request, service, clock.now());
+        tx.update('service', { ...service, rebalance: status });
+        return RebalanceServiceResponse.create({ status });
+      }),
+  };
+}
+
+function findService(view: ReadTx, id: string): Service {
+  return requireObject('service', id, view.service.get(requireId('service', id)));
+}
+
+function refusal({ spec }: Service, reason: string): ShoalError {
+  return new ShoalError('failed_precondition', `service ${spec?.annotations?.name} ${reason}`);
+}
+
+function refuseImmovable(service: Service): void {
+  const objection = rebalanceObjection(service);
+  if (objection !== undefined) throw refusal(service, `cannot be rebalanced: ${objection}`);
+}
+
+function statusAfter(
+  { cancel, parallelism }: RebalanceServiceRequest,
+  service: Service,
+  nowMs: number,
+): RebalanceStatus {
+  const running = isRebalancing(service) ? service.rebalance : undefined;
+  if (cancel) {
+    if (running === undefined) throw refusal(service, 'is not being rebalanced');
+    return finishedRebalance(running, RebalanceStatusState.CANCELLED, nowMs);
+  }
+  refuseImmovable(service);
+  if (parallelism > movesMax)
+    throw invalid('parallelism', `at most ${movesMax} tasks move at a time`);
+  return { ...(running ?? startedRebalance(service, nowMs)), automatic: false, parallelism };
+}
