@@ -13,6 +13,7 @@ import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { networkHandlers } from './network/networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
+import { RemovedTasks } from './removed-tasks.ts';
 import { historyHandlers } from './service/history.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
 import { serviceHandlers } from './service/services.ts';
@@ -29,18 +30,24 @@ type AnyHandlers = Record<string, (request: unknown, context: CallContext) => un
 /** Each write gets handlers whose store names the caller, so that no handler can forget to. */
 export function createControl(deps: ControlDeps): ControlHandlers {
   const { methods }: Service = ControlService;
-  const handlers = handlersOf(deps) as AnyHandlers;
+  const removedTasks = new RemovedTasks(deps.clock);
+  deps.store.watch((commit) => removedTasks.follow(commit));
+  const handlers = handlersOf(deps, removedTasks) as AnyHandlers;
   for (const name of Object.keys(handlers)) {
     if (methods[name]?.isReadOnly === true) continue;
     handlers[name] = (request, context) => {
       const store = actingAs(deps.store, actorOf(context, deps.store.view));
-      return (handlersOf({ ...deps, store }) as AnyHandlers)[name]?.(request, context);
+      return (handlersOf({ ...deps, store }, removedTasks) as AnyHandlers)[name]?.(
+        request,
+        context,
+      );
     };
   }
   return handlers as ControlHandlers;
 }
 
-function handlersOf(deps: ControlDeps): ControlHandlers {
+/** Runs for each write, so state and watchers belong in `createControl`. */
+function handlersOf(deps: ControlDeps, removedTasks: RemovedTasks): ControlHandlers {
   return {
     ...nodeHandlers(deps),
     ...serviceHandlers(deps),
@@ -48,7 +55,7 @@ function handlersOf(deps: ControlDeps): ControlHandlers {
     updateService: (request) => updateService(deps, request),
     ...rebalanceHandlers(deps),
     ...networkHandlers(deps),
-    ...taskHandlers(deps),
+    ...taskHandlers(deps, removedTasks),
     ...auditHandlers(deps),
     ...clusterHandlers(deps),
     ...dataHandlers(deps),

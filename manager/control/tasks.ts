@@ -11,16 +11,17 @@ import { matchesSpec } from '#proto/model/revision/revision';
 import { taskName } from '#proto/model/task-name';
 import { emptyOrIncludes, emptyOrSome, matchesFilters } from './filters.ts';
 import { redactTask } from './redact.ts';
-import { RemovedTasks } from './removed-tasks.ts';
+import type { RemovedTasks } from './removed-tasks.ts';
 import { requireId, requireObject } from './request.ts';
 import { runtimeOf } from './service/services.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 type TaskMethods = 'getTask' | 'listTasks' | 'removeTask';
 
-export function taskHandlers({ store, clock }: ControlDeps): Pick<ControlHandlers, TaskMethods> {
-  const removedTasks = new RemovedTasks(clock);
-  store.watch((commit) => removedTasks.follow(commit));
+export function taskHandlers(
+  { store }: ControlDeps,
+  removedTasks: RemovedTasks,
+): Pick<ControlHandlers, TaskMethods> {
   return {
     getTask: async ({ taskId }) => {
       const id = requireId('task', taskId);
