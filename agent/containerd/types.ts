@@ -221,6 +221,8 @@ export interface LogQuery {
    * the time of the last one: empty if there is none, and also set if `tail` left it out.
    */
   readonly onCaughtUp?: (lastTime: string) => void;
+  /** Called with the time of the first line after files that the rotation has removed. */
+  readonly onGap?: ((nextTime: string) => void) | undefined;
 }
 
 export interface ExecResult {

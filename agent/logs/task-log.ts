@@ -17,6 +17,11 @@ import type { LogCallsDeps } from './log-calls.ts';
 
 const kinds = { stdout: LogLineKind.LOG_STDOUT, stderr: LogLineKind.LOG_STDERR } as const;
 
+export interface TaskLogControl extends MergeControl<TaskLogLine>, Pick<LogQuery, 'onGap'> {
+  /** Called each time that the reader reaches the end of the log. */
+  onIdle?(): void;
+}
+
 function queryOf(selection: LogSelection, after: string): Omit<LogQuery, 'tail'> {
   const { stdout, stderr, follow, acceptsRuns, sinceMs, untilMs } = selection;
   const afterMs = after === '' ? 0 : Math.floor(msOfTimestamp(parseRfc3339(after)));
@@ -42,8 +47,8 @@ async function* unlessMissing(
 export async function* readTaskLog(
   request: TaskLogRequest & { readonly index: number },
   selection: LogSelection,
-  { clock, containers, containerIdOf, isActive }: LogCallsDeps,
-  { signal, push, setLive }: MergeControl<TaskLogLine>,
+  { clock, containers, containerIdOf, isActive }: Omit<LogCallsDeps, 'whenStarted'>,
+  { signal, push, setLive, onIdle, onGap }: TaskLogControl,
 ): AsyncGenerator<readonly TaskLogLine[]> {
   const id = containerIdOf(request.taskId);
   const task = request.index;
@@ -57,6 +62,7 @@ export async function* readTaskLog(
   };
   const onCaughtUp = (time: string): void => {
     if (time > after) after = time;
+    onIdle?.();
     if (isCaughtUp) return;
     isCaughtUp = true;
     push([message({ time: after, kind: LogLineKind.LOG_CAUGHT_UP })]);
@@ -67,7 +73,7 @@ export async function* readTaskLog(
     // While a container starts, the runtime may say that it has exited. The task knows better.
     const isLast = state === undefined || !isActive(request.taskId);
     if (state !== undefined) attributes = await containers.logAttributes(id);
-    const query = { ...queryOf(selection, after), tail, onCaughtUp };
+    const query = { ...queryOf(selection, after), tail, onCaughtUp, onGap };
     // A removed container may still have a log.
     for await (const lines of unlessMissing(containers.logs(id, query, signal))) {
       const known = after;

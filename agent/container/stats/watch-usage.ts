@@ -25,13 +25,14 @@ export async function findSource(
 }
 
 /**
- * Yields a sample each second, the first one at once; undefined while the container does not run.
+ * Yields a sample each period, the first one at once; undefined while the container does not run.
  * Ends when the container is removed, and rejects with the signal's reason.
  */
 export async function* watchUsage(
   id: string,
   deps: UsageDeps,
   signal: AbortSignal,
+  periodMs = sampleMs,
 ): AsyncGenerator<ContainerUsage | undefined> {
   const { clock, readKernelFile } = deps;
   let source: UsageSource | undefined;
@@ -45,6 +46,6 @@ export async function* watchUsage(
       usage = source && readUsage(source, clock.now(), readKernelFile);
     }
     yield usage;
-    await sleep(clock, sampleMs, signal);
+    await sleep(clock, periodMs, signal);
   }
 }

@@ -59,6 +59,8 @@ class Selection {
   readonly #query: LogQuery;
   #skip = 0;
   #left = Number.POSITIVE_INFINITY;
+  #segment = 0;
+  #isAfterGap = false;
   /** The last line that was passed, selected or not. */
   last: FrameHead | undefined;
   /** Whether the query wants no later lines. */
@@ -73,6 +75,12 @@ class Selection {
     this.#skip = Math.max(0, count - tail);
     // Without `follow`, lines that are written from now on do not count.
     if (!this.#query.follow) this.#left = count - this.#skip;
+  }
+
+  /** The next frames come from the file with this number. */
+  enter(segment: number): void {
+    this.#isAfterGap ||= segment > this.#segment + 1;
+    this.#segment = segment;
   }
 
   /** Moves the selected lines to the start of `frames`, and returns copies of them. */
@@ -107,7 +115,11 @@ class Selection {
     const isMatch = matches(head, this.#query);
     this.isOver ||= head.timeMs > untilMs || (isMatch && this.#skip === 0 && this.#left === 0);
     if (this.isOver) return false;
-    if (isLine(head)) this.last = head;
+    if (isLine(head)) {
+      if (this.#isAfterGap) this.#query.onGap?.(renderFrameTime(head));
+      this.#isAfterGap = false;
+      this.last = head;
+    }
     if (!isMatch) return false;
     if (this.#skip > 0) {
       this.#skip--;
@@ -140,6 +152,7 @@ export async function* readLog(
       const isLast = !query.follow || changes === undefined || changes.isComplete;
       for await (const frames of cursor.readBlocks()) {
         if (signal.aborted) return;
+        selection.enter(cursor.segment);
         const lines = selection.select(frames);
         if (lines.length > 0) yield lines;
         if (selection.isOver) return;

@@ -211,8 +211,11 @@ export class FakeContainerState {
     let seen = this.#lines.length;
     yield present.slice(first);
     while (query.follow && !signal.aborted) {
-      yield this.#lines.slice(seen).filter(isWanted);
-      seen = this.#lines.length;
+      const fresh = this.#lines.slice(seen);
+      seen += fresh.length;
+      yield fresh.filter(isWanted);
+      // The program may have written while the reader was busy.
+      if (seen < this.#lines.length) continue;
       query.onCaughtUp?.(this.#lines.at(-1)?.timestamp ?? '');
       if (this.state === 'exited') return;
       await this.#changed.wait(signal);
