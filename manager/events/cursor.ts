@@ -3,7 +3,7 @@
  * the change in it, and a check. A swarm that is restored from a backup uses versions again, but
  * not at the same time. A bare `VERSION` is the place after that whole transaction.
  */
-import { ShoalError } from '#lib/errors';
+import { type ErrorDetails, ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import type { StoreEvent } from '#proto/gen/swarm';
 
@@ -41,9 +41,9 @@ export function parseCursor(text: string): Position & { readonly namesEvent: boo
   };
 }
 
-function unusable(problem: string): ShoalError {
+function unusable(problem: string, details: ErrorDetails = {}): ShoalError {
   const message = `${problem}: read the objects again and continue after "now", or after "oldest" for all kept events`;
-  return new ShoalError('out_of_range', message, { details: { cursor: 'expired' } });
+  return new ShoalError('out_of_range', message, { details: { cursor: 'expired', ...details } });
 }
 
 export function expiredCursor(cursor: string): ShoalError {
@@ -51,5 +51,7 @@ export function expiredCursor(cursor: string): ShoalError {
 }
 
 export function foreignCursor(cursor: string): ShoalError {
-  return unusable(`cursor ${cursor} is from another swarm, or from before this one was restored`);
+  return unusable(`cursor ${cursor} is from another swarm, or from before this one was restored`, {
+    foreign: 'true',
+  });
 }

@@ -23,6 +23,7 @@ import type { AgentService, ImageLocation, VerificationsResponse } from '#proto/
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
 import type { Builds } from '#services/build/builds';
 import type { LocalRegistry } from '#services/registry/local-registry';
+import type { Archive } from './archive/types.ts';
 
 /** State of a node's membership in a swarm, in Docker's terms. */
 export type LocalNodeState = 'inactive' | 'pending' | 'active' | 'error' | 'locked';
@@ -235,6 +236,8 @@ export interface Backend {
   readonly runtime: Runtime;
   /** The cluster's events; undefined unless a manager runs on this node. */
   events(): EventLog | undefined;
+  /** Only with `--nats-url`. */
+  readonly archive?: Archive | undefined;
   machine(): EngineInfo;
   volumes(): Promise<readonly VolumeInfo[]>;
   readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes'>;

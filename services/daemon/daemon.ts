@@ -33,12 +33,14 @@ import type { Backend, EngineInfo, NetworkAttachments, VolumeInfo } from '#servi
 import { listeningSockets } from '#services/api/http/unix-table';
 import { Builds } from '../build/builds.ts';
 import { startProgram } from '../build/program.ts';
+import type { NatsArchive } from '../events/archive.ts';
 import { IdentityFiles } from '../node/identity/files.ts';
 import { readKernelFile, readProcNet, readResolvConf } from '../node/kernel-files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
 import { LocalRegistry } from '../registry/local-registry.ts';
+import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
 import { type Flags, inheritedSockets } from './process/flags.ts';
 import { socketGroupId } from './process/group.ts';
@@ -66,6 +68,7 @@ export class Daemon {
   #localNetworks: LocalNetworks | undefined;
   #swarm: SwarmBackend | undefined;
   #localRegistry: LocalRegistry | undefined;
+  #archive: NatsArchive | undefined;
   #api: ApiServer | undefined;
   #stopMetrics: (() => Promise<void>) | undefined;
 
@@ -148,6 +151,7 @@ export class Daemon {
     };
     const builds = openBuilds(this.#flags, parts);
     const backend = makeBackend(swarm, parts, machine, volumes, localNetworks, builds);
+    this.#archive = await openArchive(this.#flags.nats, swarm, parts);
     this.#api = new ApiServer(
       {
         ...sockets,
@@ -155,10 +159,11 @@ export class Daemon {
         version,
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },
-      { backend, clock, random, log },
+      { backend: { ...backend, archive: this.#archive }, clock, random, log },
     );
     await this.#serveMetrics(version, runtime, swarm);
     await this.#api.start();
+    this.#archive?.start();
     await swarm.resume();
   }
 
@@ -241,6 +246,7 @@ export class Daemon {
     await this.#stopMetrics?.();
     await this.#api?.stop();
     await this.#localRegistry?.close();
+    this.#archive?.detach();
     await this.#swarm?.stop();
     await this.#localNetworks?.close();
     await this.#standalone?.stop();
@@ -250,6 +256,7 @@ export class Daemon {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
       await stopContainers(options, { runtime: this.#runtime, log: this.#deps.log });
     }
+    await this.#archive?.stop(containersEndWithinMs !== undefined);
     await this.#runtime?.close();
   }
 

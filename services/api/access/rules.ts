@@ -36,7 +36,7 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
       ...each('GET /', 'secrets secrets/{id} configs configs/{id} images/json images/{name*}/json'),
       ...each('GET /containers/', 'json {id}/json {id}/logs {id}/stats'),
       ...each('GET /shoal/v1/', 'whoami policy overview volumes networks/verify'),
-      ...each(`GET ${ofService}`, 'task stats'),
+      ...each(`GET ${ofService}`, 'task stats stats/history'),
     ],
   ],
   [{ role: 'viewer', adminParameters: ['audit', 'nodes'] }, ['GET /events']],
@@ -77,7 +77,7 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
   [
     { role: 'admin' },
     [
-      ...each('GET /shoal/v1/', 'users users/{name} volumes/{name}/archive'),
+      ...each('GET /shoal/v1/', 'archive/events users users/{name} volumes/{name}/archive'),
       ...each('POST /shoal/v1/', 'users/create cluster/backup cluster/restore registry'),
       ...each('POST /', 'swarm/join swarm/update swarm/unlock nodes/{id}/update'),
       ...each('GET /', 'swarm/unlockkey system/df plugins/privileges'),

@@ -80,6 +80,7 @@ export class EventHub {
 
   emit(details: EventDetails): void {
     const event = stamp(details, this.#deps.clock.now());
+    this.#deps.backend.archive?.addLocalEvent(event);
     this.#recent.push(event);
     if (this.#recent.length > replayEventsMax) this.#recent.shift();
     for (const listener of this.#listeners) listener(event);

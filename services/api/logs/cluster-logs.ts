@@ -1,14 +1,17 @@
 /** The logs of tasks on any nodes, merged in the order of time. Follows the tasks of a service. */
-import { Merge } from '#lib/merge/merge';
+import { must } from '#lib/assert';
+import { isShoalError } from '#lib/errors';
+import type { Merge } from '#lib/merge/merge';
 import type { Commit } from '#manager/store/types';
 import { createLogSelection, type LogSelection } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { runBytes, splitRun } from '#proto/model/logging/line-run';
 import { hasReadableLog } from '#proto/model/logging/log-driver';
 import { observedState } from '#proto/model/task-state';
-import { clusterLogLimits } from './limits.ts';
+import type { ForgottenTasks } from '../archive/forgotten-tasks.ts';
+import type { ArchivedTask } from '../archive/types.ts';
+import { incompleteNote, newEntryMerge } from './entries.ts';
 import { NodeLogs, type NodeLogsDeps } from './node-logs.ts';
-import type { LogEntry } from './types.ts';
+import type { LogEntry, LogTask } from './types.ts';
 
 export interface ClusterLogQuery {
   readonly selection: Partial<LogSelection>;
@@ -17,12 +20,6 @@ export interface ClusterLogQuery {
   /** The service whose new tasks are followed; undefined if there is nothing to follow. */
   readonly serviceId: string | undefined;
 }
-
-const entryTraits = {
-  timeOf: ({ time, isNote }: LogEntry): string => (isNote === true ? '' : time),
-  bytesOf: runBytes,
-  split: splitRun,
-};
 
 export function keepsLog({ logDriver, spec }: Task): boolean {
   const { name, options } = logDriver ?? spec?.logDriver ?? {};
@@ -33,6 +30,19 @@ export function keepsLog({ logDriver, spec }: Task): boolean {
 function hasStarted(task: Task): boolean {
   const state = observedState(task);
   return task.nodeId !== '' && state >= TaskState.STARTING && state !== TaskState.REJECTED;
+}
+
+function logTaskOf({ ID, NodeID, ServiceID }: ArchivedTask): LogTask {
+  return { id: ID, nodeId: NodeID, serviceId: ServiceID };
+}
+
+/** Details for clients, which cannot look up the names of a forgotten task. */
+function namesOf({ Service, Slot, Node }: ArchivedTask): LogEntry['attributes'] {
+  return {
+    'com.docker.swarm.service.name': Service,
+    'com.docker.swarm.task.slot': String(Slot),
+    'com.docker.swarm.node.name': Node,
+  };
 }
 
 export class ClusterLogs {
@@ -48,11 +58,12 @@ export class ClusterLogs {
   constructor(query: ClusterLogQuery, deps: NodeLogsDeps) {
     this.#query = query;
     this.#deps = deps;
-    this.#merge = new Merge<LogEntry>(clusterLogLimits, entryTraits, deps);
+    this.#merge = newEntryMerge(deps.clock);
   }
 
-  /** Call once, with the tasks that exist. */
-  start(tasks: readonly Task[]): void {
+  /** Call once, with the tasks that exist and those to read from the archive. */
+  start(tasks: readonly Task[], forgotten: ForgottenTasks = { tasks: [] }): void {
+    this.#addForgotten(forgotten, tasks.find(hasStarted));
     for (const task of tasks) this.#add(task, this.#query.tail);
     const early = this.#early ?? [];
     this.#early = undefined;
@@ -92,6 +103,38 @@ export class ClusterLogs {
     if (known !== undefined) return;
     this.#nodes.set(nodeId, node);
     this.#merge.add((control) => node.read(control));
+  }
+
+  #addForgotten({ tasks, problem }: ForgottenTasks, known: LogTask | undefined): void {
+    for (const task of tasks) {
+      this.#known.add(task.ID);
+      this.#merge.add(({ signal }) => this.#readForgotten(task, signal));
+    }
+    const [first] = tasks;
+    const subject = first === undefined ? known : logTaskOf(first);
+    if (problem === undefined || subject === undefined) return;
+    const note = incompleteNote(subject, problem, this.#deps.clock.now());
+    this.#merge.add(async function* () {
+      yield [{ ...note, attributes: first === undefined ? {} : namesOf(first) }];
+    });
+  }
+
+  async *#readForgotten(task: ArchivedTask, signal: AbortSignal): AsyncGenerator<LogEntry[]> {
+    const archive = must(this.#deps.archive, 'the archive has named the task');
+    const { selection, tail } = this.#query;
+    const query = { ...createLogSelection(selection), tail, after: '' };
+    const names = namesOf(task);
+    const named = (entry: LogEntry): LogEntry => {
+      return { ...entry, attributes: { ...entry.attributes, ...names } };
+    };
+    try {
+      for await (const entries of archive.log(logTaskOf(task), query, signal)) {
+        yield entries.map(named);
+      }
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      yield [named(incompleteNote(logTaskOf(task), error.message, this.#deps.clock.now()))];
+    }
   }
 
   #close(isUrgent: boolean): void {

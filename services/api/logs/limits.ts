@@ -16,3 +16,6 @@ export const tasksPerRequestMax = 1_000;
 /** Pause before a broken stream to a node is opened again; it doubles up to the second value. */
 export const reopenFirstMs = 200;
 export const reopenCapMs = 2_000;
+
+/** Tasks that only the archive knows, in one answer. Each has a consumer in NATS and a page here. */
+export const forgottenTasksMax = 200;

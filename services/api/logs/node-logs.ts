@@ -19,12 +19,15 @@ import {
   type TaskLogLine,
 } from '#proto/gen/shoal';
 import { lastTimeOf } from '#proto/model/logging/line-run';
+import type { Archive } from '../archive/types.ts';
+import { incompleteNote, newEntryMerge } from './entries.ts';
 import { reopenCapMs, reopenFirstMs, tasksPerRequestMax } from './limits.ts';
 import type { LogEntry, LogTask } from './types.ts';
 
 export interface NodeLogsDeps {
   readonly clock: Clock;
   readonly random: Random;
+  readonly archive?: Pick<Archive, 'log'> | undefined;
   agentOf(nodeId: string): Client<typeof AgentService>;
 }
 
@@ -95,11 +98,11 @@ export class NodeLogs {
       } catch (error) {
         if (signal.aborted) return;
         if (!isShoalError(error)) throw error;
-        setLive();
         if (!hasAnswered && !isReported) {
           isReported = true;
-          yield [this.#note(error)];
+          yield* this.#standIn(error.message, signal);
         }
+        setLive();
         if (!hasAnswered && !this.#isWorthRetrying(error)) return;
       }
       await sleep(clock, backoff.nextMs(), signal);
@@ -111,14 +114,44 @@ export class NodeLogs {
     return this.#selection.follow && !isLasting && !this.#isUrgent;
   }
 
-  /** In Docker's words, which scripts look for. */
-  #note({ message }: ShoalError): LogEntry {
-    const text =
-      'warning: incomplete log stream. some logs could not be retrieved for the following reasons: ';
-    const time = `${new Date(this.#deps.clock.now()).toISOString().slice(0, -1)}000000Z`;
-    const data = Buffer.from(`${text}${message}\n`);
-    const task = this.#first;
-    return { task, stream: 'stderr', time, data, moreLines: 0, attributes: {}, isNote: true };
+  /**
+   * Yields what the archive has for the node that does not answer, and then a note. If the node comes
+   * back, it continues after these lines.
+   */
+  async *#standIn(reason: string, signal: AbortSignal): AsyncGenerator<readonly LogEntry[]> {
+    const { archive, clock } = this.#deps;
+    let outcome = '';
+    if (archive !== undefined) {
+      const selection = this.#selection;
+      const merge = newEntryMerge(clock);
+      for (const { task, tail, after } of this.#tasks.values()) {
+        merge.add(async function* (control) {
+          const query = { ...selection, tail, after };
+          for await (const entries of archive.log(task, query, control.signal)) {
+            outcome = '; the lines that it had sent to NATS are shown';
+            yield entries;
+          }
+        });
+      }
+      merge.close();
+      try {
+        for await (const entries of merge.batches(signal)) {
+          for (const entry of entries) this.#advance(entry);
+          yield entries;
+        }
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        outcome = `; ${error.message}`;
+      }
+    }
+    yield [incompleteNote(this.#first, `${reason}${outcome}`, clock.now())];
+  }
+
+  #advance(entry: LogEntry): void {
+    const progress = this.#tasks.get(entry.task.id);
+    if (progress === undefined) return;
+    progress.after = lastTimeOf(entry);
+    progress.tail = undefined;
   }
 
   /** One stream to the node. Fails if it breaks. */

@@ -1,5 +1,6 @@
 /** All routes. Earlier ones win, so fixed paths must come before those with an id. */
 
+import { archiveRoutes } from '../archive/routes.ts';
 import { withAudit } from '../events/audited-routes.ts';
 import type { Route } from '../http/router.ts';
 import { buildRoutes } from './build/build.ts';
@@ -46,6 +47,7 @@ export function routeTable(deps: RouteDeps): readonly Route[] {
     ...taskRoutes(deps),
     ...insideTaskRoutes(deps),
     ...logRoutes(deps),
+    ...archiveRoutes(deps),
     ...clusterVolumeRoutes(deps),
     ...volumeArchiveRoutes(deps),
     ...secretAndConfigRoutes(deps),

@@ -22,6 +22,7 @@ interface InfoJson {
   readonly DockerRootDir: string;
   readonly ContainersRunning: number;
   readonly Warnings?: readonly string[] | null;
+  readonly NATS?: { readonly State: string; readonly Servers: readonly string[] };
   readonly Swarm: {
     readonly NodeID: string;
     readonly NodeAddr: string;
@@ -36,7 +37,7 @@ interface InfoJson {
 }
 
 export function renderInfo(info: InfoJson): string {
-  const { Swarm } = info;
+  const { Swarm, NATS } = info;
   const managers = (Swarm.RemoteManagers ?? []).map(({ Addr }) => `   ${Addr}\n`).join('');
   const allowed = allowedBy(Swarm.Cluster?.Spec?.Labels).join(', ');
   const member =
@@ -58,6 +59,7 @@ export function renderInfo(info: InfoJson): string {
     ` Swarm: ${Swarm.LocalNodeState}\n`,
     member,
     Swarm.Error === '' ? '' : `  Error: ${Swarm.Error}\n`,
+    NATS === undefined ? '' : ` NATS: ${NATS.State} (${NATS.Servers.join(', ')})\n`,
     ` Containers running: ${info.ContainersRunning}\n`,
     ` Operating System: ${info.OperatingSystem}\n`,
     ` Kernel Version: ${info.KernelVersion}\n`,

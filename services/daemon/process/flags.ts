@@ -12,6 +12,12 @@ import { parseDuration } from '#lib/text/duration';
 import { jsonProblem } from '#lib/text/json-problem';
 import { restartMsMax } from '#proto/model/limits';
 import type { NetworkOptions } from '#services/api/access/tls/options';
+import {
+  type NatsSettings,
+  natsOptions,
+  natsSettingsOf,
+  natsUsage,
+} from '#services/events/settings';
 import { parseMetricsAddress } from '#services/metrics/address';
 import type { HostPort } from '#services/node/address';
 import { isTcpHost, networkOptionsOf } from './network-flags.ts';
@@ -49,6 +55,8 @@ export interface Flags {
   readonly metricsAddr: HostPort | undefined;
   readonly cgroupParent: string;
   readonly registries: RegistrySettings;
+  /** Undefined without `--nats-url`. */
+  readonly nats: NatsSettings | undefined;
 }
 
 export const options = {
@@ -78,6 +86,7 @@ export const options = {
   'http-proxy': { type: 'string' },
   'https-proxy': { type: 'string' },
   'no-proxy': { type: 'string' },
+  ...natsOptions,
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean', short: 'v' },
 } as const;
@@ -94,7 +103,7 @@ const plurals: Readonly<Record<string, OptionName>> = {
   'registry-mirrors': 'registry-mirror',
 };
 /** Options that are numbers in the config file. */
-const numeric = new Set<OptionName>(['shutdown-timeout']);
+const numeric = new Set<OptionName>(['shutdown-timeout', 'nats-replicas']);
 /** Keys of daemon.json for which this daemon supports only one value. */
 const fixedSettings: Readonly<Record<string, string | boolean>> = {
   'live-restore': true,
@@ -169,6 +178,7 @@ Registries:
                                              networks to reach without a proxy
                                              (default $NO_PROXY)
 
+${natsUsage}
 Restarts:
       --restart-timeout duration             Time that tasks wait for a restart
                                              of the daemon; 0 moves them at once
@@ -330,6 +340,7 @@ export function flagsOf(values: Values, environment: Environment = {}): Flags {
     defaultAdvertiseAddr: text('swarm-default-advertise-addr', ''),
     metricsAddr: parseMetricsAddress(text('metrics-addr', '')),
     cgroupParent: text('cgroup-parent', '/shoal'),
+    nats: natsSettingsOf((name) => text(name, '')),
     registries: registrySettings({
       insecure: list('insecure-registry'),
       mirrors: list('registry-mirror'),

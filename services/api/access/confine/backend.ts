@@ -12,6 +12,7 @@ import { taskIdLabel } from '#proto/model/task-name';
 import type { Backend, Swarm, VolumeInfo } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { confinedArchive } from './archive.ts';
 import { withoutTokens } from './control.ts';
 import type { Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
@@ -102,6 +103,7 @@ export function confinedBackend(backend: Backend, scope: Scope, control: Control
   };
   return replacing(backend, {
     ...confinedContainers(backend, scope),
+    archive: backend.archive && replacing(backend.archive, confinedArchive(backend.archive, scope)),
     swarm: confinedSwarm(backend.swarm, scope, control),
     bridges: replacing(backend.bridges, {
       list: () => (scope.isWholeSwarm ? backend.bridges.list() : []),

@@ -3,7 +3,7 @@
  * A command is started, resized and inspected like one of a local container.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { createListTaskProcessesRequest, type TaskUsage } from '#proto/gen/shoal';
+import { createListTaskProcessesRequest } from '#proto/gen/shoal';
 import {
   ListNodesRequest,
   ListTasksRequest,
@@ -16,6 +16,7 @@ import type { Route } from '../../http/router.ts';
 import { chooseRunning, type PlacedTask } from '../../tasks/choose.ts';
 import { remoteFiles } from '../../tasks/remote-files.ts';
 import { startInTask } from '../../tasks/remote-process.ts';
+import { usageJson } from '../../tasks/usage-json.ts';
 import { type UsageReport, watchTaskUsages } from '../../tasks/usage-watcher.ts';
 import { readBody } from '../body.ts';
 import { readFiles, statFile, writeFiles } from '../container/archive.ts';
@@ -31,7 +32,7 @@ interface Candidates {
 }
 
 /** Undefined if there is no such object. */
-async function orUndefined<T>(finding: Promise<T>): Promise<T | undefined> {
+export async function orUndefined<T>(finding: Promise<T>): Promise<T | undefined> {
   try {
     return await finding;
   } catch (error) {
@@ -110,19 +111,6 @@ async function top(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const isAnswered = results.some(({ status }) => status === 'fulfilled');
   if (first?.status === 'rejected' && !isAnswered) throw first.reason;
   return json(shown);
-}
-
-function usageJson(usage: TaskUsage) {
-  return {
-    CpuNanoseconds: usage.cpuNs,
-    Memory: usage.memoryBytes,
-    MemoryLimit: usage.memoryLimitBytes,
-    Received: usage.receivedBytes,
-    Sent: usage.sentBytes,
-    Read: usage.readBytes,
-    Written: usage.writtenBytes,
-    Processes: usage.processes,
-  };
 }
 
 function reportJson({ tasks, problems }: UsageReport) {

@@ -3,6 +3,7 @@ import type { LogQuery } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { ListTasksRequest, ListTasksRequestFilters, type Task } from '#proto/gen/swarm';
 import { hasReadableLog, unreadableLogText } from '#proto/model/logging/log-driver';
+import { forgottenByName, forgottenOfService } from '../../archive/forgotten-tasks.ts';
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -38,6 +39,11 @@ function queryOf(lines: LogQuery, serviceId: string | undefined): ClusterLogQuer
   };
 }
 
+function openLogs({ backend, clock, random }: RouteDeps, query: ClusterLogQuery): ClusterLogs {
+  const { archive } = backend;
+  return new ClusterLogs(query, { clock, random, archive, agentOf: (id) => backend.agentOf(id) });
+}
+
 function noLog(): ShoalError {
   return new ShoalError('unimplemented', unreadableLogText);
 }
@@ -60,7 +66,7 @@ async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer
   const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
   const query = queryOf(linesOf(deps, request), service.id);
-  const logs = new ClusterLogs(query, { ...deps, agentOf: (nodeId) => backend.agentOf(nodeId) });
+  const logs = openLogs(deps, query);
   if (query.serviceId !== undefined) {
     // Watch first, so that no task is missed between the list and the changes.
     const unwatch = backend.swarm.watch((commit) => logs.apply(commit));
@@ -73,13 +79,13 @@ async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer
   const spec = service.spec?.task;
   const { name, options } = spec?.logDriver ?? {};
   if (!hasReadableLog(name, options) && !tasks.some(keepsLog)) throw noLog();
-  logs.start(tasks);
+  logs.start(tasks, await forgottenOfService(backend, request, service.id, tasks));
   return answer(deps, request, logs, spec?.container?.tty === true);
 }
 
 /**
- * The logs of a service that was removed in the last minutes, by its name or id. Docker's client does
- * not ask for them: it looks for the service first.
+ * The logs of a service that was removed in the last minutes or is in the archive, by its name or id.
+ * Docker's client does not ask for them: it looks for the service first.
  */
 async function removedServiceLogs(
   deps: RouteDeps,
@@ -97,12 +103,13 @@ async function removedServiceLogs(
   const tasks = (await Promise.all(listings))
     .flatMap((listing) => listing.tasks)
     .filter((task) => [task.serviceId, task.serviceAnnotations?.name].includes(wanted));
-  const [first] = tasks;
-  if (first === undefined) throw notFound;
+  const forgotten = await forgottenByName(backend, request, wanted, tasks);
+  if (tasks.length + forgotten.tasks.length === 0) throw notFound;
   const query = queryOf(linesOf(deps, request), undefined);
-  const logs = new ClusterLogs(query, { ...deps, agentOf: (nodeId) => backend.agentOf(nodeId) });
-  logs.start(tasks);
-  return answer(deps, request, logs, first.spec?.container?.tty === true);
+  const logs = openLogs(deps, query);
+  logs.start(tasks, forgotten);
+  const isTty = tasks[0]?.spec?.container?.tty ?? forgotten.tasks[0]?.TTY;
+  return answer(deps, request, logs, isTty === true);
 }
 
 async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -110,7 +117,7 @@ async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const task: Task = await resolveTask(backend.swarm.control(), request, request.param('id'));
   if (!keepsLog(task)) throw noLog();
   const query = queryOf(linesOf(deps, request), undefined);
-  const logs = new ClusterLogs(query, { ...deps, agentOf: (nodeId) => backend.agentOf(nodeId) });
+  const logs = openLogs(deps, query);
   logs.start([task]);
   return answer(deps, request, logs, task.spec?.container?.tty === true);
 }

@@ -75,7 +75,13 @@ async function info(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     text: rfc3339(timestampOfMs(clock.now())),
     eventListeners: events.listeners,
   };
-  return json(infoJson(backend.machine(), runtime, swarm, now));
+  const machine = backend.machine();
+  const NATS = backend.archive?.status();
+  const warnings = [
+    ...machine.warnings,
+    ...(NATS?.Problems ?? []).map((text) => `WARNING: ${text}`),
+  ];
+  return json({ ...infoJson({ ...machine, warnings }, runtime, swarm, now), NATS });
 }
 
 async function version(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

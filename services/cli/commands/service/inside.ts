@@ -5,6 +5,7 @@ import type { Context } from '../../context.ts';
 import { renderTable } from '../../output/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
+import { type HistoryFlags, printUsageHistory } from '../container/usage-history.ts';
 import { clearScreen, type UsageRow, usageHeads, usageRow } from '../container/usage-table.ts';
 
 interface PlacedJson {
@@ -142,6 +143,11 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
     .description('Display a live stream of the resource usage of all tasks')
     .argument('<service|task>', taskHelp)
     .option('--no-stream', 'Disable streaming stats and only pull the first result')
-    .examples('shoal service stats --no-stream web')
-    .action((name: string, flags: { stream: boolean }) => stats(context, name, flags));
+    .option('--since <string>', 'Show samples from NATS since a timestamp or relative time (10m)')
+    .option('--until <string>', 'Show samples from NATS before a timestamp or relative time')
+    .examples('shoal service stats --no-stream web', 'shoal service stats --since 1h web.2')
+    .action((name: string, flags: HistoryFlags & { stream: boolean }) => {
+      const isPast = flags.since !== undefined || flags.until !== undefined;
+      return isPast ? printUsageHistory(context, name, flags) : stats(context, name, flags);
+    });
 }

@@ -38,7 +38,8 @@ test('service logs → each line with its task and node, looked up once; errors 
   assert.equal(seen.filter(({ request }) => request.includes('/nodes/')).length, 1);
   assert.ok(
     seen.some(
-      ({ request }) => request === 'GET /services/s1/logs?stdout=1&stderr=1&details=1&tail=5',
+      ({ request }) =>
+        request === 'GET /services/s1/logs?stdout=1&stderr=1&details=1&tail=5&archived=lost',
     ),
   );
 });
@@ -62,4 +63,12 @@ test('service logs: the id of a task → its log; neither → refused in Docker�
   assert.equal(task.out, '$ ls\r\n');
   const none = await shoal(['service', 'logs', 'nope']);
   assert.deepEqual([none.code, none.err], [1, 'Error: no such task or service: nope\n']);
+});
+
+test('service logs --all: task and node are forgotten → named by the details of the line', async () => {
+  const ids = `${prefix}.node.id=n9,${prefix}.service.id=s9,${prefix}.task.id=old`;
+  const names = `${prefix}.node.name=w9,${prefix}.service.name=api,${prefix}.task.slot=4`;
+  const { out, seen } = await run(['--all', '--details'], [frame(1, `${ids},${names} bye\n`)]);
+  assert.equal(out, 'api.4.old@w9    | bye\n');
+  assert.ok(seen.some(({ request }) => request.endsWith('archived=all')));
 });

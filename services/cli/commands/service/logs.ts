@@ -1,4 +1,5 @@
 /** `shoal service logs`: the output of all tasks of a service, or of one task. */
+import { visible } from '#lib/text/visible';
 import type { NodeJson, ServiceJson, TaskJson } from '../../../parse/json.ts';
 import { ApiError, type Client, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
@@ -6,6 +7,7 @@ import type { Context } from '../../context.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 
 interface ServiceLogFlags extends LogFlags {
+  readonly all?: boolean;
   readonly raw?: boolean;
   readonly resolve?: boolean;
   readonly taskIds?: boolean;
@@ -56,13 +58,17 @@ class TaskNames {
       isResolved ? find<ServiceJson>(this.#client, path`/services/${serviceId}`) : undefined,
       isResolved ? find<NodeJson>(this.#client, path`/nodes/${nodeId}`) : undefined,
     ]);
-    const slot = `${service?.Spec.Name ?? serviceId}.${task?.Slot ?? 0}`;
+    // Lines from the archive bring the names of objects that no longer exist.
+    const archivedName = (kind: string): string =>
+      visible((isResolved && ids.get(`${idPrefix}${kind}.name`)) || idOf(kind));
+    const number = task?.Slot ?? Number(ids.get(`${idPrefix}task.slot`) ?? 0);
+    const slot = `${service?.Spec.Name ?? archivedName('service')}.${number}`;
     const shown = trunc === false ? taskId : taskId.slice(0, shortIdChars);
     const name = taskIds === false ? slot : `${slot}.${shown}`;
     // Aligns the lines of a service with ten replicas or more.
     const widthMax = String(service?.Spec.Mode?.Replicated?.Replicas ?? 0).length;
-    const padding = ' '.repeat(Math.max(0, widthMax - String(task?.Slot ?? 0).length));
-    return `${name}@${node?.Description.Hostname || nodeId}${padding}`;
+    const padding = ' '.repeat(Math.max(0, widthMax - String(number).length));
+    return `${name}@${node?.Description.Hostname || archivedName('node')}${padding}`;
   }
 }
 
@@ -84,7 +90,8 @@ async function logs(context: Context, wanted: string, flags: ServiceLogFlags): P
     task === undefined
       ? path`/services/${service?.ID ?? wanted}/logs`
       : path`/tasks/${task.ID}/logs`;
-  const query = logQuery(flags, context.nowMs());
+  const archived = flags.all === true ? 'all' : 'lost';
+  const query = { ...logQuery(flags, context.nowMs()), archived };
   try {
     await print(context, url, query, flags);
   } catch (error) {
@@ -118,6 +125,7 @@ export function addLogsCommand(service: ShoalCommand, context: Context): void {
     .command('logs')
     .description('Fetch the logs of a service or task')
     .argument('<service|task>')
+    .option('-a, --all', 'Also show all earlier tasks that NATS has')
     .option('--raw', 'Do not neatly format logs')
     .option('--no-resolve', 'Do not map IDs to names')
     .option('--no-task-ids', 'Do not include task IDs in output')

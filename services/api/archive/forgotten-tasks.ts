@@ -1,0 +1,91 @@
+/** The tasks that `?archived=` adds to the logs of a service: those that managers no longer know. */
+import { isShoalError, ShoalError } from '#lib/errors';
+import { ListNodesRequest, NodeStatusState, type Task } from '#proto/gen/swarm';
+import type { Backend } from '../backend.ts';
+import type { ApiRequest } from '../http/request.ts';
+import { forgottenTasksMax } from '../logs/limits.ts';
+import { callOptions } from '../routes/cluster/control.ts';
+import { rangeOf, requireArchive, selectorsFor } from './lookup.ts';
+import type { ArchivedTask, TaskSelector } from './types.ts';
+
+export interface ForgottenTasks {
+  readonly tasks: readonly ArchivedTask[];
+  /** Why the list is incomplete. */
+  readonly problem?: string;
+}
+
+type Scope = '' | 'lost' | 'all';
+type Deps = Pick<Backend, 'archive' | 'swarm'>;
+
+/** The stock client does not ask: it fails on the line of a task that it cannot inspect. */
+function scopeOf({ archive }: Deps, request: ApiRequest): Scope {
+  const scope = request.text('archived');
+  if (scope === 'lost') return archive === undefined ? '' : scope;
+  if (scope === '' || scope === 'all') return scope;
+  const message = `invalid value for "archived": ${JSON.stringify(scope)}: want lost or all`;
+  throw new ShoalError('invalid_argument', message);
+}
+
+async function find(
+  deps: Deps,
+  request: ApiRequest,
+  selector: TaskSelector,
+  known: readonly Task[],
+  liveNodes: ReadonlySet<string> = new Set(),
+): Promise<ForgottenTasks> {
+  const knownIds = new Set(known.map(({ id }) => id));
+  const tasks: ArchivedTask[] = [];
+  let count = 0;
+  const logged = requireArchive(deps).loggedTasks(selector, rangeOf(request), request.signal);
+  for await (const task of logged) {
+    if (knownIds.has(task.ID) || liveNodes.has(task.NodeID)) continue;
+    tasks.push(task);
+    if (++count > forgottenTasksMax) tasks.shift();
+  }
+  if (count === tasks.length) return { tasks };
+  const shown = `only the last ${tasks.length} of ${count} archived tasks are shown`;
+  return { tasks, problem: `${shown}: choose others with --until` };
+}
+
+/** With `lost`, only the tasks of nodes that are down or were removed. */
+export async function forgottenOfService(
+  deps: Deps,
+  request: ApiRequest,
+  serviceId: string,
+  known: readonly Task[],
+): Promise<ForgottenTasks> {
+  const scope = scopeOf(deps, request);
+  if (scope === '') return { tasks: [] };
+  const selector = { ServiceID: serviceId };
+  if (scope === 'all') return find(deps, request, selector, known);
+  const listing = ListNodesRequest.create();
+  const { nodes } = await deps.swarm.control().listNodes(listing, callOptions(request));
+  const live = nodes.filter(({ status }) => status?.state !== NodeStatusState.DOWN);
+  return find(deps, request, selector, known, new Set(live.map(({ id }) => id))).catch(asProblem);
+}
+
+/** All tasks of a removed service, or one task. `wanted` is a name or a whole id. */
+export async function forgottenByName(
+  deps: Deps,
+  request: ApiRequest,
+  wanted: string,
+  known: readonly Task[],
+): Promise<ForgottenTasks> {
+  const scope = scopeOf(deps, request);
+  try {
+    for (const selector of scope === '' ? [] : selectorsFor(wanted)) {
+      const found = await find(deps, request, selector, known);
+      if (found.tasks.length > 0) return found;
+    }
+    return { tasks: [] };
+  } catch (error) {
+    if (scope === 'all' || known.length === 0) throw error;
+    return asProblem(error);
+  }
+}
+
+/** The logs that nodes have must be readable without NATS. */
+function asProblem(error: unknown): ForgottenTasks {
+  if (!isShoalError(error, 'unavailable')) throw error;
+  return { tasks: [], problem: error.message };
+}

@@ -1,0 +1,15 @@
+/** What a task uses, as the API and the archive show it. */
+import type { TaskUsage } from '#proto/gen/shoal';
+
+export function usageJson(usage: TaskUsage): Readonly<Record<string, number>> {
+  return {
+    CpuNanoseconds: usage.cpuNs,
+    Memory: usage.memoryBytes,
+    MemoryLimit: usage.memoryLimitBytes,
+    Received: usage.receivedBytes,
+    Sent: usage.sentBytes,
+    Read: usage.readBytes,
+    Written: usage.writtenBytes,
+    Processes: usage.processes,
+  };
+}

@@ -1,0 +1,42 @@
+/** `shoal service stats --since`: past samples of tasks, from the archive in NATS. */
+import { parseTimestamp } from '../../../parse/timestamp.ts';
+import { linesOf, path } from '../../client.ts';
+import type { Context } from '../../context.ts';
+import { renderTable } from '../../output/table.ts';
+import { type UsageRow, usageHeads, usageRow } from './usage-table.ts';
+
+export interface HistoryFlags {
+  readonly since?: string;
+  readonly until?: string;
+}
+
+interface SampleJson {
+  readonly Time: string;
+  readonly Task: { readonly Service: string; readonly Slot: number; readonly Node: string };
+  readonly Usage: UsageRow;
+}
+
+const heads = ['TIME', 'NAME', 'NODE', ...usageHeads];
+/** A week of samples is printed as it comes, in tables of this length. */
+const tableRowsMax = 1_000;
+
+export async function printUsageHistory(
+  context: Context,
+  service: string,
+  { since, until }: HistoryFlags,
+): Promise<void> {
+  const nowMs = context.nowMs();
+  const query = {
+    since: since && parseTimestamp(since, nowMs),
+    until: until && parseTimestamp(until, nowMs),
+  };
+  const url = path`/shoal/v1/services/${service}/stats/history`;
+  const rows: string[][] = [];
+  for await (const line of linesOf(await context.client().open('GET', url, { query }))) {
+    if (rows.length === tableRowsMax) context.print(renderTable(heads, rows.splice(0)));
+    const { Time, Task, Usage }: SampleJson = JSON.parse(line);
+    const name = Task.Slot === 0 ? Task.Service : `${Task.Service}.${Task.Slot}`;
+    rows.push([Time.replace(/\.\d+/, ''), name, Task.Node, ...usageRow(Usage)]);
+  }
+  context.print(renderTable(heads, rows));
+}

@@ -1,0 +1,42 @@
+/** Connects the archive of `--nats-url` to the parts of the daemon. */
+import { hostname } from 'node:os';
+import { watchUsage } from '#agent/container/stats/watch-usage';
+import type { Runtime } from '#agent/containerd/types';
+import { type ArchiveDeps, NatsArchive, type NodeState } from '../events/archive.ts';
+import type { NatsSettings } from '../events/settings.ts';
+import { readKernelFile } from '../node/kernel-files.ts';
+import type { SwarmBackend } from '../node/swarm-backend.ts';
+
+interface ArchiveParts extends Pick<ArchiveDeps, 'clock' | 'random' | 'log'> {
+  readonly runtime: Runtime;
+}
+
+function stateOf({ node }: SwarmBackend): NodeState | undefined {
+  if (node === undefined) return undefined;
+  const { clusterId, nodeId } = node.material;
+  const manager = node.localManager?.manager;
+  const leaderEvents = manager?.raft.status().isLeader === true ? manager.events : undefined;
+  return { clusterId, nodeId, leaderEvents, tasks: node.agent.tasks() };
+}
+
+/** Throws `invalid_argument` if a file of the settings cannot be used. Does not contact NATS. */
+export async function openArchive(
+  settings: NatsSettings | undefined,
+  swarm: SwarmBackend,
+  { clock, random, log, runtime }: ArchiveParts,
+): Promise<NatsArchive | undefined> {
+  if (settings === undefined) return undefined;
+  const { checkFiles, connect } = await import('../events/nats/connect.ts');
+  await checkFiles(settings);
+  return new NatsArchive(
+    { settings, hostname: hostname() },
+    {
+      ...{ clock, random, log, runtime },
+      containers: runtime.containers,
+      node: () => stateOf(swarm),
+      connect: (member) => connect(settings, member, clock),
+      watchUsage: (id, periodMs, signal) =>
+        watchUsage(id, { clock, runtime, readKernelFile }, signal, periodMs),
+    },
+  );
+}
