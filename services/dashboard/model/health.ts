@@ -1,7 +1,7 @@
 /** Sums up a service or a node in a word and a colour. */
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
-import { type Cluster, slotOf } from './cluster.ts';
-import { isPresent, isWanted, phaseOf } from './tasks.ts';
+import type { Cluster } from './cluster.ts';
+import { isPresent, isUp, isWanted, phaseOf } from './tasks.ts';
 
 export type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'idle';
 
@@ -44,33 +44,30 @@ export function isFine({ tone }: Health): boolean {
 
 function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]): Counts {
   const tasks = isJob(service) ? all.filter((task) => !task.Outdated) : all;
-  const phases = {
-    running: 0,
-    outdated: 0,
-    starting: 0,
-    stopping: 0,
-    lost: 0,
-    failed: 0,
-    ended: 0,
-  };
+  // By slot: during a start-first update, a slot has two running tasks.
+  const up = new Set<number | string>();
+  const current = new Set<number | string>();
+  let starting = 0;
   const nodes = new Set<string>();
-  const completed = new Set<string>();
+  const completed = new Set<number | string>();
   let error = '';
   for (const task of tasks) {
     const phase = phaseOf(cluster, task);
-    phases[phase]++;
+    const slot = service.Replicas === null ? task.NodeID : task.Slot;
+ if (isUp(phase)) up.add(slot);
+ if (phase === 'running') current.add(slot);
+ if (phase === 'starting') starting++;
     const isFailure = phase === 'failed' && isPresent(cluster, task);
     if (isFailure) error = task.Error ?? task.State;
     else if (phase === 'starting') error ||= task.Error ?? '';
     if (service.Replicas === null && (isFailure || isWanted(task))) nodes.add(task.NodeID);
-    if (task.State === 'complete') completed.add(slotOf(task));
+    if (task.State === 'complete') completed.add(slot);
   }
-  const { running, outdated, starting } = phases;
   const desired = service.Replicas ?? nodes.size;
   return {
     desired,
-    running: running + outdated,
-    outdated,
+    running: up.size,
+ outdated: up.size - current.size,
     starting,
     completed: completed.size,
     error,

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { frame } from '#services/api/http/frames';
+import type { ServiceRow, TaskRow } from '../overview.ts';
+import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
+import { Cluster } from './cluster.ts';
+import { eventText } from './events.ts';
+import { serviceHealth } from './health.ts';
+import { LogParser, lineCharsMax } from './log-parser.ts';
+import { isPresent } from './tasks.ts';
+import { ageText, bytesText, tagOf } from './text.ts';
+import { type UsageReport, usagePoint } from './usage.ts';
+
+function clusterOf(service: Partial<ServiceRow>, tasks: readonly Partial<TaskRow>[]): Cluster {
+  const cluster = new Cluster();
+  const node = byId([nodeRow('up'), nodeRow('down', { State: 'down' })]);
+  const task = byId(tasks.map((each, at) => taskRow(`t${at}`, { Since: at, ...each })));
+  cluster.apply({ Rows: { node, task, service: byId([serviceRow('web', service)]) } });
+  return cluster;
+}
+
+function summary(cluster: Cluster): string {
+  return cluster.list('service').map((each) => serviceHealth(cluster, each)).map(({ label, running, desired }) => `${label} ${running}/${desired}`).join();
+}
+
+const failed = { State: 'failed', DesiredState: 'shutdown', Error: 'exit 1' };
+const done = { State: 'complete', DesiredState: 'complete' };
+const second = { Slot: 2 };
+const job = { Mode: 'replicated-job' } as const;
+
+describe('dashboard: state of a service', () => {
+  const cases: readonly [string, Partial<ServiceRow>, Partial<TaskRow>[], string][] = [
+    ['all run after a failure', {}, [failed, {}, second], 'Healthy 2/2'],
+    ['one prepares', {}, [{ State: 'preparing' }, second], 'Starting 1/2'],
+    ['one restarts after a failure', {}, [failed, { State: 'ready' }, second], 'Degraded 1/2'],
+    ['one was last seen on a lost node', {}, [{ NodeID: 'down' }, second], 'Degraded 1/2'],
+    ['no node fits', {}, [{ NodeID: '', State: 'pending', Error: 'no node' }], 'Down 0/2'],
+    ['a slot runs twice, another not at all', {}, [{ Outdated: true }, {}], 'Degraded 1/2'],
+    ['paused update', { UpdateState: 'paused' }, [{}, second], 'Update paused 2/2'],
+    ['scaled to zero', { Replicas: 0 }, [], 'No tasks 0/0'],
+    ['global, restarts used up', { Mode: 'global', Replicas: null }, [failed], 'Down 0/1'],
+    ['job done after a failure', job, [failed, done, { ...done, ...second }], 'Complete 0/2'],
+    ['job done only in an earlier run', job, [{ ...done, Outdated: true }, failed], 'Failed 0/2'],
+    ['job before its first run', { ...job, Schedule: '@daily' }, [], 'Scheduled 0/2'],
+  ];
+  for (const [situation, service, tasks, expected] of cases) {
+    it(`${situation} → ${expected}`, () => assert.equal(summary(clusterOf(service, tasks)), expected));
+  }
+
+  it('only the node changes → the service is judged again', () => {
+    const cluster = clusterOf({}, [{}, second]);
+    assert.equal(summary(cluster), 'Healthy 2/2');
+    cluster.apply({ Rows: { node: byId([nodeRow('up', { State: 'down' })]) } });
+    assert.equal(summary(cluster), 'Down 0/2');
+  });
+
+  it('a slot fails again and again → the picture has its last failure and its next task', () => {
+    const cluster = clusterOf({}, [failed, failed, { State: 'ready' }]);
+    assert.deepEqual(cluster.tasksByNode.get('up').map((task) => isPresent(cluster, task)), [false, true, true]);
+  });
+});
+
+describe('dashboard: log parser', () => {
+  const line = (text: string): Buffer => Buffer.from(`1970-01-01T00:00:01.000000000Z com.docker.swarm.node.id=n,com.docker.swarm.task.id=t1 ${text}\r\n`);
+
+  for (const isFramed of [true, false]) {
+    it(`${isFramed ? 'frames' : 'raw lines'} cut at any byte → the same lines`, () => {
+      const [out, err] = [line('  größe 日本'), line('\x1b[31mred\x1b[0m')];
+      const bytes = Buffer.concat(isFramed ? [frame('stdout', out), frame('stderr', err)] : [out, err]);
+      for (let cut = 0; cut < bytes.length; cut++) {
+        const parser = new LogParser(isFramed);
+        assert.deepEqual([...parser.push(bytes.subarray(0, cut)), ...parser.push(bytes.subarray(cut))], [
+          { number: 0, timeMs: 1000, taskId: 't1', isError: false, text: '  größe 日本' },
+          { number: 1, timeMs: 1000, taskId: 't1', isError: isFramed, text: 'red' },
+        ]);
+      }
+    });
+  }
+
+  it('a line without an end → cut and shown', () => {
+    const [first] = new LogParser(false).push(Buffer.alloc(100_000, 'x'));
+    assert.equal(first?.text, `${'x'.repeat(lineCharsMax)}…`);
+  });
+});
+
+describe('dashboard: figures and texts', () => {
+  it('one task replaces another → no spike in the traffic', () => {
+    const report = (counters: Record<string, number>): UsageReport => ({
+      Problems: [],
+      Tasks: Object.entries(counters).map(([TaskID, Sent]) => ({ TaskID, Name: '', Node: '', Usage: { CpuNanoseconds: 25e7, Memory: 3, Received: 0, Sent, Processes: 1 } })),
+    });
+    assert.deepEqual(usagePoint(0, report({ a: 15, c: 9000 }), report({ a: 10, b: 500 })), { timeMs: 0, cpuPercent: 50, memoryBytes: 6, networkBytes: 5 });
+  });
+
+  it('images, sizes and ages → short forms', () => {
+    assert.deepEqual(['host:5000/web', 'web:1.2@sha256:ab'].map(tagOf), ['', '1.2']);
+    assert.deepEqual([0, 1536, 2 ** 30].map(bytesText), ['0 B', '1.5 KiB', '1 GiB']);
+    assert.deepEqual([-5, 61_000].map(ageText), ['just now', '1 min ago']);
+  });
+
+  it('an event of a task → its change, node and error', () => {
+    const Attributes = { 'state.old': 'running', state: 'failed', 'node.id': 'up', error: 'exit 1' };
+    assert.equal(eventText(clusterOf({}, []), { Type: 'task', Action: 'update', time: 0, Actor: { ID: 't', Attributes } }), 'state running → failed, on up: exit 1');
+  });
+});
