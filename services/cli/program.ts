@@ -11,6 +11,7 @@ import { lifeCommands } from './commands/container/life.ts';
 import { containerCommands } from './commands/container/lists.ts';
 import { resourceCommands } from './commands/container/resources.ts';
 import { runCommands } from './commands/container/run.ts';
+import { dashboardCommand } from './commands/dashboard/dashboard.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { diskCommand } from './commands/image/disk.ts';
 import { imageCommand } from './commands/image/image.ts';
@@ -69,6 +70,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(configCommand(shared));
   program.addCommand(userCommand(shared));
   program.addCommand(clusterCommand(shared));
+  program.addCommand(dashboardCommand(shared));
   program.commandsGroup('Commands for this node:');
   const ofContainers = [
     ...[runCommands, execCommands, copyCommands, attachCommands, lifeCommands],

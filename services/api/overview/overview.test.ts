@@ -6,7 +6,15 @@ import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/store/testing/test-store';
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { Annotations, ContainerSpec, Service, ServiceSpec, TaskSpec, TaskState, Version } from '#proto/gen/swarm';
+import {
+  Annotations,
+  ContainerSpec,
+  Service,
+  ServiceSpec,
+  TaskSpec,
+  TaskState,
+  Version,
+} from '#proto/gen/swarm';
 import { Cluster } from '#services/dashboard/model/cluster';
 import type { OverviewMessage } from '#services/dashboard/overview';
 import { runs } from '#test/support/runs';
@@ -24,7 +32,10 @@ function putService(tx: WriteTx, id: string, stack = '', image = 'web:1'): Servi
     task: TaskSpec.create({ container: ContainerSpec.create({ image }) }),
   });
   const specVersion = Version.create({ index: (old?.specVersion?.index ?? 0) + 1 });
-  return tx[old ? 'update' : 'create']('service', Service.create({ ...old, id, spec, specVersion }));
+  return tx[old ? 'update' : 'create'](
+    'service',
+    Service.create({ ...old, id, spec, specVersion }),
+  );
 }
 
 function deliver(backlog: Backlog, view: ReadTx, cluster: Cluster, count = Infinity): Cluster {
@@ -51,9 +62,11 @@ describe('overview backlog', () => {
         await store.update((tx) => {
           const service = tx.service.get(id);
           const task = tx.task.get(id + number);
-          if (action === 'service' || service === undefined) putService(tx, id, stack, `web:${number}`);
+          if (action === 'service' || service === undefined)
+            putService(tx, id, stack, `web:${number}`);
           else if (action === 'remove service') tx.remove('service', id);
-          else if (task === undefined) tx.create('task', { ...makeTask(service, number, TaskState.NEW, 0), id: id + number });
+          else if (task === undefined)
+            tx.create('task', { ...makeTask(service, number, TaskState.NEW, 0), id: id + number });
           else if (action === 'task') tx.update('task', { ...task, nodeId: stack });
           else tx.remove('task', task.id);
         });
@@ -64,7 +77,10 @@ describe('overview backlog', () => {
       const fresh = deliver(new Backlog(store.view, sees), store.view, new Cluster());
       assert.deepEqual(cluster.rows, fresh.rows);
       assert.deepEqual(cluster.list('service'), fresh.list('service'));
-      assert.deepEqual(new Set(cluster.tasksByNode.get('mine')), new Set(fresh.tasksByNode.get('mine')));
+      assert.deepEqual(
+        new Set(cluster.tasksByNode.get('mine')),
+        new Set(fresh.tasksByNode.get('mine')),
+      );
     });
     await fc.assert(property, { seed: 1, numRuns: runs(200) });
   });
@@ -75,7 +91,9 @@ describe('overview backlog', () => {
     const backlog = new Backlog(store.view, () => true);
     store.watch((commit) => backlog.add(commit, store.view));
     for (let slot = 1; slot < 20; slot++) {
-      const { id } = await store.update((tx) => tx.create('task', makeTask(service, slot, TaskState.NEW, 0)));
+      const { id } = await store.update((tx) =>
+        tx.create('task', makeTask(service, slot, TaskState.NEW, 0)),
+      );
       await store.update((tx) => tx.remove('task', id));
     }
     assert.equal(backlog.size, 1);
@@ -83,8 +101,13 @@ describe('overview backlog', () => {
 
   it('a service and a task of another stack → not even their ids are sent', async () => {
     const store = createTestStore();
-    await store.update((tx) => tx.create('task', makeTask(putService(tx, 'web', 'other'), 1, TaskState.NEW, 0)));
-    assert.equal(new Backlog(store.view, (stack) => stack === 'mine').take(store.view, 10), undefined);
+    await store.update((tx) =>
+      tx.create('task', makeTask(putService(tx, 'web', 'other'), 1, TaskState.NEW, 0)),
+    );
+    assert.equal(
+      new Backlog(store.view, (stack) => stack === 'mine').take(store.view, 10),
+      undefined,
+    );
   });
 });
 
@@ -100,7 +123,11 @@ async function startFeed(t: TestContext): Promise<Feed> {
   const api = await Harness.start();
   t.after(() => api.stop());
   const clock = new FakeClock();
-  const feed = overviewFeed({ swarm: api.backend.swarm, clock }, () => true, new AbortController().signal);
+  const feed = overviewFeed(
+    { swarm: api.backend.swarm, clock },
+    () => true,
+    new AbortController().signal,
+  );
   const until = async (field: keyof OverviewMessage): Promise<OverviewMessage[]> => {
     const next = feed.next();
     for (let ms = 0; ms < 5 * managersMs; ms += coalesceMs) {
@@ -119,13 +146,23 @@ describe('overview feed', () => {
     const { api, clock, until, close } = await startFeed(t);
     const { store } = api.backend;
     const service = await store.update((tx) => putService(tx, 'web'));
-    for (let slot = 1; slot <= 300; slot++) await store.update((tx) => tx.create('task', makeTask(service, slot, TaskState.RUNNING, 0)));
+    for (let slot = 1; slot <= 300; slot++)
+      await store.update((tx) => tx.create('task', makeTask(service, slot, TaskState.RUNNING, 0)));
     const sizes = (await until('Synced')).map(({ Rows }) => Object.keys(Rows?.task ?? {}).length);
-    assert.equal(sizes.reduce((sum, size) => sum + size), 300);
+    assert.equal(
+      sizes.reduce((sum, size) => sum + size),
+      300,
+    );
     assert.ok(Math.max(...sizes) <= rowsPerMessageMax);
-    for (const nodeId of ['first', 'last']) await store.update((tx) => tx.update('task', { ...must(tx.task.all()[0], 'created'), nodeId }));
+    for (const nodeId of ['first', 'last'])
+      await store.update((tx) =>
+        tx.update('task', { ...must(tx.task.all()[0], 'created'), nodeId }),
+      );
     const changed = Object.values((await until('Rows')).at(-1)?.Rows?.task ?? {});
-    assert.deepEqual(changed.map((task) => task?.NodeID), ['last']);
+    assert.deepEqual(
+      changed.map((task) => task?.NodeID),
+      ['last'],
+    );
     await close();
     await runPending();
     assert.equal(clock.pendingCount, 0);
@@ -134,8 +171,13 @@ describe('overview feed', () => {
   it('secrets, configs and environment → names only', async (t) => {
     const { api, until } = await startFeed(t);
     const Data = btoa('hunter2!!');
-    for (const kind of ['secret', 'config']) await api.call('POST', `/${kind}s/create`, { body: { Name: `my-${kind}`, Data } });
-    await api.call('POST', '/services/create', { body: webSpec({ TaskTemplate: { ContainerSpec: { Image: 'my-image', Env: ['KEY=hunter2'] } } }) });
+    for (const kind of ['secret', 'config'])
+      await api.call('POST', `/${kind}s/create`, { body: { Name: `my-${kind}`, Data } });
+    await api.call('POST', '/services/create', {
+      body: webSpec({
+        TaskTemplate: { ContainerSpec: { Image: 'my-image', Env: ['KEY=hunter2'] } },
+      }),
+    });
     const text = JSON.stringify(await until('Synced'));
     assert.match(text, /my-image.*my-secret.*my-config/);
     assert.doesNotMatch(text, new RegExp(`hunter2|${Data}|SWMTKN`));

@@ -54,9 +54,9 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
   for (const task of tasks) {
     const phase = phaseOf(cluster, task);
     const slot = service.Replicas === null ? task.NodeID : task.Slot;
- if (isUp(phase)) up.add(slot);
- if (phase === 'running') current.add(slot);
- if (phase === 'starting') starting++;
+    if (isUp(phase)) up.add(slot);
+    if (phase === 'running') current.add(slot);
+    if (phase === 'starting') starting++;
     const isFailure = phase === 'failed' && isPresent(cluster, task);
     if (isFailure) error = task.Error ?? task.State;
     else if (phase === 'starting') error ||= task.Error ?? '';
@@ -67,7 +67,7 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
   return {
     desired,
     running: up.size,
- outdated: up.size - current.size,
+    outdated: up.size - current.size,
     starting,
     completed: completed.size,
     error,

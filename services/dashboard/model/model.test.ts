@@ -20,7 +20,11 @@ function clusterOf(service: Partial<ServiceRow>, tasks: readonly Partial<TaskRow
 }
 
 function summary(cluster: Cluster): string {
-  return cluster.list('service').map((each) => serviceHealth(cluster, each)).map(({ label, running, desired }) => `${label} ${running}/${desired}`).join();
+  return cluster
+    .list('service')
+    .map((each) => serviceHealth(cluster, each))
+    .map(({ label, running, desired }) => `${label} ${running}/${desired}`)
+    .join();
 }
 
 const failed = { State: 'failed', DesiredState: 'shutdown', Error: 'exit 1' };
@@ -44,7 +48,8 @@ describe('dashboard: state of a service', () => {
     ['job before its first run', { ...job, Schedule: '@daily' }, [], 'Scheduled 0/2'],
   ];
   for (const [situation, service, tasks, expected] of cases) {
-    it(`${situation} → ${expected}`, () => assert.equal(summary(clusterOf(service, tasks)), expected));
+    it(`${situation} → ${expected}`, () =>
+      assert.equal(summary(clusterOf(service, tasks)), expected));
   }
 
   it('only the node changes → the service is judged again', () => {
@@ -56,23 +61,34 @@ describe('dashboard: state of a service', () => {
 
   it('a slot fails again and again → the picture has its last failure and its next task', () => {
     const cluster = clusterOf({}, [failed, failed, { State: 'ready' }]);
-    assert.deepEqual(cluster.tasksByNode.get('up').map((task) => isPresent(cluster, task)), [false, true, true]);
+    assert.deepEqual(
+      cluster.tasksByNode.get('up').map((task) => isPresent(cluster, task)),
+      [false, true, true],
+    );
   });
 });
 
 describe('dashboard: log parser', () => {
-  const line = (text: string): Buffer => Buffer.from(`1970-01-01T00:00:01.000000000Z com.docker.swarm.node.id=n,com.docker.swarm.task.id=t1 ${text}\r\n`);
+  const line = (text: string): Buffer =>
+    Buffer.from(
+      `1970-01-01T00:00:01.000000000Z com.docker.swarm.node.id=n,com.docker.swarm.task.id=t1 ${text}\r\n`,
+    );
 
   for (const isFramed of [true, false]) {
     it(`${isFramed ? 'frames' : 'raw lines'} cut at any byte → the same lines`, () => {
       const [out, err] = [line('  größe 日本'), line('\x1b[31mred\x1b[0m')];
-      const bytes = Buffer.concat(isFramed ? [frame('stdout', out), frame('stderr', err)] : [out, err]);
+      const bytes = Buffer.concat(
+        isFramed ? [frame('stdout', out), frame('stderr', err)] : [out, err],
+      );
       for (let cut = 0; cut < bytes.length; cut++) {
         const parser = new LogParser(isFramed);
-        assert.deepEqual([...parser.push(bytes.subarray(0, cut)), ...parser.push(bytes.subarray(cut))], [
-          { number: 0, timeMs: 1000, taskId: 't1', isError: false, text: '  größe 日本' },
-          { number: 1, timeMs: 1000, taskId: 't1', isError: isFramed, text: 'red' },
-        ]);
+        assert.deepEqual(
+          [...parser.push(bytes.subarray(0, cut)), ...parser.push(bytes.subarray(cut))],
+          [
+            { number: 0, timeMs: 1000, taskId: 't1', isError: false, text: '  größe 日本' },
+            { number: 1, timeMs: 1000, taskId: 't1', isError: isFramed, text: 'red' },
+          ],
+        );
       }
     });
   }
@@ -87,9 +103,19 @@ describe('dashboard: figures and texts', () => {
   it('one task replaces another → no spike in the traffic', () => {
     const report = (counters: Record<string, number>): UsageReport => ({
       Problems: [],
-      Tasks: Object.entries(counters).map(([TaskID, Sent]) => ({ TaskID, Name: '', Node: '', Usage: { CpuNanoseconds: 25e7, Memory: 3, Received: 0, Sent, Processes: 1 } })),
+      Tasks: Object.entries(counters).map(([TaskID, Sent]) => ({
+        TaskID,
+        Name: '',
+        Node: '',
+        Usage: { CpuNanoseconds: 25e7, Memory: 3, Received: 0, Sent, Processes: 1 },
+      })),
     });
-    assert.deepEqual(usagePoint(0, report({ a: 15, c: 9000 }), report({ a: 10, b: 500 })), { timeMs: 0, cpuPercent: 50, memoryBytes: 6, networkBytes: 5 });
+    assert.deepEqual(usagePoint(0, report({ a: 15, c: 9000 }), report({ a: 10, b: 500 })), {
+      timeMs: 0,
+      cpuPercent: 50,
+      memoryBytes: 6,
+      networkBytes: 5,
+    });
   });
 
   it('images, sizes and ages → short forms', () => {
@@ -99,7 +125,20 @@ describe('dashboard: figures and texts', () => {
   });
 
   it('an event of a task → its change, node and error', () => {
-    const Attributes = { 'state.old': 'running', state: 'failed', 'node.id': 'up', error: 'exit 1' };
-    assert.equal(eventText(clusterOf({}, []), { Type: 'task', Action: 'update', time: 0, Actor: { ID: 't', Attributes } }), 'state running → failed, on up: exit 1');
+    const Attributes = {
+      'state.old': 'running',
+      state: 'failed',
+      'node.id': 'up',
+      error: 'exit 1',
+    };
+    assert.equal(
+      eventText(clusterOf({}, []), {
+        Type: 'task',
+        Action: 'update',
+        time: 0,
+        Actor: { ID: 't', Attributes },
+      }),
+      'state running → failed, on up: exit 1',
+    );
   });
 });

@@ -16,13 +16,24 @@ describe('dashboard proxy', () => {
   let address: URL;
   let session = '';
 
-  const bearer = (secret: string): Record<string, string> => ({ authorization: `Bearer ${secret}` });
+  const bearer = (secret: string): Record<string, string> => ({
+    authorization: `Bearer ${secret}`,
+  });
   const newToken = (): string => proxy.newLink().split(tokenFragment)[1] ?? '';
-  async function call(method: string, path: string, headers: Record<string, string> = {}, body = ''): Promise<IncomingMessage> {
-    return (await once(request(address, { method, path, headers, agent: false }).end(body), 'response'))[0];
+  async function call(
+    method: string,
+    path: string,
+    headers: Record<string, string> = {},
+    body = '',
+  ): Promise<IncomingMessage> {
+    return (
+      await once(request(address, { method, path, headers, agent: false }).end(body), 'response')
+    )[0];
   }
-  const status = async (...args: Parameters<typeof call>): Promise<number | undefined> => (await call(...args)).resume().statusCode;
-  const socketOf = (secret: string, origin = address.origin): WebSocket => new WebSocket(`ws://${address.host}/ws`, [socketProtocol, secret], { origin });
+  const status = async (...args: Parameters<typeof call>): Promise<number | undefined> =>
+    (await call(...args)).resume().statusCode;
+  const socketOf = (secret: string, origin = address.origin): WebSocket =>
+    new WebSocket(`ws://${address.host}/ws`, [socketProtocol, secret], { origin });
 
   before(async () => {
     daemon = createServer((message, response) => {
@@ -37,10 +48,16 @@ describe('dashboard proxy', () => {
     });
     await once(daemon.listen(0, '127.0.0.1'), 'listening');
     const { port } = daemon.address() as AddressInfo;
-    proxy = new DashboardProxy({ random: seededRandom(1), connect: () => connect(port, '127.0.0.1'), onSignIn: () => {} });
+    proxy = new DashboardProxy({
+      random: seededRandom(1),
+      connect: () => connect(port, '127.0.0.1'),
+      onSignIn: () => {},
+    });
     await proxy.listen(0);
     address = new URL(proxy.newLink());
-    ({ Session: session } = (await json(await call('POST', sessionPath, bearer(newToken())))) as { Session: string });
+    ({ Session: session } = (await json(await call('POST', sessionPath, bearer(newToken())))) as {
+      Session: string;
+    });
   });
   beforeEach(() => {
     seen = [];
@@ -58,7 +75,13 @@ describe('dashboard proxy', () => {
   });
 
   it('no session → only the files of the page', async () => {
-    for (const path of ['/nodes', '/dashboard/../nodes', '/dashboard/..%2Fnodes', '/nodes?/dashboard/']) assert.equal(await status('GET', path), 401, path);
+    for (const path of [
+      '/nodes',
+      '/dashboard/../nodes',
+      '/dashboard/..%2Fnodes',
+      '/nodes?/dashboard/',
+    ])
+      assert.equal(await status('GET', path), 401, path);
     assert.equal(await status('POST', '/dashboard/'), 401);
     assert.equal(seen.length, 0);
     const page = await call('GET', '/dashboard/', { 'content-length': '4' }, 'body');
@@ -67,7 +90,11 @@ describe('dashboard proxy', () => {
   });
 
   it('another host name or origin → refused even with a session', async () => {
-    for (const other of [{ host: 'localhost.example.test' }, { origin: 'null' }, { origin: 'http://127.0.0.1:1' }]) {
+    for (const other of [
+      { host: 'localhost.example.test' },
+      { origin: 'null' },
+      { origin: 'http://127.0.0.1:1' },
+    ]) {
       assert.equal(await status('GET', '/nodes', { ...bearer(session), ...other }), 403);
     }
     assert.equal(seen.length, 0);
@@ -76,7 +103,11 @@ describe('dashboard proxy', () => {
   it('a session → the daemon gets the body, without the secrets of the browser', async () => {
     const headers = { ...bearer(session), origin: address.origin, cookie: 'a=b' };
     assert.equal(await text(await call('POST', '/echo', headers, 'größe')), 'größe');
-    assert.deepEqual(Object.keys(seen[0]?.headers ?? {}).sort(), ['connection', 'content-length', 'host']);
+    assert.deepEqual(Object.keys(seen[0]?.headers ?? {}).sort(), [
+      'connection',
+      'content-length',
+      'host',
+    ]);
   });
 
   it('the browser leaves a stream → the connection to the daemon closes', async () => {
@@ -100,7 +131,10 @@ describe('dashboard proxy', () => {
     await once(socket, 'open');
     socket.send('keys');
     assert.equal(String((await once(socket, 'message'))[0]), 'keys');
-    assert.deepEqual(seen.map(({ headers }) => headers['sec-websocket-protocol']), [socketProtocol]);
+    assert.deepEqual(
+      seen.map(({ headers }) => headers['sec-websocket-protocol']),
+      [socketProtocol],
+    );
     socket.terminate();
     await new Promise((resolve) => seen[0]?.socket.on('close', resolve));
   });

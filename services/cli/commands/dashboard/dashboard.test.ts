@@ -8,13 +8,15 @@ describe('shoal dashboard', () => {
   const overview = 'GET /shoal/v1/overview';
 
   it('a bad port → refused before any request', async () => {
-    const { code, err, seen } = await shoal('dashboard --port 65536');
+    const { code, err, seen } = await shoal(['dashboard', '--port', '65536']);
     assert.deepEqual([code, seen], [1, []]);
     assert.match(err, /--port "65536": want a number from 0 to 65535/);
   });
 
   it('an older daemon → says to upgrade it', async () => {
-    const { err } = await shoal('dashboard', { answers: { [overview]: { status: 404, body: {} } } });
+    const { err } = await shoal(['dashboard'], {
+      answers: { [overview]: { status: 404, body: {} } },
+    });
     assert.match(err, /has no dashboard: upgrade its shoald/);
   });
 
@@ -23,7 +25,9 @@ describe('shoal dashboard', () => {
     await once(other.listen(0, '127.0.0.1'), 'listening');
     t.after(() => other.close());
     const { port } = other.address() as AddressInfo;
-    const { out, err } = await shoal(`dashboard --port ${port}`, { answers: { [overview]: { body: {} }, 'GET /dashboard/': { body: {} } } });
+    const { out, err } = await shoal(['dashboard', '--port', String(port)], {
+      answers: { [overview]: { body: {} }, 'GET /dashboard/': { body: {} } },
+    });
     assert.equal(out, '');
     assert.match(err, /it is in use/);
   });

@@ -1,0 +1,150 @@
+/** `shoal dashboard` in a real browser. The tests continue on one page. */
+import assert from 'node:assert/strict';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { after, before, it } from 'node:test';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { launchBrowser } from '#test/support/browser';
+import { lab } from '../support/small-lab.ts';
+import { waitFor } from '../support/wait.ts';
+
+const cli = join(import.meta.dirname, '../../../dist/services/cli/main.js');
+const deadlineMs = 60_000;
+const markup = '<img src=x> größe';
+
+export function dashboardTests(): void {
+  let command: ChildProcessWithoutNullStreams;
+  let browser: Browser;
+  let page: Page;
+  const errors: string[] = [];
+
+  const see = (text: string | RegExp, within = 'main'): Promise<void> =>
+    page.locator(within).getByText(text).first().waitFor();
+  const button = (name: string): Locator => page.getByRole('button', { name, exact: true });
+  const tab = (name: string): Promise<void> => page.locator('.tabs').getByText(name).click();
+  async function confirm(): Promise<void> {
+    await page.locator('dialog [type=submit]').click();
+    await page.locator('dialog').waitFor({ state: 'detached' });
+  }
+  async function goTo(name: string): Promise<void> {
+    await page.keyboard.press('Control+k');
+    await page.getByPlaceholder('Service, stack or node').fill(name);
+    await page.keyboard.press('Enter');
+    await see(name, 'h1');
+  }
+
+  before(async () => {
+    command = spawn(process.execPath, [
+      cli,
+      '-H',
+      `unix://${lab.socket('m1')}`,
+      'dashboard',
+      '--no-open',
+    ]);
+    const printing = createInterface(command.stdout)[Symbol.asyncIterator]().next();
+    browser = await launchBrowser();
+    page = await browser.newPage({ reducedMotion: 'reduce' });
+    page.setDefaultTimeout(deadlineMs);
+    page.on('pageerror', ({ message }) => errors.push(message));
+    page.on('console', (message) => {
+      if (/Content Security Policy|Trusted/.test(message.text())) errors.push(message.text());
+    });
+    const { value: link } = await printing;
+    assert.ok(link, String(command.stderr.read()));
+    await page.goto(link);
+  });
+  after(async () => {
+    command.kill();
+    await browser?.close();
+    await lab.docker('m1', 'service', 'rm', 'seen');
+    await lab.docker('m1', 'node', 'update', '--availability', 'active', 'w1');
+  });
+
+  it('a service is created → its task appears on its node', async () => {
+    await see('leader', '[aria-label=m1]');
+    assert.doesNotMatch(page.url(), /token/);
+    await lab.mustDocker(
+      'm1',
+      ...'service create -d --name seen --constraint node.hostname==w1 --entrypoint sh'.split(' '),
+      ...'--no-healthcheck --stop-signal KILL --update-monitor 1ms --rollback-monitor 1ms'.split(
+        ' ',
+      ),
+      'whoami:1',
+      '-c',
+      `echo '${markup}'; sleep 3600`,
+    );
+    await see('seen.1', '[aria-label=w1] .running');
+  });
+
+  it('markup in a log → shown as text; usage → a chart', async () => {
+    await goTo('seen');
+    await tab('logs');
+    await see(markup, '[role=log]');
+    await tab('usage');
+    await page.locator('figure canvas').first().waitFor();
+  });
+
+  it('a terminal on another node → runs commands; leaving it ends them', async () => {
+    await tab('terminal');
+    await button('Connect').click();
+    await see('Connected to seen.1 on w1');
+    await page.keyboard.insertText('echo $((6*7))x; exec sleep 777');
+    await page.keyboard.press('Enter');
+    await see('42x', '.xterm');
+    const runs = async (): Promise<boolean> =>
+      JSON.stringify(await lab.get('m1', '/shoal/v1/services/seen/top')).includes('sleep 777');
+    await waitFor('the command', deadlineMs, runs);
+    await tab('tasks');
+    await waitFor('the end of the command', deadlineMs, async () => !(await runs()));
+  });
+
+  it('update, rollback and scale → the tasks follow, and the history names each', async () => {
+    const runningRow = 'tr:has(.running)';
+    await button('Update').click();
+    await page.getByLabel('Image').fill('whoami:2');
+    await confirm();
+    await see('whoami:2', runningRow);
+    await button('Roll back').click();
+    await see('whoami:1', 'dialog ins');
+    await confirm();
+    await see('whoami:1', runningRow);
+    await page.keyboard.press('s');
+    await page.getByLabel('Replicas').fill('2');
+    await confirm();
+    await see('2/2 running');
+    await tab('history');
+    await see(/Scaled.*Rolled back to revision 1.*Updated.*Created/);
+  });
+
+  it('the only fitting node is drained → the service says why it is down', async () => {
+    await goTo('w1');
+    await button('Drain').click();
+    await confirm();
+    await see('Drained');
+    await goTo('seen');
+    await see(/--availability active w1/, '.problem');
+  });
+
+  it('a phone → no page is wider than the screen', async () => {
+    await page.setViewportSize({ width: 360, height: 740 });
+    for (const [section, text] of Object.entries({
+      Events: 'active → drain',
+      Networks: 'ingress',
+      Services: 'whoami:1',
+      Cluster: 'No node yet',
+    })) {
+      await page.locator('aside').getByText(section).click();
+      await see(text);
+      assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360, section);
+    }
+  });
+
+  it('Ctrl-C → the command ends, and the page marks its picture as outdated', async () => {
+    command.kill('SIGINT');
+    assert.deepEqual(await once(command, 'exit'), [0, null]);
+    await see('This is the last known state.', 'body');
+    assert.deepEqual(errors, []);
+  });
+}

@@ -1,0 +1,29 @@
+/** A headless Chromium that talks to loopback only. */
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { type Browser, chromium } from 'playwright-core';
+
+const names = ['chromium', 'chromium-browser', 'google-chrome'];
+
+export function launchBrowser(): Promise<Browser> {
+  const { CHROMIUM, PATH = '' } = process.env;
+  const candidates = PATH.split(delimiter).flatMap((folder) =>
+    names.map((name) => join(folder, name)),
+  );
+  const executablePath = CHROMIUM ?? candidates.find((path) => existsSync(path));
+  if (executablePath === undefined)
+    throw new Error('install chromium, or set CHROMIUM to its path');
+  return chromium.launch({
+    executablePath,
+    args: [
+      '--disable-gpu',
+      '--disable-quic',
+      '--no-first-run',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+      '--no-proxy-server',
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+    ],
+  });
+}
