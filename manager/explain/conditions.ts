@@ -2,6 +2,7 @@
  * The conditions that a node must meet for a task. The scheduler's filters decide; this adds the
  * words and the remedies. Filters that test several things are split, so that none hides another.
  */
+import { stackLabel } from '#proto/model/access/roles';
 import { constraintFilter } from '#manager/scheduler/filters/constraint';
 import type { Filter } from '#manager/scheduler/filters/filter';
 import { hostPortsOf, type NodeInfo } from '#manager/scheduler/node-info';
@@ -119,21 +120,28 @@ function hostPort(scope: Scope, task: Task, filter: Filter): Words[] {
   return [
     {
       reason: 'needs its host-mode ports',
-      detail: (info) => `${holderOn(info)?.serviceAnnotations?.name} has ${filter.lacks(info)}`,
+      detail: (info) => `${filter.lacks(info)} is used by ${holderText(holderOn(info), task)}`,
       nearness: (info) => Number(runsPredecessor(info, task)),
       hints: (info) =>
         runsPredecessor(info, task)
           ? [stopFirstHint(scope)]
-          : [hint('Add a node, choose another port, or publish it in ingress mode')],
+          : [hint('Choose another port, or publish it in ingress mode')],
     },
   ];
+}
+
+/** The user may be limited to the task's stack, so services of other stacks are not named. */
+function holderText(holder: Task | undefined, task: Task): string {
+const stack = task.serviceAnnotations?.labels[stackLabel];
+const { name, labels } = holder?.serviceAnnotations ?? {};
+return stack === undefined || labels?.[stackLabel] === stack ? `service ${name}` : 'a service outside the stack';
 }
 
 function maxReplicas(scope: Scope, task: Task): Words[] {
   const max = task.spec?.placement?.maxReplicas ?? 0;
   const raise = (info: NodeInfo): Hint => {
     const more = String(info.activeOf(task.serviceId) + 1);
-    return updateHint(scope, 'Add a node, or allow more', '--replicas-max-per-node', more);
+    return updateHint(scope, 'Allow more replicas per node', '--replicas-max-per-node', more);
   };
   return [
     {

@@ -161,7 +161,7 @@ test('placement: a node fails several conditions → all are shown, with what th
       'needs 3 CPUs: 2 of 2 free',
       'needs 2GiB of memory: 1GiB of 4GiB free',
       'needs node.labels.zone==a: is b',
-      'needs its host-mode ports: db has 80',
+      'needs its host-mode ports: 80 is used by service db',
     ],
   );
   assert.match(hints?.[0]?.text ?? '', /No single change is enough: n0 .* 4 conditions/);

@@ -8,8 +8,10 @@ import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { awayLabel } from '#proto/model/volumes/away';
 import { conditionsOf } from './conditions.ts';
-import { type Finding, type Scope, updateHint } from './finding.ts';
+import { type Finding, hint, type Scope, updateHint } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
+
+const capacityConditions = ['resources', 'host-port', 'max-replicas'];
 
 export interface Explained {
   readonly finding: Finding;
@@ -74,7 +76,9 @@ function explainGroup(
     return { kind: 'starting', needsAction: false, reason: 'waiting for the scheduler' };
   }
   const reason = isBound ? 'the node cannot run its task' : 'no suitable node';
-  return { kind: 'placement', needsAction: true, reason, refusals, hints };
+  const isFull = refusals.some(({ condition, onlyCount }) => onlyCount > 0 && capacityConditions.includes(condition));
+const more = isFull && !isBound ? [hint('Add a node that meets the conditions')] : [];
+return { kind: 'placement', needsAction: true, reason, refusals, hints: [...hints, ...more] };
 }
 
 function volumeFinding(scope: Scope, task: Task, reason: string, home: Verdict): Finding {

@@ -84,10 +84,9 @@ function freeOn(info: NodeInfo, measure: Measure): number {
 function hintsFor(scope: Scope, info: NodeInfo, measure: Measure, wanted: number): Hint[] {
   const name = nodeName(scope, info.node);
   const flags = measure.flags(freeOn(info, measure));
-  const add = `Add a node with ${measure.text(wanted)} ${measure.unit}`;
   const couldFit = totalOn(info, measure) >= wanted;
   return [
     ...(flags.length === 0 ? [] : [updateHint(scope, `Reserve what ${name} has left`, ...flags)]),
-    couldFit ? hint(`${add}, or make room on ${name}`, 'node', 'ps', name) : hint(add),
+    couldFit ? hint(`Make room on ${name}; this lists its tasks`, 'node', 'ps', name) : hint(`Give ${name} at least ${measure.text(wanted)} ${measure.unit}`),
   ];
 }

@@ -1,5 +1,5 @@
 /** The labels that `stack deploy` sets. */
 
-export const stackLabel = 'com.docker.stack.namespace';
+export { stackLabel } from '#proto/model/access/roles';
 /** Keeps the image as the file names it, beside the digest that the service uses. */
 export const imageLabel = 'com.docker.stack.image';

@@ -33,6 +33,11 @@ function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Labels may have names such as `constructor`. */
+function own(fields: Fields, name: string): unknown {
+return Object.hasOwn(fields, name) ? fields[name] : undefined;
+}
+
 function valueText(key: string, value: unknown): string {
   if (typeof value === 'number') {
     if (durations.has(key)) return durationText(value);
@@ -60,14 +65,15 @@ function differences(
   path: string,
   key: string,
   before: unknown,
-  after: unknown,
-): FieldChangeJson[] {
-  const [old, young] = [unfolded(key, before), unfolded(key, after)];
+  after: unknown, isItem = false): FieldChangeJson[] {
+  // A group of fields that comes or goes is listed field by field, an item of a list as a whole.
+  const absent = !isItem && isFields(unfolded(key, before ?? after)) ? {} : undefined;
+  const [old = absent, young = absent] = [unfolded(key, before), unfolded(key, after)];
   if (isDeepStrictEqual(old, young)) return [];
   if (isFields(old) && isFields(young)) {
     const keys = new Set([...Object.keys(old), ...Object.keys(young)]);
     return [...keys].flatMap((name) =>
-      differences(path === '' ? name : `${path}.${name}`, name, old[name], young[name]),
+      differences(path === '' ? name : `${path}.${name}`, name, own(old, name), own(young, name), Object.hasOwn(itemKeys, key)),
     );
   }
   if (key === 'Version' && /^(Secrets|Configs)\./.test(path))

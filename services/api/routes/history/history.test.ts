@@ -96,7 +96,7 @@ scenario('history: a duration of zero in place of the default → is a change', 
   await update(spec({ StopGracePeriod: 0 }, 1, { RestartPolicy: { Delay: 0 } }));
   assert.equal(
     (await history())[1],
-    '2 update StopGracePeriod: 0s (new); RestartPolicy: Delay=0s (new)',
+    '2 update StopGracePeriod: 0s (new); RestartPolicy.Delay: 0s (new)',
   );
 });
 
@@ -131,7 +131,7 @@ scenario(
     await post('/services/create', spec({ Secrets }, 1, { Networks: [{ Target }] }));
     await update(spec({}));
     for (const path of ['/secrets/key', '/networks/back']) await api.call('DELETE', path);
-    assert.match((await history())[1] ?? '', /Networks: removed \(was back/);
+    assert.match((await history())[1] ?? '', /Networks\.back: removed/);
     assert.match(
       (await rollback('to=1&replaceMissing=1')).text,
       /back was removed.*key was removed/,
@@ -159,6 +159,16 @@ scenario(
     );
   },
 );
+
+scenario('history: the first label, limit and port → each is a field of its own', async () => {
+await post('/services/create', spec({}));
+const limited = spec({}, 1, { Resources: { Limits: { MemoryBytes: 2 ** 26 } } });
+const EndpointSpec = { Ports: [{ PublishedPort: 8080, TargetPort: 80 }] };
+await update({ ...limited, Labels: { constructor: 'a', Version: '2' }, EndpointSpec });
+const { Changes }: RevisionJson = await api.get(`${base}/history/2`);
+assert.deepEqual(Changes?.map(({ Kind, Field }) => `${Kind} ${Field}`).sort(), [
+'added EndpointSpec.Ports.8080:80/tcp', 'added Labels.Version', 'added Labels.constructor', 'added Resources.Limits.MemoryBytes']);
+});
 
 scenario('explain: the leader does not know the method → says to upgrade', async () => {
   await post('/services/create', spec({}, 0));

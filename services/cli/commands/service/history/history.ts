@@ -95,6 +95,7 @@ async function history(context: Context, name: string, flags: HistoryFlags): Pro
     context.print(render(revisions, flags, context.nowMs()));
     return;
   }
+  if (flags.revision === '') throw new Error('--revision needs the number of a revision');
   const revision = await client.get(path`/shoal/v1/services/${name}/history/${flags.revision}`);
   printInspected(context, [revision], flags.format);
 }
