@@ -2,12 +2,13 @@
  * The conditions that a node must meet for a task. The scheduler's filters decide; this adds the
  * words and the remedies. Filters that test several things are split, so that none hides another.
  */
-import { stackLabel } from '#proto/model/access/roles';
+
 import { constraintFilter } from '#manager/scheduler/filters/constraint';
 import type { Filter } from '#manager/scheduler/filters/filter';
 import { hostPortsOf, type NodeInfo } from '#manager/scheduler/node-info';
 import { type FilterName, filterMakers } from '#manager/scheduler/pipeline';
 import { Placement, type Task, TaskSpec } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import {
   actualValue,
   type Constraint,
@@ -132,9 +133,11 @@ function hostPort(scope: Scope, task: Task, filter: Filter): Words[] {
 
 /** The user may be limited to the task's stack, so services of other stacks are not named. */
 function holderText(holder: Task | undefined, task: Task): string {
-const stack = task.serviceAnnotations?.labels[stackLabel];
-const { name, labels } = holder?.serviceAnnotations ?? {};
-return stack === undefined || labels?.[stackLabel] === stack ? `service ${name}` : 'a service outside the stack';
+  const stack = task.serviceAnnotations?.labels[stackLabel];
+  const { name, labels } = holder?.serviceAnnotations ?? {};
+  return stack === undefined || labels?.[stackLabel] === stack
+    ? `service ${name}`
+    : 'a service outside the stack';
 }
 
 function maxReplicas(scope: Scope, task: Task): Words[] {

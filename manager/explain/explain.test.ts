@@ -34,11 +34,11 @@ function scenario(title: string, run: () => Promise<void>): void {
 }
 
 /** One line for each problem; `!` marks those that need action. */
-function explain(laterMs = 0): string {
+async function explain(laterMs = 0): Promise<string> {
   const { view } = cluster.store;
   const service = must(view.service.get('web'), 'it was created');
   const scope = { view, service, nowMs: cluster.clock.now() + laterMs };
-  const { summary, problems } = explainService(scope, statusOf(view, 'web'));
+  const { summary, problems } = await explainService(scope, statusOf(view, 'web'));
   const lines = problems.map(({ kind, needsAction, taskCount, reason, refusals, hints }) =>
     [
       `${kind}${needsAction ? '!' : ''} ${taskCount}: ${reason}`,
@@ -65,11 +65,11 @@ async function report(state: TaskState, err: string): Promise<void> {
 scenario('explain: tasks start, run and are scaled down → nothing needs action', async () => {
   cluster.behave = () => 'slow';
   await create({ replicas: 3 });
-  assert.match(explain(), /^0 of 3 tasks running\nstarting 3: .*health check/);
+  assert.match(await explain(), /^0 of 3 tasks running\nstarting 3: .*health check/);
   cluster.behave = () => 'healthy';
   await cluster.updateService('web', { replicas: 1 });
   await cluster.run(1_000);
-  assert.equal(explain(), '1 of 1 task running');
+  assert.equal(await explain(), '1 of 1 task running');
 });
 
 for (const [state, err, kind] of [
@@ -83,7 +83,7 @@ for (const [state, err, kind] of [
     await cluster.clock.advanceAsync(100);
     await report(state, err);
     if (state !== TaskState.NEW) await cluster.run(1_000);
-    assert.ok(explain().includes(`\n${kind}! 2: ${err}`), explain());
+    assert.ok((await explain()).includes(`\n${kind}! 2: ${err}`), await explain());
   });
 }
 
@@ -94,9 +94,9 @@ scenario(
     for (const expected of [/running$/, /failing! 1: running, but restarted repeatedly: boom/]) {
       await report(TaskState.FAILED, 'boom');
       await cluster.run(6_000);
-      assert.match(explain(), expected);
+      assert.match(await explain(), expected);
     }
-    assert.equal(explain(recoveredAfterMs), '1 of 1 task running');
+    assert.equal(await explain(recoveredAfterMs), '1 of 1 task running');
   },
 );
 
@@ -106,24 +106,24 @@ scenario('explain: the restart policy has given up → says so', async () => {
     maxAttempts: 1,
   });
   await create({ replicas: 1, image: 'bad', task: { restart } }, 7_000);
-  assert.match(explain(), /ended! 1: .*--restart-max-attempts 1 is used up.*--force web/);
+  assert.match(await explain(), /ended! 1: .*--restart-max-attempts 1 is used up.*--force web/);
 });
 
 scenario('explain: a dependency is missing, then slow → points to it', async () => {
   const annotations = Annotations.create({ name: 'web', labels: { 'shoal.depends-on': 'db' } });
   await create({ replicas: 1, spec: { annotations } });
-  assert.match(explain(), /dependency! 1: waiting for service db, which does not exist/);
+  assert.match(await explain(), /dependency! 1: waiting for service db, which does not exist/);
   cluster.behave = () => 'stuck';
   await cluster.createService('db', { replicas: 1, image: 'good' });
   await cluster.run(2_000);
-  assert.match(explain(), /dependency 1: .*shoal service explain db/);
+  assert.match(await explain(), /dependency 1: .*shoal service explain db/);
 });
 
 scenario('explain: a paused update → proposes the revision before it', async () => {
   await create({ replicas: 2 });
   await cluster.updateService('web', { image: 'bad' });
   await cluster.run(2_000);
-  assert.match(explain(), /update! 0: update paused.*shoal service rollback --to 1 web/);
+  assert.match(await explain(), /update! 0: update paused.*shoal service rollback --to 1 web/);
 });
 
 scenario(
@@ -134,7 +134,7 @@ scenario(
     await cluster.updateService('web', { image: 'bad' });
     await cluster.run(15_000);
     assert.match(
-      explain(),
+      await explain(),
       /^1 of 1 task running\nupdate 0: revision 2: update rolled back due to/,
     );
     const { view } = cluster.store;
@@ -147,11 +147,11 @@ scenario(
   'explain: a global service leaves out nodes → needs action only if none is left',
   async () => {
     await create({ task: { placement: Placement.create({ constraints: ['node.hostname==a'] }) } });
-    assert.equal(explain(), '1 of 1 task running\nnodes 0: some nodes get no task | b is b');
+    assert.equal(await explain(), '1 of 1 task running\nnodes 0: some nodes get no task | b is b');
     await cluster.setNode('a', { availability: NodeSpecAvailability.DRAIN });
     await cluster.run(1_000);
     assert.match(
-      explain(),
+      await explain(),
       /^0 of 0 tasks running\nnodes! 0: .*a drained.*--availability active a/,
     );
   },
@@ -160,7 +160,7 @@ scenario(
 scenario('explain: a completed job → no problem', async () => {
   cluster.behave = () => 'completes';
   await create({ spec: { replicatedJob: { maxConcurrent: 2, totalCompletions: 2 } } });
-  assert.equal(explain(), '2 of 2 tasks completed, 0 running');
+  assert.equal(await explain(), '2 of 2 tasks completed, 0 running');
 });
 
 test('hint: words with characters of the shell → quoted', () => {

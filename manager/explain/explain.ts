@@ -2,6 +2,7 @@
  * Says why tasks of a service are not running, and what would help. It asks the scheduler's and the
  * orchestrator's own rules about the stored state, so it needs no records and works on any manager.
  */
+import { slices } from '#lib/pace/slices';
 import { placementCheck } from '#manager/orchestrator/placement';
 import {
   activeTasks,
@@ -24,17 +25,27 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
-import { type Finding, listedMax, nodeName, type Scope, serviceName } from './finding.ts';
+import {
+  type Finding,
+  listedMax,
+  nodeName,
+  type Scope,
+  serviceName,
+  sliceSize,
+} from './finding.ts';
 import { type Explained, explainPending, explainSkippedNodes } from './placement.ts';
 import { explainTask } from './task.ts';
 import { explainUpdate } from './update.ts';
 
 /** `counts` are those of `service ls`. */
-export function explainService(scope: Scope, counts: Counts): GetServiceExplanationResponse {
+export async function explainService(
+  scope: Scope,
+  counts: Counts,
+): Promise<GetServiceExplanationResponse> {
   const slots = wantedSlots(scope);
   const general = [explainUpdate(scope), skippedNodes(scope, slots)];
   const all = [
-    ...explainSlots(scope, slots),
+    ...(await explainSlots(scope, slots)),
     ...general.flatMap((finding) => (finding === undefined ? [] : { finding, tasks: [] })),
   ].sort((a, b) => Number(b.finding.needsAction) - Number(a.finding.needsAction));
   const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';
@@ -70,7 +81,7 @@ function skippedNodes(scope: Scope, slots: readonly Slot[]): Finding | undefined
 }
 
 /** The reasons with the most tasks come first. */
-function explainSlots(scope: Scope, slots: readonly Slot[]): Explained[] {
+async function explainSlots(scope: Scope, slots: readonly Slot[]): Promise<Explained[]> {
   const groups = new Map<string, { readonly finding: Finding; readonly tasks: Task[] }>();
   const add = (finding: Finding | undefined, tasks: readonly Task[]): void => {
     if (finding === undefined) return;
@@ -80,13 +91,15 @@ function explainSlots(scope: Scope, slots: readonly Slot[]): Explained[] {
     for (const task of tasks) group.tasks.push(task);
   };
   const pending: Task[] = [];
-  for (const slot of slots) {
-    for (const task of representatives(slot)) {
-      if (isPending(task)) pending.push(task);
-      else add(explainTask(scope, task, slot), [task]);
+  for await (const part of slices(slots, sliceSize)) {
+    for (const slot of part) {
+      for (const task of representatives(slot)) {
+        if (isPending(task)) pending.push(task);
+        else add(explainTask(scope, task, slot), [task]);
+      }
     }
   }
-  for (const { finding, tasks } of explainPending(scope, pending)) add(finding, tasks);
+  for (const { finding, tasks } of await explainPending(scope, pending)) add(finding, tasks);
   return [...groups.values()].sort((a, b) => b.tasks.length - a.tasks.length);
 }
 

@@ -5,7 +5,11 @@ import type { Node, Service, ServiceProblemHint, ServiceProblemRefusal } from '#
 /** Tasks, nodes or problems in one list, so that an answer stays small in a large cluster. */
 export const listedMax = 20;
 
+/** The leader's event loop runs after this many tasks or slots. */
+export const sliceSize = 500;
+
 export interface Scope {
+  /** Must not change while the explanation is made. The store's committed view does not. */
   readonly view: ReadTx;
   readonly service: Service;
   readonly nowMs: number;

@@ -90,7 +90,7 @@ async function explain(hosts: readonly Host[], wants: Wants): Promise<[Finding, 
   });
   const task = taskOf('web', '', wants);
   const service = Service.create({ id: 'web', spec: serviceSpec('web') });
-  const [explained] = explainPending({ view: store.view, service, nowMs: 0 }, [task]);
+  const [explained] = await explainPending({ view: store.view, service, nowMs: 0 }, [task]);
   const nodes = [...new Mirror(store.view).nodes.all()];
   return [
     must(explained, 'one task').finding,

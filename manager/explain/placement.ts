@@ -1,5 +1,7 @@
 /** Explains why tasks have no node, and why nodes have no task of a global service. */
+
 import { must } from '#lib/assert';
+import { slices } from '#lib/pace/slices';
 import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
 import { revisionOf } from '#manager/scheduler/plan';
 import { readSlotHistory } from '#manager/scheduler/volumes/slot-history';
@@ -8,7 +10,7 @@ import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { awayLabel } from '#proto/model/volumes/away';
 import { conditionsOf } from './conditions.ts';
-import { type Finding, hint, type Scope, updateHint } from './finding.ts';
+import { type Finding, hint, type Scope, sliceSize, updateHint } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
 
 const capacityConditions = ['resources', 'host-port', 'max-replicas'];
@@ -19,7 +21,7 @@ export interface Explained {
 }
 
 /** Like the scheduler, treats the tasks of one revision as a group. */
-export function explainPending(scope: Scope, pending: readonly Task[]): Explained[] {
+export async function explainPending(scope: Scope, pending: readonly Task[]): Promise<Explained[]> {
   const groups = new Map<string, Task[]>();
   for (const task of pending) {
     const key = `${revisionOf(task)} ${awaitedVolume(task) ?? ''}`;
@@ -27,7 +29,7 @@ export function explainPending(scope: Scope, pending: readonly Task[]): Explaine
     if (group === undefined) groups.set(key, [task]);
     else group.push(task);
   }
-  const nodes = loadNodes(scope, pending);
+  const nodes = await loadNodes(scope, pending);
   return [...groups.values()].map((tasks) => ({
     tasks,
     finding: explainGroup(scope, tasks, nodes),
@@ -35,13 +37,18 @@ export function explainPending(scope: Scope, pending: readonly Task[]): Explaine
 }
 
 /** Counts the tasks of other services only if they can be in the way. */
-function loadNodes({ view, service }: Scope, pending: readonly Task[]): Map<string, NodeInfo> {
+async function loadNodes(
+  { view, service }: Scope,
+  pending: readonly Task[],
+): Promise<Map<string, NodeInfo>> {
   if (pending.length === 0) return new Map();
   const nodes = new Map(view.node.all().map((node) => [node.id, new NodeInfo(node)]));
   const tasks = pending.some(competes) ? view.task.all() : view.task.where('service', service.id);
-  for (const task of tasks) {
-    const matters = task.serviceId === service.id || competes(task);
-    if (matters && occupies(task)) nodes.get(task.nodeId)?.set(task);
+  for await (const part of slices(tasks, sliceSize)) {
+    for (const task of part) {
+      const matters = task.serviceId === service.id || competes(task);
+      if (matters && occupies(task)) nodes.get(task.nodeId)?.set(task);
+    }
   }
   return nodes;
 }
@@ -76,9 +83,11 @@ function explainGroup(
     return { kind: 'starting', needsAction: false, reason: 'waiting for the scheduler' };
   }
   const reason = isBound ? 'the node cannot run its task' : 'no suitable node';
-  const isFull = refusals.some(({ condition, onlyCount }) => onlyCount > 0 && capacityConditions.includes(condition));
-const more = isFull && !isBound ? [hint('Add a node that meets the conditions')] : [];
-return { kind: 'placement', needsAction: true, reason, refusals, hints: [...hints, ...more] };
+  const isFull = refusals.some(
+    ({ condition, onlyCount }) => onlyCount > 0 && capacityConditions.includes(condition),
+  );
+  const more = isFull && !isBound ? [hint('Add a node that meets the conditions')] : [];
+  return { kind: 'placement', needsAction: true, reason, refusals, hints: [...hints, ...more] };
 }
 
 function volumeFinding(scope: Scope, task: Task, reason: string, home: Verdict): Finding {

@@ -87,6 +87,8 @@ function hintsFor(scope: Scope, info: NodeInfo, measure: Measure, wanted: number
   const couldFit = totalOn(info, measure) >= wanted;
   return [
     ...(flags.length === 0 ? [] : [updateHint(scope, `Reserve what ${name} has left`, ...flags)]),
-    couldFit ? hint(`Make room on ${name}; this lists its tasks`, 'node', 'ps', name) : hint(`Give ${name} at least ${measure.text(wanted)} ${measure.unit}`),
+    couldFit
+      ? hint(`Make room on ${name}; this lists its tasks`, 'node', 'ps', name)
+      : hint(`Give ${name} at least ${measure.text(wanted)} ${measure.unit}`),
   ];
 }

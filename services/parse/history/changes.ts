@@ -35,7 +35,7 @@ function isFields(value: unknown): value is Fields {
 
 /** Labels may have names such as `constructor`. */
 function own(fields: Fields, name: string): unknown {
-return Object.hasOwn(fields, name) ? fields[name] : undefined;
+  return Object.hasOwn(fields, name) ? fields[name] : undefined;
 }
 
 function valueText(key: string, value: unknown): string {
@@ -65,7 +65,9 @@ function differences(
   path: string,
   key: string,
   before: unknown,
-  after: unknown, isItem = false): FieldChangeJson[] {
+  after: unknown,
+  isItem = false,
+): FieldChangeJson[] {
   // A group of fields that comes or goes is listed field by field, an item of a list as a whole.
   const absent = !isItem && isFields(unfolded(key, before ?? after)) ? {} : undefined;
   const [old = absent, young = absent] = [unfolded(key, before), unfolded(key, after)];
@@ -73,7 +75,13 @@ function differences(
   if (isFields(old) && isFields(young)) {
     const keys = new Set([...Object.keys(old), ...Object.keys(young)]);
     return [...keys].flatMap((name) =>
-      differences(path === '' ? name : `${path}.${name}`, name, own(old, name), own(young, name), Object.hasOwn(itemKeys, key)),
+      differences(
+        path === '' ? name : `${path}.${name}`,
+        name,
+        own(old, name),
+        own(young, name),
+        Object.hasOwn(itemKeys, key),
+      ),
     );
   }
   if (key === 'Version' && /^(Secrets|Configs)\./.test(path))

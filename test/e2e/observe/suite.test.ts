@@ -1,6 +1,7 @@
 /** Events, history, metrics, scaling, access and the dashboard, in one lab. */
 import { after, before, describe } from 'node:test';
 import { lab } from '../support/small-lab.ts';
+import { historyTests } from './history.ts';
 
 describe('one manager and one worker', () => {
   before(async () => {
@@ -8,4 +9,5 @@ describe('one manager and one worker', () => {
     await lab.loadImages(['m1', 'w1']);
   });
   after(() => lab.down());
+  describe('history', historyTests);
 });

@@ -161,13 +161,17 @@ scenario(
 );
 
 scenario('history: the first label, limit and port → each is a field of its own', async () => {
-await post('/services/create', spec({}));
-const limited = spec({}, 1, { Resources: { Limits: { MemoryBytes: 2 ** 26 } } });
-const EndpointSpec = { Ports: [{ PublishedPort: 8080, TargetPort: 80 }] };
-await update({ ...limited, Labels: { constructor: 'a', Version: '2' }, EndpointSpec });
-const { Changes }: RevisionJson = await api.get(`${base}/history/2`);
-assert.deepEqual(Changes?.map(({ Kind, Field }) => `${Kind} ${Field}`).sort(), [
-'added EndpointSpec.Ports.8080:80/tcp', 'added Labels.Version', 'added Labels.constructor', 'added Resources.Limits.MemoryBytes']);
+  await post('/services/create', spec({}));
+  const limited = spec({}, 1, { Resources: { Limits: { MemoryBytes: 2 ** 26 } } });
+  const EndpointSpec = { Ports: [{ PublishedPort: 8080, TargetPort: 80 }] };
+  await update({ ...limited, Labels: { constructor: 'a', Version: '2' }, EndpointSpec });
+  const { Changes }: RevisionJson = await api.get(`${base}/history/2`);
+  assert.deepEqual(Changes?.map(({ Kind, Field }) => `${Kind} ${Field}`).sort(), [
+    'added EndpointSpec.Ports.8080:80/tcp',
+    'added Labels.Version',
+    'added Labels.constructor',
+    'added Resources.Limits.MemoryBytes',
+  ]);
 });
 
 scenario('explain: the leader does not know the method → says to upgrade', async () => {

@@ -5,18 +5,41 @@ import { type Outcome, shoal } from '../../../testing/shoal.ts';
 
 const Changes = [{ Field: 'Labels.a', Kind: 'added', New: 'x\u001b[2J\ny' }] as const;
 const revisions: RevisionJson[] = [
-  { Revision: 1, Current: false, Cause: 'create', Image: `web@sha256:${'a'.repeat(64)}`, Changes: [] },
-  { Revision: 3, Current: true, Actor: 'user:ann', Cause: 'rollback', Restored: 1, Image: 'web', Changes: Array.from({ length: 10 }, () => Changes[0]) },
+  {
+    Revision: 1,
+    Current: false,
+    Cause: 'create',
+    Image: `web@sha256:${'a'.repeat(64)}`,
+    Changes: [],
+  },
+  {
+    Revision: 3,
+    Current: true,
+    Actor: 'user:ann',
+    Cause: 'rollback',
+    Restored: 1,
+    Image: 'web',
+    Changes: Array.from({ length: 10 }, () => Changes[0]),
+  },
 ];
 const Nodes = [{ ID: 'n', Name: 'w1', Detail: 'is hdd' }];
 const explanation: ExplanationJson = {
-  ID: 'id1', Name: 'web', Summary: '0 of 30 tasks running',
-  Problems: [{
-    Kind: 'placement', NeedsAction: true, Reason: 'no suitable node', TaskCount: 30,
-    Tasks: [{ ID: 't', Name: 'web.1', Node: '' }],
-    Refusals: [{ Condition: 'constraint', Reason: 'needs ssd', NodeCount: 1, OnlyCount: 1, Nodes }],
-    Hints: [{ Text: 'Look', Command: 'shoal node ls' }],
-  }],
+  ID: 'id1',
+  Name: 'web',
+  Summary: '0 of 30 tasks running',
+  Problems: [
+    {
+      Kind: 'placement',
+      NeedsAction: true,
+      Reason: 'no suitable node',
+      TaskCount: 30,
+      Tasks: [{ ID: 't', Name: 'web.1', Node: '' }],
+      Refusals: [
+        { Condition: 'constraint', Reason: 'needs ssd', NodeCount: 1, OnlyCount: 1, Nodes },
+      ],
+      Hints: [{ Text: 'Look', Command: 'shoal node ls' }],
+    },
+  ],
 };
 
 function run(...words: readonly string[]): Promise<Outcome> {
@@ -35,7 +58,10 @@ test('service history: a digest, many changes, control characters → a short, h
   assert.match(out, /web@a{12}\n3 \* +user:ann +rollback to 1 +Labels\.a.*… and 3 more\n$/s);
   assert.ok(!out.includes('\u001b'));
   assert.equal((await run('history', '--no-trunc')).out.trimEnd().split('\n').length, 12);
-  assert.equal((await run('history', '--format', '{{.Revision}} {{.Actor}}')).out, '1 \n3 user:ann\n');
+  assert.equal(
+    (await run('history', '--format', '{{.Revision}} {{.Actor}}')).out,
+    '1 \n3 user:ann\n',
+  );
 });
 
 test('service rollback: --dry-run → prints the changes; without --to it sends nothing', async () => {
@@ -47,6 +73,14 @@ test('service rollback: --dry-run → prints the changes; without --to it sends 
 
 test('service explain: pending tasks → conditions, nodes and commands', async () => {
   assert.deepEqual((await run('explain')).out.split('\n'), [
-    'web: 0 of 30 tasks running', '', 'web.1 and 29 more: no suitable node', '  needs ssd', '    rules out w1 (is hdd)', '  What would help:', '  - Look:', '      shoal node ls', '',
+    'web: 0 of 30 tasks running',
+    '',
+    'web.1 and 29 more: no suitable node',
+    '  needs ssd',
+    '    rules out w1 (is hdd)',
+    '  What would help:',
+    '  - Look:',
+    '      shoal node ls',
+    '',
   ]);
 });
