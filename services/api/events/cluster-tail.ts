@@ -2,6 +2,8 @@
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Wakeup } from '#lib/signal';
+import { cursorOf } from '#manager/events/cursor';
+import type { StoreEvent } from '#proto/gen/swarm';
 import type { EventLog } from '#manager/events/event-log';
 import type { EventReader } from '#manager/events/reader';
 import type { Backend } from '../backend.ts';
@@ -26,6 +28,8 @@ export class ClusterTail {
   #skip = { beforeMs: 0, version: 0 };
   /** The client has the events before this time. */
   #seenMs: number;
+  /** Set at the first event after `until`: the cursor must not pass what the client did not get. */
+  #finalCursor: string | undefined;
 
   constructor(query: EventQuery, deps: ClusterTailDeps) {
     this.#query = query;
@@ -35,7 +39,7 @@ export class ClusterTail {
 
   /** Undefined while this node is not a manager. */
   get cursor(): string | undefined {
-    return this.#reader?.cursor;
+    return this.#finalCursor ?? this.#reader?.cursor;
   }
 
   /** Throws `HttpError` 410 if events after the client's cursor are gone. */
@@ -60,9 +64,10 @@ export class ClusterTail {
 
   /** Undefined if there is nothing new. Throws a `ShoalError` instead of leaving a gap. */
   read(): ApiEvent[] | undefined {
+    if (this.#finalCursor !== undefined) return undefined;
     this.#followRole();
     this.#stopNotices ??= this.#log?.notify(this.#deps.wakeup);
-    const events = this.#reader?.read() ?? [];
+    const events = this.#readUntil();
     this.#seenMs = Math.max(this.#seenMs, this.#deps.clock.now(), (events.at(-1)?.timeMs ?? 0) + 1);
     if (events.length === 0) return undefined;
     const { beforeMs, version } = this.#skip;
@@ -74,6 +79,19 @@ export class ClusterTail {
   close(): void {
     this.#stopNotices?.();
     this.#stopNotices = undefined;
+  }
+
+  #readUntil(): readonly StoreEvent[] {
+    const { untilMs = Number.POSITIVE_INFINITY } = this.#query;
+    const before = this.cursor;
+    const events = this.#reader?.read() ?? [];
+    // Times may be out of order, so a client that asks by time alone gets the rest searched too.
+    if (this.#query.start === 'oldest' && !this.#query.hasBookmarks) return events;
+    const end = events.findIndex(({ timeMs }) => timeMs > untilMs);
+    if (end < 0) return events;
+    const last = events[end - 1];
+    this.#finalCursor = last === undefined ? before : cursorOf(last);
+    return events.slice(0, end);
   }
 
   #followRole(): void {

@@ -4,7 +4,9 @@ import { formatFunctions, show } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { parseTimestamp } from '../../parse/timestamp.ts';
-import { filtersParameter, linesOf } from '../client.ts';
+import { filtersParameter } from '../client.ts';
+import { visible } from '#lib/text/visible';
+import { followEvents } from './events/follow.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -13,6 +15,9 @@ interface EventJson {
   readonly Type: string;
   readonly Action: string;
   readonly scope?: string;
+readonly cursor?: string;
+readonly by?: string;
+readonly stack?: string;
   readonly time: number;
   readonly timeNano: number;
   readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> };
@@ -38,13 +43,15 @@ export function timeText(nanos: bigint, offsetMinutes: number): string {
   return `${seconds}.${fraction}${sign}${two(Math.floor(total / 60))}:${two(total % 60)}`;
 }
 
-/** Renders one event as docker does. */
+/** Renders one event as docker does, followed by its actor. */
 export function renderEvent(line: string, offsetMinutes: number): string {
-  const { Type, Action, Actor }: EventJson = JSON.parse(line);
+  const { Type, Action, Actor, by }: EventJson = JSON.parse(line);
   const attributes = Object.entries(Actor.Attributes ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   const list = attributes.map(([key, value]) => `${key}=${value}`).join(', ');
   const time = timeText(nanosOf(line), offsetMinutes);
-  return `${time} ${Type} ${Action} ${Actor.ID}${list === '' ? '' : ` (${list})`}\n`;
+  const text = `${time} ${Type} ${Action} ${Actor.ID}${list === '' ? '' : ` (${list})`}`;
+// A line feed in a label must not look like another event.
+return `${visible(by === undefined ? text : `${text} by ${by}`)}\n`;
 }
 
 /** Templates use the field names of docker's Go struct. */
@@ -55,6 +62,9 @@ function templateFields(line: string): Record<string, unknown> {
     Action: event.Action,
     Actor: event.Actor,
     Scope: event.scope ?? '',
+Cursor: event.cursor ?? '',
+By: event.by ?? '',
+Stack: event.stack ?? '',
     Time: event.time,
     TimeNano: show(nanosOf(line)),
   };
@@ -71,10 +81,15 @@ interface EventFlags {
   readonly filter: readonly string[];
   readonly since?: string;
   readonly until?: string;
+readonly after?: string;
+readonly audit?: boolean;
+readonly node: readonly string[];
   readonly format?: string;
 }
 
 async function events(context: Context, flags: EventFlags): Promise<void> {
+  // An empty variable in a script must not skip the events since its last run.
+  if (flags.after === '') throw new Error('--after is empty: give a cursor, "oldest" or "now"');
   const now = context.nowMs();
   const timeOf = (text: string | undefined): string | undefined =>
     text === undefined ? undefined : parseTimestamp(text, now);
@@ -83,20 +98,23 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
     filters: filtersParameter(flags.filter),
     since: timeOf(flags.since),
     until: timeOf(flags.until),
+after: flags.after ?? (flags.audit === true ? 'oldest' : undefined),
+audit: flags.audit === true ? '1' : undefined,
+nodes: flags.node.join() || undefined,
   };
-  const answer = await context.client().open('GET', '/events', { query });
-  for await (const line of linesOf(answer)) {
-    if (line.trim() !== '') context.print(render(line));
-  }
+for await (const line of followEvents(context, query)) context.print(render(line));
 }
 
 export function eventsCommand(context: Context): Command {
   return new ShoalCommand('events')
     .description('Get real time events from the swarm and this node')
-    .option('-f, --filter <filter>', 'Filter output (type, event, service, node, ...)', collect, [])
+    .option('-f, --filter <filter>', 'Filter output (type, service, stack, by, ...)', collect, [])
     .option('--since <string>', 'Show events since a timestamp or relative time (10m)')
     .option('--until <string>', 'Stream events until this timestamp')
+    .option('--after <cursor>', 'Continue after the event with this cursor, or after "oldest"')
+    .option('--audit', 'Show who did what, from the oldest kept record')
+    .option('--node <node>', 'Show container and image events of a node, or of "all"', collect, [])
     .option('--format <string>', 'Format output: "json" or a template')
-    .examples('shoal events --since 10m --filter type=service')
+    .examples('shoal events --since 10m --filter type=service', 'shoal events --audit --until 0s', 'shoal events --node all --filter event=oom')
     .action((flags: EventFlags) => events(context, flags));
 }

@@ -27,6 +27,7 @@ export interface Answer {
   /** Objects are sent as JSON, bytes unchanged. */
   readonly body?: unknown;
   readonly type?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   /** Breaks the connection after the body. */
   readonly breaksOff?: boolean;
 }
@@ -76,6 +77,7 @@ function makeServer(answers: Answers, seen: Seen[]): Server {
       const list: readonly Answer[] = Array.isArray(found) ? found : [found];
       const answer = list[Math.min(turn, list.length - 1)] ?? {};
       response.writeHead(answer.status ?? 200, {
+...answer.headers,
         'content-type': answer.type ?? 'application/json',
       });
       const { body: told } = answer;

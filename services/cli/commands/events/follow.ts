@@ -1,0 +1,68 @@
+/** Reads `/events`, and continues after the last cursor when the connection is lost. */
+import type { IncomingMessage } from 'node:http';
+import { ApiError, linesOf } from '../../client.ts';
+import type { Context } from '../../context.ts';
+
+/** Long enough for an upgrade of the daemon, or a quick reboot. */
+const resumeWithinMs = 60_000;
+const retryPauseMs = 500;
+
+type Query = Readonly<Record<string, string | undefined>>;
+type FollowDeps = Pick<Context, 'client' | 'note' | 'nowMs' | 'sleep'>;
+
+interface Progress {
+  /** Undefined on a worker and with an older daemon: their streams cannot be resumed. */
+  cursor: string | undefined;
+  isComplete: boolean;
+}
+
+async function* eventsOf(answer: IncomingMessage, progress: Progress): AsyncGenerator<string> {
+  try {
+    for await (const line of linesOf(answer)) {
+      if (line.trim() === '') continue;
+      const { Type, Action, cursor }: Record<string, string> = JSON.parse(line);
+      // A bookmark has no cursor once the node has ceased to be a manager.
+      if (cursor !== undefined || Type === 'bookmark') progress.cursor = cursor;
+      if (Type === 'bookmark') progress.isComplete = Action === 'end';
+      else yield line;
+    }
+  } catch (error) {
+    if (progress.cursor === undefined || error instanceof SyntaxError) throw error;
+  }
+}
+
+async function reopen(deps: FollowDeps, query: Query): Promise<IncomingMessage> {
+  const endMs = deps.nowMs() + resumeWithinMs;
+  for (;;) {
+    await deps.sleep(retryPauseMs, new AbortController().signal);
+    try {
+      return await deps.client().open('GET', '/events', { query });
+    } catch (cause) {
+      if (!(cause instanceof Error) || (cause instanceof ApiError && cause.status < 500)) throw cause;
+      if (deps.nowMs() < endMs) continue;
+      throw new Error(`${cause.message}\nContinue on any manager with --after ${query.after}`, { cause });
+    }
+  }
+}
+
+/** An older daemon ignores parameters that it does not know, and would send the wrong events. */
+function cursorOf(answer: IncomingMessage, { after, audit, nodes }: Query): string | undefined {
+  const cursor = answer.headers['shoal-cursor']?.toString();
+  if (cursor !== undefined || (after ?? audit ?? nodes) === undefined) return cursor;
+  answer.destroy();
+  throw new Error('this daemon is too old for --after, --audit and --node: upgrade it');
+}
+
+/** Yields the JSON of each event. Events of the cluster come exactly once. */
+export async function* followEvents(deps: FollowDeps, wanted: Query): AsyncGenerator<string> {
+  let query: Query = { ...wanted, all: '1', bookmarks: '1' };
+  let answer = await deps.client().open('GET', '/events', { query });
+  for (;;) {
+    const progress: Progress = { cursor: cursorOf(answer, query), isComplete: false };
+    yield* eventsOf(answer, progress);
+    if (progress.isComplete || progress.cursor === undefined) return;
+    deps.note(`The connection was lost. Resuming after ${progress.cursor}\n`);
+    query = { ...query, after: progress.cursor };
+    answer = await reopen(deps, query);
+  }
+}
