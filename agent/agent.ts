@@ -452,6 +452,7 @@ export class Agent {
       connect: (address, managerId) => this.#deps.connectRelay(address, managerId),
       service: AgentService,
       handlers: {
+        ...this.#deps.daemonCalls,
         ...archiveCalls(archives),
         ...imageCalls(this.#deps.runtime.content, this.#deps.clock),
         ...this.#logCalls(),
@@ -468,10 +469,8 @@ export class Agent {
       containers: this.#deps.runtime.containers,
       containerIdOf,
       whenStarted: (signal) => abortable(this.#started.promise, signal),
-      isActive: (taskId) => {
-        const found = this.tasks().find(({ task }) => task.id === taskId);
-        return found !== undefined && !isTerminal(found.status.state);
-      },
+      isActive: (taskId) =>
+        this.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state)),
     });
   }
 

@@ -2,6 +2,8 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { Handlers } from '#lib/rpc/types';
+import type { AgentService } from '#proto/gen/shoal';
 import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
 import type { Runtime } from './containerd/types.ts';
 import type { EngineSettings, MachineResources } from './description/node-description.ts';
@@ -38,6 +40,8 @@ export interface AgentDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly runtime: Runtime;
+  /** Calls of managers that other parts of the daemon than the agent answer. */
+  readonly daemonCalls?: Handlers<typeof AgentService>;
   /** Shared with the other code that creates volumes on this node. */
   readonly volumes?: LocalVolumes;
   /** Standalone containers (`docker run`) of this node; absent if it has none. */

@@ -360,6 +360,48 @@ export declare function createVerifyNetworksResponse(init?: Partial<VerifyNetwor
 export declare function readVerifyNetworksResponse(reader: Reader, end: number): VerifyNetworksResponse;
 export declare function writeVerifyNetworksResponse(message: VerifyNetworksResponse, writer: Writer): Writer;
 
+export interface WatchEventsRequest {
+  /** Absent for new events only. */
+  readonly after: NodeEventPlace | undefined;
+}
+export declare const WatchEventsRequest: MessageType<WatchEventsRequest>;
+export declare function createWatchEventsRequest(init?: Partial<WatchEventsRequest>): WatchEventsRequest;
+export declare function readWatchEventsRequest(reader: Reader, end: number): WatchEventsRequest;
+export declare function writeWatchEventsRequest(message: WatchEventsRequest, writer: Writer): Writer;
+
+/** The place after the first `count` events of a millisecond on the node's clock. */
+export interface NodeEventPlace {
+  readonly timeMs: number;
+  readonly count: number;
+}
+export declare const NodeEventPlace: MessageType<NodeEventPlace>;
+export declare function createNodeEventPlace(init?: Partial<NodeEventPlace>): NodeEventPlace;
+export declare function readNodeEventPlace(reader: Reader, end: number): NodeEventPlace;
+export declare function writeNodeEventPlace(message: NodeEventPlace, writer: Writer): Writer;
+
+/** Has one of its fields. */
+export interface WatchEventsResponse {
+  readonly event: NodeEvent | undefined;
+  /** Sent once, between the past events and the new ones. */
+  readonly caughtUp: NodeEventPlace | undefined;
+}
+export declare const WatchEventsResponse: MessageType<WatchEventsResponse>;
+export declare function createWatchEventsResponse(init?: Partial<WatchEventsResponse>): WatchEventsResponse;
+export declare function readWatchEventsResponse(reader: Reader, end: number): WatchEventsResponse;
+export declare function writeWatchEventsResponse(message: WatchEventsResponse, writer: Writer): Writer;
+
+export interface NodeEvent {
+  readonly type: string;
+  readonly action: string;
+  readonly id: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  readonly timeMs: number;
+}
+export declare const NodeEvent: MessageType<NodeEvent>;
+export declare function createNodeEvent(init?: Partial<NodeEvent>): NodeEvent;
+export declare function readNodeEvent(reader: Reader, end: number): NodeEvent;
+export declare function writeNodeEvent(message: NodeEvent, writer: Writer): Writer;
+
 export interface ResolveImageRequest {
   readonly reference: string;
 }
@@ -930,6 +972,7 @@ export declare const AgentService: {
     readonly statTaskFile: Method<StatTaskFileRequest, StatTaskFileResponse, false, false>;
     readonly readTaskFiles: Method<ReadTaskFilesRequest, ReadTaskFilesResponse, false, true>;
     readonly writeTaskFiles: Method<WriteTaskFilesRequest, WriteTaskFilesResponse, true, false>;
+    readonly watchEvents: Method<WatchEventsRequest, WatchEventsResponse, false, true>;
     readonly findImage: Method<FindImageRequest, NodeImage, false, false>;
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;

@@ -1092,6 +1092,145 @@ export function readVerifyNetworksResponse(r, end) {
 }
 export const VerifyNetworksResponse = messageType('shoal.v1.VerifyNetworksResponse', createVerifyNetworksResponse, writeVerifyNetworksResponse, readVerifyNetworksResponse);
 
+export function createWatchEventsRequest(init) {
+  return { after: undefined, ...init };
+}
+export function writeWatchEventsRequest(m, w) {
+  if (m.after !== undefined) writeNodeEventPlace(m.after, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readWatchEventsRequest(r, end) {
+  const m = createWatchEventsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.after = readNodeEventPlace(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const WatchEventsRequest = messageType('shoal.v1.WatchEventsRequest', createWatchEventsRequest, writeWatchEventsRequest, readWatchEventsRequest);
+
+export function createNodeEventPlace(init) {
+  return { timeMs: 0, count: 0, ...init };
+}
+export function writeNodeEventPlace(m, w) {
+  if (m.timeMs !== 0) writeUint64(w.uint32(8), m.timeMs);
+  if (m.count !== 0) w.uint32(16).uint32(m.count);
+  return w;
+}
+export function readNodeEventPlace(r, end) {
+  const m = createNodeEventPlace();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.timeMs = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.count = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeEventPlace = messageType('shoal.v1.NodeEventPlace', createNodeEventPlace, writeNodeEventPlace, readNodeEventPlace);
+
+export function createWatchEventsResponse(init) {
+  return { event: undefined, caughtUp: undefined, ...init };
+}
+export function writeWatchEventsResponse(m, w) {
+  if (m.event !== undefined) writeNodeEvent(m.event, w.uint32(10).fork()).ldelim();
+  if (m.caughtUp !== undefined) writeNodeEventPlace(m.caughtUp, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readWatchEventsResponse(r, end) {
+  const m = createWatchEventsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.event = readNodeEvent(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.caughtUp = readNodeEventPlace(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const WatchEventsResponse = messageType('shoal.v1.WatchEventsResponse', createWatchEventsResponse, writeWatchEventsResponse, readWatchEventsResponse);
+
+export function createNodeEvent(init) {
+  return { type: '', action: '', id: '', attributes: {}, timeMs: 0, ...init };
+}
+export function writeNodeEvent(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.action !== '') w.uint32(18).string(m.action);
+  if (m.id !== '') w.uint32(26).string(m.id);
+  for (const k of globalThis.Object.keys(m.attributes)) {
+    w.uint32(34).fork().uint32(10).string(k);
+    w.uint32(18).string(m.attributes[k]);
+    w.ldelim();
+  }
+  if (m.timeMs !== 0) writeUint64(w.uint32(40), m.timeMs);
+  return w;
+}
+export function readNodeEvent(r, end) {
+  const m = createNodeEvent();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.action = r.string();
+        break;
+      }
+      case 3: {
+        m.id = r.string();
+        break;
+      }
+      case 4: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.attributes, key, value);
+        break;
+      }
+      case 5: {
+        m.timeMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeEvent = messageType('shoal.v1.NodeEvent', createNodeEvent, writeNodeEvent, readNodeEvent);
+
 export function createResolveImageRequest(init) {
   return { reference: '', ...init };
 }
@@ -2853,6 +2992,14 @@ export const AgentService = {
       response: WriteTaskFilesResponse,
       requestStream: true,
       responseStream: false,
+      roles: ["manager"],
+    },
+    watchEvents: {
+      path: '/shoal.v1.Agent/WatchEvents',
+      request: WatchEventsRequest,
+      response: WatchEventsResponse,
+      requestStream: false,
+      responseStream: true,
       roles: ["manager"],
     },
     findImage: {

@@ -71,6 +71,11 @@ export class ApiServer {
     this.#networkDeps = { ...routeDeps, headers, routesOf: routeTable };
   }
 
+  /** The events of this node. */
+  get events(): EventHub {
+    return this.#events;
+  }
+
   /**
    * Resolves when every socket accepts connections. Throws `invalid_argument` for a host that is
    * not a unix socket and `failed_precondition` if another program serves it; then no socket stays

@@ -25,11 +25,13 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import type { VerificationsResponse } from '#proto/gen/shoal';
+import type { Handlers } from '#lib/rpc/types';
+import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { ApiServer } from '#services/api/api';
 import type { Backend, EngineInfo, NetworkAttachments, VolumeInfo } from '#services/api/backend';
+import { serveNodeEvents } from '#services/api/events/node-calls';
 import { listeningSockets } from '#services/api/http/unix-table';
 import { Builds } from '../build/builds.ts';
 import { startProgram } from '../build/program.ts';
@@ -138,6 +140,7 @@ export class Daemon {
         files: new IdentityFiles(dataRoot, lock),
         lock,
         onBroken,
+        daemonCalls: this.#calls,
       },
     );
     this.#swarm = swarm;
@@ -177,6 +180,13 @@ export class Daemon {
     const { serveMetrics } = await import('../metrics/metrics.ts');
     this.#stopMetrics = await serveMetrics({ address, version }, { ...this.#deps, runtime, swarm });
   }
+
+  readonly #calls: Handlers<typeof AgentService> = {
+    watchEvents: (request, { signal }) => {
+      const hub = must(this.#api, 'the API starts before the agent').events;
+      return serveNodeEvents({ hub, clock: this.#deps.clock }, request, signal);
+    },
+  };
 
   #readMachine(version: string): Promise<EngineInfo> {
     const { clock, random } = this.#deps;

@@ -3,15 +3,8 @@
  * and the control service of the cluster. Only one change of membership runs at a time.
  */
 import { networkInterfaces } from 'node:os';
-import type { Runtime } from '#agent/containerd/types';
-import type { LocalNetworks } from '#agent/local/local-networks';
-import type { Standalone } from '#agent/standalone/standalone';
-import type { LocalVolumes } from '#agent/volumes/volumes';
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
 import { newCluster } from '#manager/control/cluster-object';
@@ -36,10 +29,8 @@ import type {
 } from '#services/api/backend';
 import { formatHostPort, parseHostPort } from './address.ts';
 import { bootstrapIdentity } from './identity/bootstrap.ts';
-import type { IdentityFiles } from './identity/files.ts';
 import { joinCluster } from './identity/join.ts';
 import type { LocalManager } from './local-manager.ts';
-import type { NodeLock } from './lock/node-lock.ts';
 import { AddressWatch } from './membership/address-watch.ts';
 import { availabilityOf } from './membership/availability.ts';
 import { MembershipChanges } from './membership/changes.ts';
@@ -53,7 +44,7 @@ import { backupOf } from './recovery/backup.ts';
 import { openBackup } from './recovery/backup-file.ts';
 import { refuseNeedlessRestart } from './recovery/force-new-cluster.ts';
 import { restoredState } from './recovery/restored-state.ts';
-import { SwarmNode, type SwarmNodeOptions } from './swarm-node.ts';
+import { SwarmNode, type SwarmNodeDeps, type SwarmNodeOptions } from './swarm-node.ts';
 import {
   alreadyInSwarm,
   isWorkerText,
@@ -72,18 +63,7 @@ export interface SwarmBackendOptions extends SwarmNodeOptions {
   readonly defaultAdvertiseAddr: string;
 }
 
-export interface SwarmBackendDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly runtime: Runtime;
-  readonly volumes: LocalVolumes;
-  readonly standalone: Standalone;
-  readonly localNetworks: Pick<LocalNetworks, 'open' | 'close'>;
-  readonly files: IdentityFiles;
-  readonly lock: NodeLock;
-  readonly onBroken: (error: unknown) => void;
-}
+export type SwarmBackendDeps = SwarmNodeDeps;
 
 export class SwarmBackend implements Swarm {
   readonly #options: SwarmBackendOptions;

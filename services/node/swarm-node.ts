@@ -22,7 +22,9 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
 import { askManagers } from '#lib/rpc/leader/leader-client';
+import type { Handlers } from '#lib/rpc/types';
 import type { StartMode } from '#manager/raft/types';
+import type { AgentService } from '#proto/gen/shoal';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import {
@@ -72,6 +74,8 @@ export interface SwarmNodeDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly runtime: Runtime;
+  /** Calls of managers that other parts of the daemon than the agent answer. */
+  readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly volumes: LocalVolumes;
   /**
    * Containers made with `docker run`. They can use the swarm's networks while the node is a

@@ -47,15 +47,28 @@ class Trial {
     const client = new HttpClient(this.#cluster.socket(this.#leader));
     await createService(client, { name: 'counter', replicas: 0 });
     await createService(client, { name: 'web', replicas: 2 });
-    const [events] = await Promise.all([this.#consume(() => this.#leader), this.#write(), this.#kill(kills)]);
-    const backlogs = await Promise.all(this.#cluster.managers.map((host) => this.#consume(() => host)));
-    const updates = events.map(({ Actor }) => Actor.Attributes).filter((each) => 'image.new' in each);
+    const [events] = await Promise.all([
+      this.#consume(() => this.#leader),
+      this.#write(),
+      this.#kill(kills),
+    ]);
+    const backlogs = await Promise.all(
+      this.#cluster.managers.map((host) => this.#consume(() => host)),
+    );
+    const updates = events
+      .map(({ Actor }) => Actor.Attributes)
+      .filter((each) => 'image.new' in each);
     const images = new Set(updates.map((each) => each['image.new']));
     const faults = {
-      'acknowledged updates without an event': this.#acknowledged.filter((image) => !images.has(image)).length,
-      'updates that do not follow the one before': updates.slice(1).filter((each, at) => each['image.old'] !== updates[at]?.['image.new']).length,
+      'acknowledged updates without an event': this.#acknowledged.filter(
+        (image) => !images.has(image),
+      ).length,
+      'updates that do not follow the one before': updates
+        .slice(1)
+        .filter((each, at) => each['image.old'] !== updates[at]?.['image.new']).length,
       'repeated events': events.length - new Set(events.map(({ cursor }) => cursor)).size,
-      'managers whose backlog differs': backlogs.filter((each) => !isDeepStrictEqual(each, events)).length,
+      'managers whose backlog differs': backlogs.filter((each) => !isDeepStrictEqual(each, events))
+        .length,
     };
     const counts = {
       'leaders killed': kills,
@@ -65,7 +78,8 @@ class Trial {
       'events of tasks': events.filter(({ Type }) => Type === 'task').length,
       ...faults,
     };
-    for (const [what, count] of Object.entries(counts)) process.stdout.write(`${String(count).padStart(7)}  ${what}\n`);
+    for (const [what, count] of Object.entries(counts))
+      process.stdout.write(`${String(count).padStart(7)}  ${what}\n`);
     return Object.values(faults).every((count) => count === 0);
   }
 
@@ -95,12 +109,15 @@ class Trial {
       const update = async (): Promise<void> => {
         await this.#update(host, 'counter', { ContainerSpec: { Image } });
         this.#acknowledged.push(Image);
-        if (count % updatesPerRollOut === 0) await this.#update(host, 'web', { ForceUpdate: count });
+        if (count % updatesPerRollOut === 0)
+          await this.#update(host, 'web', { ForceUpdate: count });
       };
       // A failed update may or may not have happened: the chain of images covers both.
       await Promise.allSettled([update(), pause(updatePauseMs)]);
     }
-    await until({ what: 'the last update', deadlineMs: 60_000, periodMs: 500 }, () => this.#update(this.#leader, 'counter', { ContainerSpec: { Image: lastImage } }));
+    await until({ what: 'the last update', deadlineMs: 60_000, periodMs: 500 }, () =>
+      this.#update(this.#leader, 'counter', { ContainerSpec: { Image: lastImage } }),
+    );
   }
 
   async #update(host: string, name: string, change: object): Promise<unknown> {
@@ -119,7 +136,11 @@ class Trial {
       await cluster.kill(victim);
       const managers = cluster.managers.filter((host) => host !== victim);
       await pause(downMs);
-      this.#leader = await leaderOf({ ...cluster, managers, socket: (host) => cluster.socket(host) });
+      this.#leader = await leaderOf({
+        ...cluster,
+        managers,
+        socket: (host) => cluster.socket(host),
+      });
       await cluster.start(victim);
     }
     this.#isKilling = false;

@@ -20,18 +20,21 @@ let harness: Harness;
 let startSeconds: number;
 
 function useHarness(): void {
-beforeEach(async () => {
-  clock = new FakeClock();
-  harness = await Harness.start(clock);
-  clock.advance(1_000);
-  startSeconds = clock.now() / 1_000;
-  await harness.call('POST', '/services/create', { body: webSpec() });
-});
-afterEach(() => harness.stop());
+  beforeEach(async () => {
+    clock = new FakeClock();
+    harness = await Harness.start(clock);
+    clock.advance(1_000);
+    startSeconds = clock.now() / 1_000;
+    await harness.call('POST', '/services/create', { body: webSpec() });
+  });
+  afterEach(() => harness.stop());
 }
 
 async function past(query: string): Promise<Loose[]> {
-  const { text } = await harness.call('GET', `/events?since=${startSeconds}&until=${clock.now() / 1_000}&${query}`);
+  const { text } = await harness.call(
+    'GET',
+    `/events?since=${startSeconds}&until=${clock.now() / 1_000}&${query}`,
+  );
   return text === '' ? [] : lines(text);
 }
 
@@ -41,18 +44,26 @@ async function live(query: string): Promise<(count: number) => Promise<Loose[]>>
   const received: Loose[] = [];
   response.on('data', (data) => received.push(...lines(data.toString())));
   return async (count) => {
-    while (received.length < count) await once(response, 'data', { signal: AbortSignal.timeout(30_000) });
+    while (received.length < count)
+      await once(response, 'data', { signal: AbortSignal.timeout(30_000) });
     return received;
   };
 }
 
-const kinds = (events: readonly Loose[]): string[] => events.map(({ Type, Action }) => `${Type} ${Action}`);
+const kinds = (events: readonly Loose[]): string[] =>
+  events.map(({ Type, Action }) => `${Type} ${Action}`);
 
 function addTasks(count: number): Promise<void> {
-  const serviceAnnotations = Annotations.create({ name: 'web', labels: { 'com.docker.stack.namespace': 'shop' } });
+  const serviceAnnotations = Annotations.create({
+    name: 'web',
+    labels: { 'com.docker.stack.namespace': 'shop' },
+  });
   return harness.backend.store.update((tx) => {
     for (let slot = 1; slot <= count; slot++) {
-      tx.create('task', Task.create({ id: `t${slot}`, serviceId: 's', slot, nodeId: workerId, serviceAnnotations }));
+      tx.create(
+        'task',
+        Task.create({ id: `t${slot}`, serviceId: 's', slot, nodeId: workerId, serviceAnnotations }),
+      );
     }
   }, 'system:orchestrator');
 }
@@ -74,7 +85,8 @@ describe('events of the cluster', () => {
       [filters({ by: ['system'] }), [task]],
       [filters({ by: ['local:m1'] }), [service]],
     ];
-    for (const [query, expected] of cases) assert.deepEqual(kinds(await past(query)), expected, query);
+    for (const [query, expected] of cases)
+      assert.deepEqual(kinds(await past(query)), expected, query);
   });
 
   test('after: a cursor within a commit → the rest; as a filter, with cursors for docker', async () => {
@@ -91,15 +103,21 @@ describe('events of the cluster', () => {
     const cursor = response.headers['shoal-cursor'];
     await addTasks(1_000);
     assert.deepEqual(await response.toArray(), [], 'the open stream ends before the gap');
-    const status = async (after: unknown): Promise<number> => (await harness.call('GET', `/events?until=1&after=${after}`)).status;
-    assert.deepEqual([await status(cursor), await status(999), await status('1-x')], [410, 410, 400]);
+    const status = async (after: unknown): Promise<number> =>
+      (await harness.call('GET', `/events?until=1&after=${after}`)).status;
+    assert.deepEqual(
+      [await status(cursor), await status(999), await status('1-x')],
+      [410, 410, 400],
+    );
     assert.equal(await status(`${cursor}&${filters({ type: ['service'] })}`), 200);
     harness.backend.swarmRole = 'worker';
     assert.equal(await status('now'), 503);
   });
 
   test('bookmarks: events that the filter hides → the cursor moves on', async () => {
-    const next = await live(`bookmarks=1&until=${startSeconds + 5}&${filters({ task: ['web.1'] })}`);
+    const next = await live(
+      `bookmarks=1&until=${startSeconds + 5}&${filters({ task: ['web.1'] })}`,
+    );
     await addTasks(3);
     await next(1);
     clock.advance(roleCheckPeriodMs);
@@ -126,7 +144,10 @@ describe('audit log', () => {
     await addTasks(1);
     await harness.call('POST', '/containers/db/exec', { body: { Cmd: ['mysql', '-phidden'] } });
     const [{ Action, Actor, by }] = await next(1);
-    assert.deepEqual([Action, Actor.ID, Actor.Attributes.program, by], ['exec', 'db', 'mysql', 'local:m1']);
+    assert.deepEqual(
+      [Action, Actor.ID, Actor.Attributes.program, by],
+      ['exec', 'db', 'mysql', 'local:m1'],
+    );
     const audit = await past('audit=1');
     assert.deepEqual(kinds(audit), ['service create', 'container exec']);
     assert.doesNotMatch(JSON.stringify(audit), /hidden/);
@@ -136,20 +157,37 @@ describe('audit log', () => {
   test('no leader → records wait, and keep their actors and times', async () => {
     const next = await live('audit=1');
     const { control } = harness.backend;
-    harness.backend.control = { ...control, recordAudit: () => Promise.reject(new ShoalError('unavailable', 'no leader')) };
+    harness.backend.control = {
+      ...control,
+      recordAudit: () => Promise.reject(new ShoalError('unavailable', 'no leader')),
+    };
     const at = new Date(clock.now()).toISOString();
-    for (const actor of ['user:ann', 'user:bob']) harness.server.events.audit({ ...refusal, actor });
+    for (const actor of ['user:ann', 'user:bob'])
+      harness.server.events.audit({ ...refusal, actor });
     await runPending();
     harness.backend.control = control;
     clock.advance(auditRetryMs);
-    assert.deepEqual((await next(2)).map(({ by, Actor }) => [by, Actor.Attributes.at]), [['user:ann', at], ['user:bob', at]]);
+    assert.deepEqual(
+      (await next(2)).map(({ by, Actor }) => [by, Actor.Attributes.at]),
+      [
+        ['user:ann', at],
+        ['user:bob', at],
+      ],
+    );
   });
 
   test("too many records, or an older leader → the daemon's log has them", async () => {
     const { backend } = harness;
-    backend.control = { ...backend.control, recordAudit: () => Promise.reject(new ShoalError('unimplemented', 'old')) };
+    backend.control = {
+      ...backend.control,
+      recordAudit: () => Promise.reject(new ShoalError('unimplemented', 'old')),
+    };
     let logged = 0;
-    const queue = new AuditQueue({ swarm: backend.swarm, clock, log: { ...nullLogger, info: () => void logged++ } });
+    const queue = new AuditQueue({
+      swarm: backend.swarm,
+      clock,
+      log: { ...nullLogger, info: () => void logged++ },
+    });
     for (let count = 0; count <= waitingRecordsMax; count++) queue.add(refusal);
     assert.equal(logged, 1);
     await runPending();
@@ -162,9 +200,13 @@ describe('events of other nodes', () => {
 
   test('call: breaks within a millisecond → announced, and each event comes once', async () => {
     const hub = new EventHub({ backend: harness.backend, clock, log: nullLogger });
-    const emit = (action: string, type = 'container'): void => hub.emit({ type, action, id: 'c', attributes: { 'node.name': 'm1' }, scope: 'local' });
+    const emit = (action: string, type = 'container'): void =>
+      hub.emit({ type, action, id: 'c', attributes: { 'node.name': 'm1' }, scope: 'local' });
     let isCut = true;
-    async function* watchEvents(request: WatchEventsRequest, { signal }: Loose): AsyncGenerator<WatchEventsResponse> {
+    async function* watchEvents(
+      request: WatchEventsRequest,
+      { signal }: Loose,
+    ): AsyncGenerator<WatchEventsResponse> {
       for await (const response of serveNodeEvents({ hub, clock }, request, signal)) {
         if (isCut && response.event?.action === 'die') throw new ShoalError('unavailable', 'cut');
         yield response;
@@ -180,12 +222,20 @@ describe('events of other nodes', () => {
     isCut = false;
     clock.advance(nodeCheckPeriodMs);
     const events = await next(4);
-    assert.deepEqual(kinds(events), ['container start', 'node unreachable', 'node reachable', 'container die']);
+    assert.deepEqual(kinds(events), [
+      'container start',
+      'node unreachable',
+      'node reachable',
+      'container die',
+    ]);
     assert.equal(events[0].Actor.Attributes['node.name'], 'w1');
   });
 
   test('nodes: unknown, or silent → 404, or a notice whatever the filter', async () => {
     assert.equal((await harness.call('GET', '/events?nodes=nope')).status, 404);
-    assert.deepEqual(kinds(await past(`nodes=all&${filters({ event: ['oom'] })}`)), ['node unreachable', 'node unreachable']);
+    assert.deepEqual(kinds(await past(`nodes=all&${filters({ event: ['oom'] })}`)), [
+      'node unreachable',
+      'node unreachable',
+    ]);
   });
 });

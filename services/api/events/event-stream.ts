@@ -51,8 +51,12 @@ export class EventStream {
   /** Adds an event of a node. */
   offer(event: ApiEvent): void {
     const shown = this.#select(event);
-    if (shown === undefined) return;
-    if (this.#local.length < this.#localMax) this.#local.push(shown);
+    if (shown !== undefined) this.announce(shown);
+  }
+
+  /** Adds an event whatever the filters say: the client must learn that a node is silent. */
+  announce(event: ApiEvent): void {
+    if (this.#local.length < this.#localMax) this.#local.push(event);
     else this.#hasOverflowed = true;
     this.#wakeup.signal();
   }

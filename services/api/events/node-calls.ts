@@ -1,6 +1,10 @@
 /** The node's side of `/events?nodes=`: sends its local events to a manager. */
 import type { Clock } from '#lib/clock';
-import { createWatchEventsResponse, type WatchEventsRequest, type WatchEventsResponse } from '#proto/gen/shoal';
+import {
+  createWatchEventsResponse,
+  type WatchEventsRequest,
+  type WatchEventsResponse,
+} from '#proto/gen/shoal';
 import type { ApiEvent } from './event.ts';
 import type { EventHub } from './hub.ts';
 
@@ -25,13 +29,19 @@ function responseOf({ Type, Action, Actor, timeNano }: ApiEvent): WatchEventsRes
   return createWatchEventsResponse({ event });
 }
 
-export async function* serveNodeEvents({ hub, clock }: NodeCallsDeps, { after }: WatchEventsRequest, signal: AbortSignal): AsyncGenerator<WatchEventsResponse> {
+export async function* serveNodeEvents(
+  { hub, clock }: NodeCallsDeps,
+  { after }: WatchEventsRequest,
+  signal: AbortSignal,
+): AsyncGenerator<WatchEventsResponse> {
   const timeMs = Math.round(clock.now());
   const caughtUp = { timeMs, count: hub.recent(timeMs).length };
   const past = after === undefined ? [] : hub.recent(after.timeMs).map(responseOf);
   const live = hub.subscribe(signal);
   // After a restart of the daemon, the events that the caller has counted are gone.
-  yield* past.filter(({ event }, at) => event?.timeMs !== after?.timeMs || at >= (after?.count ?? 0));
+  yield* past.filter(
+    ({ event }, at) => event?.timeMs !== after?.timeMs || at >= (after?.count ?? 0),
+  );
   yield createWatchEventsResponse({ caughtUp });
   for await (const event of live) yield responseOf(event);
 }

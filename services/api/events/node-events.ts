@@ -5,8 +5,8 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
 import type { Client } from '#lib/rpc/types';
+import { deferred } from '#lib/signal';
 import type { AgentService, NodeEvent, NodeEventPlace } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
 import { replayEventsMax } from '../limits.ts';
@@ -43,7 +43,11 @@ interface Followed {
 }
 
 function localEvent(node: Node, event: NodeEvent): ApiEvent {
-  const attributes = { ...event.attributes, 'node.id': node.id, 'node.name': node.description?.hostname ?? '' };
+  const attributes = {
+    ...event.attributes,
+    'node.id': node.id,
+    'node.name': node.description?.hostname ?? '',
+  };
   return stamp({ ...event, attributes, scope: 'local' }, event.timeMs);
 }
 
@@ -79,12 +83,20 @@ export class NodeEvents {
 
   async #check(sinceMs: number | undefined): Promise<void> {
     const laterSinceMs = this.#options.sinceMs ?? this.#startMs;
-    this.#timer = this.#deps.clock.schedule(nodeCheckPeriodMs, () => void this.#check(laterSinceMs));
+    this.#timer = this.#deps.clock.schedule(
+      nodeCheckPeriodMs,
+      () => void this.#check(laterSinceMs),
+    );
     const calls = this.#deps.nodes().map((node) => {
-      const state = this.#followed.get(node.id) ?? { after: undefined, isCalled: false, isLost: false };
+      const state = this.#followed.get(node.id) ?? {
+        after: undefined,
+        isCalled: false,
+        isLost: false,
+      };
       this.#followed.set(node.id, state);
       if (state.isCalled) return undefined;
-      if (sinceMs !== undefined) state.after ??= { timeMs: Math.max(0, Math.ceil(sinceMs)), count: 0 };
+      if (sinceMs !== undefined)
+        state.after ??= { timeMs: Math.max(0, Math.ceil(sinceMs)), count: 0 };
       return new Promise<void>((resolve) => void this.#call(node, state, resolve));
     });
     await Promise.all(calls);
@@ -94,13 +106,21 @@ export class NodeEvents {
   async #call(node: Node, state: Followed, onSettled: () => void): Promise<void> {
     state.isCalled = true;
     try {
-      if (node.status?.state === NodeStatusState.DOWN) throw new ShoalError('unavailable', 'the node is down');
-      if ([...this.#followed.values()].filter(({ isCalled }) => isCalled).length > followedNodesMax) {
-        throw new ShoalError('resource_exhausted', `${followedNodesMax} nodes are followed already`);
+      if (node.status?.state === NodeStatusState.DOWN)
+        throw new ShoalError('unavailable', 'the node is down');
+      if (
+        [...this.#followed.values()].filter(({ isCalled }) => isCalled).length > followedNodesMax
+      ) {
+        throw new ShoalError(
+          'resource_exhausted',
+          `${followedNodesMax} nodes are followed already`,
+        );
       }
       await this.#read(node, state, onSettled);
     } catch (error) {
-      const reason = isShoalError(error, 'unimplemented') ? 'its version of Shoal does not send events: upgrade it' : explain(error);
+      const reason = isShoalError(error, 'unimplemented')
+        ? 'its version of Shoal does not send events: upgrade it'
+        : explain(error);
       if (!state.isLost) this.#announce(node, 'unreachable', { reason });
       state.isLost = true;
     }
@@ -110,7 +130,10 @@ export class NodeEvents {
 
   async #read(node: Node, state: Followed, onCaughtUp: () => void): Promise<void> {
     const { stream, agentOf } = this.#deps;
-    const responses = agentOf(node.id).watchEvents({ after: state.after }, { signal: this.#options.signal });
+    const responses = agentOf(node.id).watchEvents(
+      { after: state.after },
+      { signal: this.#options.signal },
+    );
     let pastLeft = replayEventsMax;
     for await (const { event, caughtUp } of responses) {
       if (state.isLost) this.#announce(node, 'reachable', {});
@@ -131,6 +154,8 @@ export class NodeEvents {
 
   #announce(node: Node, action: string, attributes: Record<string, string>): void {
     const timeMs = this.#deps.clock.now();
-    this.#deps.stream.announce(localEvent(node, { type: 'node', action, id: node.id, attributes, timeMs }));
+    this.#deps.stream.announce(
+      localEvent(node, { type: 'node', action, id: node.id, attributes, timeMs }),
+    );
   }
 }

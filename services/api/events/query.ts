@@ -21,6 +21,8 @@ export interface EventQuery {
   readonly hasAllTypes: boolean;
   readonly hasBookmarks: boolean;
   readonly isAudit: boolean;
+  /** Names or ids of the nodes whose local events are wanted, or "all". Empty for this node. */
+  readonly nodes: readonly string[];
   readonly lanes: readonly LaneName[];
 }
 
@@ -37,7 +39,17 @@ export function parseEventQuery(request: ApiRequest): EventQuery {
   const untilMs = timeParam(request, 'until');
   const after = afterOf(request, filters);
   const isAudit = request.flag('audit');
-  const needsCluster = isAudit || after !== undefined;
+  const nodes = request
+    .text('nodes')
+    .split(',')
+    .filter((name) => name !== '');
+  if (isAudit && nodes.length > 0) {
+    throw new ShoalError(
+      'invalid_argument',
+      'the audit log belongs to the whole swarm: name no nodes',
+    );
+  }
+  const needsCluster = isAudit || nodes.length > 0 || after !== undefined;
   const hasAllTypes =
     needsCluster ||
     request.flag('all') ||
@@ -55,6 +67,7 @@ export function parseEventQuery(request: ApiRequest): EventQuery {
     hasAllTypes,
     hasBookmarks: request.flag('bookmarks'),
     isAudit,
+    nodes,
     lanes: isAudit ? auditLanes : lanes,
   };
 }

@@ -3,21 +3,21 @@ import type { Command } from 'commander';
 import { formatFunctions, show } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
+import { visible } from '#lib/text/visible';
 import { parseTimestamp } from '../../parse/timestamp.ts';
 import { filtersParameter } from '../client.ts';
-import { visible } from '#lib/text/visible';
-import { followEvents } from './events/follow.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { followEvents } from './events/follow.ts';
 
 interface EventJson {
   readonly Type: string;
   readonly Action: string;
   readonly scope?: string;
-readonly cursor?: string;
-readonly by?: string;
-readonly stack?: string;
+  readonly cursor?: string;
+  readonly by?: string;
+  readonly stack?: string;
   readonly time: number;
   readonly timeNano: number;
   readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> };
@@ -50,8 +50,8 @@ export function renderEvent(line: string, offsetMinutes: number): string {
   const list = attributes.map(([key, value]) => `${key}=${value}`).join(', ');
   const time = timeText(nanosOf(line), offsetMinutes);
   const text = `${time} ${Type} ${Action} ${Actor.ID}${list === '' ? '' : ` (${list})`}`;
-// A line feed in a label must not look like another event.
-return `${visible(by === undefined ? text : `${text} by ${by}`)}\n`;
+  // A line feed in a label must not look like another event.
+  return `${visible(by === undefined ? text : `${text} by ${by}`)}\n`;
 }
 
 /** Templates use the field names of docker's Go struct. */
@@ -62,9 +62,9 @@ function templateFields(line: string): Record<string, unknown> {
     Action: event.Action,
     Actor: event.Actor,
     Scope: event.scope ?? '',
-Cursor: event.cursor ?? '',
-By: event.by ?? '',
-Stack: event.stack ?? '',
+    Cursor: event.cursor ?? '',
+    By: event.by ?? '',
+    Stack: event.stack ?? '',
     Time: event.time,
     TimeNano: show(nanosOf(line)),
   };
@@ -81,9 +81,9 @@ interface EventFlags {
   readonly filter: readonly string[];
   readonly since?: string;
   readonly until?: string;
-readonly after?: string;
-readonly audit?: boolean;
-readonly node: readonly string[];
+  readonly after?: string;
+  readonly audit?: boolean;
+  readonly node: readonly string[];
   readonly format?: string;
 }
 
@@ -98,11 +98,11 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
     filters: filtersParameter(flags.filter),
     since: timeOf(flags.since),
     until: timeOf(flags.until),
-after: flags.after ?? (flags.audit === true ? 'oldest' : undefined),
-audit: flags.audit === true ? '1' : undefined,
-nodes: flags.node.join() || undefined,
+    after: flags.after ?? (flags.audit === true ? 'oldest' : undefined),
+    audit: flags.audit === true ? '1' : undefined,
+    nodes: flags.node.join() || undefined,
   };
-for await (const line of followEvents(context, query)) context.print(render(line));
+  for await (const line of followEvents(context, query)) context.print(render(line));
 }
 
 export function eventsCommand(context: Context): Command {
@@ -115,6 +115,10 @@ export function eventsCommand(context: Context): Command {
     .option('--audit', 'Show who did what, from the oldest kept record')
     .option('--node <node>', 'Show container and image events of a node, or of "all"', collect, [])
     .option('--format <string>', 'Format output: "json" or a template')
-    .examples('shoal events --since 10m --filter type=service', 'shoal events --audit --until 0s', 'shoal events --node all --filter event=oom')
+    .examples(
+      'shoal events --since 10m --filter type=service',
+      'shoal events --audit --until 0s',
+      'shoal events --node all --filter event=oom',
+    )
     .action((flags: EventFlags) => events(context, flags));
 }

@@ -77,7 +77,7 @@ function makeServer(answers: Answers, seen: Seen[]): Server {
       const list: readonly Answer[] = Array.isArray(found) ? found : [found];
       const answer = list[Math.min(turn, list.length - 1)] ?? {};
       response.writeHead(answer.status ?? 200, {
-...answer.headers,
+        ...answer.headers,
         'content-type': answer.type ?? 'application/json',
       });
       const { body: told } = answer;

@@ -16,15 +16,41 @@ function awaitEvent(pattern: RegExp, ...flags: readonly string[]): Promise<boole
 
 export function events(): void {
   before(async () => {
-    const flags = ['--detach', '--no-resolve-image', '--constraint', 'node.role==worker', '--stop-signal', 'KILL'];
-    await lab.mustDocker('m1', 'service', 'create', ...flags, '--name', 'watched', 'busybox', 'sleep', '600');
+    const flags = [
+      '--detach',
+      '--no-resolve-image',
+      '--constraint',
+      'node.role==worker',
+      '--stop-signal',
+      'KILL',
+    ];
+    await lab.mustDocker(
+      'm1',
+      'service',
+      'create',
+      ...flags,
+      '--name',
+      'watched',
+      'busybox',
+      'sleep',
+      '600',
+    );
     await lab.awaitRunning('m1', 'watched', 1);
   });
   after(() => lab.clear());
 
   test('docker events: after the cursor of a service → the way of its task', async () => {
     const read = async (cursor: string, format: string): Promise<string> =>
-      lab.mustDocker('m1', ...past(), '-f', 'service=watched', '-f', `after=${cursor}`, '--format', format);
+      lab.mustDocker(
+        'm1',
+        ...past(),
+        '-f',
+        'service=watched',
+        '-f',
+        `after=${cursor}`,
+        '--format',
+        format,
+      );
     const [created = ''] = (await read('oldest', '{{.Actor.Attributes.cursor}}')).split('\n');
     const rest = await read(created, '{{.Actor.Attributes.state}} {{.Actor.Attributes.by}}');
     assert.match(rest, /assigned system:scheduler\n.*running system:dispatcher/s);

@@ -38,9 +38,12 @@ async function reopen(deps: FollowDeps, query: Query): Promise<IncomingMessage> 
     try {
       return await deps.client().open('GET', '/events', { query });
     } catch (cause) {
-      if (!(cause instanceof Error) || (cause instanceof ApiError && cause.status < 500)) throw cause;
+      if (!(cause instanceof Error) || (cause instanceof ApiError && cause.status < 500))
+        throw cause;
       if (deps.nowMs() < endMs) continue;
-      throw new Error(`${cause.message}\nContinue on any manager with --after ${query.after}`, { cause });
+      throw new Error(`${cause.message}\nContinue on any manager with --after ${query.after}`, {
+        cause,
+      });
     }
   }
 }
