@@ -26,7 +26,7 @@ export async function openArchive(
   { clock, random, log, runtime }: ArchiveParts,
 ): Promise<NatsArchive | undefined> {
   if (settings === undefined) return undefined;
-  const { checkFiles, connect } = await import('../events/nats/connect.ts');
+  const { checkFiles, connector } = await import('../events/nats/connect.ts');
   await checkFiles(settings);
   return new NatsArchive(
     { settings, hostname: hostname() },
@@ -34,7 +34,7 @@ export async function openArchive(
       ...{ clock, random, log, runtime },
       containers: runtime.containers,
       node: () => stateOf(swarm),
-      connect: (member) => connect(settings, member, clock),
+      connect: connector(settings, clock),
       watchUsage: (id, periodMs, signal) =>
         watchUsage(id, { clock, runtime, readKernelFile }, signal, periodMs),
     },

@@ -9,6 +9,7 @@ import { encodeEvent } from '#services/events/cluster/event-message';
 import { ArchiveNode } from '#services/events/testing/archive-node';
 import { collect, lineMessage, webTask } from '#services/events/testing/fixtures';
 import { MemoryServer } from '#services/events/testing/memory-server';
+import { Site } from '../access/testing/site.ts';
 import { stamp } from '../events/event.ts';
 import { ClusterLogs } from '../logs/cluster-logs.ts';
 import { forgottenTasksMax } from '../logs/limits.ts';
@@ -153,4 +154,29 @@ test('archived events: cluster and nodes → merged by time; filters never hide 
   assert.equal(await of('since=1&until=2'), 'service container');
   assert.equal(await of('filters={"type":["image"]}'), 'image archive');
   assert.equal(await of('audit=1'), '');
+});
+
+test('a user of one stack → reads its removed services, but no others and no events', async (t) => {
+  const site = await Site.start();
+  t.after(() => site.api.stop());
+  const server = new MemoryServer(site.clock);
+  Object.assign(site.api.backend, { archive: new ArchiveNode(server, site.clock).archive });
+  for (const Stack of ['shop', 'bank']) {
+    const task = { ...webTask, ID: Stack, Service: `${Stack}_web`, Stack };
+    const message = lineMessage(task, 1, '<line>');
+    server.store('logs', message);
+    const body = JSON.stringify({ Time: task.CreatedAt, Task: task, Usage: {} });
+    server.store('stats', { ...message, body });
+  }
+  const ann = await site.user('ann', 'viewer', ['shop']);
+  for (const path of [
+    '/services/X/logs?stdout=1&archived=all',
+    '/shoal/v1/services/X/stats/history',
+  ]) {
+    assert.match((await ann.call(`GET ${path.replace('X', 'shop_web')}`)).text, /<line>|Usage/);
+    for (const name of ['bank_web', 'bank']) {
+      await ann.refused(404, /not found|no such/, `GET ${path.replace('X', name)}`);
+    }
+  }
+  await ann.refused(403, /admin/, 'GET /shoal/v1/archive/events');
 });

@@ -6,7 +6,7 @@ import type { ApiRequest } from '../http/request.ts';
 import { forgottenTasksMax } from '../logs/limits.ts';
 import { callOptions } from '../routes/cluster/control.ts';
 import { rangeOf, requireArchive, selectorsFor } from './lookup.ts';
-import type { ArchivedTask, TaskSelector } from './types.ts';
+import type { ArchivedTask, LoggedTaskQuery, TaskSelector } from './types.ts';
 
 export interface ForgottenTasks {
   readonly tasks: readonly ArchivedTask[];
@@ -36,9 +36,11 @@ async function find(
   const knownIds = new Set(known.map(({ id }) => id));
   const tasks: ArchivedTask[] = [];
   let count = 0;
-  const logged = requireArchive(deps).loggedTasks(selector, rangeOf(request), request.signal);
-  for await (const task of logged) {
-    if (knownIds.has(task.ID) || liveNodes.has(task.NodeID)) continue;
+  const query: LoggedTaskQuery = {
+    ...rangeOf(request),
+    isWanted: ({ ID, NodeID }) => !knownIds.has(ID) && !liveNodes.has(NodeID),
+  };
+  for await (const task of requireArchive(deps).loggedTasks(selector, query, request.signal)) {
     tasks.push(task);
     if (++count > forgottenTasksMax) tasks.shift();
   }

@@ -31,6 +31,10 @@ export interface TimeRange {
   readonly untilMs: number;
 }
 
+export interface LoggedTaskQuery extends TimeRange {
+  isWanted(task: Pick<ArchivedTask, 'ID' | 'NodeID'>): boolean;
+}
+
 export interface ArchivedLogQuery extends TimeRange, Pick<LogSelection, 'stdout' | 'stderr'> {
   /** Only the last lines; undefined for all. */
   readonly tail: number | undefined;
@@ -61,7 +65,7 @@ export interface Archive {
   /** The tasks that may have lines in the range, in the order of their last messages. */
   loggedTasks(
     selector: TaskSelector,
-    range: TimeRange,
+    query: LoggedTaskQuery,
     signal: AbortSignal,
   ): AsyncIterable<ArchivedTask>;
   /** Yields no batch at all if the archive has no log of the task. */

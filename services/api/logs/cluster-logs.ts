@@ -9,7 +9,7 @@ import { hasReadableLog } from '#proto/model/logging/log-driver';
 import { observedState } from '#proto/model/task-state';
 import type { ForgottenTasks } from '../archive/forgotten-tasks.ts';
 import type { ArchivedTask } from '../archive/types.ts';
-import { incompleteNote, newEntryMerge } from './entries.ts';
+import { incompleteNote, namesOf, newEntryMerge } from './entries.ts';
 import { NodeLogs, type NodeLogsDeps } from './node-logs.ts';
 import type { LogEntry, LogTask } from './types.ts';
 
@@ -34,15 +34,6 @@ function hasStarted(task: Task): boolean {
 
 function logTaskOf({ ID, NodeID, ServiceID }: ArchivedTask): LogTask {
   return { id: ID, nodeId: NodeID, serviceId: ServiceID };
-}
-
-/** Details for clients, which cannot look up the names of a forgotten task. */
-function namesOf({ Service, Slot, Node }: ArchivedTask): LogEntry['attributes'] {
-  return {
-    'com.docker.swarm.service.name': Service,
-    'com.docker.swarm.task.slot': String(Slot),
-    'com.docker.swarm.node.name': Node,
-  };
 }
 
 export class ClusterLogs {
@@ -119,21 +110,19 @@ export class ClusterLogs {
     });
   }
 
-  async *#readForgotten(task: ArchivedTask, signal: AbortSignal): AsyncGenerator<LogEntry[]> {
+  async *#readForgotten(
+    task: ArchivedTask,
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly LogEntry[]> {
     const archive = must(this.#deps.archive, 'the archive has named the task');
     const { selection, tail } = this.#query;
     const query = { ...createLogSelection(selection), tail, after: '' };
-    const names = namesOf(task);
-    const named = (entry: LogEntry): LogEntry => {
-      return { ...entry, attributes: { ...entry.attributes, ...names } };
-    };
     try {
-      for await (const entries of archive.log(logTaskOf(task), query, signal)) {
-        yield entries.map(named);
-      }
+      yield* archive.log(logTaskOf(task), query, signal);
     } catch (error) {
       if (!isShoalError(error)) throw error;
-      yield [named(incompleteNote(logTaskOf(task), error.message, this.#deps.clock.now()))];
+      const note = incompleteNote(logTaskOf(task), error.message, this.#deps.clock.now());
+      yield [{ ...note, attributes: namesOf(task) }];
     }
   }
 

@@ -2,6 +2,7 @@
 import type { Clock } from '#lib/clock';
 import { Merge } from '#lib/merge/merge';
 import { runBytes, splitRun } from '#proto/model/logging/line-run';
+import type { ArchivedTask } from '../archive/types.ts';
 import { clusterLogLimits } from './limits.ts';
 import type { LogEntry, LogTask } from './types.ts';
 
@@ -22,4 +23,13 @@ export function incompleteNote(task: LogTask, reason: string, nowMs: number): Lo
   const time = `${new Date(nowMs).toISOString().slice(0, -1)}000000Z`;
   const data = Buffer.from(`${text}${reason}\n`);
   return { task, stream: 'stderr', time, data, moreLines: 0, attributes: {}, isNote: true };
+}
+
+/** Details for clients, which cannot look up the names of removed objects. */
+export function namesOf({ Service, Slot, Node }: ArchivedTask): LogEntry['attributes'] {
+  return {
+    'com.docker.swarm.service.name': Service,
+    'com.docker.swarm.task.slot': String(Slot),
+    'com.docker.swarm.node.name': Node,
+  };
 }

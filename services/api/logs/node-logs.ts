@@ -121,6 +121,7 @@ export class NodeLogs {
   async *#standIn(reason: string, signal: AbortSignal): AsyncGenerator<readonly LogEntry[]> {
     const { archive, clock } = this.#deps;
     let outcome = '';
+    let last: Pick<LogEntry, 'task' | 'attributes'> = { task: this.#first, attributes: {} };
     if (archive !== undefined) {
       const selection = this.#selection;
       const merge = newEntryMerge(clock);
@@ -137,6 +138,7 @@ export class NodeLogs {
       try {
         for await (const entries of merge.batches(signal)) {
           for (const entry of entries) this.#advance(entry);
+          last = entries.at(-1) ?? last;
           yield entries;
         }
       } catch (error) {
@@ -144,7 +146,8 @@ export class NodeLogs {
         outcome = `; ${error.message}`;
       }
     }
-    yield [incompleteNote(this.#first, `${reason}${outcome}`, clock.now())];
+    const note = incompleteNote(last.task, `${reason}${outcome}`, clock.now());
+    yield [{ ...note, attributes: last.attributes }];
   }
 
   #advance(entry: LogEntry): void {

@@ -85,7 +85,14 @@ test('logged tasks: a name with wildcards or a time outside the log → nothing'
   const createdMs = Date.parse(webTask.CreatedAt);
   server.store('logs', lineMessage(webTask, createdMs + 5, 'a\n'));
   const find = (Service: string, range: object = {}): Promise<unknown[]> =>
-    collect(readLoggedTasks(server.connect(), { Service }, { ...everything, ...range }, signal));
+    collect(
+      readLoggedTasks(
+        server.connect(),
+        { Service },
+        { ...everything, isWanted: () => true, ...range },
+        signal,
+      ),
+    );
   assert.deepEqual(await find('web'), [webTask]);
   for (const name of ['*', '>', 'web.s1', '']) assert.deepEqual(await find(name), []);
   assert.deepEqual(await find('web', { sinceMs: createdMs + 6 }), []);

@@ -3,9 +3,10 @@ import { runAfter, timeOfLine } from '#proto/model/logging/line-run';
 import type {
   ArchivedLogQuery,
   ArchivedTask,
+  LoggedTaskQuery,
   TaskSelector,
-  TimeRange,
 } from '#services/api/archive/types';
+import { namesOf } from '#services/api/logs/entries';
 import type { LogEntry, LogTask } from '#services/api/logs/types';
 import type { Broker, ReadStart, StoredMessage } from '../broker.ts';
 import { isWithin, startAt, taskSubject } from '../messages.ts';
@@ -13,28 +14,44 @@ import { decodeBatch, endOf, type LogBatch } from './log-message.ts';
 
 /** A stream cannot be read backwards: the search for a tail goes back in steps that grow by this. */
 const lookBackFactor = 8;
+/** A job may have had thousands of tasks. A few of them are faster to read one by one. */
+const singleReadsMax = 50;
 const gapText = '[earlier output was removed from the node before NATS had it]\n';
+
+async function lastOfEach(broker: Broker, subjects: readonly string[]): Promise<StoredMessage[]> {
+  const found = await Promise.all(subjects.map((subject) => broker.last('logs', subject)));
+  return found.flatMap((message) => message ?? []).sort((a, b) => a.sequence - b.sequence);
+}
 
 export async function* readLoggedTasks(
   broker: Broker,
   selector: TaskSelector,
-  { sinceMs, untilMs }: TimeRange,
+  { sinceMs, untilMs, isWanted }: LoggedTaskQuery,
   signal: AbortSignal,
 ): AsyncGenerator<ArchivedTask> {
-  const seen = new Set<string>();
-  for await (const page of broker.read('logs', taskSubject(selector), 'last-of-each', signal)) {
-    for (const batch of page.flatMap((message) => decodeBatch(message) ?? [])) {
+  const filter = taskSubject(selector);
+  const subjects = (await broker.subjects('logs', filter)).filter((subject) => {
+    const [NodeID = '', , , ID = ''] = subject.split('.');
+    return isWanted({ NodeID, ID });
+  });
+  const pages =
+    subjects.length <= singleReadsMax
+      ? [await lastOfEach(broker, subjects)]
+      : broker.read('logs', filter, 'last-of-each', signal);
+  const left = new Set(subjects);
+  for await (const page of pages) {
+    const wanted = page.filter(({ subject }) => left.delete(subject));
+    for (const batch of wanted.flatMap((message) => decodeBatch(message) ?? [])) {
       const { task } = batch;
       const isLater = untilMs !== 0 && Date.parse(task.CreatedAt) > untilMs;
-      if (isLater || Date.parse(endOf(batch)) < sinceMs || seen.has(task.ID)) continue;
-      seen.add(task.ID);
-      yield task;
+      if (!isLater && Date.parse(endOf(batch)) >= sinceMs) yield task;
     }
   }
 }
 
 function select(batch: LogBatch, task: LogTask, query: ArchivedLogQuery): readonly LogEntry[] {
-  const { attributes, runs, isAfterGap } = batch;
+  const { runs, isAfterGap } = batch;
+  const attributes = { ...batch.attributes, ...namesOf(batch.task) };
   return runs.flatMap((whole, index): readonly LogEntry[] => {
     // The lines of a run lie in one millisecond.
     const isWanted = query[whole.stream] && isWithin(Date.parse(whole.time), query);

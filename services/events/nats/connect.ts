@@ -50,21 +50,28 @@ async function connectTo(
   return new JetStreamBroker({ settings, clusterId }, { connection, manager, clock });
 }
 
-/** Tries the servers in order. Throws `unavailable` with the reason for each. */
-export async function connect(
+/**
+ * The result tries all servers, and throws `unavailable` with the reason for each. The previous
+ * server comes last: a server that has lost its cluster still accepts connections.
+ */
+export function connector(
   settings: NatsSettings,
-  member: Member,
   clock: Clock,
-): Promise<Broker> {
-  const reasons: string[] = [];
-  for (const server of settings.servers) {
-    try {
-      return await connectTo(server, settings, member, clock);
-    } catch (error) {
-      reasons.push(`${server.url}: ${reasonOf(error)}`);
+): (member: Member) => Promise<Broker> {
+  let { servers } = settings;
+  return async (member) => {
+    const reasons: string[] = [];
+    for (const server of servers) {
+      try {
+        const broker = await connectTo(server, settings, member, clock);
+        servers = [...servers.filter((other) => other !== server), server];
+        return broker;
+      } catch (error) {
+        reasons.push(`${server.url}: ${reasonOf(error)}`);
+      }
     }
-  }
-  throw new ShoalError('unavailable', reasons.join('; '));
+    throw new ShoalError('unavailable', reasons.join('; '));
+  };
 }
 
 /** Throws `invalid_argument` if a file of the settings cannot be used. */

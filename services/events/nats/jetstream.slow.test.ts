@@ -10,7 +10,7 @@ import type { Broker, Message, ReadStart } from '../broker.ts';
 import { collect, settingsOf } from '../testing/fixtures.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { NatsServer, natsProgram } from '../testing/nats-server.ts';
-import { checkFiles, connect } from './connect.ts';
+import { checkFiles, connector } from './connect.ts';
 import { consumerIdleMs } from './pages.ts';
 
 const clock = new FakeClock();
@@ -27,7 +27,7 @@ function benchOf(t: TestContext): Bench {
   t.after(() => server.remove());
   const open = (options: Record<string, string> = {}): Promise<Broker> => {
     const settings = settingsOf({ url: `127.0.0.1:${server.port}`, ...options });
-    return connect(settings, { clusterId: 'c1', nodeId: 'n1' }, clock);
+    return connector(settings, clock)({ clusterId: 'c1', nodeId: 'n1' });
   };
   return { server, open };
 }
@@ -51,6 +51,8 @@ async function checkContract(broker: Broker): Promise<void> {
   assert.equal(await broker.publish('logs', message('x.1', 'c'), 1), undefined);
   assert.equal(await broker.publish('logs', message('y.1', 'd'), 0), 4);
   assert.equal(await broker.head('logs'), 4);
+  assert.deepEqual(await broker.subjects('logs', '*.1'), ['x.1', 'y.1']);
+  assert.deepEqual(await broker.subjects('logs', 'z.*'), []);
   assert.deepEqual((await broker.last('logs', 'x.*'))?.body, '"c"');
   assert.equal((await broker.last('logs', '>'))?.subject, 'y.1');
   assert.equal(await idsOf(broker, '*.1', { sequence: 2 }), 'cd');

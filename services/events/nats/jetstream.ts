@@ -114,6 +114,14 @@ export class JetStreamBroker implements Broker {
     return found ? this.#stored(kind, found, found.header.get(idHeader)) : undefined;
   }
 
+  async subjects(kind: StreamKind, filter: string): Promise<readonly string[]> {
+    const prefix = this.#prefix(kind);
+    const query = { subjects_filter: prefix + filter };
+    const finding = this.#deps.manager.streams.info(this.#name(kind), query);
+    const info = await this.#ask(finding, StreamNotFound);
+    return Object.keys(info?.state.subjects ?? {}).map((subject) => subject.slice(prefix.length));
+  }
+
   async head(kind: StreamKind): Promise<number> {
     const info = await this.#ask(this.#deps.manager.streams.info(this.#name(kind)));
     return info?.state.last_seq ?? 0;

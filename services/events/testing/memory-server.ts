@@ -68,6 +68,8 @@ export class MemoryServer {
       close: () => closing.abort(new ShoalError('unavailable', 'the connection was lost')),
       prepare: () => ask(() => undefined),
       last: (kind, filter) => ask(() => this.messages(kind, filter).at(-1)),
+      subjects: (kind, filter) =>
+        ask(() => [...new Set(this.messages(kind, filter).map(({ subject }) => subject))]),
       head: (kind) => ask(() => this.#heads.get(kind) ?? 0),
       read: (kind, filter, start) => this.#read(this.messages(kind, filter), start, broker),
       publish: (kind, message, after) =>
