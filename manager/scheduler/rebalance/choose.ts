@@ -49,7 +49,7 @@ export function chooseMoves(input: MovesInput, nodes: NodeSet, count: number): T
     const places = placesOf(input.service, movable, nodes, accepts);
     while (moves.length < count) {
       const [from, to] = findPair(places, 0) ?? [];
-      const task = from?.movable.pop();
+      const task = from?.movable.sort((a, b) => a.slot - b.slot).pop();
       if (from === undefined || to === undefined || task === undefined) break;
       const { id: taskId, slot, nodeId: fromNodeId } = task;
       const move = TaskMove.create({ taskId, slot, fromNodeId, toNodeId: to.info.id });
@@ -72,10 +72,8 @@ function movableTasks({ tasks, underWay }: MovesInput): Task[] {
   for (const { slot, desiredState } of tasks) {
     if (desiredState <= TaskState.RUNNING) active.set(slot, (active.get(slot) ?? 0) + 1);
   }
-  return tasks
-    .filter((task) => runs(task) && active.get(task.slot) === 1)
-    .filter(({ id }) => !underWay.some(({ taskId }) => taskId === id))
-    .sort((a, b) => a.slot - b.slot);
+  const moving = new Set(underWay.map(({ taskId }) => taskId));
+  return tasks.filter((task) => runs(task) && active.get(task.slot) === 1 && !moving.has(task.id));
 }
 
 function acceptance(input: MovesInput, example: Task): (info: NodeInfo) => boolean {
