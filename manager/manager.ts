@@ -2,6 +2,7 @@
  * A manager: its copy of the replicated state, its Raft member, and the services that it offers to
  * agents and other managers. While it leads, it also runs the parts in `leader.ts`.
  */
+
 import { must } from '#lib/assert';
 import { explain } from '#lib/errors';
 import type { Standing } from '#lib/rpc/authorize';
@@ -46,6 +47,7 @@ import { Leader, type LeaderDeps } from './leader.ts';
 import { delegate, notLeader } from './leader-only.ts';
 import { confirmLeadership, linearizableReads } from './linearizable.ts';
 import { Membership } from './membership/membership.ts';
+import { sharedTablesService } from './network-tables/fan-out/shared-encoding.ts';
 import { RaftNode } from './raft/node.ts';
 import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
 import { NodeCalls } from './relay/node-calls.ts';
@@ -208,7 +210,7 @@ export class Manager {
       delegate(DispatcherService, () => this.#serving?.dispatcher.handlers, refuse),
     );
     server.handle(
-      NetworkTablesService,
+      sharedTablesService,
       delegate(NetworkTablesService, () => this.#serving?.networkTables.handlers, refuse),
     );
     server.handle(

@@ -2,6 +2,7 @@
  * The RPC server: serves any number of services on TLS ports and unix sockets. It authorizes each
  * call by the caller's certificate and the method's roles before the handler runs.
  */
+
 import { rm } from 'node:fs/promises';
 import { createServer, type Server as NetServer, type Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
@@ -12,6 +13,7 @@ import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { type RoleProof, type Rules, refusalOf } from './authorize.ts';
 import { anonymousPeer, type Caller, callerOf } from './caller.ts';
+import { writeInPieces } from './protocol/small-writes.ts';
 import { type AnyHandler, ServerCall } from './server-call.ts';
 import type { Method, Service } from './service.ts';
 import { statusOf } from './status.ts';
@@ -198,6 +200,7 @@ export class RpcServer {
       return;
     }
     if (route.method.requestStream) enlargeWindows(call);
+    if (route.method.isFannedOut) writeInPieces(call);
     const serverCall = new ServerCall(route.method, call, this.#deps, (ended) => {
       this.#calls.delete(ended);
     });

@@ -31,6 +31,8 @@ export interface Method<
   readonly roles: readonly Role[];
   /** The method changes nothing, so a call without an answer may be sent again. */
   readonly isReadOnly?: boolean;
+  /** The server sends large messages to many callers, and saves memory rather than time. */
+  readonly isFannedOut?: boolean;
 }
 
 export interface Service {

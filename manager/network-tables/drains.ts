@@ -62,9 +62,11 @@ export class Drains {
 
   /** The drained tasks of a node that have not stopped yet. */
   doneOf(nodeId: string): string[] {
-    return [...this.#drains]
-      .filter(([, drain]) => drain.isDone && drain.nodeId === nodeId)
-      .map(([taskId]) => taskId);
+    const done: string[] = [];
+    for (const [taskId, drain] of this.#drains) {
+      if (drain.isDone && drain.nodeId === nodeId) done.push(taskId);
+    }
+    return done;
   }
 
   /** The next deadline of a drain in progress; undefined if there is none. */

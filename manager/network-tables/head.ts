@@ -1,5 +1,4 @@
 /** Builds the head of a network's table: everything except the rows. */
-import { isIPv6 } from 'node:net';
 import { formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
@@ -51,6 +50,6 @@ function canonicalSubnet(subnet: string): string {
 function mtuOf(nodes: readonly TableNode[], encrypted: boolean, reports: NodeReports): number {
   const widths = nodes.map(({ nodeId }) => reports.of(nodeId).underlayMtu || defaultUnderlayMtu);
   const underlay = widths.length === 0 ? defaultUnderlayMtu : Math.min(...widths);
-  const outer = nodes.some(({ address }) => isIPv6(address)) ? overheadIpv6 : overheadIpv4;
+  const outer = nodes.some(({ address }) => address.includes(':')) ? overheadIpv6 : overheadIpv4;
   return Math.max(tableMtuMin, underlay - outer - (encrypted ? overheadEncrypted : 0));
 }

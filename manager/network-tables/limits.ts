@@ -19,6 +19,24 @@ export const rowsPerMessageMax = 10_000;
 export const messageCostMs = 1;
 export const messagePace = { share: 0.005, burstMs: 20, pauseMsMax: 200 };
 
+/** With up to this many streams, telling all nodes at once takes the leader a few milliseconds. */
+export const unpacedStreamsMax = 32;
+/**
+ * Larger clusters get 500 messages per second. With the reports that answer them, these take less
+ * than half a core. A change reaches 1,000 nodes in about two seconds, well within a drain.
+ */
+export const sendsPerTick = 2;
+export const sendTickMs = 4;
+/** Whole tables slow the turns down to about 30 MB/s, which leaves the link to heartbeats. */
+export const rowsPerMs = 300;
+/** A refresh looks at every node of the changed networks, so larger clusters pause after each. */
+export const refreshPauseMsPerStream = 0.1;
+/**
+ * While many nodes join a larger cluster, the others hear of them after this pause: every ten
+ * seconds with 1,000 nodes. Any other change of the gateway table brings the news earlier.
+ */
+export const joinPauseMsPerStream = 10;
+
 /** Verifying takes a node less than a second. After this time, it is shown as not answering. */
 export const verifyDeadlineMs = 10_000;
 /** Concurrent verifications. Each makes every node check its whole state. */

@@ -3,7 +3,8 @@
  * what they have applied. Streams end with the leadership; nodes then keep their tables and look
  * for the new leader.
  */
-import type { Clock } from '#lib/clock';
+
+import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -21,11 +22,18 @@ import {
 import { NodeStatusState } from '#proto/gen/swarm';
 import { servedServices } from '#proto/model/mesh/served-services';
 import { Drains } from './drains.ts';
-import { drainDeadlineMs, reportEntriesMax } from './limits.ts';
+import { SendQueue } from './fan-out/send-queue.ts';
+import {
+  drainDeadlineMs,
+  joinPauseMsPerStream,
+  refreshPauseMsPerStream,
+  reportEntriesMax,
+  unpacedStreamsMax,
+} from './limits.ts';
 import { NodeReports } from './node-reports.ts';
 import { Tables } from './tables.ts';
 import { type AgentOf, Verifications } from './verifications.ts';
-import { Watcher } from './watcher.ts';
+import { rowsOfMessage, Watcher } from './watcher.ts';
 
 /** The loop is woken when there is work; this only limits the effect of a lost wake-up. */
 const idleMs = 60_000;
@@ -45,15 +53,22 @@ export class NetworkTables {
   readonly #tables: Tables;
   readonly #drains = new Drains(drainDeadlineMs);
   readonly #watchers = new Map<string, Watcher>();
+  readonly #sendQueue: SendQueue<Watcher>;
+  /** Nodes that have opened a stream since the last refresh. */
+  readonly #opened = new Set<string>();
   /** By network id: the services that can be reached. */
   readonly #served = new Map<string, ReadonlySet<string>>();
   readonly #verifications: Verifications;
   readonly #loop: ReconcileLoop;
   readonly #abort = new AbortController();
+  /** The gateway network, while it has new nodes that the others have not heard of. */
+  #unannouncedId: string | undefined;
+  #joinsDueMs = 0;
   #unwatch: () => void = () => {};
 
   constructor(deps: NetworkTablesDeps) {
     this.#deps = deps;
+    this.#sendQueue = new SendQueue(deps.clock);
     this.#tables = new Tables(deps.store, this.#reports, deps.epoch);
     this.#verifications = new Verifications({
       ...deps,
@@ -61,7 +76,7 @@ export class NetworkTables {
       reports: this.#reports,
     });
     // One round handles all commits and reports that arrived together.
-    this.#loop = new ReconcileLoop({ ...deps, round: async () => this.#refresh() });
+    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
   }
 
   readonly handlers: Handlers<typeof NetworkTablesService> = {
@@ -100,26 +115,61 @@ export class NetworkTables {
     this.#loop.wake();
   }
 
-  /** Returns when the next drain is over, on the wall clock. */
+  get #isPaced(): boolean {
+    return this.#watchers.size > unpacedStreamsMax;
+  }
+
+  async #round(signal: AbortSignal): Promise<number> {
+    const dueAtMs = this.#refresh();
+    const pauseMs = this.#watchers.size * refreshPauseMsPerStream;
+    if (this.#isPaced) await sleep(this.#deps.clock, pauseMs, signal);
+    return dueAtMs;
+  }
+
+  /** Returns when the next round is due, on the wall clock. */
   #refresh(): number {
     const nowMs = this.#deps.clock.monotonic();
-    const { changed, drains } = this.#tables.refresh();
+    const { changed, drains, hosts } = this.#tables.refresh();
+    this.#opened.clear();
     for (const change of drains) this.#drains.update(change, nowMs);
-    for (const [networkId, nodeIds] of changed) {
-      const isForAll = this.#tables.get(networkId)?.isGateway === true;
-      const told = isForAll ? [...this.#watchers.keys()] : nodeIds;
-      for (const id of told) this.#watchers.get(id)?.markChanged([networkId]);
-      // Users expect that a service answers once its task is shown as running.
-      if (this.#servesMore(networkId)) this.#hurry(told);
-    }
+    for (const [networkId, nodeIds] of changed) this.#announce(networkId, nodeIds);
+    const joinsDueMs = this.#announceJoins(nowMs);
     // The tasks wait until all nodes of their networks have applied this.
-    for (const { networkId, version } of drains) {
-      if (version !== undefined) this.#hurry(changed.get(networkId) ?? []);
+    const begun = drains.filter(({ version }) => version !== undefined);
+    for (const id of new Set(begun.map(({ networkId }) => networkId))) {
+      this.#hurry(changed.get(id) ?? []);
     }
     const done = this.#drains.complete((networkId) => this.#appliedByAll(networkId), nowMs);
     this.#hurry(done);
+    // On these nodes a task waits for the message, to start or to stop.
+    for (const id of [...hosts, ...done]) {
+      const watcher = this.#watchers.get(id);
+      if (watcher !== undefined) this.#sendQueue.prefer(watcher);
+    }
     const delayMs = (this.#drains.nextDueMs ?? Number.POSITIVE_INFINITY) - nowMs;
-    return this.#deps.clock.now() + Math.min(delayMs, idleMs);
+    return this.#deps.clock.now() + Math.min(delayMs, joinsDueMs - nowMs, idleMs);
+  }
+
+  #announce(networkId: string, nodeIds: ReadonlySet<string>): void {
+    const table = this.#tables.get(networkId);
+    if (table?.isGateway && table.hasOnlyJoins && this.#isPaced) {
+      this.#unannouncedId = networkId;
+      return;
+    }
+    const told = table?.isGateway ? [...this.#watchers.keys()] : nodeIds;
+    for (const id of told) this.#watchers.get(id)?.markChanged([networkId]);
+    // Users expect that a service answers once its task is shown as running.
+    if (this.#servesMore(networkId)) this.#hurry(told);
+  }
+
+  /** Returns when it has to be called again, on the monotonic clock. */
+  #announceJoins(nowMs: number): number {
+    if (this.#unannouncedId === undefined) return Number.POSITIVE_INFINITY;
+    if (nowMs < this.#joinsDueMs) return this.#joinsDueMs;
+    for (const watcher of this.#watchers.values()) watcher.markChanged([this.#unannouncedId]);
+    this.#unannouncedId = undefined;
+    this.#joinsDueMs = nowMs + this.#watchers.size * joinPauseMsPerStream;
+    return Number.POSITIVE_INFINITY;
   }
 
   /** Whether a service of the network can be reached that could not before. */
@@ -144,9 +194,10 @@ export class NetworkTables {
     const table = this.#tables.get(networkId);
     let least = Number.POSITIVE_INFINITY;
     for (const nodeId of table?.nodes.keys() ?? []) {
+      const applied = this.#reports.of(nodeId).applied[networkId] ?? 0;
+      if (applied >= least) continue;
       const state = this.#deps.store.view.node.get(nodeId)?.status?.state;
-      if (state === undefined || state === NodeStatusState.DOWN) continue;
-      least = Math.min(least, this.#reports.of(nodeId).applied[networkId] ?? 0);
+      if (state !== undefined && state !== NodeStatusState.DOWN) least = applied;
     }
     return least;
   }
@@ -157,12 +208,10 @@ export class NetworkTables {
     try {
       let isFirst = true;
       while (!signal.aborted) {
-        const drained = this.#drains.doneOf(watcher.nodeId);
-        const messages = watcher.messages((id) => this.#tables.get(id), drained);
-        // The first message confirms the stream, even if the node needs no tables.
-        if (isFirst && messages.length === 0) messages.push(TablesMessage.create());
+        if (this.#isPaced) await this.#sendQueue.turn(watcher, signal);
+        if (signal.aborted) break;
+        yield* this.#nextMessages(watcher, isFirst);
         isFirst = false;
-        yield* messages;
         await watcher.wait(signal);
       }
       watcher.ended.throwIfAborted();
@@ -171,6 +220,15 @@ export class NetworkTables {
         this.#watchers.delete(watcher.nodeId);
       }
     }
+  }
+
+  #nextMessages(watcher: Watcher, isFirst: boolean): TablesMessage[] {
+    if (isFirst) this.#begin(watcher);
+    const drained = this.#drains.doneOf(watcher.nodeId);
+    const messages = watcher.messages((id) => this.#tables.get(id), drained);
+    if (this.#isPaced) for (const each of messages) this.#sendQueue.spend(rowsOfMessage(each));
+    // The first message confirms the stream, even if the node needs no tables.
+    return isFirst && messages.length === 0 ? [TablesMessage.create()] : messages;
   }
 
   #open(request: WatchTablesRequest, context: CallContext): Watcher {
@@ -193,11 +251,16 @@ export class NetworkTables {
       this.#deps.log.warn('node lacks features for networks', { nodeId, lacks: request.lacks });
     }
     this.#tables.markNode(nodeId);
-    this.#refresh();
-    // A drain may have begun, which ends before the next round is due.
+    this.#opened.add(nodeId);
     this.#loop.wake();
-    watcher.markChanged(this.#tables.ofNode(nodeId));
     return watcher;
+  }
+
+  /** The first tables of a node must contain what it has said about itself. */
+  #begin(watcher: Watcher): void {
+    // The loop has been woken already, so it will learn of a drain that begins here.
+    if (this.#opened.has(watcher.nodeId)) this.#refresh();
+    watcher.markChanged(this.#tables.ofNode(watcher.nodeId));
   }
 
   /** The id of the calling node. Throws `not_found` if it is not part of the swarm. */
@@ -230,6 +293,8 @@ export class NetworkTables {
     context: CallContext,
   ): Promise<VerificationsResponse> {
     // The nodes wait for the newest tables before they compare.
+    this.#joinsDueMs = 0;
+    this.#announceJoins(this.#deps.clock.monotonic());
     this.#hurry(this.#watchers.keys());
     const signal = AbortSignal.any([this.#abort.signal, context.signal]);
     const nodes = await this.#verifications.run(networkId, signal);

@@ -75,7 +75,7 @@ export class NodeReports {
     reportedAtMs: number,
   ): { readonly moved: readonly string[]; readonly health: readonly string[] } {
     const before = this.of(nodeId);
-    const gatewayAddresses = trustedAddresses(view, nodeId, request.gatewayAddresses);
+    const gatewayAddresses = trustedAddresses(view, nodeId, request.gatewayAddresses, before);
     const unhealthyTasks = new Set(request.unhealthyTasks);
     this.#nodes.set(nodeId, {
       ...before,
@@ -112,9 +112,12 @@ function trustedAddresses(
   view: ReadTx,
   nodeId: string,
   addresses: Readonly<Record<string, string>>,
+  before: NodeReport,
 ): Record<string, string> {
   const block = parseIpBlock(view.node.get(nodeId)?.gatewaySubnet ?? '');
   const entries = Object.entries(addresses).filter(([taskId, address]) => {
+    // A task never changes its node, so most addresses have been checked with an earlier report.
+    if (before.gatewayAddresses[taskId] === address) return true;
     const ip = parseIp(address);
     const isOwn = view.task.get(taskId)?.nodeId === nodeId;
     return isOwn && ip !== undefined && block !== undefined && ipBlockHas(block, ip);

@@ -57,6 +57,8 @@ export class Table {
   readonly services = new Map<string, TableService>();
   readonly #perNode = new Map<string, number>();
   readonly #perService = new Map<string, number>();
+  /** Whether the newest version has only set rows of nodes, as when they join or reconnect. */
+  hasOnlyJoins = false;
   #network: Network;
   #head: Head;
   #version: number;
@@ -117,9 +119,9 @@ export class Table {
     const step = this.#refreshRows(view, stale, reports);
     const head = headOf(view, network, this.nodes.values(), reports);
     const hasNewHead = !deepEqual(head, this.#head);
-    if (!hasNewHead && Object.values(step).every((rows: readonly unknown[]) => rows.length === 0)) {
-      return false;
-    }
+    const changedRows = Object.values(step).flat().length;
+    if (!hasNewHead && changedRows === 0) return false;
+    this.hasOnlyJoins = !hasNewHead && changedRows === step.setNodes.length;
     const fromVersion = this.#version;
     this.#version = nextVersion();
     this.#message = undefined;
@@ -133,9 +135,19 @@ export class Table {
     // Changes only contain rows, so after a change of the head all nodes get the whole table.
     if (hasNewHead) this.#changes = [];
     else this.#changes.push(change);
-    if (this.#changes.length > changesKeptMax) this.#changes.shift();
+    this.#dropOldChanges();
     this.#head = head;
     return true;
+  }
+
+  /** Keeps several changes only if they have no more rows than the whole table. */
+  #dropOldChanges(): void {
+    let rowsLeft = this.endpoints.size + this.nodes.size + this.services.size;
+    const tooOld = this.#changes.findLastIndex((change, at, { length }) => {
+      rowsLeft -= rowsOfChange(change);
+      return (rowsLeft < 0 && at < length - 1) || length - at > changesKeptMax;
+    });
+    this.#changes.splice(0, tooOld + 1);
   }
 
   /** Updates endpoints first, because the rows of nodes and services depend on them. */
@@ -185,6 +197,13 @@ export class Table {
     add(this.#perNode, endpoint.nodeId, by);
     add(this.#perService, endpoint.serviceId, by);
   }
+}
+
+export function rowsOfChange(change: TableChange): number {
+  const { setNodes, setEndpoints, setServices } = change;
+  const removed =
+    change.removedNodes.length + change.removedEndpoints.length + change.removedServices.length;
+  return setNodes.length + setEndpoints.length + setServices.length + removed;
 }
 
 export function isDraining(endpoint: TableEndpoint): boolean {

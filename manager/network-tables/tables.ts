@@ -3,7 +3,7 @@
  * the tables once for all of them.
  */
 import type { Change, Commit, ReadTx, Store } from '#manager/store/types';
-import type { Node, Service } from '#proto/gen/swarm';
+import type { Network, Node, Service } from '#proto/gen/swarm';
 import { attachmentsOf } from '#proto/model/network';
 import {
   followsTables,
@@ -32,6 +32,8 @@ export interface RefreshResult {
   /** Networks with a new version and removed networks, with the nodes that have to be told. */
   readonly changed: ReadonlyMap<string, ReadonlySet<string>>;
   readonly drains: readonly DrainChange[];
+  /** Nodes that have a new endpoint. */
+  readonly hosts: ReadonlySet<string>;
 }
 
 export class Tables {
@@ -39,6 +41,8 @@ export class Tables {
   readonly #reports: NodeReports;
   readonly #tables = new Map<string, Table>();
   #stale = new Map<string, StaleRows>();
+  /** Each commit and each report asks for it. */
+  #gateway: Network | undefined;
   #version: number;
 
   /** `epoch` increases with every new leader, so that versions do too. */
@@ -108,15 +112,21 @@ export class Tables {
     this.#stale = new Map();
     const changed = new Map<string, Set<string>>();
     const drains: DrainChange[] = [];
+    const hosts = new Set<string>();
     for (const [id, rows] of stale) {
-      const nodes = this.#refreshTable(id, rows, drains);
+      const nodes = this.#refreshTable(id, rows, drains, hosts);
       if (nodes !== undefined) changed.set(id, nodes);
     }
-    return { changed, drains };
+    return { changed, drains, hosts };
   }
 
   /** Returns the nodes that have to be told, or undefined if nothing changed. */
-  #refreshTable(id: string, rows: StaleRows, drains: DrainChange[]): Set<string> | undefined {
+  #refreshTable(
+    id: string,
+    rows: StaleRows,
+    drains: DrainChange[],
+    hosts: Set<string>,
+  ): Set<string> | undefined {
     const network = this.#view.network.get(id);
     const before = this.#tables.get(id);
     if (network === undefined || !hasTable(network)) {
@@ -137,6 +147,7 @@ export class Tables {
     for (const [taskId, old] of was) {
       const now = table.endpoints.get(taskId);
       const nodeId = (now ?? old)?.nodeId ?? '';
+      if (old === undefined && now !== undefined) hosts.add(nodeId);
       const hasBegun =
         now !== undefined && isDraining(now) && !(old !== undefined && isDraining(old));
       if (hasBegun) drains.push({ taskId, nodeId, networkId: id, version: table.version });
@@ -214,7 +225,10 @@ export class Tables {
   }
 
   #gatewayId(): string | undefined {
-    return this.#view.network.all().find(isGateway)?.id;
+    const { network } = this.#view;
+    const known = this.#gateway && network.get(this.#gateway.id);
+    if (known === undefined || !isGateway(known)) this.#gateway = network.all().find(isGateway);
+    return this.#gateway?.id;
   }
 
   #staleOf(networkId: string): StaleRows {

@@ -7,7 +7,7 @@ import { Pacer } from '#lib/pace/pacer';
 import { Wakeup } from '#lib/signal';
 import { type NetworkTable, type TableChange, TablesMessage } from '#proto/gen/shoal';
 import { messageCostMs, messagePace, rowsPerMessageMax } from './limits.ts';
-import type { Table } from './table.ts';
+import { rowsOfChange, type Table } from './table.ts';
 
 export class Watcher {
   readonly nodeId: string;
@@ -70,7 +70,7 @@ export class Watcher {
         if (this.#sent.delete(id) || wasKnown) gone.push(id);
         continue;
       }
-      const since = before === undefined ? undefined : shorter(table, table.changesSince(before));
+      const since = before === undefined ? undefined : table.changesSince(before);
       if (since === undefined) tables.push(table.toMessage());
       else changes.push(...since);
       this.#sent.set(id, table.version);
@@ -93,25 +93,12 @@ export class Watcher {
   }
 }
 
+export function rowsOfMessage({ tables, changes }: TablesMessage): number {
+  return [...tables.map(rowsOfTable), ...changes.map(rowsOfChange)].reduce((a, b) => a + b, 0);
+}
+
 function rowsOfTable({ endpoints, nodes, services }: NetworkTable): number {
   return endpoints.length + nodes.length + services.length;
-}
-
-function rowsOfChange(change: TableChange): number {
-  const { setNodes, setEndpoints, setServices } = change;
-  const removed =
-    change.removedNodes.length + change.removedEndpoints.length + change.removedServices.length;
-  return setNodes.length + setEndpoints.length + setServices.length + removed;
-}
-
-/** Returns the changes, or undefined if the whole table has fewer rows. */
-function shorter(
-  table: Table,
-  changes: readonly TableChange[] | undefined,
-): readonly TableChange[] | undefined {
-  if (changes === undefined || changes.length < 2) return changes;
-  const rows = changes.reduce((sum, change) => sum + rowsOfChange(change), 0);
-  return rows > rowsOfTable(table.toMessage()) ? undefined : changes;
 }
 
 /** Splits items into messages of at most `rowsPerMessageMax` rows, with at least one item each. */
