@@ -54,9 +54,12 @@ async function textOf(name: string, read: ReadProcNet): Promise<string> {
 
 /** After the header, each line has a number, the local and the remote address, and the state. */
 export function parseListeners(text: string, protocol: 'tcp' | 'udp'): HostListener[] {
+  // A leader has a line for each node. Skip these before the slow split into columns.
+  const stateColumn = ` ${openStates[protocol]} `;
   return text
     .split('\n')
     .slice(1)
+    .filter((line) => line.includes(stateColumn))
     .flatMap((line) => {
       const [, local = '', , state = ''] = line.trim().split(/\s+/);
       const [addressHex = '', portHex = ''] = local.split(':');

@@ -25,7 +25,10 @@ export function bitsOf(family: IpFamily): number {
 
 /** Returns undefined for text that is not an address. */
 export function parseIp(text: string): Ip | undefined {
-  if (isIPv4(text)) return { family: 4, value: joined(text.split('.').map(Number), 8n) };
+  if (isIPv4(text)) {
+    const value = text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+    return { family: 4, value: BigInt(value) };
+  }
   if (!isIPv6(text) || text.includes('%')) return undefined;
   return { family: 6, value: joined(expandGroups(text), 16n) };
 }

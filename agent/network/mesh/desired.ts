@@ -27,6 +27,7 @@ import {
 } from '../sandbox/numbers.ts';
 import type { DesiredSandbox } from '../sandbox/reconciler.ts';
 import type { MeshPort, TransportProtocol } from '../types.ts';
+import { ByNodes } from './by-nodes.ts';
 
 const returnAddress = '169.254.255.254';
 const returnAddress6 = tunnelAddress6(0xffff);
@@ -66,12 +67,39 @@ export function meshPorts(table: NetworkTable): MeshPort[] {
   );
 }
 
+/** The part of the mesh that does not depend on services and endpoints. */
+interface Peering extends DesiredSandbox {
+  readonly device: string;
+  /** The node's own address, from which it sends its probes to other nodes. */
+  readonly probed: string | undefined;
+  /** By the hardware address of a peer's tunnel. */
+  readonly marks: ReadonlyMap<string, string>;
+}
+
+const peerings = new ByNodes<Peering>();
+
 export function desiredMesh(
   table: NetworkTable,
   own: TableNode,
   silentNodes: ReadonlySet<string>,
   { tunnelPort, hasEgressHook, hasIpv6 }: MeshOptions,
 ): DesiredSandbox {
+  const { nodes } = table;
+  const head = { ...table, version: 0, nodes: [], endpoints: [], services: [] };
+  const options = { tunnelPort, hasEgressHook, hasIpv6 };
+  const peering = peerings.get(nodes, [head, own, options], () =>
+    peeringOf({ ...head, nodes }, own, options),
+  );
+  const families = hasIpv6 ? (['ip', 'ip6'] as const) : (['ip'] as const);
+  const tables = families.map((family) => addressTable(table, peering, silentNodes, family));
+  return { state: peering.state, tables: [...tables, ...peering.tables] };
+}
+
+function peeringOf(
+  table: NetworkTable,
+  own: TableNode,
+  { tunnelPort, hasEgressHook, hasIpv6 }: MeshOptions,
+): Peering {
   const device = tunnelLink(table.vni);
   const peers = peersOf(table, own);
   const subnets = hasIpv6 ? table.subnets.flatMap(withIpv6Subnet) : table.subnets;
@@ -118,13 +146,10 @@ export function desiredMesh(
       rules,
       rules6: hasIpv6 ? rules : new Set(),
     },
-    tables: [
-      addressTable(table, peers, device, probed, silentNodes, 'ip'),
-      ...(hasIpv6
-        ? [addressTable(table, peers, device, undefined, silentNodes, 'ip6' as const)]
-        : []),
-      ...(hasEgressHook ? [returnTableOf(peers, device)] : []),
-    ],
+    tables: hasEgressHook ? [returnTableOf(peers, device)] : [],
+    device,
+    probed,
+    marks: new Map(peers.map(({ number }) => [tunnelHardware(number), nodeMark(number)])),
   };
 }
 
@@ -132,17 +157,13 @@ function withIpv6Subnet(subnet: string): string[] {
   return subnet.includes(':') ? [subnet] : [subnet, gatewaySubnet6Of(subnet)];
 }
 
-/** `probed` is the node's own address, from which it sends its probes to other nodes. */
 function addressTable(
   table: NetworkTable,
-  peers: readonly TableNode[],
-  device: string,
-  probed: string | undefined,
+  { device, probed, marks }: Peering,
   silentNodes: ReadonlySet<string>,
   family: 'ip' | 'ip6',
 ): NftTable {
   const { published, targets } = publishedPorts(table, silentNodes, family);
-  const marks = new Map(peers.map(({ number }) => [tunnelHardware(number), nodeMark(number)]));
   // Match only packets for the sandbox's own address. Others are for a container with a port in
   // mode `host`, or for another node.
   const own = family === 'ip' ? uplinkAddress : uplinkAddress6;
@@ -174,7 +195,7 @@ function addressTable(
       ],
     ],
   ]);
-  if (probed !== undefined) {
+  if (family === 'ip' && probed !== undefined) {
     hooks.set('postrouting', [
       'type nat hook postrouting priority srcnat; policy accept;',
       // The node's own probes: its address on the link to the sandbox is the same on all nodes.

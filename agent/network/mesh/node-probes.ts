@@ -2,11 +2,22 @@
  * Probes the other nodes of the cluster through the tunnels: which of them answer, and how large a
  * packet can get there.
  */
+
 import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { PathProber, pathTargets } from './path-prober.ts';
+import { ByNodes } from './by-nodes.ts';
+import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import type { OpenProbe } from './prober.ts';
 import { describeSilentNodes, probeTargets, TunnelProber } from './prober.ts';
+
+/** Warnings are part of the node's description, and managers refuse a node whose one is too long. */
+const nodesNamedMax = 5;
+
+function shortened(warnings: readonly string[]): readonly string[] {
+  if (warnings.length <= nodesNamedMax + 1) return warnings;
+  const others = `The same holds for ${warnings.length - nodesNamedMax} more nodes`;
+  return [...warnings.slice(0, nodesNamedMax), others];
+}
 
 export interface NodeProbesDeps {
   readonly clock: Clock;
@@ -21,6 +32,7 @@ export class NodeProbes {
   readonly #nodeId: string;
   readonly #tunnels: TunnelProber;
   readonly #paths: PathProber;
+  readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
 
   constructor(nodeId: string, deps: NodeProbesDeps) {
     const { clock, openProbe: open } = deps;
@@ -42,7 +54,10 @@ export class NodeProbes {
   /** Probes the nodes that the tables name, and no others. */
   setTables(tables: readonly NetworkTable[]): void {
     this.#tunnels.setTargets(probeTargets(tables, this.#nodeId));
-    this.#paths.setTargets(pathTargets(tables, this.#nodeId));
+    const { nodes = [], mtu } = tables.find(({ gateway }) => gateway) ?? {};
+    this.#paths.setTargets(
+      this.#pathTargets.get(nodes, mtu, () => pathTargets(tables, this.#nodeId)),
+    );
   }
 
   /** Ids of the nodes that do not answer now. */
@@ -52,11 +67,11 @@ export class NodeProbes {
 
   /** Paths to other nodes that lose large packets. */
   get pathWarnings(): readonly string[] {
-    return this.#paths.warnings;
+    return shortened(this.#paths.warnings);
   }
 
   /** All problems, for users. `gateway` is the table of the gateway network. */
   warnings(gateway: NetworkTable | undefined): readonly string[] {
-    return [...this.pathWarnings, ...describeSilentNodes(this.silent, gateway)];
+    return [...this.pathWarnings, ...shortened(describeSilentNodes(this.silent, gateway))];
   }
 }

@@ -88,6 +88,7 @@ export class PathProber {
   /** Sets the nodes to probe. New and changed ones are probed soon. */
   setTargets(targets: ReadonlyMap<string, PathTarget>): void {
     const before = this.#targets;
+    if (targets === before) return;
     this.#targets = targets;
     for (const [nodeId, target] of targets) {
       if (!deepEqual(before.get(nodeId), target)) this.#due.add(nodeId);

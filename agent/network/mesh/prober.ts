@@ -9,10 +9,13 @@ import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { ownAddress } from '../addresses/address-pool.ts';
+import { ByNodes } from './by-nodes.ts';
 
 export const probePeriodMs = 1_000;
 /** Unanswered probes in a row that make a node silent. Single packets get lost anyway. */
 export const missesMax = 3;
+/** A round with more probes is spread over the period, so that it does not block the daemon. */
+const probesPerStep = 10;
 
 /** Opens a socket for probes to the address. `onAnswer` is called for each answer until `close`. */
 export type OpenProbe = (address: string, onAnswer: () => void) => ProbeSocket;
@@ -37,16 +40,23 @@ export interface ProberDeps {
   onChange(): void;
 }
 
+const probedAddresses = new ByNodes<ReadonlyMap<string, string>>();
+
 /** The address to probe of each node that shares a network with this one, by node id. */
 export function probeTargets(
   tables: readonly NetworkTable[],
   nodeId: string,
 ): ReadonlyMap<string, string> {
-  const gateway = tables.find((table) => table.gateway);
-  const blocks = new Map(
-    (gateway?.nodes ?? [])
-      .filter(({ gatewaySubnet, address }) => gatewaySubnet !== '' && address !== '')
-      .map((node) => [node.nodeId, node.gatewaySubnet]),
+  const nodes = tables.find((table) => table.gateway)?.nodes ?? [];
+  const addresses = probedAddresses.get(
+    nodes,
+    undefined,
+    () =>
+      new Map(
+        nodes
+          .filter(({ gatewaySubnet, address }) => gatewaySubnet !== '' && address !== '')
+          .map((node) => [node.nodeId, ownAddress(requireIpv4Block(node.gatewaySubnet))]),
+      ),
   );
   // LANs use no tunnel.
   const ours = tables.filter(({ lan }) => !lan);
@@ -55,8 +65,8 @@ export function probeTargets(
   );
   const targets = new Map<string, string>();
   for (const id of new Set(sharing)) {
-    const block = blocks.get(id);
-    if (id !== nodeId && block !== undefined) targets.set(id, ownAddress(requireIpv4Block(block)));
+    const address = addresses.get(id);
+    if (id !== nodeId && address !== undefined) targets.set(id, address);
   }
   return targets;
 }
@@ -81,6 +91,9 @@ export class TunnelProber {
   readonly #deps: ProberDeps;
   readonly #targets = new Map<string, Target>();
   #silent: ReadonlySet<string> = new Set();
+  /** The nodes that this round has yet to probe, and the time between its steps. */
+  #due: string[] = [];
+  #stepMs = probePeriodMs;
   #cancel: () => void = () => undefined;
   #isStopped = false;
 
@@ -89,7 +102,7 @@ export class TunnelProber {
   }
 
   start(): void {
-    this.#scheduleRound();
+    this.#scheduleStep();
   }
 
   stop(): void {
@@ -129,8 +142,14 @@ export class TunnelProber {
     if (this.#silent.has(nodeId)) this.#updateSilent();
   }
 
-  #round(): void {
-    for (const [nodeId, target] of this.#targets) {
+  #step(): void {
+    if (this.#due.length === 0) {
+      this.#due = [...this.#targets.keys()];
+      this.#stepMs = probePeriodMs / Math.max(1, Math.ceil(this.#due.length / probesPerStep));
+    }
+    for (const nodeId of this.#due.splice(0, probesPerStep)) {
+      const target = this.#targets.get(nodeId);
+      if (target === undefined) continue;
       if (!target.hasAnswered) target.misses++;
       if (!target.hasAnswered && target.misses % missesMax === 0) {
         // A connected socket keeps its source address. If it was connected before the route through
@@ -141,8 +160,8 @@ export class TunnelProber {
       target.hasAnswered = false;
       target.socket.ask();
     }
-    this.#updateSilent();
-    this.#scheduleRound();
+    if (this.#due.length === 0) this.#updateSilent();
+    this.#scheduleStep();
   }
 
   #updateSilent(): void {
@@ -154,9 +173,9 @@ export class TunnelProber {
     if (!this.#isStopped) this.#deps.onChange();
   }
 
-  #scheduleRound(): void {
+  #scheduleStep(): void {
     if (this.#isStopped) return;
-    const timer = this.#deps.clock.schedule(probePeriodMs, () => this.#round());
+    const timer = this.#deps.clock.schedule(this.#stepMs, () => this.#step());
     this.#cancel = () => timer.cancel();
   }
 }

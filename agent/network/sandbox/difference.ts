@@ -2,8 +2,9 @@
  * Computes the difference between two states of a namespace, as lines for `ip` and `bridge` and as
  * descriptions for reports. Pure.
  */
+
 import type { LinkState, SandboxState } from './state.ts';
-import { withoutLinks } from './state.ts';
+import { emptyState, withoutLinks } from './state.ts';
 
 export interface StateDifference {
   /** Deletes links that must be replaced by others with the same name. Runs in the sandbox. */
@@ -38,6 +39,8 @@ export function difference(
   sandbox: string,
   keepLink: KeepLink = keepNoLink,
 ): StateDifference {
+  // The mesh keeps its state, with thousands of routes, while only its rules change.
+  if (from === to && to !== emptyState) return difference(emptyState, emptyState, sandbox);
   const changed = [...to.links].filter(([name, link]) => mustReplace(from.links.get(name), link));
   const extra = [...from.links.keys()].filter((name) => !to.links.has(name));
   const keptLinks = new Set(extra.filter((name) => name.startsWith('v-') && keepLink(name)));

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import { NodeProbes } from './node-probes.ts';
+import { missesMax, probePeriodMs } from './prober.ts';
+
+it('probes: 100 silent nodes → probed a few at a time, and the warnings stay short', () => {
+  const clock = new FakeClock();
+  const ids = Array.from({ length: 100 }, (_, at) => String(at));
+  const table = NetworkTable.create({
+    gateway: true,
+    mtu: 1_450,
+    nodes: ids.map((nodeId) =>
+      TableNode.create({
+        nodeId,
+        address: `10.0.0.${nodeId}`,
+        gatewaySubnet: `10.240.${nodeId}.0/24`,
+      }),
+    ),
+    endpoints: ids.map((nodeId) => TableEndpoint.create({ nodeId, serviceId: 'web' })),
+  });
+  const sentAt = new Map<number, number>();
+  const ask = (): void => void sentAt.set(clock.now(), (sentAt.get(clock.now()) ?? 0) + 1);
+  const probes = new NodeProbes('own', {
+    clock,
+    openProbe: () => ({ ask, close: () => {} }),
+    onSilentChange: () => {},
+    onPathsChange: () => {},
+  });
+  probes.setTables([table]);
+  probes.start();
+  clock.advance((missesMax + 2) * probePeriodMs);
+  assert.equal(probes.silent.size, 100);
+  assert.ok(Math.max(...sentAt.values()) < 20);
+  assert.deepEqual(probes.warnings(table).slice(5), ['The same holds for 95 more nodes']);
+  probes.stop();
+});
