@@ -20,19 +20,13 @@ import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { createClient } from '#lib/rpc/client';
 import { askManagers } from '#lib/rpc/leader/leader-client';
 import type { Handlers } from '#lib/rpc/types';
 import type { StartMode } from '#manager/raft/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import {
-  DispatcherService,
-  IssuanceStatusState,
-  NodeRole,
-  ResourceAllocatorService,
-} from '#proto/gen/swarm';
+import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { NetworkAttachments } from '#services/api/backend';
 import { networkAttachments } from './attachments.ts';
@@ -57,6 +51,7 @@ import { removeFolder } from './membership/remove-folder.ts';
 import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import { namespacePrefix, netnsDirectory, type Paths } from './paths.ts';
+import { sessionClients } from './session-clients.ts';
 
 /** The gateway network does not leave the machine, so it can use Ethernet's standard MTU. */
 const gatewayMtuBytes = 1_500;
@@ -345,17 +340,7 @@ export class SwarmNode {
       ...this.#deps,
       standalone: standalone.presence,
       sealing: nodeSealing(() => this.material.keyPem, this.#deps.random),
-      connect: (address) => {
-        const channel = this.#connections.open(address);
-        const client = createClient(DispatcherService, channel);
-        const relay = createClient(RelayService, channel);
-        return { ...client, relay, close: () => channel.close() };
-      },
-      connectTables: (address) => {
-        const channel = this.#connections.open(address);
-        const client = createClient(NetworkTablesService, channel);
-        return { ...client, close: () => channel.close() };
-      },
+      ...sessionClients((address) => this.#connections.open(address)),
       copier: new ImageCopier({
         ...this.#deps,
         images: this.#deps.runtime.images,

@@ -1,0 +1,38 @@
+/**
+ * The agent's clients of the leader. They share the connection of the session, because each
+ * connection costs the leader a TLS handshake, memory, and a ping every two seconds.
+ */
+import type { AgentDeps } from '#agent/types';
+import { ShoalError } from '#lib/errors';
+import type { Channel } from '#lib/rpc/channel';
+import { createClient } from '#lib/rpc/client';
+import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
+import { DispatcherService } from '#proto/gen/swarm';
+
+export function sessionClients(
+  open: (address: string) => Channel,
+): Pick<AgentDeps, 'connect' | 'connectTables'> {
+  const channels = new Map<string, Channel>();
+  return {
+    connect: (address) => {
+      const channel = open(address);
+      channels.set(address, channel);
+      return {
+        ...createClient(DispatcherService, channel),
+        relay: createClient(RelayService, channel),
+        close: () => {
+          if (channels.get(address) === channel) channels.delete(address);
+          channel.close();
+        },
+      };
+    },
+    connectTables: (address) => {
+      const channel = channels.get(address);
+      if (channel === undefined) {
+        throw new ShoalError('unavailable', `the session with ${address} has ended`);
+      }
+      // The session closes the connection.
+      return { ...createClient(NetworkTablesService, channel), close: () => {} };
+    },
+  };
+}
