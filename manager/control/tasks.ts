@@ -1,4 +1,5 @@
 /** Lists tasks, and removes single ones. */
+import { slices } from '#lib/pace/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   GetTaskResponse,
@@ -16,6 +17,9 @@ import { requireId, requireObject } from './request.ts';
 import { runtimeOf } from './service/services.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
+/** Filtering these takes about two milliseconds. */
+const tasksPerTurn = 500;
+
 type TaskMethods = 'getTask' | 'listTasks' | 'removeTask';
 
 export function taskHandlers(
@@ -31,8 +35,12 @@ export function taskHandlers(
     listTasks: async ({ filters }) => {
       const { view } = store;
       const known = filters?.removed === true ? removedTasks.all() : candidates(view, filters);
-      const tasks = known.filter((task) => matches(view, filters, task));
-      return ListTasksResponse.create({ tasks: tasks.map(redactTask) });
+      const tasks: Task[] = [];
+      // A committed view does not change, so the list is of one moment.
+      for await (const part of slices(known, tasksPerTurn)) {
+        tasks.push(...part.filter((task) => matches(view, filters, task)).map(redactTask));
+      }
+      return ListTasksResponse.create({ tasks });
     },
     removeTask: async ({ taskId }) => {
       const id = requireId('task', taskId);

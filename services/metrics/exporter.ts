@@ -42,7 +42,7 @@ async function render<State>(
 ): Promise<string> {
   if (state === undefined) return '';
   let text = '';
-  for await (const part of slices(families, 2)) {
+  for await (const part of slices(families, 1)) {
     for (const each of part) text += await renderFamily(each, state);
   }
   return text;

@@ -33,7 +33,7 @@ import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
-import { listServiceStatuses } from './status.ts';
+import { listStatusesInTurns } from './status.ts';
 import { refuseUnsupported } from './supported.ts';
 
 type ServiceMethods =
@@ -73,7 +73,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       });
       return RemoveServiceResponse.create();
     },
-    listServiceStatuses: async (request) => listServiceStatuses(store.view, request),
+    listServiceStatuses: (request) => listStatusesInTurns(store.view, request),
   };
 }
 

@@ -1,5 +1,7 @@
 /** Counts tasks for the REPLICAS column of `docker service ls`. */
+
 import { must } from '#lib/assert';
+import { slices } from '#lib/pace/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   type ListServiceStatusesRequest,
@@ -70,4 +72,19 @@ function completedCount({ spec }: Service, tasks: readonly Task[]): number {
   if (!isJob(spec)) return completed.length;
   const isGlobal = spec?.globalJob !== undefined;
   return new Set(completed.map(({ slot, nodeId }) => (isGlobal ? nodeId : slot))).size;
+}
+
+/** Counting the tasks of these takes about a millisecond. */
+const servicesPerTurn = 10;
+
+/** Lets other work run meanwhile. `view` must be a committed one, which does not change. */
+export async function listStatusesInTurns(
+  view: ReadTx,
+  request: ListServiceStatusesRequest,
+): Promise<ListServiceStatusesResponse> {
+  const statuses: ListServiceStatusesResponseServiceStatus[] = [];
+  for await (const services of slices(request.services, servicesPerTurn)) {
+    statuses.push(...listServiceStatuses(view, { services }).statuses);
+  }
+  return ListServiceStatusesResponse.create({ statuses });
 }

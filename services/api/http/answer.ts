@@ -1,5 +1,6 @@
 /** The answers that routes return and the server writes to the connection. */
 
+import { slices } from '#lib/pace/slices';
 import type { RawConnection } from './raw-connection.ts';
 
 export type Chunk = string | Uint8Array;
@@ -38,6 +39,26 @@ export const jsonType = 'application/json';
 export function json(value: unknown, status = 200): Answer {
   const body = `${JSON.stringify(value)}\n`;
   return { kind: 'whole', status, contentType: jsonType, body, headers: {} };
+}
+
+/** Converting this many tasks takes about two milliseconds. */
+const itemsPerChunk = 50;
+
+/**
+ * A JSON array. A long one is converted as the client reads it, so that it neither blocks the event
+ * loop nor is in memory as a whole.
+ */
+export function jsonList<T>(items: readonly T[], convert: (item: T) => unknown): Answer {
+  if (items.length <= itemsPerChunk) return json(items.map((item) => convert(item)));
+  async function* chunks(): AsyncGenerator<Chunk> {
+    let separator = '[';
+    for await (const part of slices(items, itemsPerChunk)) {
+      yield separator + JSON.stringify(part.map((item) => convert(item))).slice(1, -1);
+      separator = ',';
+    }
+    yield ']\n';
+  }
+  return fileStream(chunks(), jsonType);
 }
 
 export function plainText(body: string, headers: Readonly<Record<string, string>>): Answer {

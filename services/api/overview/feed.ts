@@ -18,7 +18,7 @@ import { Backlog } from './backlog.ts';
 import type { StackFilter } from './rows.ts';
 
 /** Keeps the work for one message at a few milliseconds. */
-export const rowsPerMessageMax = 250;
+export const rowsPerMessageMax = 100;
 /** Changes within this time share a message. */
 export const coalesceMs = 100;
 /** Leadership and reachability are not in the store, so the feed asks for them at this interval. */

@@ -61,7 +61,7 @@ export const agentFamilies: readonly Family<AgentState>[] = [
   ),
   family(
     'shoal_node_warnings',
-    'Warnings about the swarm in docker info.',
+    'Warnings about kernel, networks and certificate.',
     ({ warnings }) => warnings.length,
   ),
   family(

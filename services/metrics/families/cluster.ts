@@ -1,7 +1,7 @@
 /** Metrics of the whole cluster. Only the leader serves them, because a follower may be behind. */
 import { must } from '#lib/assert';
 import { slices } from '#lib/pace/slices';
-import { listServiceStatuses } from '#manager/control/service/status';
+import { listStatusesInTurns } from '#manager/control/service/status';
 import type { ReadTx } from '#manager/store/types';
 import {
   type ListServiceStatusesResponseServiceStatus,
@@ -33,8 +33,7 @@ import {
 import { serviceLabels } from './labels.ts';
 
 /** Each part takes about a millisecond. */
-const tasksPerTurn = 2_000;
-const servicesPerTurn = 5;
+const tasksPerTurn = 1_000;
 
 interface ServiceState {
   readonly service: Service;
@@ -91,14 +90,13 @@ export async function readCluster(
   view: ReadTx,
   failures: ReadonlyMap<string, number>,
 ): Promise<ClusterState> {
-  const services: ServiceState[] = [];
-  for await (const part of slices(view.service.all(), servicesPerTurn)) {
-    const { statuses } = listServiceStatuses(view, { services: part.map(({ id }) => id) });
-    for (const [at, service] of part.entries()) {
-      const status = must(statuses[at], 'each service has a status');
-      services.push({ service, status, failures: failures.get(service.id) ?? 0 });
-    }
-  }
+  const all = view.service.all();
+  const { statuses } = await listStatusesInTurns(view, { services: all.map(({ id }) => id) });
+  const services = all.map((service, at) => ({
+    service,
+    status: must(statuses[at], 'each service has a status'),
+    failures: failures.get(service.id) ?? 0,
+  }));
   return { ...(await countTasks(view)), nodes: view.node.all(), services };
 }
 

@@ -10,7 +10,7 @@ import {
   Version,
 } from '#proto/gen/swarm';
 import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/node.ts';
-import { type Answer, empty, json } from '../../http/answer.ts';
+import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -54,7 +54,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const filters = listFilters(request.filters(filterKeys));
   const query = ListNodesRequest.create({ filters });
   const { nodes } = await control.listNodes(query, callOptions(request));
-  return json(nodes.map(nodeJson));
+  return jsonList(nodes, nodeJson);
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

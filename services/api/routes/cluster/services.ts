@@ -22,7 +22,7 @@ import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { scalingWarnings } from '../../convert/scaling/scaling.ts';
 import { serviceJson } from '../../convert/service.ts';
-import { type Answer, empty, json } from '../../http/answer.ts';
+import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -75,9 +75,9 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
     wanted.allows('mode', (mode) => serviceModeOf(spec) === mode),
   );
   const withStatus = request.flag('status') && request.speaks('1.41') && services.length > 0;
-  if (!withStatus) return json(services.map((service) => serviceJson(service)));
+  if (!withStatus) return jsonList(services, serviceJson);
   const statuses = await statusesOf(control, request, services);
-  return json(services.map((service) => serviceJson(service, statuses.get(service.id))));
+  return jsonList(services, (service) => serviceJson(service, statuses.get(service.id)));
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

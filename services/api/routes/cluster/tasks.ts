@@ -3,7 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { ListTasksRequest, ListTasksRequestFilters, type TaskState } from '#proto/gen/swarm';
 import { parseTaskState } from '#proto/model/task-state';
 import { taskJson } from '../../convert/task.ts';
-import { type Answer, json } from '../../http/answer.ts';
+import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -62,7 +62,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const filters = await listFilters(control, request, request.filters(filterKeys));
   const query = ListTasksRequest.create({ filters });
   const { tasks } = await control.listTasks(query, callOptions(request));
-  return json(tasks.map(taskJson));
+  return jsonList(tasks, taskJson);
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
