@@ -7,14 +7,30 @@ import { setFlagsFromString } from 'node:v8';
 /** Of the live heap. V8 also collects after 64 MiB of buffers, whatever the size of the heap. */
 const growthPercent = 200;
 
-let streams = 0;
+/** V8 itself lets a busy heap grow to four times its live size. */
+const tightGrowthPercent = 25;
 
-/** Yields the chunks. Afterwards, V8 chooses the growth itself again. */
+let streams = 0;
+let isTight = false;
+
+function applyGrowth(): void {
+  const otherwise = isTight ? tightGrowthPercent : 0;
+  setFlagsFromString(`--heap-growing-percent=${streams > 0 ? growthPercent : otherwise}`);
+}
+
+/** For a process with a large live heap: collects more often, except while blobs stream. */
+export function keepHeapTight(isWanted: boolean): void {
+  if (isTight === isWanted) return;
+  isTight = isWanted;
+  applyGrowth();
+}
+
+/** Yields the chunks. Afterwards, the heap grows as before. */
 export async function* withHeadroom<T>(chunks: AsyncIterable<T>): AsyncGenerator<T> {
-  if (streams++ === 0) setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
+  if (streams++ === 0) applyGrowth();
   try {
     yield* chunks;
   } finally {
-    if (--streams === 0) setFlagsFromString('--heap-growing-percent=0');
+    if (--streams === 0) applyGrowth();
   }
 }

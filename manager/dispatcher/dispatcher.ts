@@ -169,7 +169,7 @@ export class Dispatcher {
       } else if (table === 'node') {
         if (kind === 'remove') this.#removeNode(object.id);
         this.#sessions.get(object.id)?.messageWakeup.signal();
-        if (object.managerStatus !== undefined || kind !== 'update') concernsAll = true;
+        if (object.managerStatus !== undefined) concernsAll = true;
       } else if (table === 'cluster') {
         concernsAll = true;
       }

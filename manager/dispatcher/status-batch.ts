@@ -6,7 +6,7 @@ import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Store, WriteTx } from '#manager/store/types';
-import type { Task, TaskStatus } from '#proto/gen/swarm';
+import { type Task, TaskStatus } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
 import { statusesPerTransactionMax } from './limits.ts';
 
@@ -112,7 +112,8 @@ export class StatusBatch {
     for (const [taskId, status] of statuses) {
       const task = tx.task.get(taskId);
       if (task === undefined || !changesTask(task, status)) continue;
-      const applied = { ...status, appliedBy: this.#deps.appliedBy, appliedAt };
+      // `create` gives all statuses one hidden class; a frozen spread would get its own.
+      const applied = TaskStatus.create({ ...status, appliedBy: this.#deps.appliedBy, appliedAt });
       tx.update('task', { ...task, status: applied });
     }
   }

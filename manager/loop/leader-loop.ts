@@ -3,7 +3,7 @@
  * until no work is left. Transactions that exceed a log entry are made smaller, and failed ones are
  * planned again, with growing delays.
  */
-import type { Clock } from '#lib/clock';
+import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -13,6 +13,10 @@ import type { Commit, Store, WriteTx } from '#manager/store/types';
 export const changesPerTransactionMax = 200;
 /** How often everything is checked, in case an event was missed. */
 export const fullReconcilePeriodMs = 60_000;
+/** Checking an object counts as this many changes, so that a check of all comes in parts too. */
+export const checkCost = 4;
+/** After planning for this long, the loop lets heartbeats and Raft run. */
+const busyMsMax = 4;
 
 export interface LeaderLoopDeps {
   readonly store: Store;
@@ -74,7 +78,19 @@ export class LeaderLoop {
     const isFull = nowMs >= this.#fullAtMs;
     if (isFull) this.#fullAtMs = nowMs + fullReconcilePeriodMs;
     this.#planner.collect(nowMs, isFull);
-    while (!signal.aborted && this.#planner.hasWork) await this.#write();
+    const { clock } = this.#deps;
+    let busyMs = 0;
+    while (!signal.aborted && this.#planner.hasWork) {
+      // A transaction without changes resolves at once, so nothing else would run between them.
+      if (busyMs >= busyMsMax) {
+        busyMs = 0;
+        await sleep(clock, 0, signal);
+      }
+      const startMs = clock.monotonic();
+      const written = this.#write();
+      busyMs += clock.monotonic() - startMs;
+      await written;
+    }
     return Math.min(this.#fullAtMs, this.#planner.dueAtMs ?? Number.POSITIVE_INFINITY);
   }
 

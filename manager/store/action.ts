@@ -1,6 +1,7 @@
 /**
  * Converts changes to and from log actions: one action per changed object, as in SwarmKit's log.
  */
+
 import { ShoalError } from '#lib/errors';
 import {
   Cluster,
@@ -20,6 +21,7 @@ import {
 } from '#proto/gen/swarm';
 import { deepFreeze } from './freeze.ts';
 import { tableNames } from './schema.ts';
+import { withSharedParts } from './sharing/task-parts.ts';
 import type { Tables, UntypedChange } from './state.ts';
 import type { StoredObject } from './table.ts';
 import type { Outcome } from './transaction.ts';
@@ -75,7 +77,8 @@ export function changeOf(
       return previous && { table, kind: 'remove', object: previous, previous };
     }
     const kind = previous === undefined ? 'create' : 'update';
-    return { table, kind, object: withVersion(object, version), previous };
+    const kept = object === action.task ? withSharedParts(action.task, tables) : object;
+    return { table, kind, object: withVersion(kept, version), previous };
   }
   throw new ShoalError('data_loss', 'a log entry has an action without an object of a known kind');
 }

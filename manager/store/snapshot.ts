@@ -3,8 +3,10 @@
  * `StoreSnapshot` message, so they may be split differently on the way. Neither end holds more than
  * one chunk at a time.
  */
+
 import { ShoalError } from '#lib/errors';
 import { Reader, Writer } from '#proto/codec/runtime';
+import type { Network } from '#proto/gen/swarm';
 import {
   type StoreEvent,
   type StoreEventFloor,
@@ -15,6 +17,7 @@ import { deepFreeze } from './freeze.ts';
 import { snapshotChunkBytes, snapshotObjectBytesMax } from './limits.ts';
 import type { Owner } from './ordered-map.ts';
 import { tableNames } from './schema.ts';
+import { withSharedParts } from './sharing/task-parts.ts';
 import { emptyState, type State, type Tables, versionOf } from './state.ts';
 import { type StoredObject, withObject } from './table.ts';
 import type { Backlog, TableName } from './types.ts';
@@ -124,6 +127,7 @@ class Loader {
   readonly #current: State;
   readonly #events: StoreEvent[] = [];
   readonly #eventFloors: StoreEventFloor[] = [];
+  readonly #networks = new Map<string, Network>();
   #tables: Record<TableName, Tables[TableName]> = { ...emptyState().tables };
   #version = 0;
   #newestObject = 0;
@@ -137,7 +141,11 @@ class Loader {
     for (const event of part.events) this.#events.push(event);
     for (const floor of part.eventFloors) this.#eventFloors.push(floor);
     for (const table of tableNames) {
-      for (const object of part[fields[table]]) this.#add(table, object);
+      const objects =
+        table === 'task'
+          ? part.tasks.map((task) => withSharedParts(task, this.#tables, this.#networks))
+          : part[fields[table]];
+      for (const object of objects) this.#add(table, object);
     }
   }
 

@@ -10,16 +10,22 @@ export function deepEqual(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) || Array.isArray(b)) {
     return Array.isArray(a) && Array.isArray(b) && equalLists(a, b);
   }
-  return equalRecords(a, b);
+  return equalRecords(a as Fields, b as Fields);
 }
 
 function equalLists(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((item, index) => deepEqual(item, b[index]));
 }
 
-function equalRecords(a: object, b: object): boolean {
-  const left = new Map(Object.entries(a).filter(([, value]) => value !== undefined));
-  const right = Object.entries(b).filter(([, value]) => value !== undefined);
-  if (left.size !== right.length) return false;
-  return right.every(([key, value]) => left.has(key) && deepEqual(left.get(key), value));
+type Fields = Readonly<Record<string, unknown>>;
+
+function equalRecords(a: Fields, b: Fields): boolean {
+  let unmatched = 0;
+  for (const key in a) {
+    if (a[key] === undefined) continue;
+    if (!Object.hasOwn(b, key) || !deepEqual(a[key], b[key])) return false;
+    unmatched++;
+  }
+  for (const key in b) if (b[key] !== undefined) unmatched--;
+  return unmatched === 0;
 }

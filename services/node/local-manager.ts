@@ -2,12 +2,14 @@
  * The manager that runs on this node: its Raft member, the port it listens on and the lock of its
  * secrets. Promotion starts it, demotion stops it and removes its state.
  */
+
 import { rm } from 'node:fs/promises';
 import type { ImageCalls } from '#agent/images/image-calls';
 import { readProcNet } from '#agent/network/listeners';
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { keepHeapTight } from '#lib/memory/headroom';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader/leader-client';
 import { RpcServer } from '#lib/rpc/server';
@@ -34,6 +36,8 @@ const stopDeadlineMs = 2_000;
 const membershipDeadlineMs = 20_000;
 /** Without a majority the leader cannot commit the removal, and the node leaves anyway. */
 const leaveDeadlineMs = 5_000;
+/** From this size on, garbage would take hundreds of megabytes. */
+const largeClusterNodes = 200;
 
 export interface LocalManagerOptions {
   readonly paths: Paths;
@@ -93,6 +97,8 @@ export class LocalManager {
         notifyOwnAgent: deps.notifyOwnAgent,
       },
     );
+    const { store } = this.manager;
+    store.watch(() => keepHeapTight(store.view.node.size >= largeClusterNodes));
     this.self = { role: 'manager', nodeId, organization: clusterId, address: '127.0.0.1' };
     this.control = routeControl({
       clock,

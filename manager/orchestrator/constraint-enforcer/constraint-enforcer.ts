@@ -2,7 +2,9 @@
  * When a node changes, rejects its tasks that may no longer run there. The orchestrators replace
  * them, and the scheduler places the new ones elsewhere.
  */
+
 import type { Planner } from '#manager/loop/leader-loop';
+import { checkCost } from '#manager/loop/leader-loop';
 import type { Commit, WriteTx } from '#manager/store/types';
 import {
   NodeSpecAvailability,
@@ -49,6 +51,7 @@ export class ConstraintEnforcer implements Planner {
       for (const violation of violations.slice(0, room)) this.#reject(tx, violation);
       room -= violations.length;
       if (room >= 0) this.#nodes.delete(nodeId);
+      room -= checkCost;
     }
   }
 

@@ -18,6 +18,8 @@ import type { SnapshotStore } from './snapshot-store.ts';
 
 /** Log payload after which a snapshot is made, however few entries it consists of. */
 const snapshotLogBytes = 64 * 1024 * 1024;
+/** The log is in memory too, so this much payload is enough once the pause is over. */
+const longLogBytes = 16 * 1024 * 1024;
 /**
  * Shortest pause between two snapshots of a busy log, because a snapshot costs more than the log
  * that it replaces.
@@ -141,7 +143,8 @@ export class Snapshotter {
   #isDue(index: number, bytes: number): boolean {
     if (this.#hasFailed && !this.#hasPaused) return false;
     if (this.#isForced || bytes - this.#lastBytes >= snapshotLogBytes) return true;
-    return index - this.#lastIndex >= this.#options.snapshotEntries && this.#hasPaused;
+    const isLong = index - this.#lastIndex >= this.#options.snapshotEntries;
+    return (isLong || bytes - this.#lastBytes >= longLogBytes) && this.#hasPaused;
   }
 
   get #hasPaused(): boolean {
