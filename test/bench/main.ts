@@ -8,6 +8,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   images      a task whose image another node has, compared with a registry
   scheduler   placement of many tasks on many nodes, in memory
   autoscale   the autoscaler's damping and its alternatives, in a simulation
+  scale       a leader with 1,000 simulated workers and 10,000 tasks: lag, memory, response times
   raft        proposals, reads and leader changes, compared with etcd if it is installed
   network     tunnels, virtual addresses, published ports and names, compared with a plain path
 `;
@@ -20,6 +21,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   images: async (options) => (await import('./images.ts')).runImages(options),
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
   autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),
+  scale: async (options) => (await import('./scale/suite.ts')).runScale(options),
   raft: async (options) => (await import('./raft/suite.ts')).runRaft(options),
   network: async (options) => (await import('./network/suite.ts')).runNetwork(options),
 };

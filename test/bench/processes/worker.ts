@@ -10,7 +10,7 @@ import type { Call, Methods, Reply } from './methods.ts';
 /** Longer than any call takes, even on a busy machine. */
 const callMs = 120_000;
 /** The settings for shoald in infra/commands/settings.sh. */
-const memoryFlags = ['--max-semi-space-size=4'];
+export const memoryFlags = ['--max-semi-space-size=4'];
 const mallocArenas = '2';
 
 interface Waiting {

@@ -1,0 +1,123 @@
+/**
+ * Follows the network tables as `agent/tables/tables.ts` does, and reports each version as applied.
+ * It keeps no rows: the tables of a thousand nodes would not fit into one process.
+ */
+
+import type { TablesClient } from '#agent/tables/tables';
+import { systemClock, within } from '#lib/clock';
+import { nullLogger } from '#lib/log';
+import { systemRandom } from '#lib/random';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import { type Deferred, deferred } from '#lib/signal';
+import { drainDeadlineMs } from '#manager/network-tables/limits';
+import { ReportTablesRequest, type TablesMessage, WatchTablesRequest } from '#proto/gen/shoal';
+import { pause } from '../until.ts';
+
+/** A real node writes to its kernel for 20 ms and then waits 50 ms for further changes. */
+const reportDelayMs = 70;
+const reportDeadlineMs = 5_000;
+const idleMs = 60_000;
+
+function startLoop(work: () => Promise<void>): ReconcileLoop {
+  const round = (): Promise<number> => work().then(() => systemClock.now() + idleMs);
+  const loop = new ReconcileLoop({
+    clock: systemClock,
+    random: systemRandom,
+    log: nullLogger,
+    round,
+  });
+  loop.start();
+  return loop;
+}
+
+export class SimulatedNetwork {
+  readonly #open: () => TablesClient;
+  readonly #applied = new Map<string, number>();
+  /** These two are by task id. */
+  readonly #addresses = new Map<string, string>();
+  readonly #drained = new Map<string, Deferred<void>>();
+  #session: AbortController | undefined;
+  #client: TablesClient | undefined;
+  #block = '';
+  #lastHost = 1;
+  #lastReport = '';
+  readonly #watching = startLoop(() => this.#watch());
+  readonly #reporting = startLoop(() => this.#report());
+
+  constructor(open: () => TablesClient) {
+    this.#open = open;
+  }
+
+  get isConnected(): boolean {
+    return this.#client !== undefined;
+  }
+
+  sessionChanged(isConnected: boolean): void {
+    this.#session?.abort();
+    this.#session = isConnected ? new AbortController() : undefined;
+    this.#watching.wake();
+  }
+
+  setBlock(block: string): void {
+    this.#block = block;
+  }
+
+  attach(taskId: string): void {
+    this.#addresses.set(taskId, this.#block.replace(/0\/\d+$/, String(++this.#lastHost)));
+    this.#drained.set(taskId, deferred());
+    this.#reporting.wake();
+  }
+
+  async drain(taskId: string): Promise<void> {
+    const drained = this.#drained.get(taskId);
+    if (drained !== undefined) await within(systemClock, drainDeadlineMs, drained.promise);
+  }
+
+  detach(taskId: string): void {
+    this.#addresses.delete(taskId);
+    this.#drained.delete(taskId);
+    this.#reporting.wake();
+  }
+
+  async #watch(): Promise<void> {
+    const signal = this.#session?.signal;
+    if (signal === undefined) return;
+    const client = this.#open();
+    const request = WatchTablesRequest.create({
+      underlayMtu: 1_500,
+      known: [...this.#applied.keys()],
+    });
+    this.#lastReport = '';
+    try {
+      for await (const message of client.watch(request, { signal })) {
+        this.#client = client;
+        this.#apply(message);
+      }
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    } finally {
+      this.#client = undefined;
+      client.close();
+    }
+  }
+
+  #apply({ tables, changes, gone, drained }: TablesMessage): void {
+    for (const { networkId, version } of tables) this.#applied.set(networkId, version);
+    for (const { networkId, toVersion } of changes) this.#applied.set(networkId, toVersion);
+    for (const networkId of gone) this.#applied.delete(networkId);
+    for (const taskId of drained) this.#drained.get(taskId)?.resolve();
+    this.#reporting.wake();
+  }
+
+  async #report(): Promise<void> {
+    await pause(reportDelayMs);
+    const request = ReportTablesRequest.create({
+      applied: Object.fromEntries(this.#applied),
+      gatewayAddresses: Object.fromEntries(this.#addresses),
+    });
+    const text = JSON.stringify(request);
+    if (this.#client === undefined || text === this.#lastReport) return;
+    await this.#client.report(request, { deadlineMs: reportDeadlineMs });
+    this.#lastReport = text;
+  }
+}
