@@ -1,13 +1,17 @@
 /** Events, history, metrics, scaling, access and the dashboard, in one lab. */
+
 import { after, before, describe } from 'node:test';
 import { lab } from '../support/small-lab.ts';
 import { historyTests } from './history.ts';
+import { metricsFlags, metricsTests } from './metrics.ts';
 
 describe('one manager and one worker', () => {
   before(async () => {
+    lab.environment.SHOALD_ARGS = [metricsFlags].join(' ');
     await lab.up('--managers', '1', '--workers', '1');
     await lab.loadImages(['m1', 'w1']);
   });
   after(() => lab.down());
   describe('history', historyTests);
+  describe('metrics', metricsTests);
 });
