@@ -36,9 +36,13 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
       ...each('GET /', 'secrets secrets/{id} configs configs/{id} images/json images/{name*}/json'),
       ...each('GET /containers/', 'json {id}/json {id}/logs {id}/stats'),
       ...each('GET /shoal/v1/', 'whoami policy overview volumes networks/verify'),
-      ...each(`GET ${ofService}`, 'task stats stats/history'),
+      ...each(
+        `GET ${ofService}`,
+        'task stats stats/history history history/{revision} explain rebalance',
+      ),
     ],
   ],
+  [{ role: 'viewer', isPage: true }, each('GET /', 'dashboard dashboard/ dashboard/{file}')],
   [{ role: 'viewer', adminParameters: ['audit', 'nodes'] }, ['GET /events']],
   // The options go to ps(1) on the node.
   [
@@ -51,6 +55,8 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
       ...each('POST /', 'services/create networks/create secrets/create configs/create auth'),
       ...each('POST /', 'services/{id}/update secrets/{id}/update configs/{id}/update'),
       ...each('DELETE /', 'services/{id} networks/{id} secrets/{id} configs/{id}'),
+      ...each(`POST ${ofService}`, 'rollback rebalance'),
+      `DELETE ${ofService}rebalance`,
       'GET /distribution/{name*}/json',
     ],
   ],
@@ -65,7 +71,11 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
   ],
   [
     { role: 'operator', enters: 'exec' },
-    [...each('POST /exec/{id}/', 'start resize'), 'GET /exec/{id}/json'],
+    [
+      ...each('POST /exec/{id}/', 'start resize'),
+      'GET /exec/{id}/json',
+      'GET /shoal/v1/exec/{id}/ws',
+    ],
   ],
   [
     { role: 'admin', changesAccess: true },

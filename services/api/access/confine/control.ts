@@ -2,7 +2,9 @@
  * The control service as a viewer or operator has it. The checks see the decoded messages with
  * resolved ids, exactly as the leader will. A method that is not listed here is for admins.
  */
+
 import type { Service as RpcService } from '#lib/rpc/service';
+import type { CallOptions } from '#lib/rpc/types';
 import { type Cluster, ControlService, type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
 import type { Control } from '../../routes/cluster/control.ts';
@@ -30,9 +32,12 @@ function seen<T extends { readonly id: string }>(
   throw notFound(kind, object.id);
 }
 
+/** `swarm join-token` prints these, where empty ones would look like a fault. */
+const hiddenTokens = { worker: 'ONLY-SHOWN-TO-ADMINS', manager: 'ONLY-SHOWN-TO-ADMINS' };
+
 /** A client with a join token can add a node, and read the secrets of its tasks. */
 export function withoutTokens(cluster: Cluster): Cluster {
-  return { ...cluster, rootCa: cluster.rootCa && { ...cluster.rootCa, joinTokens: undefined } };
+  return { ...cluster, rootCa: cluster.rootCa && { ...cluster.rootCa, joinTokens: hiddenTokens } };
 }
 
 function readFilters(scope: Scope): ReadFilters {
@@ -44,6 +49,14 @@ function readFilters(scope: Scope): ReadFilters {
       volumes: description.volumes.filter(({ name }) => seesVolume(user, name)),
     },
   });
+  const ofService = async <T>(
+    response: T,
+    { serviceId }: { readonly serviceId: string },
+    options?: CallOptions,
+  ): Promise<T> => {
+    await scope.service(serviceId, options);
+    return response;
+  };
   return {
     getCluster: ({ cluster }) => ({ cluster: cluster && withoutTokens(cluster) }),
     getNode: ({ node }) => ({ node: node && shown(node) }),
@@ -52,6 +65,10 @@ function readFilters(scope: Scope): ReadFilters {
     listServices: ({ services }) => ({ services: services.filter(owns) }),
     // The ids in the request come from a filtered list.
     listServiceStatuses: (response) => response,
+    listServiceRevisions: ofService,
+    getRollbackSpec: ofService,
+    getServiceExplanation: ofService,
+    planRebalance: ofService,
     getTask: ({ task }) => ({ task: seen('task', task, seesTask) }),
     listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask) }),
     getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),

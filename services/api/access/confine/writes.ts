@@ -146,6 +146,7 @@ export function writeChecks(scope: Scope): WriteChecks {
       scope.requireSpec(spec, undefined, options),
     updateService: (request, options) => checkUpdate(scope, request, options),
     removeService: ({ serviceId }, options) => scope.service(serviceId, options),
+    rebalanceService: ({ serviceId }, options) => scope.service(serviceId, options),
     createNetwork: ({ spec }) => {
       requireOverlay(scope, 'create', spec);
       scope.requireCreatable('network', spec?.annotations);

@@ -1,4 +1,5 @@
 /** An API server with a TLS listener on loopback, two stacks, and clients for its users. */
+
 import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
@@ -12,6 +13,7 @@ import { generateKey } from '#lib/tls/keys';
 import { TaskState } from '#proto/gen/swarm';
 import { stackLabel } from '#proto/model/access/roles';
 import { taskIdLabel } from '#proto/model/task-name';
+import { stopGraceMs } from '../../limits.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeContainer, makeTask } from '../../testing/objects.ts';
 import type { NetworkOptions } from '../tls/options.ts';
@@ -90,6 +92,13 @@ export class Site {
     const addresses = [{ host: '127.0.0.1', port: 0 }];
     const network = { addresses, names: [], caFile: '', certFile: '', keyFile: '', ...options };
     return new Site(await Harness.start(clock, 'manager', nullLogger, undefined, network), clock);
+  }
+
+  async stop(): Promise<void> {
+    const stopped = this.api.stop();
+    // The visitors keep their connections.
+    this.clock.advance(stopGraceMs);
+    await stopped;
   }
 
   /** Posts on the unix socket. */

@@ -1,0 +1,274 @@
+/** What an operator of one stack can do through the routes that the role allows. */
+
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import fc from 'fast-check';
+import { must } from '#lib/assert';
+import {
+  Annotations,
+  Driver,
+  Network,
+  NetworkSpec,
+  NodeDescription,
+  NodeVolume,
+} from '#proto/gen/swarm';
+import { predefinedLabel } from '#proto/model/network';
+import type { FakeBackend } from '../../testing/fake-backend.ts';
+import type { Loose } from '../../testing/harness.ts';
+import { makeContainer, workerId } from '../../testing/objects.ts';
+import { named, Site, serviceOf, type Visitor } from '../testing/site.ts';
+
+let site: Site;
+let store: FakeBackend['store'];
+let runtime: FakeBackend['runtime'];
+let olga: Visitor;
+
+async function setUp(): Promise<void> {
+  site = await Site.start();
+  ({ store, runtime } = site.api.backend);
+  for (const stack of ['shop', 'bank', 'edge', 'shop_eu']) await site.deploy(stack);
+  olga = await site.user('olga', 'operator', ['shop'], ['network:edge_app', 'secret:edge_app']);
+  await store.update((tx) => {
+    const annotations = Annotations.create({ name: 'host', labels: { [predefinedLabel]: 'true' } });
+    const spec = NetworkSpec.create({ annotations, driverConfig: Driver.create({ name: 'host' }) });
+    tx.create('network', Network.create({ id: 'hostnetwork', spec }));
+    const node = must(tx.node.get(workerId), 'the worker exists');
+    const volumes = [NodeVolume.create({ name: 'shop_root', nodeBound: true, hasOptions: true })];
+    tx.update('node', {
+      ...node,
+      description: NodeDescription.create({ ...node.description, volumes }),
+    });
+  });
+
+  await store.update((tx) => {
+    for (const node of tx.node.all()) {
+      tx.update('node', {
+        ...node,
+        description: NodeDescription.create({ ...node.description, hostAccess: true }),
+      });
+    }
+  });
+}
+
+const bind = { Mounts: [{ Type: 'bind', Source: '/srv', Target: '/m' }] };
+const volume = (Source: string, VolumeOptions = {}): object => ({
+  Mounts: [{ Type: 'volume', Source, Target: '/m', VolumeOptions }],
+});
+const File = { Name: 'f', UID: '0', GID: '0', Mode: 0o400 };
+const secret = (SecretName: string): object => ({
+  Secrets: [{ File, SecretName, SecretID: store.view.secret.where('name', SecretName)[0]?.id }],
+});
+const config = (ConfigName: string): object => ({
+  Configs: [{ File, ConfigName, ConfigID: store.view.config.where('name', ConfigName)[0]?.id }],
+});
+
+async function updatePath(name: string, kind = 'services'): Promise<string> {
+  const { Version } = await site.api.get(`/${kind}/${name}`);
+  return `/${kind}/${name}/update?version=${Version.Index}`;
+}
+
+const forbidden = (): readonly (readonly [RegExp, container: object, task?: object])[] => [
+  [/mount of the node's \/srv/, bind],
+  [
+    /driver options/,
+    volume('shop_x', { DriverConfig: { Options: { o: 'bind', device: '/srv' } } }),
+  ],
+  [/exists with a driver/, volume('shop_root')],
+  [/exists with a driver/, volume('shop_r{{"oot"}}')],
+  [/does not begin with shop_/, volume('bank_app')],
+  [/does not begin with shop_/, volume('{{index .Service.Labels "v"}}')],
+  [/belongs to another stack/, volume('shop_eu_app')],
+  [
+    /tmpfs options/,
+    { Mounts: [{ Type: 'tmpfs', Target: '/m', TmpfsOptions: { Options: [['dev']] } }] },
+  ],
+  [/capability/, { CapabilityAdd: ['CAP_SYS_ADMIN'] }],
+  [/capability/, { CapabilityAdd: ['ALL'] }],
+  [/privileged\)/, { Labels: { 'shoal.privileged': 'true' } }],
+  [/devices\)/, { Labels: { 'shoal.gpus': 'all' } }],
+  [/namespaces\)/, { Labels: { 'shoal.host-namespaces': 'pid' } }],
+  [/seccomp/, { Privileges: { Seccomp: { Mode: 'unconfined' } } }],
+  [/AppArmor/, { Privileges: { AppArmor: { Mode: 'disabled' } } }],
+  [/sysctl/, { Sysctls: { 'kernel.core_pattern': 'x' } }],
+  [/OOM/, { OomScoreAdj: -1000 }],
+  [/secret from outside/, secret('bank_app')],
+  [/config from outside/, config('edge_app')],
+  [/node's own network/, {}, { Networks: [{ Target: 'host' }] }],
+  [/log driver/, {}, { LogDriver: { Name: 'syslog' } }],
+];
+
+describe('confinement', () => {
+  before(setUp);
+  after(() => site.stop());
+
+  test('operator: a setting that reaches a node or another stack → refused, new or changed', async () => {
+    const update = `POST ${await updatePath('shop_app')}`;
+    for (const [reason, container, task] of forbidden()) {
+      await olga.refused(
+        403,
+        reason,
+        'POST /services/create',
+        serviceOf('shop', 'x', container, task),
+      );
+      await olga.refused(403, reason, update, serviceOf('shop', 'app', container, task));
+    }
+    const EndpointSpec = { Ports: [{ TargetPort: 22, PublishedPort: 22 }] };
+    await olga.refused(403, /port 22/, update, { ...serviceOf('shop', 'app'), EndpointSpec });
+    const Networks = [{ Target: 'bank_app' }];
+    await olga.refused(404, /not found/, update, { ...serviceOf('shop', 'app'), Networks });
+  });
+
+  test('operator: field names in any letter case → always refused', async () => {
+    const flips = fc.array(fc.boolean(), { minLength: 20, maxLength: 20 });
+    const property = fc.asyncProperty(
+      fc.constantFrom(...forbidden()),
+      flips,
+      async ([reason, container, task], isLower) => {
+        let at = 0;
+        const body = JSON.stringify(serviceOf('shop', 'x', container, task)).replace(
+          /"[A-Z]\w+":/g,
+          (key) => (isLower[at++] ? key.toLowerCase() : key.toUpperCase()),
+        );
+        await olga.refused(403, reason, 'POST /services/create', JSON.parse(body));
+      },
+    );
+    await fc.assert(property, { seed: 1, numRuns: 40 });
+  });
+
+  test('operator: own and shared objects, usual hardening → created and removed', async () => {
+    const container = {
+      ...{
+        ...secret('edge_app'),
+        ...config('shop_app'),
+        ...volume('{{.Service.Name}}-{{.Task.Slot}}'),
+      },
+      ...{ CapabilityDrop: ['ALL'], CapabilityAdd: ['CAP_CHOWN'] },
+      Privileges: { NoNewPrivileges: true, Seccomp: { Mode: 'default' } },
+      Sysctls: { 'net.core.somaxconn': '1024' },
+    };
+    const Networks = [{ Target: 'shop_app' }, { Target: 'edge_app' }];
+    await olga.ok('POST /services/create', serviceOf('shop', 'ok', container, { Networks }));
+    await olga.ok('DELETE /services/shop_ok');
+  });
+
+  test('operator: labels and names of other stacks, and shared objects → not changed', async () => {
+    const foreign = { ...serviceOf('bank', 'x'), Name: 'shop_app' };
+    await olga.refused(403, /needs the label/, `POST ${await updatePath('shop_app')}`, foreign);
+    await olga.refused(
+      403,
+      /needs the label/,
+      `POST ${await updatePath('shop_app', 'secrets')}`,
+      foreign,
+    );
+    await olga.refused(403, /begin with shop_/, 'POST /services/create', {
+      ...serviceOf('shop', 'x'),
+      Name: 'bank_x',
+    });
+    for (const Name of ['bank_app', 'edge_app', 'shop_EU_app']) {
+      const body = { ...named('shop', ''), Name, Data: 'eQ==' };
+      await olga.refused(403, /replace secret/, 'POST /secrets/create?replace=1', body);
+    }
+    await olga.refused(403, /change secret/, 'DELETE /secrets/edge_app');
+    await olga.refused(403, /remove network/, 'DELETE /networks/edge_app');
+  });
+
+  test('operator: networks → only plain overlays', async () => {
+    for (const more of [{ Driver: 'bridge' }, { Driver: 'macvlan' }, { Ingress: true }]) {
+      await olga.refused(403, /overlay/, 'POST /networks/create', {
+        ...named('shop', 'n'),
+        ...more,
+      });
+    }
+    await olga.ok('POST /networks/create', { ...named('shop', 'n'), Driver: 'overlay' });
+    await olga.ok('DELETE /networks/shop_n');
+  });
+
+  test("operator: an admin's service with a bind mount → scaled, but not changed or entered", async () => {
+    const spec = serviceOf('shop', 'agent', { ...bind, ...config('shop_app') });
+    const taskId = await site.run(spec);
+    const scaled = serviceOf(
+      'shop',
+      'agent',
+      { ...spec.TaskTemplate.ContainerSpec, DNSConfig: {} },
+      { ForceUpdate: 1 },
+    );
+    await olga.ok(`POST ${await updatePath('shop_agent')}`, {
+      ...scaled,
+      Mode: { Replicated: { Replicas: 3 } },
+    });
+    const update = `POST ${await updatePath('shop_agent')}`;
+    await olga.refused(403, /mount/, update, serviceOf('shop', 'agent', { ...bind, Args: ['sh'] }));
+    await olga.refused(403, /mount/, update, { ...spec, Labels: { ...spec.Labels, path: '' } });
+    await olga.refused(403, /mount/, 'POST /configs/create?replace=1', {
+      ...named('shop', 'app'),
+      Data: 'eQ==',
+    });
+    // The old task keeps its mount after the service has lost it.
+    await site.post(await updatePath('shop_agent'), serviceOf('shop', 'agent'));
+    for (const target of [
+      'containers/shop_agent',
+      'shoal/v1/services/shop_agent',
+      `shoal/v1/services/${taskId}`,
+    ]) {
+      await olga.refused(403, /enter/, `POST /${target}/exec`, { Cmd: ['sh'] });
+      await olga.refused(403, /enter/, `GET /${target}/archive?path=/m`);
+    }
+    const rollback = `POST ${await updatePath('shop_agent')}&rollback=previous`;
+    await olga.refused(403, /mount/, rollback, serviceOf('shop', 'agent'));
+    await olga.refused(403, /mount/, 'POST /shoal/v1/services/shop_agent/rollback?to=1');
+  });
+
+  test('operator: the reads and actions of an own service → allowed', async () => {
+    await olga.ok(`POST ${await updatePath('shop_app')}`, serviceOf('shop', 'app'));
+    for (const read of ['history', 'history/1', 'explain', 'rebalance', 'task']) {
+      await olga.ok(`GET /shoal/v1/services/shop_app/${read}`);
+    }
+    await olga.ok('POST /shoal/v1/services/shop_app/rebalance');
+    await olga.ok('POST /shoal/v1/services/shop_app/rollback?to=1');
+  });
+
+  test('operator: stored credentials → stay with their registry', async () => {
+    const withImage = (Image: string): Loose => serviceOf('shop', 'private', { Image });
+    const headers = { 'x-registry-auth': btoa('{"username":"u","password":"p"}') };
+    await site.api.call('POST', '/services/create', { body: withImage('a.test/app:1'), headers });
+    const update = `POST ${await updatePath('shop_private')}`;
+    await olga.refused(403, /credentials for a.test/, update, withImage('b.test/app:1'));
+    await olga.ok(update, withImage('a.test/app:2'));
+  });
+
+  test('exec: only in tasks, without privileges, and only for its creator', async () => {
+    const path = '/containers/shop_app/exec';
+    await olga.refused(403, /privileged/, `POST ${path}`, { Cmd: ['sh'], Privileged: true });
+    await olga.ok(`GET /exec/${(await olga.ok(`POST ${path}`, { Cmd: ['sh'] })).Id}/json`);
+    const { Id } = await site.post(path, { Cmd: ['sh', 'hunter2'], Privileged: true });
+    for (const action of ['start', 'resize'])
+      await olga.refused(404, /No such exec/, `POST /exec/${Id}/${action}`, {});
+    runtime.containerFacts.push(
+      makeContainer('d'.repeat(64), 'alone', { labels: named('shop', '').Labels }),
+    );
+    await olga.refused(404, /No such container/, 'GET /containers/alone/json');
+    const all = await site.user('otto', 'operator');
+    await all.refused(403, /outside services/, 'POST /containers/alone/exec', { Cmd: ['sh'] });
+    await olga.refused(403, /ps_args/, 'GET /containers/shop_app/top?ps_args=e');
+    const { text } = await all.call(`GET /events?since=1&until=${site.clock.now() / 1000}`);
+    assert.match(text, /exec_create/);
+    assert.doesNotMatch(text, /hunter2/);
+  });
+
+  test('events and overview: only the own stack; refusals → in the audit log of admins', async () => {
+    const until = `until=${site.clock.now() / 1000 + 1}`;
+    site.clock.advance(2_000);
+    let overview = '';
+    for await (const chunk of await olga.open('GET /shoal/v1/overview')) {
+      overview += chunk;
+      if (overview.includes('"Synced":true')) break;
+    }
+    for (const text of [overview, (await olga.call(`GET /events?after=oldest&${until}`)).text]) {
+      assert.match(text, /shop_app/);
+      assert.doesNotMatch(text, /bank|otto/);
+    }
+    await olga.refused(403, /audit/, 'GET /events?audit=1');
+    const audit = await site.api.call('GET', `/events?audit=1&after=oldest&${until}`);
+    assert.match(audit.text, /"refuse".*"by":"user:olga"/);
+  });
+});

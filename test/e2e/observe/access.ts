@@ -1,0 +1,76 @@
+/** A user of one stack works from another machine, with the stock client and with `shoal`. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, it } from 'node:test';
+import type { CommandResult } from '../support/command.ts';
+import { lab } from '../support/small-lab.ts';
+import { waitFor } from '../support/wait.ts';
+
+/** The lab's hosts have network namespaces of their own. */
+export const accessFlags = '-H tcp://0.0.0.0:2376';
+
+const shoal = `node ${join(import.meta.dirname, '../../../dist/services/cli/main.js')} -c olga`;
+const docker = 'docker -c olga';
+const stackFile = `
+services:
+  app:
+    image: busybox
+    command: [sleep, '600']
+    stop_grace_period: 0s
+    volumes: ['data:/data']
+    configs: [stack]
+    deploy: { placement: { constraints: [node.role == manager] } }
+volumes: { data: {} }
+configs: { stack: { file: access.yml } }
+`;
+
+function onWorker(script: string): Promise<CommandResult> {
+  const setup = `cd ${lab.directory}; unset DOCKER_HOST; export DOCKER_CONFIG=$PWD/olga`;
+  return lab.exec('w1', 'sh', '-ec', `${setup}; ${script}`);
+}
+
+async function outputOf(running: Promise<CommandResult>): Promise<string> {
+  const { code, stdout, stderr } = await running;
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+export function accessTests(): void {
+  after(() => lab.docker('m1', 'stack', 'rm', 'olgas'));
+
+  it('user add: the exported context → deploys a stack', async () => {
+    const add = 'user add olga --role operator --stack olgas -o'.split(' ');
+    await outputOf(lab.shoal('m1', ...add, join(lab.directory, 'olga.tar')));
+    await writeFile(join(lab.directory, 'access.yml'), stackFile);
+    await outputOf(onWorker('docker context import olga olga.tar'));
+    await outputOf(onWorker(`${docker} stack deploy --resolve-image never -c access.yml olgas`));
+    await lab.awaitRunning('m1', 'olgas_app', 1);
+  });
+
+  it('exec: the input ends first → the output still arrives', async () => {
+    const commands = [`${docker} exec -i $(${docker} ps -q)`, `${shoal} service exec -i olgas_app`];
+    for (const command of commands) {
+      assert.equal(await outputOf(onWorker(`seq 100000 | ${command} wc -l`)), '100000\n');
+    }
+  });
+
+  it('operator: a bind mount → refused with the reason', async () => {
+    const update = 'service update -d --mount-add type=bind,src=/srv,dst=/srv olgas_app';
+    const { stderr } = await onWorker(`${docker} ${update}`);
+    assert.match(stderr, /user olga \(operator of olgas\) may not update .* the node's \/srv/);
+  });
+
+  it('user rm: an open exec → ends, and the next request is refused', async () => {
+    const exec = `${docker} exec $(${docker} ps -q)`;
+    const open = onWorker(`${exec} sh -c 'touch /open; sleep 600'`);
+    await waitFor(
+      'the command runs',
+      60_000,
+      async () => (await onWorker(`${exec} ls /open`)).code === 0,
+    );
+    await outputOf(lab.shoal('m1', 'user', 'rm', 'olga'));
+    assert.equal((await open).code, 1);
+    assert.match((await onWorker(`${docker} service ls`)).stderr, /its user removed/);
+  });
+}
