@@ -9,6 +9,7 @@ import { filtersParameter } from '../client.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { archivedEvents } from './events/archived.ts';
 import { followEvents } from './events/follow.ts';
 
 interface EventJson {
@@ -82,6 +83,7 @@ interface EventFlags {
   readonly since?: string;
   readonly until?: string;
   readonly after?: string;
+  readonly archive?: boolean;
   readonly audit?: boolean;
   readonly node: readonly string[];
   readonly format?: string;
@@ -90,6 +92,9 @@ interface EventFlags {
 async function events(context: Context, flags: EventFlags): Promise<void> {
   // An empty variable in a script must not skip the events since its last run.
   if (flags.after === '') throw new Error('--after is empty: give a cursor, "oldest" or "now"');
+  if (flags.archive === true && flags.after !== undefined) {
+    throw new Error('--archive takes no cursor: use --since instead of --after');
+  }
   const now = context.nowMs();
   const timeOf = (text: string | undefined): string | undefined =>
     text === undefined ? undefined : parseTimestamp(text, now);
@@ -102,7 +107,12 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
     audit: flags.audit === true ? '1' : undefined,
     nodes: flags.node.join() || undefined,
   };
-  for await (const line of followEvents(context, query)) context.print(render(line));
+  const { after: _, nodes, ...selection } = query;
+  const lines =
+    flags.archive === true
+      ? archivedEvents(context, selection, nodes?.split(',') ?? [])
+      : followEvents(context, query);
+  for await (const line of lines) context.print(render(line));
 }
 
 export function eventsCommand(context: Context): Command {
@@ -112,6 +122,7 @@ export function eventsCommand(context: Context): Command {
     .option('--since <string>', 'Show events since a timestamp or relative time (10m)')
     .option('--until <string>', 'Stream events until this timestamp')
     .option('--after <cursor>', 'Continue after the event with this cursor, or after "oldest"')
+    .option('--archive', 'Show past events of the swarm and all nodes from NATS, and end')
     .option('--audit', 'Show who did what, from the oldest kept record')
     .option('--node <node>', 'Show container and image events of a node, or of "all"', collect, [])
     .option('--format <string>', 'Format output: "json" or a template')
