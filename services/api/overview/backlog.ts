@@ -8,6 +8,8 @@ import { type Kind, kinds, type OverviewMessage } from '#services/dashboard/over
 import { concernsTasks, rowOf, type StackFilter } from './rows.ts';
 
 interface Ids {
+  /** The rest of the first picture. It goes first, so that a busy cluster cannot delay its end. */
+  readonly initial: string[];
   readonly changed: Set<string>;
   /** The rows that the client has. It is not told about the removal of others. */
   readonly sent: Set<string>;
@@ -21,11 +23,16 @@ export class Backlog {
   constructor(view: ReadTx, sees: StackFilter) {
     this.#sees = sees;
     for (const kind of kinds) {
-      const changed = new Set(view[kind].all().map(({ id }) => id));
-      this.#ids.set(kind, { changed, sent: new Set() });
+      const initial = view[kind].all().map(({ id }) => id);
+      this.#ids.set(kind, { initial, changed: new Set(), sent: new Set() });
     }
   }
 
+  get hasSentFirstPicture(): boolean {
+    return [...this.#ids.values()].every(({ initial }) => initial.length === 0);
+  }
+
+  /** The number of changed objects. */
   get size(): number {
     return [...this.#ids.values()].reduce((sum, { changed }) => sum + changed.size, 0);
   }
@@ -43,13 +50,15 @@ export class Backlog {
     }
   }
 
-  /** Removes up to `count` ids, the oldest of each kind first, and returns their rows, if any. */
+  /** Removes up to `count` ids and returns their rows, if any. */
   take(view: ReadTx, count: number): OverviewMessage['Rows'] {
     const rows: Record<string, Record<string, unknown>> = {};
+    const isFirst = !this.hasSentFirstPicture;
     let left = count;
-    for (const [kind, { changed, sent }] of this.#ids) {
-      for (const id of changed) {
-        if (left-- <= 0) break;
+    for (const [kind, { initial, changed, sent }] of this.#ids) {
+      for (const id of isFirst ? initial.splice(0, left) : changed) {
+        if (left === 0) break;
+        left--;
         changed.delete(id);
         const row = rowOf(view, kind as Kind, id, this.#sees);
         if (row !== undefined) sent.add(id);

@@ -88,11 +88,12 @@ export async function* overviewFeed(
   }
   const asking = ignoreRejection(askManagers());
   try {
-    for (let isFirst = true; !done.signal.aborted; isFirst = false) {
-      yield* backlogMessages();
-      if (isFirst) yield { Synced: true };
-      await sleep(clock, coalesceMs, signal);
-      await wakeup.wait(signal);
+    while (!backlog.hasSentFirstPicture) yield* nextMessages();
+    yield { Synced: true };
+    while (!done.signal.aborted) {
+      if (backlog.size < rowsPerMessageMax) await sleep(clock, coalesceMs, signal);
+      if (backlog.size === 0) await wakeup.wait(signal);
+      yield* nextMessages();
     }
     await asking;
   } finally {
@@ -100,17 +101,12 @@ export async function* overviewFeed(
     done.abort();
   }
 
-  /** Ends with a message that is not full, although a busy cluster has changed again by then. */
-  async function* backlogMessages(): AsyncGenerator<OverviewMessage> {
-    for (;;) {
-      const Managers = status;
-      status = undefined;
-      if (Managers !== undefined) yield { Managers, Now: clock.now() };
-      const Rows = backlog.take(store.view, rowsPerMessageMax);
-      const isLast = backlog.size === 0;
-      if (Rows !== undefined) yield { Rows };
-      if (isLast) return;
-      await otherWork();
-    }
+  async function* nextMessages(): AsyncGenerator<OverviewMessage> {
+    await otherWork();
+    const Managers = status;
+    status = undefined;
+    if (Managers !== undefined) yield { Managers, Now: clock.now() };
+    const Rows = backlog.take(store.view, rowsPerMessageMax);
+    if (Rows !== undefined) yield { Rows };
   }
 }

@@ -96,7 +96,7 @@ describe('overview backlog', () => {
       );
       await store.update((tx) => tx.remove('task', id));
     }
-    assert.equal(backlog.size, 1);
+    assert.equal(backlog.size, 0);
   });
 
   it('a service and a task of another stack → not even their ids are sent', async () => {

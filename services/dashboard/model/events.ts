@@ -16,22 +16,35 @@ const actionTexts: Readonly<Record<string, string>> = {
   update: 'updated',
   remove: 'removed',
 };
-const fieldTexts: Readonly<Record<string, string>> = {
-  updatestate: 'update',
-  desiredstate: 'desired state',
-};
+const prefixes: Readonly<Record<string, string>> = { state: '', desiredstate: 'desired state ' };
 
-/** For example `state starting → running, on w1`. */
+function rolloutText(state: string): string {
+  if (state.startsWith('rollback')) return state.replace('_', ' ');
+  return `update ${state === 'updating' ? 'started' : state}`;
+}
+
+/** A write of the leader in which nothing changed that the event names. */
+export function isRoutine({ Action, by = '', Actor: { Attributes = {} } }: ClusterEvent): boolean {
+  return (
+    Action === 'update' &&
+    by.startsWith('system:') &&
+    !Object.keys(Attributes).some((key) => key.endsWith('.old'))
+  );
+}
+
+/** For example `starting → running, on w1`. */
 export function eventText(
   cluster: Cluster,
   { Action, Actor: { Attributes = {} } }: ClusterEvent,
 ): string {
   const parts = Object.entries(Attributes)
     .filter(([key]) => key.endsWith('.old'))
-    .map(([key, old]) => {
+    .flatMap(([key, old]) => {
       const field = key.slice(0, -'.old'.length);
       const values = [old, Attributes[`${field}.new`] ?? Attributes[field] ?? ''];
-      return `${fieldTexts[field] ?? field} ${values.map((value) => withoutDigest(value) || 'none').join(' → ')}`;
+      if (field === 'updatestate') return values[1] ? rolloutText(values[1]) : [];
+      const prefix = prefixes[field] ?? `${field} `;
+      return `${prefix}${values.map((value) => withoutDigest(value) || 'none').join(' → ')}`;
     });
   if (parts.length === 0) parts.push(actionTexts[Action] ?? Action);
   const { 'node.id': nodeId, error } = Attributes;

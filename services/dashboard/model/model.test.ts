@@ -8,7 +8,7 @@ import { eventText } from './events.ts';
 import { serviceHealth } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
 import { isPresent } from './tasks.ts';
-import { ageText, bytesText, tagOf } from './text.ts';
+import { ageText, bytesText, shortImage } from './text.ts';
 import { type UsageReport, usagePoint } from './usage.ts';
 
 function clusterOf(service: Partial<ServiceRow>, tasks: readonly Partial<TaskRow>[]): Cluster {
@@ -119,7 +119,11 @@ describe('dashboard: figures and texts', () => {
   });
 
   it('images, sizes and ages → short forms', () => {
-    assert.deepEqual(['host:5000/web', 'web:1.2@sha256:ab'].map(tagOf), ['', '1.2']);
+    assert.deepEqual(['host:5000/web', 'web:1.2@sha256:ab', 'a-very-long-name:7'].map(shortImage), [
+      'web',
+      'web:1.2',
+      ':7',
+    ]);
     assert.deepEqual([0, 1536, 2 ** 30].map(bytesText), ['0 B', '1.5 KiB', '1 GiB']);
     assert.deepEqual([-5, 61_000].map(ageText), ['just now', '1 min ago']);
   });
@@ -138,7 +142,7 @@ describe('dashboard: figures and texts', () => {
         time: 0,
         Actor: { ID: 't', Attributes },
       }),
-      'state running → failed, on up: exit 1',
+      'running → failed, on up: exit 1',
     );
   });
 });

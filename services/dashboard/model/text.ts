@@ -33,8 +33,16 @@ export function withoutDigest(image: string): string {
   return image.split('@', 1)[0] ?? '';
 }
 
-export function tagOf(image: string): string {
-  return /:([\w.-]{1,128})$/.exec(withoutDigest(image))?.[1] ?? '';
+const shortImageCharsMax = 15;
+
+/** `nginx:1.27` without its registry. Of a long name only the tag remains, which updates change. */
+export function shortImage(image: string): string {
+  const name =
+    withoutDigest(image)
+      .split('/')
+      .at(-1)
+      ?.replace(/:latest$/, '') ?? '';
+  return name.length > shortImageCharsMax ? name.slice(Math.max(0, name.indexOf(':'))) : name;
 }
 
 /** Whether every word of the query occurs in one of the fields, ignoring case. */

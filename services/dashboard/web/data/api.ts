@@ -5,9 +5,9 @@
 import { sessionPath, socketProtocol, tokenFragment } from '../../protocol.ts';
 
 /** Local storage belongs to one port, unlike cookies, and serves all tabs. */
-export const sessionKey = 'shoal.session';
+const sessionKey = 'shoal.session';
 
-export class RequestError extends Error {
+class RequestError extends Error {
   /** Zero without an answer. */
   readonly status: number;
 
@@ -52,8 +52,13 @@ export async function readChunks(
   onChunk: (chunk: Uint8Array) => void,
 ): Promise<void> {
   const reader = body?.getReader();
-  for (let next = await reader?.read(); next?.done === false; next = await reader?.read())
+  for (;;) {
+    const next = await reader?.read().catch(() => {
+      throw new RequestError(0, 'The connection to the manager broke.');
+    });
+    if (next?.done !== false) return;
     onChunk(next.value);
+  }
 }
 
 /** Reads a stream of JSON lines. Lines that arrive together are passed on together. */

@@ -1,7 +1,13 @@
 /** The first page: totals, the services that need attention, and every node with its tasks. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { compareHealth, isFine, isJob, serviceHealth } from '../../model/health.ts';
+import {
+  compareHealth,
+  isFine,
+  isJob,
+  type ServiceHealth,
+  serviceHealth,
+} from '../../model/health.ts';
 import { counted, numberText, withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
@@ -14,19 +20,24 @@ const attentionRowsMax = 4;
 
 interface TotalProps {
   readonly title: string;
-  readonly count: number;
+  /** Undefined if it is not known. */
+  readonly count: number | undefined;
   readonly of: number;
 }
 
 function Total({ title, count, of }: TotalProps): VNode {
   return (
-    <div class={count < of ? 'card total warn' : 'card total'}>
+    <div class={(count ?? 0) < of ? 'card total warn' : 'card total'}>
       <dt>{title}</dt>
       <dd>
-        <b>{numberText(count)}</b> of {numberText(of)}
+        <b>{count === undefined ? '?' : numberText(count)}</b> of {numberText(of)}
       </dd>
     </div>
   );
+}
+
+function isHealthy(health: ServiceHealth): boolean {
+  return isFine(health) || (health.tone === 'busy' && health.running >= health.desired);
 }
 
 function Totals(): VNode {
@@ -37,7 +48,7 @@ function Totals(): VNode {
   const lasting = services
     .filter((each) => !isJob(each))
     .map((each) => serviceHealth(cluster, each));
-  const { Problem, Unreachable } = cluster.managers;
+  const { Leader, Unreachable } = cluster.managers;
   return (
     <dl class="totals">
       <Total
@@ -45,12 +56,14 @@ function Totals(): VNode {
         count={nodes.filter(({ State }) => State === 'ready').length}
         of={nodes.length}
       />
-      {Problem === '' && (
-        <Total title="Managers reachable" count={managers - Unreachable.length} of={managers} />
-      )}
       <Total
-        title="Services steady"
-        count={services.filter((each) => isFine(serviceHealth(cluster, each))).length}
+        title="Managers reachable"
+        count={Leader === '' ? undefined : managers - Unreachable.length}
+        of={managers}
+      />
+      <Total
+        title="Services healthy"
+        count={services.filter((each) => isHealthy(serviceHealth(cluster, each))).length}
         of={services.length}
       />
       <Total
@@ -69,16 +82,27 @@ function Attention(): VNode | null {
     .map((service) => ({ service, health: serviceHealth(cluster, service) }))
     .filter(({ health }) => !isFine(health))
     .sort((a, b) => compareHealth(a.health, b.health));
-  if (rows.length === 0) return null;
+  if (cluster.rows.service.size === 0) return null;
   return (
     <ul class="card attention" aria-label="Services that are changing or need attention">
+      {/* Holds the place of a row, so that the nodes do not jump when an update begins. */}
+      {rows.length === 0 && (
+        <li>
+          <Badge label="Healthy" tone="good" />
+          <span class="muted">Every service has all its tasks.</span>
+        </li>
+      )}
       {rows.slice(0, attentionRowsMax).map(({ service, health }) => (
         <li key={service.ID}>
           <Badge {...health} />
           <a class="name" href={href('services', service.Name)}>
             {service.Name}
           </a>
-          <span class="muted clip">{health.error || withoutDigest(service.Image)}</span>
+          <span class="muted clip">
+            {health.error ||
+              (health.tone === 'bad' && service.UpdateMessage) ||
+              withoutDigest(service.Image)}
+          </span>
           <Progress service={service} />
         </li>
       ))}

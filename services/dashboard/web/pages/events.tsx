@@ -1,7 +1,7 @@
 /** What has happened lately, and who did it. */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { type ClusterEvent, eventText } from '../../model/events.ts';
+import { type ClusterEvent, eventText, isRoutine } from '../../model/events.ts';
 import { matches, messageOf } from '../../model/text.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
@@ -31,7 +31,9 @@ export function EventsPage(): VNode {
       onOpen();
       kept.events = [];
       await readJsonLines<ClusterEvent>(response, (events) => {
-        kept.events = kept.events.concat(events).slice(-eventsMax);
+        kept.events = kept.events
+          .concat(events.filter((event) => !isRoutine(event)))
+          .slice(-eventsMax);
         redraw();
       });
     },
@@ -64,9 +66,10 @@ export function EventsPage(): VNode {
               <span class="muted">{Type}</span> <b>{name}</b>
             </span>
           ),
-          Change: ({ text }) => text,
+
           By: ({ by }) => by,
           When: ({ time }) => <Age ms={time * 1000} />,
+          Change: ({ text }) => text,
         }}
       />
     </>

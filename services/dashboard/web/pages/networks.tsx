@@ -43,16 +43,12 @@ function VerifyDialog({ network, onClose }: Closable & { readonly network: Netwo
   const nodes = value?.Networks.flatMap(({ Nodes }) => Nodes);
   return (
     <Dialog title={`Verification of ${network.Name}`} onClose={onClose}>
-      <p>
-        Each node compares its kernel with the managers' table of the network.
-        {nodes?.[0] && (
-          <b>
-            {' '}
-            {nodes.filter(({ Healthy }) => Healthy).length} of {counted(nodes.length, 'node')}{' '}
-            passed.
-          </b>
-        )}
-      </p>
+      <p>Each node compares its kernel with the managers' table.</p>
+      {nodes?.[0] && (
+        <b>
+          {nodes.filter(({ Healthy }) => Healthy).length} of {counted(nodes.length, 'node')} passed.
+        </b>
+      )}
       {nodes === undefined ? (
         <Pending error={error} />
       ) : (

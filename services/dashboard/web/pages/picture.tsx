@@ -1,6 +1,6 @@
 /** The nodes as cards with their tasks. In a large cluster a task is a square without text. */
 import { Component, type VNode } from 'preact';
-import type { Cluster } from '../../model/cluster.ts';
+import { type Cluster, slotOf } from '../../model/cluster.ts';
 import { nodeHealth } from '../../model/health.ts';
 import {
   isPresent,
@@ -12,7 +12,7 @@ import {
   successorOf,
   taskName,
 } from '../../model/tasks.ts';
-import { counted, matches, numberText, tagOf } from '../../model/text.ts';
+import { counted, matches, numberText, shortImage } from '../../model/text.ts';
 import type { NodeRow, TaskRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
@@ -35,8 +35,13 @@ const legend: readonly (readonly [Phase, string])[] = [
 ];
 
 function noteOf(cluster: Cluster, task: TaskRow, phase: Phase): string {
-  if (isUp(phase)) return tagOf(task.Image);
-  const target = phase === 'lost' || phase === 'stopping' ? successorOf(cluster, task)?.NodeID : '';
+  if (isUp(phase)) {
+    const lost = cluster.tasksBySlot
+      .get(slotOf(task))
+      .find((other) => phaseOf(cluster, other) === 'lost' && other.Outdated === task.Outdated);
+    return lost ? `from ${cluster.nameOf('node', lost.NodeID)}` : shortImage(task.Image);
+  }
+  const target = phase === 'lost' ? successorOf(cluster, task)?.NodeID : '';
   return target && target !== task.NodeID
     ? `moved to ${cluster.nameOf('node', target)}`
     : stateText(task, phase);
@@ -46,23 +51,30 @@ function taskMark(cluster: Cluster, task: TaskRow, isSquare: boolean): VNode {
   const phase = phaseOf(cluster, task);
   const name = taskName(cluster, task);
   const title = `${name}: ${stateText(task, phase)}\n${task.Error ?? task.Image}`;
-  const link = href('services', cluster.nameOf('service', task.ServiceID));
+  const service = cluster.nameOf('service', task.ServiceID);
   return (
     <a
       key={task.ID}
       class={`${isSquare ? 'square' : 'task'} ${phase}`}
-      href={link}
+      href={href('services', service)}
       title={title}
       tabIndex={isSquare ? -1 : 0}
     >
       {!isSquare && (
         <>
-          <span class="clip">{name}</span>
+          <span class="label">
+            <span class="clip">{service}</span>
+            {task.Slot > 0 && `.${task.Slot}`}
+          </span>
           <small class="clip">{noteOf(cluster, task, phase)}</small>
         </>
       )}
     </a>
   );
+}
+
+function captionOf(node: NodeRow): string {
+  return (node.State !== 'ready' && node.Message) || `${node.Address} · ${sizeText(node)}`;
 }
 
 interface CardProps {
@@ -106,10 +118,8 @@ class NodeCard extends Component<CardProps> {
           {health && (!isDense || health.tone !== 'good') && <Badge {...health} />}
         </header>
         {!isDense && (
-          <p class="detail">
-            {node
-              ? node.Message || `${node.Address} · ${sizeText(node)}`
-              : `${counted(tasks.length, 'task')} waiting`}
+          <p class="detail clip">
+            {node ? captionOf(node) : `${counted(tasks.length, 'task')} waiting`}
           </p>
         )}
         <div class={isSquare ? 'squares' : 'tasks'}>
@@ -149,7 +159,7 @@ export function Picture({ query }: { readonly query: string }): VNode {
   const isDense = cards.filter(({ node }) => node).length > labelledNodesMax;
   // Few cards keep their places. Among many, a node that is down would be out of sight.
   const rank = ({ node }: Card): number =>
-    node?.Role === 'manager' ? 0 : isDense && node?.State === 'down' ? 1 : 2;
+    node?.Role === 'manager' ? 0 : isDense && node?.State !== 'ready' ? 1 : 2;
   const managers = JSON.stringify(cluster.managers);
   return (
     <>

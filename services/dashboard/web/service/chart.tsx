@@ -29,6 +29,7 @@ function optionsOf(
   return {
     width: 0,
     height: heightPixels,
+    padding: [12, 4, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false } },
     scales: {

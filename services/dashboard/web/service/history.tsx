@@ -70,10 +70,10 @@ function RestoreDialog({
   );
 }
 
-/** Offers the revision before the one that was current when the dialog opened. */
+/** Offers the newest earlier revision that did not fail. */
 export function RollbackDialog({ service, onClose }: OfService & Closable): VNode {
   const { value, error } = useLoad(get<RevisionJson[]>, `/shoal/v1/services/${service.ID}/history`);
-  const previous = value?.at(-2);
+  const previous = value?.findLast(({ Current, State }) => !Current && State !== 'failed');
   if (previous !== undefined)
     return <RestoreDialog service={service} to={previous.Revision} onClose={onClose} />;
   return (

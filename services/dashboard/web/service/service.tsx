@@ -28,6 +28,7 @@ function ServiceFacts({ service }: OfService): VNode {
         Tasks: <Progress service={service} />,
         Image: <code title={Image}>{withoutDigest(Image)}</code>,
         Mode: modeText(service),
+        'Last scaled': service.Autoscale?.Reason,
         Schedule,
         Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
         Ports: Ports.join(', '),

@@ -61,7 +61,7 @@ export function TerminalTab(props: OfTask): VNode {
         {state && state.tone !== 'bad' && <Badge {...state} />}
         {isOpen && (
           <span class="detail wide">
-            <kbd>Ctrl .</kbd> leaves the terminal
+            <kbd>Ctrl</kbd> <kbd>.</kbd> leaves the terminal
           </span>
         )}
       </form>
