@@ -20,7 +20,8 @@ import type { BenchOptions } from '../measure/options.ts';
 const nodeCount = 1_000;
 const serviceCount = 10;
 const changesPerStep = 25;
-const stepMs = 50;
+const stepMs = 100;
+const startingTasks = 100;
 
 async function fill(api: Harness): Promise<void> {
   const { store } = api.backend;
@@ -54,15 +55,17 @@ async function fill(api: Harness): Promise<void> {
 async function churn(store: Store, signal: AbortSignal): Promise<void> {
   const ids = store.view.task.all().map(({ id }) => id);
   for (let at = 0; !signal.aborted; at = (at + changesPerStep) % ids.length) {
-    for (const state of [TaskState.STARTING, TaskState.RUNNING]) {
-      await store.update((tx) => {
-        for (const id of ids.slice(at, at + changesPerStep)) {
+    await store.update((tx) => {
+      const set = (from: number, state: TaskState): void => {
+        for (const id of ids.slice(from, from + changesPerStep)) {
           const task = must(tx.task.get(id), 'tasks are never removed');
           tx.update('task', { ...task, status: TaskStatus.create({ ...task.status, state }) });
         }
-      });
-      await sleep(systemClock, stepMs);
-    }
+      };
+      set(at, TaskState.RUNNING);
+      set((at + startingTasks) % ids.length, TaskState.STARTING);
+    });
+    await sleep(systemClock, stepMs);
   }
 }
 
@@ -82,7 +85,7 @@ async function measure(page: Page, link: string, watchMs: number): Promise<void>
     await page.evaluate('new Promise(requestAnimationFrame)');
     print(what, performance.now() - startMs, 'ms');
   };
-  await timed('link → whole picture', () => page.goto(link), '.dense');
+  await timed('link → picture', () => page.goto(link), '.dense');
   const gaps: number[] = await page.evaluate(`(async () => {
     const times = [performance.now()];
     while (times.at(-1) < times[0] + ${watchMs}) times.push(await new Promise(requestAnimationFrame));

@@ -1,5 +1,6 @@
 /** The nodes as cards with their tasks. In a large cluster a task is a square without text. */
 import { Component, type VNode } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Cluster, slotOf } from '../../model/cluster.ts';
 import { nodeHealth } from '../../model/health.ts';
 import {
@@ -19,11 +20,14 @@ import { href } from '../data/route.ts';
 import { Empty } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { roleText, sizeText } from './node.tsx';
+import { type Card, NodeMap } from './node-map.tsx';
 
 /** Up to this many nodes, tasks have labels. */
 const labelledNodesMax = 24;
 const labelledTasksPerNodeMax = 30;
 const squaresPerNodeMax = 300;
+/** About a screen. Scrolling adds further cards. */
+const cardsPerPage = 120;
 
 const legend: readonly (readonly [Phase, string])[] = [
   ['running', 'Running'],
@@ -77,11 +81,8 @@ function captionOf(node: NodeRow): string {
   return (node.State !== 'ready' && node.Message) || `${node.Address} · ${sizeText(node)}`;
 }
 
-interface CardProps {
+interface CardProps extends Card {
   readonly cluster: Cluster;
-  /** Undefined for the tasks that wait for a node. */
-  readonly node: NodeRow | undefined;
-  readonly tasks: readonly TaskRow[];
   readonly isDense: boolean;
   /** Changes with the leader and the reachability of the managers. */
   readonly managers: string;
@@ -136,8 +137,6 @@ class NodeCard extends Component<CardProps> {
   }
 }
 
-type Card = Pick<CardProps, 'node' | 'tasks'>;
-
 /** A node that matches shows all its tasks; any other node shows those that match. */
 function cardsOf(cluster: Cluster, query: string): Card[] {
   const fits = (task: TaskRow): boolean =>
@@ -153,8 +152,23 @@ function cardsOf(cluster: Cluster, query: string): Card[] {
   });
 }
 
+/** Calls `onReach` when the user scrolls near it. */
+function End({ onReach }: { onReach(): void }): VNode {
+  const element = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const observer = new IntersectionObserver(
+      (entries) => entries.some((entry) => entry.isIntersecting) && onReach(),
+      { rootMargin: '300px' },
+    );
+    if (element.current !== null) observer.observe(element.current);
+    return () => observer.disconnect();
+  }, []);
+  return <div ref={element} />;
+}
+
 export function Picture({ query }: { readonly query: string }): VNode {
   const { cluster } = useLive();
+  const [limit, setLimit] = useState(cardsPerPage);
   const cards = cardsOf(cluster, query);
   const isDense = cards.filter(({ node }) => node).length > labelledNodesMax;
   // Few cards keep their places. Among many, a node that is down would be out of sight.
@@ -174,9 +188,11 @@ export function Picture({ query }: { readonly query: string }): VNode {
           ))}
         </ul>
       </div>
+      {cards.length > cardsPerPage && <NodeMap cards={cards.filter(({ node }) => node)} />}
       <div class={isDense ? 'nodes dense' : 'nodes'}>
         {cards
-          .sort((a, b) => rank(a) - rank(b))
+          .toSorted((a, b) => rank(a) - rank(b))
+          .slice(0, limit)
           .map((card) => (
             <NodeCard
               key={card.node?.ID ?? ''}
@@ -187,6 +203,7 @@ export function Picture({ query }: { readonly query: string }): VNode {
             />
           ))}
       </div>
+      {cards.length > limit && <End key={limit} onReach={() => setLimit(limit + cardsPerPage)} />}
       {cards.length === 0 && <Empty>No node or task matches.</Empty>}
     </>
   );
