@@ -83,12 +83,17 @@ function Attention(): VNode | null {
     .filter(({ health }) => !isFine(health))
     .sort((a, b) => compareHealth(a.health, b.health));
   if (cluster.rows.service.size === 0) return null;
+  const down = cluster.list('node').filter(({ State }) => State === 'down').length;
   return (
     <ul class="card attention" aria-label="Services that are changing or need attention">
       {/* Holds the place of a row, so that the nodes do not jump when an update begins. */}
       {rows.length === 0 && (
         <li>
-          <Badge label="Healthy" tone="good" />
+          {down === 0 ? (
+            <Badge label="Healthy" tone="good" />
+          ) : (
+            <Badge label={`${counted(down, 'node')} down`} tone="warn" />
+          )}
           <span class="muted">Every service has all its tasks.</span>
         </li>
       )}

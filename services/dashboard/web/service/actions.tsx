@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { isJob } from '../../model/health.ts';
 import { counted, messageOf, withoutDigest } from '../../model/text.ts';
 import type { ServiceRow } from '../../overview.ts';
+import { hasStatus } from '../data/api.ts';
 import { findImage, restart, scale, setImage, type Warnings } from '../data/changes.ts';
 import { Action, type Closable, Confirm } from '../parts/dialog.tsx';
 import type { OfService } from '../parts/status.tsx';
@@ -58,6 +59,7 @@ function UpdateDialog({ service, onClose }: OfService & Closable): VNode {
   const isMissing = image === missing;
   const run = async (): Promise<Warnings> => {
     const found = await findImage(image).catch((error: unknown) => {
+      if (hasStatus(error, 0, 400)) throw error;
       if (isMissing) return undefined;
       setMissing(image);
       throw new Error(`${image} was not found, or needs a login: ${messageOf(error)}`);

@@ -10,7 +10,7 @@ const defaultCommand = ['sh', '-c', 'command -v bash >/dev/null && exec bash; ex
 const messageBytesMax = 64 * 1024;
 /**
  * A page cannot slow down a WebSocket. Output beyond this backlog is skipped, so that Ctrl-C shows
- * its effect at once.
+ * its effect soon.
  */
 const backlogBytesMax = 2 * 1024 * 1024;
 

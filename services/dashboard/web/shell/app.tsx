@@ -93,7 +93,8 @@ export function App(): VNode {
       <div class="content">
         {problem !== '' && (
           <Notice>
-            <b>This is the last known state.</b> {problem}
+            <b>This is the last known state.</b>{' '}
+            {problem.replace(/^./, (letter) => letter.toUpperCase())}
           </Notice>
         )}
         <Main key={`${section}/${name}`} isStale={problem !== ''}>
