@@ -23,7 +23,7 @@ packages_build() {
 
 # Only for the end-to-end tests.
 packages_test() {
-  printf '%s\n' docker-compose:docker-compose nats-server:nats-server
+  printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server
 }
 
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.

@@ -88,7 +88,8 @@ async function measure(page: Page, link: string, watchMs: number): Promise<void>
   await timed('link → picture', () => page.goto(link), '.dense');
   const gaps: number[] = await page.evaluate(`(async () => {
     const times = [performance.now()];
-    while (times.at(-1) < times[0] + ${watchMs}) times.push(await new Promise(requestAnimationFrame));
+    const end = times[0] + ${watchMs};
+    while (times.at(-1) < end) times.push(await new Promise(requestAnimationFrame));
     return times.slice(1).map((time, at) => time - times[at]).sort((a, b) => a - b);
   })()`);
   print('frames', (gaps.length * 1000) / watchMs, 'per second');

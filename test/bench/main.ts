@@ -7,6 +7,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   interactive 'docker exec' and logs, compared with Docker Swarm
   images      a task whose image another node has, compared with a registry
   scheduler   placement of many tasks on many nodes, in memory
+  dashboard   the page in Chromium with 1,000 nodes and 10,000 tasks
   autoscale   the autoscaler's damping and its alternatives, in a simulation
   scale       a leader with 1,000 simulated workers and 10,000 tasks: lag, memory, response times
   raft        proposals, reads and leader changes, compared with etcd if it is installed
@@ -22,6 +23,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
   autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),
   scale: async (options) => (await import('./scale/suite.ts')).runScale(options),
+  dashboard: async (options) => (await import('./dashboard.ts')).runDashboard(options),
   raft: async (options) => (await import('./raft/suite.ts')).runRaft(options),
   network: async (options) => (await import('./network/suite.ts')).runNetwork(options),
 };

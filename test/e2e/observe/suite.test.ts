@@ -2,6 +2,7 @@
 
 import { after, before, describe } from 'node:test';
 import { lab } from '../support/small-lab.ts';
+import { dashboardTests } from './dashboard.ts';
 import { historyTests } from './history.ts';
 import { metricsFlags, metricsTests } from './metrics.ts';
 
@@ -14,4 +15,5 @@ describe('one manager and one worker', () => {
   after(() => lab.down());
   describe('history', historyTests);
   describe('metrics', metricsTests);
+  describe('dashboard', dashboardTests);
 });
