@@ -89,7 +89,7 @@ export class HttpServer {
       this.#onUpgrade(message, socket, head);
     });
     server.on('clientError', (error: Error, socket: Duplex) => {
-      if (socket.writable) socket.end(rawError(400, `malformed request: ${error.message}`));
+      if (socket.writable) this.#end(socket, rawError(400, `malformed request: ${error.message}`));
       else socket.destroy();
     });
     return server;
@@ -196,13 +196,24 @@ export class HttpServer {
     });
   }
 
+  /**
+   * Ends a connection that Node.js no longer looks after. It must be read on, or the client's close
+   * goes unnoticed; and a client that never closes must not keep the server from stopping.
+   */
+  #end(socket: Duplex, last: string): void {
+    if (socket.destroyed) return;
+    const timer = this.#deps.clock.schedule(stopGraceMs, () => socket.destroy());
+    socket.on('close', () => timer.cancel());
+    socket.resume().end(last);
+  }
+
   /** Answers in HTTP/1.1. Some clients offer a newer protocol with every request. */
   #responseOn(message: IncomingMessage, socket: Duplex): ServerResponse {
     const response = new ServerResponse(message);
     // No parser reads further requests from this connection.
     response.shouldKeepAlive = false;
     response.assignSocket(socket as Socket);
-    response.on('finish', () => socket.end());
+    response.on('finish', () => this.#end(socket, ''));
     return response;
   }
 
@@ -244,7 +255,7 @@ export class HttpServer {
     } catch (error) {
       const status = statusOf(error);
       if (status === undefined) throw error;
-      socket.end(rawError(status, explain(error)));
+      this.#end(socket, rawError(status, explain(error)));
     } finally {
       this.#requests.delete(aborter);
     }
