@@ -44,6 +44,17 @@ async function attempt(
   return { status, text: '' };
 }
 
+/** The name and the ids by which the route finds an object of the stack `bank`. */
+function namesFor({ pattern }: Route): readonly string[] {
+  if (!pattern.includes('{')) return [''];
+  const { service, network, secret, config } = backend.store.view;
+  const container = { all: () => backend.runtime.containerFacts };
+  const ids = Object.entries({ service, network, secret, config, container })
+    .filter(([kind]) => pattern.includes(`/${kind}s/`))
+    .flatMap(([, table]) => table.all().map(({ id }) => id));
+  return ['bank_app', ...ids, ...(/tasks|v1\/services/.test(pattern) ? [taskId] : [])];
+}
+
 function state(): unknown {
   const { view } = backend.store;
   const tables = [view.service, view.network, view.secret, view.config, view.node, view.cluster];
@@ -96,28 +107,21 @@ describe('rights', () => {
     assert.deepEqual(state(), before);
   });
 
-  for (const role of ['viewer', 'operator']) {
-    test(`${role} of another stack: any route → no change, and none of its objects`, async () => {
-      const outsider = await site.user(`other-${role}`, role, ['shop']);
-      const before = state();
-      const { view } = backend.store;
-      const ids = [view.service, view.network, view.secret, view.config].map(
-        (table) => table.where('name', 'bank_app')[0]?.id ?? '',
-      );
-      const objects = ['bank_app', taskId, ...ids, backend.runtime.containerFacts[0]?.id ?? ''];
-      for (const route of routes.filter((each) => ruleOf(each).role !== 'admin')) {
-        const hasObject = route.pattern.includes('{');
-        for (const object of hasObject ? objects : ['']) {
-          const result = await attempt(outsider, route, object, validBody);
-          const what = `${keyOf(route)} ${object}: ${result.status} ${result.text}`;
-          if (result.status < 400) assert.ok(!hasObject && !result.text.includes('bank'), what);
-          else if (route.pattern.includes('{id}') && !result.text.includes('--nats-url'))
-            assert.ok([403, 404].includes(result.status), what);
+  test('operator of another stack: any route → no change, and none of its objects', async () => {
+    const outsider = await site.user('otto', 'operator', ['shop']);
+    const before = state();
+    for (const route of routes.filter((each) => ruleOf(each).role !== 'admin')) {
+      for (const object of namesFor(route)) {
+        const { status, text: body } = await attempt(outsider, route, object, validBody);
+        const what = `${keyOf(route)} ${object}: ${status} ${body}`;
+        if (status < 400) assert.ok(object === '' && !body.includes('bank'), what);
+        else if (route.pattern.includes('{id}') && !body.includes('--nats-url')) {
+          assert.ok([403, 404].includes(status), what);
         }
       }
-      assert.deepEqual(state(), before);
-    });
-  }
+    }
+    assert.deepEqual(state(), before);
+  });
 
   test('each role on each route → the reviewed table', async () => {
     const visitors = [viewer, await site.user('olga', 'operator'), await site.user('ana', 'admin')];

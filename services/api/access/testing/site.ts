@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { createSecureContext } from 'node:tls';
 import { must } from '#lib/assert';
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
@@ -27,7 +28,8 @@ export class Visitor {
   readonly options: RequestOptions;
 
   constructor(options: RequestOptions) {
-    this.options = { host: '127.0.0.1', ...options, agent: new Agent({ keepAlive: true }) };
+    const agent = new Agent({ keepAlive: true, secureContext: createSecureContext(options) });
+    this.options = { host: '127.0.0.1', ...options, agent };
   }
 
   /** `line` is the method and the path. */
@@ -41,7 +43,10 @@ export class Visitor {
     return new Promise((resolve, reject) => {
       request({ ...this.options, method, path, headers }, resolve)
         .on('error', reject)
-        .on('upgrade', resolve)
+        .on('upgrade', (response, socket) => {
+          socket.destroy();
+          resolve(response);
+        })
         .end(JSON.stringify(body));
     });
   }
