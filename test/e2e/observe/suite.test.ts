@@ -5,15 +5,18 @@ import { lab } from '../support/small-lab.ts';
 import { dashboardTests } from './dashboard.ts';
 import { historyTests } from './history.ts';
 import { metricsFlags, metricsTests } from './metrics.ts';
+import { natsFlags, natsTests, startNats } from './nats.ts';
 
 describe('one manager and one worker', () => {
   before(async () => {
-    lab.environment.SHOALD_ARGS = [metricsFlags].join(' ');
+    lab.environment.SHOALD_ARGS = [metricsFlags, natsFlags].join(' ');
     await lab.up('--managers', '1', '--workers', '1');
+    await startNats();
     await lab.loadImages(['m1', 'w1']);
   });
   after(() => lab.down());
   describe('history', historyTests);
   describe('metrics', metricsTests);
+  describe('nats', natsTests);
   describe('dashboard', dashboardTests);
 });
