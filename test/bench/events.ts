@@ -53,7 +53,11 @@ class Trial {
       this.#kill(kills),
     ]);
     const backlogs = await Promise.all(
-      this.#cluster.managers.map((host) => this.#consume(() => host)),
+      this.#cluster.managers.map((host) =>
+        until({ what: `the backlog of ${host}`, deadlineMs: 60_000, periodMs: 500 }, () =>
+          this.#consume(() => host),
+        ),
+      ),
     );
     const updates = events
       .map(({ Actor }) => Actor.Attributes)

@@ -17,8 +17,10 @@ import type { EventStream } from './event-stream.ts';
 export const followedNodesMax = 100;
 /** How often new nodes are added and lost ones called again. */
 export const nodeCheckPeriodMs = 2_000;
-/** The relay gives up on a node within this time. */
-const catchUpWaitMs = 10_000;
+/** The relay gives up on a node within ten seconds. */
+const catchUpWaitMs = 12_000;
+/** Without past events to sort, a silent node must not hold up the others. */
+const connectWaitMs = 1_000;
 /** A node cannot speak for the cluster's objects. */
 const localTypes: ReadonlySet<string> = new Set(['container', 'image', 'volume', 'network']);
 
@@ -76,7 +78,10 @@ export class NodeEvents {
     setMaxListeners(0, signal);
     signal.addEventListener('abort', () => this.#timer?.cancel(), { once: true });
     const late = deferred<void>();
-    const timer = this.#deps.clock.schedule(catchUpWaitMs, late.resolve);
+    const timer = this.#deps.clock.schedule(
+      sinceMs === undefined ? connectWaitMs : catchUpWaitMs,
+      late.resolve,
+    );
     await Promise.race([this.#check(sinceMs), late.promise]);
     timer.cancel();
   }
