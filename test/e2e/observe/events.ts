@@ -14,7 +14,7 @@ function awaitEvent(pattern: RegExp, ...flags: readonly string[]): Promise<boole
   });
 }
 
-export function events(): void {
+export function eventTests(): void {
   before(async () => {
     const flags = [
       '--detach',
