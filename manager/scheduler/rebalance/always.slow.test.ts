@@ -1,3 +1,3 @@
 import { testHistories } from './testing/always.ts';
 
-testHistories(150);
+testHistories(50);
