@@ -2,6 +2,7 @@
 
 import { after, before, describe } from 'node:test';
 import { lab } from '../support/small-lab.ts';
+import { autoscaleTests } from './autoscale.ts';
 import { dashboardTests } from './dashboard.ts';
 import { historyTests } from './history.ts';
 import { metricsFlags, metricsTests } from './metrics.ts';
@@ -15,6 +16,7 @@ describe('one manager and one worker', () => {
     await lab.loadImages(['m1', 'w1']);
   });
   after(() => lab.down());
+  describe('autoscaling and rebalancing', autoscaleTests);
   describe('history', historyTests);
   describe('metrics', metricsTests);
   describe('nats', natsTests);
