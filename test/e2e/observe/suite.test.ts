@@ -2,6 +2,7 @@
 
 import { after, before, describe } from 'node:test';
 import { lab } from '../support/small-lab.ts';
+import { accessFlags, accessTests } from './access.ts';
 import { autoscaleTests } from './autoscale.ts';
 import { dashboardTests } from './dashboard.ts';
 import { historyTests } from './history.ts';
@@ -10,7 +11,7 @@ import { natsFlags, natsTests, startNats } from './nats.ts';
 
 describe('one manager and one worker', () => {
   before(async () => {
-    lab.environment.SHOALD_ARGS = [metricsFlags, natsFlags].join(' ');
+    lab.environment.SHOALD_ARGS = [accessFlags, metricsFlags, natsFlags].join(' ');
     await lab.up('--managers', '1', '--workers', '1');
     await startNats();
     await lab.loadImages(['m1', 'w1']);
@@ -21,4 +22,5 @@ describe('one manager and one worker', () => {
   describe('metrics', metricsTests);
   describe('nats', natsTests);
   describe('dashboard', dashboardTests);
+  describe('access', accessTests);
 });
