@@ -5,6 +5,7 @@ import { lab } from '../support/small-lab.ts';
 import { accessFlags, accessTests } from './access.ts';
 import { autoscaleTests } from './autoscale.ts';
 import { dashboardTests } from './dashboard.ts';
+import { eventTests } from './events.ts';
 import { historyTests } from './history.ts';
 import { metricsFlags, metricsTests } from './metrics.ts';
 import { natsFlags, natsTests, startNats } from './nats.ts';
@@ -18,6 +19,7 @@ describe('one manager and one worker', () => {
   });
   after(() => lab.down());
   describe('autoscaling and rebalancing', autoscaleTests);
+  describe('events', eventTests);
   describe('history', historyTests);
   describe('metrics', metricsTests);
   describe('nats', natsTests);
