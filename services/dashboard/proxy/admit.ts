@@ -40,5 +40,8 @@ export function admit(
     if (method === 'POST' && url === sessionPath) return { kind: 'sign-in', token: secret ?? '' };
   }
   if (sessions.has(secret ?? '')) return { kind: 'forward' };
-  return refuse(401, 'not signed in: open the last link that "shoal dashboard" printed');
+  return refuse(
+    401,
+    'This browser is not signed in. Each link works once: open the last one that "shoal dashboard" printed.',
+  );
 }

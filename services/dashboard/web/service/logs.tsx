@@ -117,7 +117,7 @@ export function Logs(props: OfTask): VNode {
         {shown.length > 0 ? (
           shown
         ) : (
-          <p>{source.length > 0 ? 'No line matches.' : 'No output yet.'}</p>
+          <p>{source.length > 0 ? 'No line matches.' : 'Waiting for output…'}</p>
         )}
       </div>
     </>

@@ -13,7 +13,7 @@ import { NetworksPage } from '../pages/networks.tsx';
 import { NodePage } from '../pages/node.tsx';
 import { ServicesPage } from '../pages/services.tsx';
 import { StackPage, StacksPage } from '../pages/stacks.tsx';
-import { Empty, NotFound, Notice, type Parent, Pending } from '../parts/layout.tsx';
+import { NotFound, Notice, type Parent, Pending } from '../parts/layout.tsx';
 import { ServicePage } from '../service/service.tsx';
 import { useShortcuts } from './keys.tsx';
 import { Brand, Sidebar } from './sidebar.tsx';
@@ -71,14 +71,7 @@ export function App(): VNode {
     return (
       <main class="gate column">
         <Brand />
-        {hasStatus(error, 401) ? (
-          <Empty command="shoal dashboard">
-            This browser is not signed in. Each link works once: open the last one that the command
-            printed.
-          </Empty>
-        ) : (
-          <Pending error={failure} />
-        )}
+        <Pending error={failure} />
       </main>
     );
   }
