@@ -1,5 +1,6 @@
 /** A lab with one real manager, and the simulated workers that join it. */
 
+import { until } from '../until.ts';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -65,6 +66,8 @@ export class LargeCluster {
   async restartLeader(): Promise<void> {
     await this.#lab.lab('kill', host);
     await this.#lab.lab('start', host);
+    const waiting = { what: 'the daemon runs', deadlineMs: 60_000, periodMs: 50 };
+    await until(waiting, () => new HttpClient(this.#lagSocket).request('HEAD', '/ready'));
   }
 
   get leaderPid(): number {
