@@ -36,8 +36,8 @@ const idlePeriodMs = 60_000;
 /** Far more than the tasks that stop on a node at once; the oldest are dropped. */
 const drainedMax = 10_000;
 
-export interface TablesClient extends Client<typeof NetworkTablesService> {
-  /** Closes the connection; running calls fail. */
+export interface TablesClient extends Omit<Client<typeof NetworkTablesService>, 'reports'> {
+  /** Call when the stream of tables has ended. A running report fails. */
   close(): void;
 }
 

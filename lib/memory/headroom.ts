@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 const growthPercent = 200;
 
 /** V8 itself lets a busy heap grow to four times its live size. */
-const tightGrowthPercent = 25;
+const tightGrowthPercent = 20;
 
 let streams = 0;
 let isTight = false;
@@ -22,6 +22,8 @@ function applyGrowth(): void {
 export function keepHeapTight(isWanted: boolean): void {
   if (isTight === isWanted) return;
   isTight = isWanted;
+  // The young generation is so small that waiting for helper threads takes longer than the work.
+  setFlagsFromString(isTight ? '--no-parallel-scavenge' : '--parallel-scavenge');
   applyGrowth();
 }
 

@@ -82,6 +82,7 @@ export class NetworkTables {
   readonly handlers: Handlers<typeof NetworkTablesService> = {
     watch: (request, context) => this.#watch(request, context),
     report: (request, context) => this.#report(request, context),
+    reports: (requests, context) => this.#reportEach(requests, context),
     verifications: (request, context) => this.#verify(request, context),
   };
 
@@ -269,6 +270,13 @@ export class NetworkTables {
     if (this.#deps.store.view.node.get(peer.nodeId) !== undefined) return peer.nodeId;
     const message = `node ${peer.nodeId} is not part of this swarm: it was removed`;
     throw new ShoalError('not_found', message);
+  }
+
+  async *#reportEach(
+    requests: AsyncIterable<ReportTablesRequest>,
+    context: CallContext,
+  ): AsyncGenerator<ReportTablesResponse> {
+    for await (const request of requests) yield await this.#report(request, context);
   }
 
   async #report(request: ReportTablesRequest, context: CallContext): Promise<ReportTablesResponse> {

@@ -993,6 +993,7 @@ export declare const NetworkTablesService: {
   readonly methods: {
     readonly watch: Method<WatchTablesRequest, TablesMessage, false, true>;
     readonly report: Method<ReportTablesRequest, ReportTablesResponse, false, false>;
+    readonly reports: Method<ReportTablesRequest, ReportTablesResponse, true, true>;
     readonly verifications: Method<VerificationsRequest, VerificationsResponse, false, false>;
   };
 };

@@ -3078,6 +3078,14 @@ export const NetworkTablesService = {
       responseStream: false,
       roles: ["worker","manager"],
     },
+    reports: {
+      path: '/shoal.v1.NetworkTables/Reports',
+      request: ReportTablesRequest,
+      response: ReportTablesResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["worker","manager"],
+    },
     verifications: {
       path: '/shoal.v1.NetworkTables/Verifications',
       request: VerificationsRequest,

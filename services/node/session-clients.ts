@@ -2,7 +2,9 @@
  * The agent's clients of the leader. They share the connection of the session, because each
  * connection costs the leader a TLS handshake, memory, and a ping every two seconds.
  */
+import { ReportStream } from '#agent/tables/report-stream';
 import type { AgentDeps } from '#agent/types';
+import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Channel } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
@@ -11,6 +13,7 @@ import { DispatcherService } from '#proto/gen/swarm';
 
 export function sessionClients(
   open: (address: string) => Channel,
+  clock: Clock,
 ): Pick<AgentDeps, 'connect' | 'connectTables'> {
   const channels = new Map<string, Channel>();
   return {
@@ -31,8 +34,13 @@ export function sessionClients(
       if (channel === undefined) {
         throw new ShoalError('unavailable', `the session with ${address} has ended`);
       }
-      // The session closes the connection.
-      return { ...createClient(NetworkTablesService, channel), close: () => {} };
+      const client = createClient(NetworkTablesService, channel);
+      const reports = new ReportStream(client, clock);
+      return {
+        ...client,
+        report: (request, options) => reports.report(request, options),
+        close: () => reports.close(),
+      };
     },
   };
 }

@@ -340,7 +340,7 @@ export class SwarmNode {
       ...this.#deps,
       standalone: standalone.presence,
       sealing: nodeSealing(() => this.material.keyPem, this.#deps.random),
-      ...sessionClients((address) => this.#connections.open(address)),
+      ...sessionClients((address) => this.#connections.open(address), this.#deps.clock),
       copier: new ImageCopier({
         ...this.#deps,
         images: this.#deps.runtime.images,

@@ -4,7 +4,7 @@ import { it } from 'node:test';
 import { jsonList } from './answer.ts';
 
 it('JSON list: any length → the same text, and a long one lets other work run', async () => {
-  for (const length of [0, 1, 50, 51, 100, 333]) {
+  for (const length of [0, 1, 25, 26, 100, 333]) {
     const items = Array.from({ length }, (_, at) => at);
     let hasYielded = false;
     setImmediate(() => {
@@ -14,6 +14,6 @@ it('JSON list: any length → the same text, and a long one lets other work run'
     assert.ok(answer.kind === 'whole' || (answer.kind === 'stream' && answer.isFile));
     const body = answer.kind === 'whole' ? answer.body : await text(answer.chunks);
     assert.equal(body, `${JSON.stringify(items.map((at) => [at]))}\n`);
-    assert.equal(hasYielded, length > 50);
+    assert.equal(hasYielded, length > 25);
   }
 });

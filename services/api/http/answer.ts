@@ -41,8 +41,8 @@ export function json(value: unknown, status = 200): Answer {
   return { kind: 'whole', status, contentType: jsonType, body, headers: {} };
 }
 
-/** Converting this many tasks takes about two milliseconds. */
-const itemsPerChunk = 50;
+/** Converting this many tasks takes one or two milliseconds. */
+const itemsPerChunk = 25;
 
 /**
  * A JSON array. A long one is converted as the client reads it, so that it neither blocks the event

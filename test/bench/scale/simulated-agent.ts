@@ -53,7 +53,7 @@ export class SimulatedAgent {
 
   constructor(hostname: string, address: string, material: Material) {
     const connections = new Connections(() => material, systemClock);
-    const { connect, connectTables } = sessionClients(() => connections.open(address));
+    const { connect, connectTables } = sessionClients(() => connections.open(address), systemClock);
     this.#network = new SimulatedNetwork(() => connectTables(session.state.manager ?? ''));
     this.#reporter = new Reporter({
       ...deps,

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import type { TablesClient } from '#agent/tables/tables';
+import { ShoalError } from '#lib/errors';
+import type { RpcServer } from '#lib/rpc/server';
+import { channelTo, startServer, TestAuthority, until } from '#lib/rpc/testing/echo';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { sharedTablesService } from '#manager/network-tables/fan-out/shared-encoding';
+import {
+  NetworkTable,
+  ReportTablesRequest,
+  TablesMessage,
+  WatchTablesRequest,
+} from '#proto/gen/shoal';
+import { sessionClients } from './session-clients.ts';
+
+const clock = new FakeClock();
+const numbered = (verified: number): ReportTablesRequest =>
+  ReportTablesRequest.create({ verified });
+
+async function connect(t: TestContext, setUp: (server: RpcServer) => void): Promise<TablesClient> {
+  const authority = new TestAuthority();
+  const { server, address } = await startServer(authority, setUp);
+  const open = t.mock.fn(() => channelTo(address, authority, authority.issue()));
+  const clients = sessionClients(open, clock);
+  const session = clients.connect(address);
+  const tables = clients.connectTables(address);
+  assert.equal(open.mock.callCount(), 1);
+  t.after(() => {
+    tables.close();
+    session.close();
+    return server.stop(0);
+  });
+  return tables;
+}
+
+describe('network tables on the connection of the session', () => {
+  it('large and small messages → arrive whole and in order', async (t) => {
+    const sent = [200_000, 1, 14_989, 15_000, 3].map((length) =>
+      TablesMessage.create({
+        tables: [NetworkTable.create({ name: 'abcdefg'.repeat(length).slice(0, length) })],
+      }),
+    );
+    async function* watch(): AsyncGenerator<TablesMessage> {
+      yield* sent;
+    }
+    const client = await connect(t, (server) => server.handle(sharedTablesService, { watch }));
+    const received: TablesMessage[] = [];
+    for await (const message of client.watch(WatchTablesRequest.create())) received.push(message);
+    assert.deepEqual(received, sent);
+  });
+
+  it('reports → share a stream; after a refusal or without an answer, a new one', async (t) => {
+    const streams: number[][] = [];
+    async function* reports(requests: AsyncIterable<ReportTablesRequest>): AsyncGenerator<object> {
+      const numbers: number[] = [];
+      streams.push(numbers);
+      for await (const { verified } of requests) {
+        numbers.push(verified);
+        if (verified === 2) throw new ShoalError('invalid_argument', 'refused');
+        if (verified !== 3) yield {};
+      }
+    }
+    const client = await connect(t, (server) => server.handle(sharedTablesService, { reports }));
+    await client.report(numbered(1));
+    await assert.rejects(client.report(numbered(2)), /refused/);
+    const unanswered = client.report(numbered(3), { deadlineMs: 100 });
+    await until(() => streams[1]?.length === 1);
+    clock.advance(100);
+    await assert.rejects(unanswered, /did not answer/);
+    await client.report(numbered(4));
+    assert.deepEqual(streams, [[1, 2], [3], [4]]);
+  });
+
+  it('an older leader → gets each report as a call', async (t) => {
+    const older = {
+      name: sharedTablesService.name,
+      methods: { report: sharedTablesService.methods.report },
+    };
+    const report = t.mock.fn(async () => ({}));
+    const client = await connect(t, (server) => server.handle(older, { report }));
+    await client.report(numbered(1));
+    await client.report(numbered(2));
+    assert.equal(report.mock.callCount(), 2);
+  });
+});
