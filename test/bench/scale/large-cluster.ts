@@ -80,6 +80,11 @@ export class LargeCluster {
     return (Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) * 1_024) / 1e6;
   }
 
+  /** How long the leader's main thread has waited for a processor. That time counts as lag too. */
+  get waitedMs(): number {
+    return Number(readFileSync(`/proc/${this.leaderPid}/schedstat`, 'latin1').split(' ')[1]) / 1e6;
+  }
+
   /** The samples since the previous call. */
   takeLagsMs(): Promise<number[]> {
     return new HttpClient(this.#lagSocket).must('GET', '/');

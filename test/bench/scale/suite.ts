@@ -24,6 +24,7 @@ function phaseMetrics(id: string, what: string, hasGoal = false): Metric[] {
   return [
     { id, what, unit: 's' },
     { id: `${id}Cpu`, what: '  CPU of the leader', unit: '%' },
+    { id: `${id}Wait`, what: '  it waited for a CPU', unit: '%' },
     {
       id: `${id}Lag`,
       what: '  event-loop lag, p99',
@@ -67,12 +68,14 @@ async function measure(
     process.stderr.write(`${metrics.find((metric) => metric.id === id)?.what}\n`);
     await cluster.takeLagsMs();
     const [startMs, startCpuMs] = [performance.now(), cpuMs([cluster.leaderPid])];
+    const { waitedMs } = cluster;
     await run();
     const durationMs = performance.now() - startMs;
     const lagsMs = await cluster.takeLagsMs();
     results.add({
       [id]: durationMs / 1_000,
       [`${id}Cpu`]: (100 * (cpuMs([cluster.leaderPid]) - startCpuMs)) / durationMs,
+      [`${id}Wait`]: (100 * (cluster.waitedMs - waitedMs)) / durationMs,
       [`${id}Lag`]: p99(lagsMs),
       [`${id}Stall`]: Math.max(...lagsMs),
     });
