@@ -10,6 +10,8 @@ export const drainDeadlineMs = 10_000;
 export const changesKeptMax = 256;
 /** Rows per message. A row takes about 100 bytes, and a message may have 4 MiB. */
 export const rowsPerMessageMax = 10_000;
+/** A larger table has a message to itself, whose bytes all streams can share without a copy. */
+export const tableRowsPerMessageMax = 100;
 
 /**
  * A message makes its node write a journal and compare its networks with the kernel. After some

@@ -6,7 +6,7 @@ import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pace/pacer';
 import { Wakeup } from '#lib/signal';
 import { type NetworkTable, type TableChange, TablesMessage } from '#proto/gen/shoal';
-import { messageCostMs, messagePace, rowsPerMessageMax } from './limits.ts';
+import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
 import { rowsOfChange, type Table } from './table.ts';
 
 export class Watcher {
@@ -79,8 +79,12 @@ export class Watcher {
     const newlyDrained = this.#newlyDrained(drained);
     const hasOthers = gone.length + newlyDrained.length > 0;
     return [
-      ...splitByRows(tables, rowsOfTable).map((part) => TablesMessage.create({ tables: part })),
-      ...splitByRows(changes, rowsOfChange).map((part) => TablesMessage.create({ changes: part })),
+      ...splitByRows(tables, rowsOfTable, tableRowsPerMessageMax).map((part) =>
+        TablesMessage.create({ tables: part }),
+      ),
+      ...splitByRows(changes, rowsOfChange, rowsPerMessageMax).map((part) =>
+        TablesMessage.create({ changes: part }),
+      ),
       ...(hasOthers ? [TablesMessage.create({ gone, drained: newlyDrained })] : []),
     ];
   }
@@ -101,13 +105,13 @@ function rowsOfTable({ endpoints, nodes, services }: NetworkTable): number {
   return endpoints.length + nodes.length + services.length;
 }
 
-/** Splits items into messages of at most `rowsPerMessageMax` rows, with at least one item each. */
-function splitByRows<T>(items: readonly T[], rowsOf: (item: T) => number): T[][] {
+/** Splits items into messages of at most `rowsMax` rows, with at least one item each. */
+function splitByRows<T>(items: readonly T[], rowsOf: (item: T) => number, rowsMax: number): T[][] {
   const parts: T[][] = [];
   let part: T[] = [];
   let rows = 0;
   for (const item of items) {
-    if (part.length > 0 && rows + rowsOf(item) > rowsPerMessageMax) {
+    if (part.length > 0 && rows + rowsOf(item) > rowsMax) {
       parts.push(part);
       part = [];
       rows = 0;

@@ -41,6 +41,7 @@ describe('network tables on the connection of the session', () => {
         tables: [NetworkTable.create({ name: 'abcdefg'.repeat(length).slice(0, length) })],
       }),
     );
+    sent.push(TablesMessage.create());
     async function* watch(): AsyncGenerator<TablesMessage> {
       yield* sent;
     }

@@ -8,30 +8,37 @@ import type { ServerInterceptingCallInterface } from '@grpc/grpc-js';
 /** With its headers, this fits into the smallest buffer that a connection allocates. */
 const pieceBytes = 15_000;
 
-type Done = (error?: Error | null) => void;
+/** gRPC puts a flag for compression and the length before each message. */
+function withPrefix(piece: Buffer, messageBytes: number): Buffer {
+  const prefix = Buffer.alloc(5);
+  prefix.writeUInt32BE(messageBytes, 1);
+  return Buffer.concat([prefix, piece]);
+}
 
-/** grpc-js writes each message whole, and hides its stream. */
+/**
+ * Replaces `sendMessage` of grpc-js, which copies each message and writes it whole. Only for calls
+ * that send their headers before the first message, as all streams do.
+ */
 export function writeInPieces(call: ServerInterceptingCallInterface): void {
   const { stream } = call as unknown as { readonly stream?: ServerHttp2Stream };
   if (stream === undefined) return;
-  const write: (piece: Buffer, done: Done) => boolean = stream.write.bind(stream);
-  const queue: { readonly bytes: Buffer; readonly done: Done }[] = [];
+  const queue: { readonly bytes: Buffer; readonly done: () => void }[] = [];
   const writeFrom = (at: number): void => {
     const [message] = queue;
     // A call that ends with an error drops its unsent messages.
     if (message === undefined || !stream.writable) return;
-    const end = at + pieceBytes;
-    write(message.bytes.subarray(at, end), (error) => {
-      if (!error && end < message.bytes.length) return writeFrom(end);
+    const { bytes, done } = message;
+    const piece = bytes.subarray(at, at + pieceBytes);
+    stream.write(at === 0 ? withPrefix(piece, bytes.length) : piece, (error) => {
+      // The error also closes the stream, which cancels the call.
+      if (error) return;
+      if (at + pieceBytes < bytes.length) return writeFrom(at + pieceBytes);
       queue.shift();
       writeFrom(0);
-      message.done(error);
+      done();
     });
   };
-  Object.assign(stream, {
-    write: (bytes: Buffer, done: Done): boolean => {
-      if (queue.push({ bytes, done }) === 1) writeFrom(0);
-      return true;
-    },
-  });
+  call.sendMessage = (bytes: Buffer, done): void => {
+    if (queue.push({ bytes, done }) === 1) writeFrom(0);
+  };
 }

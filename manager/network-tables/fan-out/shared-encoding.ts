@@ -17,11 +17,13 @@ function encodeOnce(part: object, message: Partial<TablesMessage>): Uint8Array {
 }
 
 function encode({ tables, changes, ...rest }: TablesMessage): Uint8Array {
-  return Buffer.concat([
+  const parts = [
     ...tables.map((table) => encodeOnce(table, { tables: [table] })),
     ...changes.map((change) => encodeOnce(change, { changes: [change] })),
     TablesMessage.encode(TablesMessage.create(rest)),
-  ]);
+  ].filter(({ length }) => length > 0);
+  const [only, second] = parts;
+  return only !== undefined && second === undefined ? only : Buffer.concat(parts);
 }
 
 const { methods } = NetworkTablesService;

@@ -17,7 +17,7 @@ import type { SegmentStart, Wal } from '../wal/wal.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
 /** Log payload after which a snapshot is made, however few entries it consists of. */
-const snapshotLogBytes = 64 * 1024 * 1024;
+const snapshotLogBytes = 32 * 1024 * 1024;
 /** The log is in memory too, so this much payload is enough once the pause is over. */
 const longLogBytes = 16 * 1024 * 1024;
 /**

@@ -1,6 +1,5 @@
 /** A lab with one real manager, and the simulated workers that join it. */
 
-import { until } from '../until.ts';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,6 +12,7 @@ import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
 import { memoryFlags, Worker } from '../processes/worker.ts';
+import { until } from '../until.ts';
 import type { AgentCounts, AgentMethods } from './agents-main.ts';
 
 const host = 'm1';
