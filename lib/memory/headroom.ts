@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 const growthPercent = 200;
 
 /** V8 itself lets a busy heap grow to four times its live size. */
-const tightGrowthPercent = 20;
+const tightGrowthPercent = 25;
 
 let streams = 0;
 let isTight = false;

@@ -24,7 +24,10 @@ export function encodeEntry(
   const writer = Writer.create().uint32(idTag).uint64(id);
   writer.uint32(baseVersionTag).uint64(baseVersion);
   for (const bytes of transactions) writer.uint32(transactionsTag).bytes(bytes);
-  return writer.finish();
+  // The log keeps the entry. As a slice of the pool of buffers, a small one would hold 8 KiB.
+  const entry = Buffer.allocUnsafeSlow(writer.len);
+  entry.set(writer.finish(true));
+  return entry;
 }
 
 export interface Entry {
