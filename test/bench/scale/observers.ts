@@ -8,8 +8,8 @@ import type { OverviewMessage } from '#services/dashboard/overview';
 import { SampleCollector } from '../../measure/sample-collector.ts';
 import type { LargeCluster } from './large-cluster.ts';
 
-/** Prometheus and Traefik poll every 15 s. */
-const listPeriodMs = 5_000;
+/** The usual period of Prometheus and of Traefik. */
+const listPeriodMs = 15_000;
 const inspectPeriodMs = 100;
 const nsPerMs = 1e6;
 
