@@ -31,11 +31,17 @@ export interface HeartbeatsDeps {
 export class Heartbeats {
   readonly #deps: HeartbeatsDeps;
   #periodMs = periodInitialMs;
+  #hasAnswer = false;
   #slowestMs = 0;
   #isStopping = false;
 
   constructor(deps: HeartbeatsDeps) {
     this.#deps = deps;
+  }
+
+  /** Undefined until the manager has answered. */
+  get periodMs(): number | undefined {
+    return this.#hasAnswer ? this.#periodMs : undefined;
   }
 
   /** Sends heartbeats until the signal aborts. Rejects if one is refused or not answered. */
@@ -73,6 +79,7 @@ export class Heartbeats {
       })
       .then(({ period }) => {
         if (period !== undefined) this.#periodMs = Math.max(periodMsMin, msOfDuration(period));
+        this.#hasAnswer = true;
         return true;
       });
     const patienceMs = Math.max(answerMsMin, this.#periodMs, this.#slowestMs * slownessFactor);

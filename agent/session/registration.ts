@@ -72,6 +72,10 @@ export class Registration {
     return this.#heartbeats.announceStop(returnWithinMs);
   }
 
+  get heartbeatPeriodMs(): number | undefined {
+    return this.#heartbeats.periodMs;
+  }
+
   /**
    * Registers, calls `onRegistered`, and serves until a failure or until `stop` aborts. Always
    * rejects, with the reason for the end.

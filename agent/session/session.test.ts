@@ -334,3 +334,21 @@ test('session: this process stands still for ten seconds → the session stays',
     await settle();
     assert.equal(connections.length, 1);
   }));
+
+test('session: a large cluster loses its leader → two quick retries, then rare ones', () =>
+  withSession(['m1'], async ({ clock, connections, last }) => {
+    const refuseFor = async (durationMs: number): Promise<void> => {
+      for (let passedMs = 0; passedMs < durationMs; passedMs += 250) {
+        last().sessions[0]?.fail(new ShoalError('unavailable', 'no leader'));
+        await settle();
+        await clock.advanceAsync(250);
+      }
+    };
+    last().onHeartbeat = async () => 4_000;
+    last().register();
+    await settle();
+    await refuseFor(500);
+    assert.equal(connections.length, 3);
+    await refuseFor(60_000);
+    assert.ok(connections.length > 5 && connections.length < 16, `${connections.length} attempts`);
+  }));

@@ -21,8 +21,14 @@ import type { Connect, DispatcherClient, SessionListener } from './types.ts';
 
 /** A broken stream usually means a new leader, so the first retry follows within this time. */
 const retryFirstMs = 100;
-/** How often each node retries while the cluster has no leader; low enough for 1,000 nodes. */
+/** How often each node retries while the cluster has no leader. */
 const retryCapMs = 3_000;
+/**
+ * A new leader takes about 100 nodes per second; if far more try, all their attempts time out. The
+ * heartbeat period grows with the cluster, so nodes spread further retries over a multiple of its
+ * growth: not at all up to 250 nodes, over 15 s with 1,000.
+ */
+const spread = { fromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
 /** A report that takes longer is sent again, to the leader at that time. */
 const reportDeadlineMs = 5_000;
 
@@ -59,6 +65,9 @@ export class Session {
   #registration: Registration | undefined;
   #client: DispatcherClient | undefined;
   #lastSessionId = '';
+  /** Since the last registration. */
+  #failures = 0;
+  #periodMs = spread.basePeriodMs;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
   #wasRefused = false;
@@ -181,6 +190,7 @@ export class Session {
       this.#lastSessionId = isRegistered && isSessionKnown(error) ? registration.sessionId : '';
       return signal.aborted ? undefined : this.#afterFailure(address, error, isRegistered);
     } finally {
+      this.#periodMs = registration.heartbeatPeriodMs ?? this.#periodMs;
       this.#registration = undefined;
       this.#client = undefined;
       if (isRegistered) this.#deps.listener.onDisconnected(this.#state.reason);
@@ -192,6 +202,7 @@ export class Session {
     this.#deps.log.info('session with the leader', { manager: address });
     this.#remotes.succeeded(address);
     this.#backoff.reset();
+    this.#failures = 0;
     this.#wasRefused = false;
     this.#state = { manager: address, reason: '' };
     this.#deps.listener.onConnected();
@@ -222,8 +233,11 @@ export class Session {
   }
 
   async #pause(signal: AbortSignal): Promise<void> {
+    const spanMs = Math.min(spread.msMax, (this.#periodMs - spread.basePeriodMs) * spread.factor);
+    const isSpread = ++this.#failures >= spread.fromFailures && spanMs > 0;
+    const spreadMs = isSpread ? spanMs * this.#deps.random.fraction() : 0;
     try {
-      await sleep(this.#deps.clock, this.#backoff.nextMs(), signal);
+      await sleep(this.#deps.clock, this.#backoff.nextMs() + spreadMs, signal);
     } catch (error) {
       if (!signal.aborted) throw error;
     }

@@ -29,6 +29,11 @@ export interface TlsListenerOptions {
 const handshakeTimeoutMs = 10_000;
 /** One manager may hold the sessions of all agents. More connections are an attack or a mistake. */
 const connectionsMax = 20_000;
+/**
+ * Connections that may wait to be accepted. In a longer queue they would outwait their clients'
+ * timeout, and a busy server would shake hands only with clients that have left.
+ */
+const backlog = 64;
 /** AEAD with forward secrecy only. The TLS 1.3 suites are always enabled. */
 export const cipherSuites =
   'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:' +
@@ -87,7 +92,7 @@ export class TlsListener {
         );
       };
       this.#server.once('error', onError);
-      this.#server.listen({ host: options.host, port: options.port }, () => {
+      this.#server.listen({ host: options.host, port: options.port, backlog }, () => {
         this.#server.off('error', onError);
         resolve((this.#server.address() as AddressInfo).port);
       });

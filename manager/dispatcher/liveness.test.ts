@@ -173,3 +173,18 @@ describe('liveness', () => {
     );
   });
 });
+
+test('liveness: nodes of a large cluster return slowly → only the one that stays away is down', () => {
+  const periodMs = 4_000;
+  const liveness = new Liveness(0);
+  const returnsAtMs = { a: 1_000, b: 15_000, c: 30_000, d: 45_000, dead: Number.POSITIVE_INFINITY };
+  for (const id of Object.keys(returnsAtMs)) liveness.expectReturn(id, periodMs, 0);
+  const down: string[] = [];
+  for (let nowMs = 0; nowMs <= 70_000; nowMs += 200) {
+    for (const [id, atMs] of Object.entries(returnsAtMs)) {
+      if (nowMs >= atMs) liveness.beat(id, periodMs, nowMs);
+    }
+    down.push(...liveness.tick(nowMs).down);
+  }
+  assert.deepEqual(down, ['dead']);
+});

@@ -6,11 +6,13 @@
  * - A node whose recent heartbeats were late gets extra time.
  * - A silent node whose machine still acknowledges our packets gets up to `hungMsMax`.
  * - If most nodes fall silent together, they get `missesMax` more periods.
+ * - In a large cluster, a new leader waits for its nodes as long as others of them keep arriving.
  */
 import {
   delayFactor,
   delayFade,
   delayMsMax,
+  heartbeatPeriodMinMs,
   hungMsMax,
   livenessTickMs,
   missesBeforeProbe,
@@ -44,6 +46,9 @@ export interface TickResult {
 
 export class Liveness {
   readonly #nodes = new Map<string, Entry>();
+  /** The nodes that have not registered with this leader yet, and until when they may queue. */
+  readonly #returning = new Set<string>();
+  #queueEndMs = 0;
   /** The last tick, on the monotonic clock and in running time. */
   #tickMs: number;
   #ranMs = 0;
@@ -63,6 +68,9 @@ export class Liveness {
   beat(nodeId: string, periodMs: number, nowMs: number): void {
     const heardMs = this.#runningMs(nowMs);
     const before = this.#nodes.get(nodeId);
+    if (this.#returning.delete(nodeId)) {
+      this.#queueEndMs = heardMs + returnPeriods * (periodMs - heartbeatPeriodMinMs);
+    }
     const lateMs =
       before?.probeMs === undefined ? 0 : Math.max(0, heardMs - before.heardMs - before.periodMs);
     const delayMs = Math.max(lateMs, (before?.delayMs ?? 0) * delayFade);
@@ -81,6 +89,7 @@ export class Liveness {
    * `awayMs`, whichever is longer.
    */
   expectReturn(nodeId: string, periodMs: number, nowMs: number, awayMs = 0): void {
+    this.#returning.add(nodeId);
     this.expectWithin(nodeId, Math.max(awayMs, returnPeriods * periodMs), periodMs, nowMs);
   }
 
@@ -93,6 +102,7 @@ export class Liveness {
   }
 
   forget(nodeId: string): void {
+    this.#returning.delete(nodeId);
     this.#nodes.delete(nodeId);
   }
 
@@ -106,6 +116,7 @@ export class Liveness {
     const probes = this.#dueProbes();
     const silent = [...this.#nodes].filter(([id, entry]) => {
       if (entry.deadlineMs > this.#ranMs) return false;
+      if (this.#returning.has(id) && this.#ranMs < this.#queueEndMs) return false;
       const isHung = entry.probeMs !== undefined && answers(id);
       if (!isHung || this.#ranMs - entry.heardMs >= hungMsMax) return true;
       entry.deadlineMs = this.#ranMs + entry.periodMs;
@@ -118,7 +129,7 @@ export class Liveness {
     if (this.#isProbablyOurFault(silent.length, silent[0]?.[1].periodMs ?? 0)) {
       return { down: [], ...probes };
     }
-    for (const [nodeId] of silent) this.#nodes.delete(nodeId);
+    for (const [nodeId] of silent) this.forget(nodeId);
     return { down: silent.map(([nodeId]) => nodeId).sort(), ...probes };
   }
 
