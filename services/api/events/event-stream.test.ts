@@ -76,6 +76,7 @@ describe('events of the cluster', () => {
     const [service, task] = ['service create', 'task create'];
     const cases: readonly [string, readonly string[]][] = [
       ['', [service]],
+      ['after=oldest&all=0', [service]],
       [filters({ service: ['web'] }), [service]],
       [`all=1&${filters({ service: ['web'] })}`, [service, task]],
       [filters({ type: ['task'], node: ['w1'] }), [task]],

@@ -51,8 +51,7 @@ export function parseEventQuery(request: ApiRequest): EventQuery {
   }
   const needsCluster = isAudit || nodes.length > 0 || after !== undefined;
   const hasAllTypes =
-    needsCluster ||
-    request.flag('all') ||
+    (request.text('all') === '' ? needsCluster : request.flag('all')) ||
     ['type', ...ownFilterKeys].some((key) => filters.has(key));
   const hasTasks = hasAllTypes && filters.allows('type', (type) => type === 'task');
   const lanes: readonly LaneName[] = hasTasks

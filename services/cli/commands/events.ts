@@ -44,15 +44,15 @@ export function timeText(nanos: bigint, offsetMinutes: number): string {
   return `${seconds}.${fraction}${sign}${two(Math.floor(total / 60))}:${two(total % 60)}`;
 }
 
-/** Renders one event as docker does, followed by its actor. */
-export function renderEvent(line: string, offsetMinutes: number): string {
+/** Renders one event as docker does. */
+function renderEvent(line: string, offsetMinutes: number, showsActor: boolean): string {
   const { Type, Action, Actor, by }: EventJson = JSON.parse(line);
   const attributes = Object.entries(Actor.Attributes ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   const list = attributes.map(([key, value]) => `${key}=${value}`).join(', ');
   const time = timeText(nanosOf(line), offsetMinutes);
   const text = `${time} ${Type} ${Action} ${Actor.ID}${list === '' ? '' : ` (${list})`}`;
   // A line feed in a label must not look like another event.
-  return `${visible(by === undefined ? text : `${text} by ${by}`)}\n`;
+  return `${visible(showsActor && by !== undefined ? `${text} by ${by}` : text)}\n`;
 }
 
 /** Templates use the field names of docker's Go struct. */
@@ -71,8 +71,14 @@ function templateFields(line: string): Record<string, unknown> {
   };
 }
 
-function rendererOf(format: string | undefined, offsetMinutes: number): (line: string) => string {
-  if (format === undefined || format === '') return (line) => renderEvent(line, offsetMinutes);
+/** Scripts act on each line, so task events and actors need a flag that docker does not have. */
+function showsAll({ all, after, archive, audit, node }: EventFlags): boolean {
+  return (all ?? after ?? archive ?? audit ?? node[0]) !== undefined;
+}
+
+function rendererOf(flags: EventFlags, offsetMinutes: number): (line: string) => string {
+  const { format = '' } = flags;
+  if (format === '') return (line) => renderEvent(line, offsetMinutes, showsAll(flags));
   if (format === 'json' || format === '{{json .}}') return (line) => `${line}\n`;
   const template = parseTemplate(format, formatFunctions);
   return (line) => `${renderTemplate(template, templateFields(line))}\n`;
@@ -82,6 +88,7 @@ interface EventFlags {
   readonly filter: readonly string[];
   readonly since?: string;
   readonly until?: string;
+  readonly all?: boolean;
   readonly after?: string;
   readonly archive?: boolean;
   readonly audit?: boolean;
@@ -98,7 +105,7 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
   const now = context.nowMs();
   const timeOf = (text: string | undefined): string | undefined =>
     text === undefined ? undefined : parseTimestamp(text, now);
-  const render = rendererOf(flags.format, -new Date(now).getTimezoneOffset());
+  const render = rendererOf(flags, -new Date(now).getTimezoneOffset());
   const query = {
     filters: filtersParameter(flags.filter),
     since: timeOf(flags.since),
@@ -111,7 +118,7 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
   const lines =
     flags.archive === true
       ? archivedEvents(context, selection, nodes?.split(',') ?? [])
-      : followEvents(context, query);
+      : followEvents(context, { ...query, all: showsAll(flags) ? '1' : '0' });
   for await (const line of lines) context.print(render(line));
 }
 
@@ -121,6 +128,7 @@ export function eventsCommand(context: Context): Command {
     .option('-f, --filter <filter>', 'Filter output (type, service, stack, by, ...)', collect, [])
     .option('--since <string>', 'Show events since a timestamp or relative time (10m)')
     .option('--until <string>', 'Stream events until this timestamp')
+    .option('-a, --all', 'Also show task and cluster events, and who caused each event')
     .option('--after <cursor>', 'Continue after the event with this cursor, or after "oldest"')
     .option('--archive', 'Show past events of the swarm and all nodes from NATS, and end')
     .option('--audit', 'Show who did what, from the oldest kept record')

@@ -48,6 +48,13 @@ describe('shoal events', () => {
     assert.match(run.err, /no longer kept/);
   });
 
+  test('without --all → the events and lines of docker; with it → all types and actors', async () => {
+    const answers = [{ headers, body: event('2') + bookmark('end', '2') }];
+    const [plain, all] = [await events(answers), await events(answers, '--all')];
+    assert.match(`${plain.seen[0]?.request} ${plain.out}`, /all=0.*\(name=web\)\n$/);
+    assert.match(`${all.seen[0]?.request} ${all.out}`, /all=1.* by user:ann\n$/);
+  });
+
   test('--audit: a line feed in a name → one line that ends with the actor', async () => {
     const run = await events(
       [{ headers, body: event('2', 'a\nb') + bookmark('end', '2') }],

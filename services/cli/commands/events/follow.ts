@@ -58,7 +58,7 @@ function cursorOf(answer: IncomingMessage, { after, audit, nodes }: Query): stri
 
 /** Yields the JSON of each event. Events of the cluster come exactly once. */
 export async function* followEvents(deps: FollowDeps, wanted: Query): AsyncGenerator<string> {
-  let query: Query = { ...wanted, all: '1', bookmarks: '1' };
+  let query: Query = { ...wanted, bookmarks: '1' };
   let answer = await deps.client().open('GET', '/events', { query });
   for (;;) {
     const progress: Progress = { cursor: cursorOf(answer, query), isComplete: false };
