@@ -107,6 +107,7 @@ export function confinedBackend(backend: Backend, scope: Scope, control: Control
     swarm: confinedSwarm(backend.swarm, scope, control),
     bridges: replacing(backend.bridges, {
       list: () => (scope.isWholeSwarm ? backend.bridges.list() : []),
+      find: (target) => (scope.isWholeSwarm ? backend.bridges.find(target) : undefined),
       create: refuseBridges,
       remove: refuseBridges,
     }),

@@ -2,7 +2,7 @@
  * Reads the spec of a service from a request: decodes it, resolves the names of networks and adds
  * the registry credentials, which travel in a header and survive updates.
  */
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import {
   ContainerSpecPullOptions,
   type NetworkAttachmentConfig,
@@ -14,11 +14,29 @@ import {
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { requiredJson } from '../body.ts';
+import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from '../network/find.ts';
 import { rawRegistryAuth } from '../registry-auth.ts';
 import type { Control } from './control.ts';
 
+async function networkIdOf(
+  deps: RouteDeps,
+  control: Control,
+  request: ApiRequest,
+  target: string,
+): Promise<string> {
+  try {
+    return (await resolveNetwork(control, request, target)).id;
+  } catch (error) {
+    const bridge = isShoalError(error, 'not_found') ? deps.backend.bridges.find(target) : undefined;
+    if (bridge === undefined) throw error;
+    const what = `network ${bridge.name} exists only on this node, so services cannot use it`;
+    throw new ShoalError('permission_denied', `${what}: create a network with --driver overlay`);
+  }
+}
+
 async function resolveNetworks(
+  deps: RouteDeps,
   control: Control,
   request: ApiRequest,
   networks: readonly NetworkAttachmentConfig[],
@@ -26,7 +44,7 @@ async function resolveNetworks(
   return Promise.all(
     networks.map(async (network) => ({
       ...network,
-      target: (await resolveNetwork(control, request, network.target)).id,
+      target: await networkIdOf(deps, control, request, network.target),
     })),
   );
 }
@@ -35,15 +53,19 @@ async function resolveNetworks(
  * The spec in the body. It names networks by id, so that a service stays attached to a renamed
  * network.
  */
-export async function readServiceSpec(control: Control, request: ApiRequest): Promise<ServiceSpec> {
+export async function readServiceSpec(
+  deps: RouteDeps,
+  control: Control,
+  request: ApiRequest,
+): Promise<ServiceSpec> {
   const spec = serviceSpec.decode(await requiredJson(request), '');
   if (spec.networks.length === 0 && (spec.task?.networks.length ?? 0) === 0) return spec;
   return {
     ...spec,
-    networks: await resolveNetworks(control, request, spec.networks),
+    networks: await resolveNetworks(deps, control, request, spec.networks),
     task: spec.task && {
       ...spec.task,
-      networks: await resolveNetworks(control, request, spec.task.networks),
+      networks: await resolveNetworks(deps, control, request, spec.task.networks),
     },
   };
 }

@@ -89,7 +89,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
-  const spec = withRequestAuth(await readServiceSpec(control, request), request);
+  const spec = withRequestAuth(await readServiceSpec(deps, control, request), request);
   if (needsHostAccess(spec.task)) await refuseOlderLeader(control, request);
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
@@ -126,7 +126,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
   const serviceVersion = Version.create({ index: versionParam(request, 'service') });
   const rollback = rollbackOf(request);
-  const read = await readServiceSpec(control, request);
+  const read = await readServiceSpec(deps, control, request);
   const current = await resolveService(control, request, request.param('id'));
   const sent = withStoredAddresses(read, current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;

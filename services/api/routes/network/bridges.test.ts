@@ -35,6 +35,16 @@ describe('routes of bridge networks', () => {
     assert.deepEqual(JSON.parse(pruned.text), { NetworksDeleted: ['idle'] });
   });
 
+  test('service on a bridge network → refused with the driver to use', async () => {
+    harness.backend.swarmRole = 'manager';
+    assert.equal(await create({ Name: 'here' }), 201);
+    const TaskTemplate = { ContainerSpec: { Image: 'web' }, Networks: [{ Target: 'here' }] };
+    const body = { TaskTemplate };
+    const { status, text } = await harness.call('POST', '/services/create', { body });
+    assert.equal(status, 403);
+    assert.match(text, /network here exists only on this node.*--driver overlay/);
+  });
+
   test('on a manager: the name of a network of the other scope → refused', async () => {
     harness.backend.swarmRole = 'manager';
     for (const [first, second] of [
