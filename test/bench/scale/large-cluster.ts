@@ -1,13 +1,12 @@
 /** A lab with one real manager, and the simulated workers that join it. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
 import { gatewayPool } from '#manager/allocator/limits';
 import { Lab } from '../../e2e/support/lab.ts';
 import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
-import { labCpuFolder } from '../cluster/accounting.ts';
 import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
@@ -24,9 +23,6 @@ const processes = 4;
  * from it, so that each has its own, as real nodes do.
  */
 const workerPrefix = '10.78';
-
-/** As much as nice -15, for cgroup versions 1 and 2. */
-const leaderWeights = { 'cpu.shares': '29000', 'cpu.weight': '2800' };
 
 export class LargeCluster {
   readonly #lab = new Lab();
@@ -52,15 +48,6 @@ export class LargeCluster {
     });
     await this.restartLeader();
     await this.#lab.leader(host);
-    this.#preferLeader();
-  }
-
-  /** Real workers have their own processors, so the simulated ones must not take the leader's. */
-  #preferLeader(): void {
-    for (const [name, weight] of Object.entries(leaderWeights)) {
-      const path = join(labCpuFolder(this.leaderPid).replace('/cpuacct/', '/cpu/'), name);
-      if (existsSync(path)) writeFileSync(path, weight);
-    }
   }
 
   async restartLeader(): Promise<void> {
