@@ -3257,23 +3257,23 @@ export declare function createRebalanceServiceResponse(init?: Partial<RebalanceS
 export declare function readRebalanceServiceResponse(reader: Reader, end: number): RebalanceServiceResponse;
 export declare function writeRebalanceServiceResponse(message: RebalanceServiceResponse, writer: Writer): Writer;
 
-export interface PlanRebalanceRequest {
+export interface GetRebalancePlanRequest {
   readonly serviceId: string;
 }
-export declare const PlanRebalanceRequest: MessageType<PlanRebalanceRequest>;
-export declare function createPlanRebalanceRequest(init?: Partial<PlanRebalanceRequest>): PlanRebalanceRequest;
-export declare function readPlanRebalanceRequest(reader: Reader, end: number): PlanRebalanceRequest;
-export declare function writePlanRebalanceRequest(message: PlanRebalanceRequest, writer: Writer): Writer;
+export declare const GetRebalancePlanRequest: MessageType<GetRebalancePlanRequest>;
+export declare function createGetRebalancePlanRequest(init?: Partial<GetRebalancePlanRequest>): GetRebalancePlanRequest;
+export declare function readGetRebalancePlanRequest(reader: Reader, end: number): GetRebalancePlanRequest;
+export declare function writeGetRebalancePlanRequest(message: GetRebalancePlanRequest, writer: Writer): Writer;
 
-export interface PlanRebalanceResponse {
+export interface GetRebalancePlanResponse {
   readonly moves: readonly TaskMove[];
   /** Whether more moves would follow. */
   readonly truncated: boolean;
 }
-export declare const PlanRebalanceResponse: MessageType<PlanRebalanceResponse>;
-export declare function createPlanRebalanceResponse(init?: Partial<PlanRebalanceResponse>): PlanRebalanceResponse;
-export declare function readPlanRebalanceResponse(reader: Reader, end: number): PlanRebalanceResponse;
-export declare function writePlanRebalanceResponse(message: PlanRebalanceResponse, writer: Writer): Writer;
+export declare const GetRebalancePlanResponse: MessageType<GetRebalancePlanResponse>;
+export declare function createGetRebalancePlanResponse(init?: Partial<GetRebalancePlanResponse>): GetRebalancePlanResponse;
+export declare function readGetRebalancePlanResponse(reader: Reader, end: number): GetRebalancePlanResponse;
+export declare function writeGetRebalancePlanResponse(message: GetRebalancePlanResponse, writer: Writer): Writer;
 
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
@@ -4022,7 +4022,7 @@ export declare const ControlService: {
     readonly createService: Method<CreateServiceRequest, CreateServiceResponse, false, false>;
     readonly updateService: Method<UpdateServiceRequest, UpdateServiceResponse, false, false>;
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
-    readonly planRebalance: Method<PlanRebalanceRequest, PlanRebalanceResponse, false, false>;
+    readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;
     readonly listServiceStatuses: Method<ListServiceStatusesRequest, ListServiceStatusesResponse, false, false>;
     readonly getNetwork: Method<GetNetworkRequest, GetNetworkResponse, false, false>;

@@ -9190,15 +9190,15 @@ export function readRebalanceServiceResponse(r, end) {
 }
 export const RebalanceServiceResponse = messageType('docker.swarmkit.v1.RebalanceServiceResponse', createRebalanceServiceResponse, writeRebalanceServiceResponse, readRebalanceServiceResponse);
 
-export function createPlanRebalanceRequest(init) {
+export function createGetRebalancePlanRequest(init) {
   return { serviceId: '', ...init };
 }
-export function writePlanRebalanceRequest(m, w) {
+export function writeGetRebalancePlanRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
   return w;
 }
-export function readPlanRebalanceRequest(r, end) {
-  const m = createPlanRebalanceRequest();
+export function readGetRebalancePlanRequest(r, end) {
+  const m = createGetRebalancePlanRequest();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
@@ -9212,18 +9212,18 @@ export function readPlanRebalanceRequest(r, end) {
   }
   return m;
 }
-export const PlanRebalanceRequest = messageType('docker.swarmkit.v1.PlanRebalanceRequest', createPlanRebalanceRequest, writePlanRebalanceRequest, readPlanRebalanceRequest);
+export const GetRebalancePlanRequest = messageType('docker.swarmkit.v1.GetRebalancePlanRequest', createGetRebalancePlanRequest, writeGetRebalancePlanRequest, readGetRebalancePlanRequest);
 
-export function createPlanRebalanceResponse(init) {
+export function createGetRebalancePlanResponse(init) {
   return { moves: [], truncated: false, ...init };
 }
-export function writePlanRebalanceResponse(m, w) {
+export function writeGetRebalancePlanResponse(m, w) {
   for (const v of m.moves) writeTaskMove(v, w.uint32(10).fork()).ldelim();
   if (m.truncated !== false) w.uint32(16).bool(m.truncated);
   return w;
 }
-export function readPlanRebalanceResponse(r, end) {
-  const m = createPlanRebalanceResponse();
+export function readGetRebalancePlanResponse(r, end) {
+  const m = createGetRebalancePlanResponse();
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
@@ -9241,7 +9241,7 @@ export function readPlanRebalanceResponse(r, end) {
   }
   return m;
 }
-export const PlanRebalanceResponse = messageType('docker.swarmkit.v1.PlanRebalanceResponse', createPlanRebalanceResponse, writePlanRebalanceResponse, readPlanRebalanceResponse);
+export const GetRebalancePlanResponse = messageType('docker.swarmkit.v1.GetRebalancePlanResponse', createGetRebalancePlanResponse, writeGetRebalancePlanResponse, readGetRebalancePlanResponse);
 
 export function createInternalRaftRequest(init) {
   return { id: 0, action: [], baseVersion: 0, transactions: [], ...init };
@@ -11641,10 +11641,10 @@ export const ControlService = {
       responseStream: false,
       roles: ["manager"],
     },
-    planRebalance: {
-      path: '/docker.swarmkit.v1.Control/PlanRebalance',
-      request: PlanRebalanceRequest,
-      response: PlanRebalanceResponse,
+    getRebalancePlan: {
+      path: '/docker.swarmkit.v1.Control/GetRebalancePlan',
+      request: GetRebalancePlanRequest,
+      response: GetRebalancePlanResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

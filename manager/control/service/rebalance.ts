@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import {
-  PlanRebalanceResponse,
+  GetRebalancePlanResponse,
   type RebalanceServiceRequest,
   RebalanceServiceResponse,
   type RebalanceStatus,
@@ -25,15 +25,15 @@ const plannedMovesMax = 100;
 
 export function rebalanceHandlers(
   deps: ControlDeps,
-): Pick<ControlHandlers, 'planRebalance' | 'rebalanceService'> {
+): Pick<ControlHandlers, 'getRebalancePlan' | 'rebalanceService'> {
   const { store, clock } = deps;
   return {
-    planRebalance: async ({ serviceId }) => {
+    getRebalancePlan: async ({ serviceId }) => {
       const service = findService(store.view, serviceId);
       refuseImmovable(service);
       const moves = deps.previewMoves(store.view, service, plannedMovesMax + 1);
       const truncated = moves.length > plannedMovesMax;
-      return PlanRebalanceResponse.create({ moves: moves.slice(0, plannedMovesMax), truncated });
+      return GetRebalancePlanResponse.create({ moves: moves.slice(0, plannedMovesMax), truncated });
     },
     rebalanceService: (request) =>
       store.update((tx) => {

@@ -68,7 +68,7 @@ function readFilters(scope: Scope): ReadFilters {
     listServiceRevisions: ofService,
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
-    planRebalance: ofService,
+    getRebalancePlan: ofService,
     getTask: ({ task }) => ({ task: seen('task', task, seesTask) }),
     listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask) }),
     getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),

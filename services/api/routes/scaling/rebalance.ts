@@ -1,7 +1,7 @@
 /** `/shoal/v1/services/{id}/rebalance`: previews, starts and cancels moves of tasks to emptier nodes. */
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { PlanRebalanceRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
+import { GetRebalancePlanRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
 import type { RebalancePlanJson } from '#services/parse/scaling-json';
 import { moveJson, rebalanceJson } from '../../convert/scaling/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
@@ -23,7 +23,7 @@ async function preview({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const control = backend.swarm.control();
   const { id } = await resolveService(control, request, request.param('id'));
   const { moves, truncated } = await control
-    .planRebalance(PlanRebalanceRequest.create({ serviceId: id }), callOptions(request))
+    .getRebalancePlan(GetRebalancePlanRequest.create({ serviceId: id }), callOptions(request))
     .catch(explainOlderLeader);
   return json({ Moves: moves.map(moveJson), Truncated: truncated } satisfies RebalancePlanJson);
 }
