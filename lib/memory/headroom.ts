@@ -10,6 +10,10 @@ const growthPercent = 200;
 /** V8 itself lets a busy heap grow to four times its live size. */
 const tightGrowthPercent = 25;
 
+/** A small buffer keeps its whole pool alive, and each connection and log entry has some. */
+const tightPoolBytes = 512;
+const defaultPoolBytes = Buffer.poolSize;
+
 let streams = 0;
 let isTight = false;
 
@@ -22,6 +26,7 @@ function applyGrowth(): void {
 export function keepHeapTight(isWanted: boolean): void {
   if (isTight === isWanted) return;
   isTight = isWanted;
+  Buffer.poolSize = isTight ? tightPoolBytes : defaultPoolBytes;
   // The young generation is so small that waiting for helper threads takes longer than the work.
   setFlagsFromString(isTight ? '--no-parallel-scavenge' : '--parallel-scavenge');
   applyGrowth();

@@ -69,7 +69,7 @@ export class ServerCall {
       onReceiveMetadata: (metadata) => {
         const refusal = protocolRefusal(metadata.get(protocolHeader)[0]?.toString());
         const actor = trustedActor(peer, metadata.get(actorHeader)[0]);
-        if (refusal === undefined) this.#run({ peer, actor, signal: this.#abort.signal }, handler);
+        if (refusal === undefined) this.#run(contextOf(peer, actor, this.#abort), handler);
         else this.end(refusal);
       },
       onReceiveMessage: (bytes: Buffer) => this.#receive(bytes),
@@ -229,6 +229,17 @@ export class ServerCall {
   #info(error: unknown): Record<string, unknown> {
     return { method: this.#method.path, err: error };
   }
+}
+
+/** Node.js creates a signal at its first use. That is costly, and heartbeats never need one. */
+function contextOf(peer: Peer, actor: CallContext['actor'], abort: AbortController): CallContext {
+  return {
+    peer,
+    actor,
+    get signal(): AbortSignal {
+      return abort.signal;
+    },
+  };
 }
 
 function noRequest(path: string): ShoalError {
