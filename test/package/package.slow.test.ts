@@ -8,9 +8,9 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The package has 18 files and 1.3 MB. More means that something has slipped in. */
-const filesMax = 25;
-const packageBytesMax = 2_000_000;
+/** The package has 26 files and 1.8 MB. More means that something has slipped in. */
+const filesMax = 33;
+const packageBytesMax = 2_500_000;
 const commandDeadlineMs = 60_000;
 
 describe('npm package', () => {
