@@ -21,6 +21,7 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock, Timer } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
+import type { Netlink } from './netlink/netlink.ts';
 
 /** A batch of a thousand commands takes tenths of a second: a slower program hangs. */
 const commandDeadlineMs = 20_000;
@@ -46,11 +47,11 @@ export interface CommandResult {
 }
 
 /** Rejects only when the program cannot be run; its own failures are in the result. */
-export type RunCommand = (
-  program: string,
-  args: readonly string[],
-  input: string,
-) => Promise<CommandResult>;
+export interface RunCommand {
+  (program: string, args: readonly string[], input: string): Promise<CommandResult>;
+  /** A faster way to the network namespace in which the programs run. */
+  readonly netlink?: Netlink | undefined;
+}
 
 /** A running program. */
 interface Job {

@@ -2,17 +2,15 @@
 import { spawn } from 'node:child_process';
 import { systemClock } from '#lib/clock';
 import { CommandShell, cannotRun, type RunCommand } from './command-shell.ts';
-import { KeptPrograms } from './programs/kept-programs.ts';
-import { LineShell } from './programs/line-program.ts';
+import { Netlink } from './netlink/netlink.ts';
+import { createRelay } from './netlink/relay.ts';
 
 export type { CommandResult, RunCommand } from './command-shell.ts';
 
 /** Runs a program with the given standard input. Run time and output are limited. */
-export const runCommand: RunCommand = new KeptPrograms({
-  run: new CommandShell(systemClock).run,
-  start: new LineShell().start,
-  clock: systemClock,
-}).run;
+export const runCommand: RunCommand = Object.assign(new CommandShell(systemClock).run, {
+  netlink: new Netlink({ quick: createRelay(systemClock), slow: createRelay(systemClock) }),
+});
 
 /** Resolves to the process id. Rejects when the program cannot be started. */
 export type StartDetached = (program: string, args: readonly string[]) => Promise<number>;

@@ -1,13 +1,14 @@
 /**
  * Runs network plans. Transactions that wait while another runs are merged into one burst: their
- * steps run in parallel, stage by stage, and lines for one namespace share one process. Only the
- * transaction whose line failed is rejected.
+ * steps run in parallel, stage by stage, and lines for one namespace share one request. Programs
+ * run only for what netlink has not done. Only the transaction whose line failed is rejected.
  */
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { deferred } from '#lib/signal';
 import type { CommandResult, RunCommand } from './command.ts';
 import { deleteFlows } from './flows/delete-flows.ts';
+import type { Netlink } from './netlink/netlink.ts';
 import type { NamespaceName, NetworkStep } from './types.ts';
 
 /** Transactions in one burst. Larger bursts gain nothing and delay their first transaction. */
@@ -26,7 +27,7 @@ interface Transaction {
 interface LineStep {
   readonly kind: 'ip' | 'bridge';
   readonly namespace: NamespaceName;
-  readonly family?: 6;
+  readonly family?: 6 | undefined;
 }
 
 interface Part {
@@ -146,6 +147,20 @@ export class NetworkExecutor {
       lines.push(...step.lines);
       owners.push(...step.lines.map(() => transaction));
     }
+    const netlink = program === 'ip' && family === undefined ? this.#netlink(namespace) : undefined;
+    const done = (await netlink?.runLines(lines, this.#options.netnsDirectory)) ?? 0;
+    if (done === lines.length) return;
+    const step = { kind: program, namespace, family };
+    await this.#runProgram(step, lines.slice(done), owners.slice(done), failures);
+  }
+
+  /** `owners` has the transaction of each line. */
+  async #runProgram(
+    { kind: program, namespace, family }: LineStep,
+    lines: readonly string[],
+    owners: readonly Transaction[],
+    failures: Map<Transaction, unknown>,
+  ): Promise<void> {
     const target = namespace === undefined ? [] : ['-netns', namespace];
     if (family === 6) target.unshift('-6');
     const input = `${lines.join('\n')}\n`;
@@ -177,7 +192,11 @@ export class NetworkExecutor {
   ): Promise<void> {
     const steps = group.flatMap(({ step }) => (step.kind === 'nft' ? [step] : []));
     const text = steps.map((step) => step.text).join('');
-    const settings = steps.map((step) => renderSysctls(step.settings ?? {})).join('');
+    const sysctls = Object.fromEntries(
+      steps.flatMap((step) => Object.entries(step.settings ?? {})),
+    );
+    if (await this.#netlink(namespace)?.configure(sysctls, text)) return;
+    const settings = renderSysctls(sysctls);
     const result = await (settings === ''
       ? this.#runInNamespace(namespace, 'nft', ['-f', '-'], text)
       : this.#runInNamespace(namespace, 'sh', ['-ec', `${settings}exec nft -f -`], text));
@@ -196,6 +215,7 @@ export class NetworkExecutor {
   async #runAlone(part: Part, failures: Map<Transaction, unknown>): Promise<void> {
     const { step, transaction } = part;
     if (step.kind === 'sysctl') {
+      if (await this.#netlink(step.namespace)?.configure(step.settings)) return;
       const result = await this.#runInNamespace(
         step.namespace,
         'sh',
@@ -229,6 +249,7 @@ export class NetworkExecutor {
         : [],
     );
     const addresses = [...new Set(requests.map(({ address }) => address))];
+    if (await this.#netlink(namespace)?.deleteFlows(addresses)) return;
     const failed = await deleteFlows(addresses, (args) =>
       this.#runInNamespace(namespace, 'conntrack', args, ''),
     );
@@ -238,6 +259,12 @@ export class NetworkExecutor {
       const what = `conntrack for ${address} in ${describeNamespace(namespace)}`;
       failures.set(transaction, commandError(what, result));
     }
+  }
+
+  #netlink(namespace: NamespaceName): Netlink | undefined {
+    const { netlink } = this.#run;
+    if (namespace === undefined) return netlink;
+    return netlink?.inside(`${this.#options.netnsDirectory}/${namespace}`);
   }
 
   #runInNamespace(

@@ -80,7 +80,7 @@ test('plan: container with IPv6 → second address on the same link', () => {
   for (const lines of [
     `address replace fe80::1/64 dev v-0123456789ab nodad
 route replace ${twin}/128 dev v-0123456789ab
-neighbour replace ${twin} lladdr 02:67:0a:f0:04:07 dev v-0123456789ab nud permanent
+neighbour replace ${twin} dev v-0123456789ab lladdr 02:67:0a:f0:04:07 nud permanent
 [shoal-c-0123456789ab] ip`,
     `address replace ${twin}/128 dev eth0 nodad
 route replace ::/0 via fe80::1 dev eth0 onlink`,

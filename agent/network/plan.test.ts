@@ -56,7 +56,7 @@ link add v-0123456789ab mtu 1500 type veth ${peer}
 link set v-0123456789ab up
 address replace 169.254.1.1/32 dev v-0123456789ab
 route replace 10.240.4.7/32 dev v-0123456789ab
-neighbour replace 10.240.4.7 lladdr 02:67:0a:f0:04:07 dev v-0123456789ab nud permanent
+neighbour replace 10.240.4.7 dev v-0123456789ab lladdr 02:67:0a:f0:04:07 nud permanent
 [shoal-c-0123456789ab] ip
 link set lo up
 link set eth0 up

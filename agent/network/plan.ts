@@ -124,13 +124,13 @@ export function planAttach(
       `link set ${link} up`,
       `address replace ${names.gatewayAddress}/32 dev ${link}`,
       `route replace ${address}/32 dev ${link}`,
-      `neighbour replace ${address} lladdr ${hardware} dev ${link} nud permanent`,
+      `neighbour replace ${address} dev ${link} lladdr ${hardware} nud permanent`,
       ...(v6 === undefined
         ? []
         : [
             `address replace ${names.gatewayAddress6}/64 dev ${link} nodad`,
             `route replace ${v6}/128 dev ${link}`,
-            `neighbour replace ${v6} lladdr ${hardware} dev ${link} nud permanent`,
+            `neighbour replace ${v6} dev ${link} lladdr ${hardware} nud permanent`,
           ]),
     ]),
     // The container may have had another MAC address when the link was created.

@@ -241,7 +241,6 @@ export class NodeWireguard {
   async #makeLink(): Promise<void> {
     const { link, mode } = this.#options;
     await this.#program.stop();
-    // A link that disappeared with its program is deleted, too: kept `ip` processes remember it.
     await this.#submit(deletion(link));
     if (mode.kind === 'program') await this.#program.start();
     else {

@@ -1,10 +1,12 @@
 /** The metrics of the suite and their goals. */
-import { type Goal, ratioAtMost } from '../../measure/goal.ts';
+import { type Goal, ratioAtMost, valueAtMost } from '../../measure/goal.ts';
 import type { Metric } from '../../measure/report.ts';
 import { sameRoundMetric } from '../../measure/same-round.ts';
 
 const tunnelCpuRatioMax = 1.2;
 const addressCpuRatioMax = 1.15;
+const portGoals = { near: ratioAtMost(1.15), far: ratioAtMost(1.3) };
+const changeGoal = valueAtMost(10);
 
 function withGoal(metric: Metric, goal: Goal): readonly Metric[] {
   return [{ ...metric, goal }, sameRoundMetric(metric.id, goal)];
@@ -44,12 +46,12 @@ export const metrics: readonly Metric[] = [
   { id: 'tripP99', what: '  p99', unit: 'ms' },
   ...connections('vip', 'connections, virtual | own address', ratioAtMost(addressCpuRatioMax)),
   ...connections('vipFar', '  with the backend on the other node', ratioAtMost(addressCpuRatioMax)),
-  ...connections('mesh', 'connections, published port | process of the node'),
-  ...connections('meshFar', '  with the backend on the other node'),
+  ...connections('mesh', 'connections, published port | process of the node', portGoals.near),
+  ...connections('meshFar', '  with the backend on the other node', portGoals.far),
   { id: 'applied', what: 'table row → in the kernels of both nodes', unit: 'ms' },
   { id: 'reachable', what: '  → reached from both nodes', unit: 'ms' },
   { id: 'reachableMax', what: '  the slowest of a round', unit: 'ms' },
-  { id: 'changeCpu', what: '  CPU per node, programs included', unit: 'ms' },
+  { id: 'changeCpu', what: '  CPU per node, programs included', unit: 'ms', goal: changeGoal },
   ...questions('names', 'names by 127.0.0.11'),
   ...questions('socket', 'names at the socket | dnsmasq'),
 ];

@@ -1,5 +1,5 @@
 /** CPU time and resident memory of processes. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { parseStat } from './stat-file.ts';
 
 const bytesPerKiB = 1024;
@@ -22,9 +22,25 @@ export function kernelMs(pids: readonly number[]): number {
   return sum(pids.map((pid) => statOf(pid).kernelMs));
 }
 
-/** CPU time including child processes that have ended. */
+/** CPU time including all descendants, whether they run or have ended. */
 export function cpuMsWithChildren(pids: readonly number[]): number {
-  return cpuMs(pids) + sum(pids.map((pid) => statOf(pid).endedChildrenMs));
+  const processes = readdirSync('/proc').flatMap((name) => {
+    try {
+      if (!/^\d+$/.test(name)) return [];
+      const text = readFileSync(`/proc/${name}/stat`, 'latin1');
+      const parent = Number(text.slice(text.lastIndexOf(')')).split(' ')[2]);
+      const { userMs, kernelMs: systemMs, endedChildrenMs } = parseStat(text);
+      return [{ pid: Number(name), parent, ms: userMs + systemMs + endedChildrenMs }];
+    } catch {
+      // The process has ended, and its parent counts it.
+      return [];
+    }
+  });
+  const family = new Set(pids);
+  for (const member of family) {
+    for (const { pid, parent } of processes) if (parent === member) family.add(pid);
+  }
+  return sum(processes.filter(({ pid }) => family.has(pid)).map(({ ms }) => ms));
 }
 
 /** Resident memory of the largest process, in MB. */

@@ -26,6 +26,14 @@ export async function must(program: string, args: readonly string[], input = '')
   return result.stdout;
 }
 
+/** Runs the agent's programs and netlink requests in the namespace of a fake node. */
+export function runIn(netns: string): RunCommand {
+  const path = `${netnsDirectory}/${netns}`;
+  const run: RunCommand = (program, args, input) =>
+    runCommand('nsenter', [`--net=${path}`, program, ...args], input);
+  return Object.assign(run, { netlink: runCommand.netlink?.inside(path) });
+}
+
 export async function ipIn(netns: string, ...lines: readonly string[]): Promise<void> {
   await must('ip', ['-netns', netns, '-batch', '-'], `${lines.join('\n')}\n`);
 }
@@ -97,8 +105,9 @@ export class Host {
     this.networks = this.#make();
   }
 
-  readonly run: RunCommand = (program, args, input) =>
-    runCommand('nsenter', [`--net=${netnsDirectory}/${this.netns}`, program, ...args], input);
+  get run(): RunCommand {
+    return runIn(this.netns);
+  }
 
   /** The network namespace of a container on this host. */
   container(containerId: string): string {

@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { after, before, test } from 'node:test';
-import type { RunCommand } from '#agent/network/command';
 import { runCommand } from '#agent/network/command';
 import { NodeNetwork } from '#agent/network/network';
 import { probeNetwork } from '#agent/network/probe/probe';
@@ -16,6 +15,7 @@ import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { waitFor } from '../support/wait.ts';
+import { runIn } from './fake-hosts.ts';
 
 const netnsDirectory = '/run/netns';
 const prefix = `st${process.pid}-`;
@@ -30,9 +30,7 @@ const one = '1'.repeat(64);
 const two = '2'.repeat(64);
 const three = '3'.repeat(64);
 
-/** Runs the agent's commands in the namespace of the fake node. */
-const onHost: RunCommand = (program, args, input) =>
-  runCommand('nsenter', [`--net=${netnsDirectory}/${host}`, program, ...args], input);
+const onHost = runIn(host);
 
 const networkOptions = {
   nodeId: 'node1',
