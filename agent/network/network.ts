@@ -18,6 +18,9 @@ import {
 } from './addresses/node-addresses.ts';
 import type { RunCommand } from './command.ts';
 import { NetworkExecutor } from './executor.ts';
+import type { ObservedEndpoint } from './gateway/plan.ts';
+import { planAttach, planDetach, wholeEndpoint } from './gateway/plan.ts';
+import { Reconciler } from './gateway/reconciler.ts';
 import { areSatisfied, HostPorts, type PortRequest } from './host-ports.ts';
 import { listListeners, type ReadProcNet } from './listeners.ts';
 import {
@@ -28,10 +31,6 @@ import {
   shortId,
 } from './names.ts';
 import { observeNamespace } from './observe.ts';
-import type { ObservedEndpoint } from './plan.ts';
-import { planAttach, planDetach } from './plan.ts';
-import type { ReconcilerState } from './reconciler.ts';
-import { Reconciler } from './reconciler.ts';
 import { GatewaySockets } from './resolver/sockets/gateway-sockets.ts';
 import type {
   AddressPair,
@@ -47,7 +46,6 @@ import type {
 } from './types.ts';
 import { checkPeriodMs, firstCheckMs } from './verify/change-monitor.ts';
 import { NextCheck } from './verify/next-check.ts';
-import { PortRules } from './verify/port-rules.ts';
 
 export interface NodeNetworkOptions extends NetworkSettings {
   readonly nodeId: string;
@@ -89,7 +87,8 @@ export class NodeNetwork {
   readonly #options: NodeNetworkOptions;
   readonly #deps: NodeNetworkDeps;
   readonly #executor: NetworkExecutor;
-  readonly #ports: PortRules;
+  /** Deleting a link waits in the kernel, which must not delay new containers. */
+  readonly #remover: NetworkExecutor;
   readonly #reconciler: Reconciler;
   readonly #hostPorts = new HostPorts();
   /** Endpoints that are attached, or being attached or detached, by short container id. */
@@ -119,12 +118,12 @@ export class NodeNetwork {
       onChange: () => this.#blocksChanged(),
     });
     this.#executor = new NetworkExecutor(options, deps);
-    this.#ports = new PortRules(options, this.#executor);
+    this.#remover = new NetworkExecutor(options, deps);
     const sandbox = sandboxName(options.namespacePrefix);
     this.resolverSockets = new GatewaySockets(`${options.netnsDirectory}/${sandbox}`);
     const work = {
       executor: this.#executor,
-      ports: this.#ports,
+      state: () => ({ desired: this.#desired(), busy: this.#busy }),
       onSandboxRemoved: () => this.resolverSockets.namespaceRemoved(),
     };
     this.#reconciler = new Reconciler(options, { ...deps, ...work });
@@ -181,11 +180,9 @@ export class NodeNetwork {
   async setMesh(mesh: GatewayMesh): Promise<void> {
     const before = this.#mesh;
     this.#mesh = mesh;
-    if (before === undefined || ruleInputsOf(before) !== ruleInputsOf(mesh))
-      this.#reconciler.invalidateRules();
-    await this.#reconciler.ensureSandbox(() => this.#state());
-    // Do not write equal rules again: programs that watch the rules would see a change.
-    if (this.#ports.version === undefined || !deepEqual(before, mesh)) await this.#writePorts();
+    if (!deepEqual(before?.subnets, mesh.subnets)) this.#reconciler.invalidateSandbox();
+    await this.#reconciler.ensureSandbox();
+    await this.#reconciler.writeTables();
   }
 
   /**
@@ -224,7 +221,7 @@ export class NodeNetwork {
       if (endpoint === undefined) return;
       if (endpoint.isInternal === isInternal && endpoint.isBridged === isBridged) return;
       this.#endpoints.set(id, { ...endpoint, isInternal, isBridged });
-      await this.#writePorts();
+      await this.#reconciler.writeTables();
     });
   }
 
@@ -281,7 +278,7 @@ export class NodeNetwork {
     // Two rounds at once would repair the same thing twice.
     return this.#mutex.run('reconcile', async () => {
       if (!this.#hasBlock) return [];
-      const repaired = await this.#reconciler.round(() => this.#state());
+      const repaired = await this.#reconciler.round();
       for (const description of repaired) this.#repaired.add(description);
       return repaired;
     });
@@ -316,22 +313,35 @@ export class NodeNetwork {
     };
     this.#busy.add(id);
     try {
-      await this.#reconciler.ensureSandbox(() => this.#state());
-      const observed =
-        leftover === undefined ? undefined : await this.#reconciler.observeEndpoint(containerId);
-      await this.#executor.submit(id, this.#planAttach(endpoint, observed));
+      await this.#reconciler.ensureSandbox();
+      if (leftover === undefined) await this.#executor.submit(id, this.#planAttach(endpoint));
+      else await this.#takeOver(endpoint);
       this.#endpoints.set(id, endpoint);
-      if (isInSandboxSet(endpoint) || (leftover !== undefined && isInSandboxSet(leftover))) {
-        await this.#writePorts();
-      }
       this.#leftovers.delete(id);
+      if (isInSandboxSet(endpoint) || (leftover !== undefined && isInSandboxSet(leftover))) {
+        await this.#reconciler.writeTables();
+      }
     } catch (error) {
+      this.#endpoints.delete(id);
       if (leftover === undefined) await this.#removePartial(endpoint);
+      else this.#leftovers.set(id, leftover);
       throw error;
     } finally {
       this.#busy.delete(id);
     }
     return this.#attachmentOf(endpoint);
+  }
+
+  /** Reads the kernel only if the endpoint of an earlier run turns out to be incomplete. */
+  async #takeOver(endpoint: Endpoint): Promise<void> {
+    const id = shortId(endpoint.containerId);
+    try {
+      await this.#executor.submit(id, this.#planAttach(endpoint, wholeEndpoint));
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      const observed = await this.#reconciler.observeEndpoint(id);
+      await this.#executor.submit(id, this.#planAttach(endpoint, observed));
+    }
   }
 
   /** Links get the tunnel's MTU, so that containers send no packet that is too large for it. */
@@ -340,7 +350,7 @@ export class NodeNetwork {
     return { namespacePrefix, mtuBytes: this.#mesh?.mtuBytes ?? mtuBytes };
   }
 
-  #planAttach(endpoint: Endpoint, observed: ObservedEndpoint | undefined): NetworkStep[] {
+  #planAttach(endpoint: Endpoint, observed?: ObservedEndpoint): NetworkStep[] {
     const { namespacePrefix, planContainer } = this.#options;
     const namespace = containerNamespace(namespacePrefix, endpoint.containerId);
     return [
@@ -387,7 +397,7 @@ export class NodeNetwork {
     );
     this.#endpoints.set(id, { ...endpoint, ports });
     try {
-      await this.#writePorts();
+      await this.#reconciler.writeTables();
     } catch (error) {
       this.#hostPorts.release(id);
       this.#endpoints.set(id, { ...endpoint, ports: [] });
@@ -422,22 +432,17 @@ export class NodeNetwork {
       if (hadPorts) {
         this.#endpoints.set(id, { ...endpoint, ports: [], isInternal: false, isBridged: false });
         this.#leftovers.delete(id);
-        await this.#writePorts();
+        await this.#reconciler.writeTables();
       }
       this.#hostPorts.release(id);
       const staleFlows = hadPorts && this.#options.hasConntrack ? address : undefined;
-      const all = { hasLink: true, hasNamespace: true };
-      await this.#executor.submit(id, planDetach(id, staleFlows, this.#options, all));
+      await this.#remover.submit(id, planDetach(id, staleFlows, this.#options, wholeEndpoint));
       this.#endpoints.delete(id);
       this.#leftovers.delete(id);
       this.#addresses.release(address.v4);
     } finally {
       this.#busy.delete(id);
     }
-  }
-
-  #writePorts(): Promise<void> {
-    return this.#ports.write(this.#desired());
   }
 
   #desired(): DesiredGateway {
@@ -465,28 +470,19 @@ export class NodeNetwork {
     return { containerId, netnsPath: `${this.#options.netnsDirectory}/${name}`, address, ports };
   }
 
-  #state(): ReconcilerState {
-    return { desired: this.#desired(), busy: this.#busy };
-  }
-
   /** Returns when the next round is due. */
   async #repairRound(): Promise<number> {
     const { clock, onRepaired } = this.#deps;
     const periodMs = this.#deps.checkPeriodMs?.() ?? checkPeriodMs;
     if (!this.#hasBlock) return clock.now() + periodMs;
     if (!this.#nextCheck.isDue) {
-      await this.#reconciler.ensureSandbox(() => this.#state());
+      await this.#reconciler.ensureSandbox();
       return this.#nextCheck.dueAtMs;
     }
     this.#nextCheck.postpone(periodMs);
     if ((await this.reconcile()).length > 0) onRepaired?.();
     return this.#nextCheck.dueAtMs;
   }
-}
-
-/** The parts of the mesh that rules and routes contain. The others are elements of sets. */
-function ruleInputsOf({ nodeAddress, subnets, tunnelPort }: GatewayMesh): string {
-  return [nodeAddress, tunnelPort, ...subnets].join(' ');
 }
 
 /** Whether the endpoint's address belongs into a set of the sandbox's rules. */

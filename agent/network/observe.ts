@@ -1,5 +1,6 @@
 /**
- * Reads the state of network namespaces from the kernel, with one call of `ip -json` per namespace.
+ * Lists namespaces, nftables tables, and the node's links and routes. The state that is compared
+ * with a desired one is read by sandbox/observe.ts.
  */
 import { readdir } from 'node:fs/promises';
 import { explain, ShoalError } from '#lib/errors';
@@ -62,7 +63,7 @@ export async function listNamespaces(
 export async function listTable(
   run: RunCommand,
   netnsPath: string | undefined,
-  family: 'ip' | 'ip6',
+  family: string,
   table: string,
 ): Promise<string> {
   const args = ['list', 'table', family, table];
@@ -101,13 +102,8 @@ export function parseNamespace(text: string): ObservedNamespace {
         (addr_info ?? []).map(({ local, prefixlen }) => `${ifname} ${local}/${prefixlen}`),
       ),
     ),
-    routes: routes.filter(isRelevant).map(parseRoute),
+    routes: routes.filter(({ table = 'main' }) => table === 'main').map(parseRoute),
   };
-}
-
-/** In the kernel's table `local` we change only one entry: on which device ::1 is local. */
-function isRelevant({ table = 'main', dst }: RouteJson): boolean {
-  return table === 'main' || (table === 'local' && dst === '::1');
 }
 
 function parseRoute({ dst, type, dev, gateway }: RouteJson): ObservedRoute {
@@ -120,7 +116,7 @@ function parseRoute({ dst, type, dev, gateway }: RouteJson): ObservedRoute {
 }
 
 /** `ip -json -batch` prints one array per command; an empty answer may print nothing or `[ ]`. */
-function splitArrays(text: string): unknown[][] {
+export function splitArrays(text: string): unknown[][] {
   const arrays = text
     .split('\n')
     .filter((line) => line.trim().startsWith('['))

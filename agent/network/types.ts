@@ -140,16 +140,5 @@ export interface ObservedRoute {
   readonly isUnreachable: boolean;
 }
 
-export interface ObservedGateway {
-  /** Names of our network namespaces. */
-  readonly namespaces: ReadonlySet<string>;
-  readonly host: ObservedNamespace;
-  /** Undefined when the sandbox does not exist. */
-  readonly sandbox: ObservedNamespace | undefined;
-  /** Whether the nftables tables are as they were when we wrote them. */
-  readonly isHostTableIntact: boolean;
-  readonly isSandboxTableIntact: boolean;
-}
-
 /** Plans further steps for a container's namespace and the interface in it. */
 export type PlanContainer = (namespace: string, device: string) => readonly NetworkStep[];

@@ -1,5 +1,5 @@
 /**
- * Decides when changed tables are written to the kernel. Each write starts several programs on every
+ * Decides when changed tables are written to the kernel. Each write takes processor time on every
  * node of the network, so in a burst many changes share one. Two changes do not wait: a service gets
  * its first ready task, which users expect to answer, or a task begins to drain, which its node stops
  * only after all nodes have applied that.

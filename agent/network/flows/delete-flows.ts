@@ -3,8 +3,9 @@
  * -D` takes one address at a time and reads the whole table for it. For several addresses, the
  * table is therefore listed once to find those that have entries.
  */
-import { formatIp, parseIp } from '#lib/ip/ip-block';
+
 import type { CommandResult } from '../command.ts';
+import { canonicalIp } from '../sandbox/state.ts';
 
 /** Runs `conntrack` in the namespace that tracks the connections. */
 export type RunConntrack = (args: readonly string[]) => Promise<CommandResult>;
@@ -40,7 +41,7 @@ async function chooseTargets(
   const list = await conntrack(['-L', '-f', family]);
   if (list.code !== 0) return addresses;
   const targets = liveTargets(list.stdout);
-  return addresses.filter((address) => targets.has(canonical(address)));
+  return addresses.filter((address) => targets.has(canonicalIp(address)));
 }
 
 /** The addresses that answer connections, from the output of `conntrack -L`. */
@@ -49,12 +50,7 @@ export function liveTargets(text: string): ReadonlySet<string> {
   for (const line of text.split('\n')) {
     // The first source is the client, the second the address that answers it.
     const answering = / src=\S+ .* src=(\S+) /.exec(line)?.[1];
-    if (answering !== undefined) targets.add(canonical(answering));
+    if (answering !== undefined) targets.add(canonicalIp(answering));
   }
   return targets;
-}
-
-function canonical(address: string): string {
-  const ip = parseIp(address);
-  return ip === undefined ? address : formatIp(ip);
 }

@@ -4,7 +4,6 @@
  * to what arrives elsewhere. Pure.
  */
 import { isIPv6 } from 'node:net';
-import { formatIp, parseIp } from '#lib/ip/ip-block';
 import { hardwareAddress } from '#proto/model/network';
 import type { LanAttachment } from '../attachment/container-networking.ts';
 import {
@@ -14,15 +13,17 @@ import {
   hostAddress,
   shortId,
 } from '../names.ts';
+import type { Part } from '../sandbox/part.ts';
+import { canonicalIp, type LinkState } from '../sandbox/state.ts';
 import type { AddressPair } from '../types.ts';
 
 /**
  * A routing table in the container that sends answers to published ports back through the gateway
  * network. The number is arbitrary: nothing else creates tables there.
  */
-export const returnTable = 7600;
+const returnTable = 7600;
 /** Between the kernel's rule for local addresses (0) and its other rules (32766). */
-export const returnRulePriority = 7600;
+const returnRulePriority = 7600;
 
 /** Together they cover all addresses, and take precedence over the default route. */
 const halves4 = ['0.0.0.0/1', '128.0.0.0/1'];
@@ -44,87 +45,73 @@ export interface LanContainer {
   readonly links: readonly LanLink[];
 }
 
-export interface DesiredRoute {
-  /** Faults of the route are reported for this network. */
-  readonly networkId: string;
-  /** `DESTINATION` or `DESTINATION table N`; the default route of IPv6 is `::/0`. */
-  readonly destination: string;
-  /** `via X dev D`, always with `onlink`. */
-  readonly nextHop: string;
-  readonly device: string;
-}
+type Route = readonly [destination: string, nextHop: string];
 
-export interface DesiredRule {
-  readonly networkId: string;
-  /** The container's address on the gateway network. */
-  readonly source: string;
-}
-
-export interface DesiredLans {
-  readonly routes: readonly DesiredRoute[];
-  readonly rules: readonly DesiredRule[];
-}
-
-/** The routes and rules that the container needs beside the links and their addresses. */
-export function desiredLans({ links, address }: LanContainer): DesiredLans {
-  const first = links[0];
-  if (first === undefined) return { routes: [], rules: [] };
-  const { networkId } = first;
-  const sources = address.v6 === undefined ? [address.v4] : [address.v4, address.v6];
+/** What the container needs for one of its links. The first one has the routes for answers. */
+export function lanPart(container: LanContainer, link: LanLink, hasIpv6: boolean): Part {
+  const { containerId, namespace, links, address } = container;
+  const { device, parent, mode } = link;
+  const state: LinkState = {
+    isUp: true,
+    mtu: link.mtuBytes,
+    hardware: lanHardware(containerId, link),
+    macvlan: { parent, mode },
+    sysctls: sysctlsOf(link, hasIpv6),
+  };
+  const sources = link === links[0] ? [address.v4, address.v6 ?? []].flat() : [];
+  const rules = sources.map(
+    (source) => `from ${source} lookup ${returnTable} pref ${returnRulePriority}`,
+  );
   return {
-    routes: [
-      ...defaultRoutes(links, false, halves4),
-      ...defaultRoutes(links, true, halves6),
-      ...sources.map((source) => returnRoute(networkId, isIPv6(source))),
-    ],
-    rules: sources.map((source) => ({ networkId, source })),
+    namespace,
+    links: new Map([[device, state]]),
+    addresses: new Set(link.addresses.map((each) => `${device} ${each}`)),
+    routes: new Map([
+      ...defaultRoutes(links, link, false),
+      ...defaultRoutes(links, link, true),
+      ...sources.map((source) => returnRoute(isIPv6(source))),
+    ]),
+    rules: new Set(rules.filter((rule) => !rule.includes(':'))),
+    rules6: new Set(rules.filter((rule) => rule.includes(':'))),
   };
 }
 
 /** Routes through the first LAN with a router. The node's resolver stays on the gateway network. */
-function defaultRoutes(
-  links: readonly LanLink[],
-  isV6: boolean,
-  halves: readonly string[],
-): DesiredRoute[] {
-  const routers = links.flatMap(({ networkId, device, gateways }) => {
-    const gateway = gateways.find((each) => isIPv6(each) === isV6);
-    return gateway === undefined ? [] : [{ networkId, device, gateway: canonical(gateway) }];
-  });
-  const [router] = routers;
-  if (router === undefined) return [];
-  const { networkId, device, gateway } = router;
-  const out = halves.map((destination) => routeBy(networkId, destination, gateway, device));
-  const resolver = routeBy(networkId, hostAddress, gatewayAddress, containerInterface);
-  return isV6 ? out : [...out, resolver];
+function defaultRoutes(links: readonly LanLink[], link: LanLink, isV6: boolean): Route[] {
+  const routerOf = ({ gateways }: LanLink): string | undefined =>
+    gateways.find((each) => isIPv6(each) === isV6);
+  const router = routerOf(link);
+  if (router === undefined || links.find(routerOf) !== link) return [];
+  const out = (isV6 ? halves6 : halves4).map((to) => routeBy(to, canonicalIp(router), link.device));
+  return isV6 ? out : [...out, routeBy(hostAddress, gatewayAddress, containerInterface)];
 }
 
-function returnRoute(networkId: string, isV6: boolean): DesiredRoute {
+function returnRoute(isV6: boolean): Route {
   const destination = `${isV6 ? '::/0' : 'default'} table ${returnTable}`;
-  const gateway = isV6 ? gatewayAddress6 : gatewayAddress;
-  return routeBy(networkId, destination, gateway, containerInterface);
+  return routeBy(destination, isV6 ? gatewayAddress6 : gatewayAddress, containerInterface);
 }
 
-function routeBy(
-  networkId: string,
-  destination: string,
-  via: string,
-  device: string,
-): DesiredRoute {
-  return { networkId, destination, nextHop: `via ${via} dev ${device}`, device };
+function routeBy(destination: string, via: string, device: string): Route {
+  return [destination, `via ${via} dev ${device} onlink`];
 }
 
-/** The address as the kernel prints it. */
-function canonical(address: string): string {
-  const ip = parseIp(address);
-  return ip === undefined ? address : formatIp(ip);
+/**
+ * With these settings the kernel announces the link's addresses, so that switches learn where they
+ * are now. Router advertisements are ignored, because the managers assign the addresses.
+ */
+function sysctlsOf({ device, addresses }: LanLink, hasIpv6: boolean): Record<string, string> {
+  const ipv6 = `net.ipv6.conf.${device}`;
+  const settings6 = addresses.some((address) => address.includes(':'))
+    ? { [`${ipv6}.accept_ra`]: '0', [`${ipv6}.ndisc_notify`]: '1' }
+    : { [`${ipv6}.disable_ipv6`]: '1' };
+  return { [`net.ipv4.conf.${device}.arp_notify`]: '1', ...(hasIpv6 ? settings6 : {}) };
 }
 
 /**
  * Derived from the IP address, so that neighbours need not learn a new one when the address moves
  * to another node. Without IPv4, it is derived from the container's id.
  */
-export function lanHardware(containerId: string, { addresses }: LanLink): string {
+function lanHardware(containerId: string, { addresses }: LanLink): string {
   const v4 = addresses.find((address) => !address.includes(':'));
   if (v4 !== undefined) return hardwareAddress(v4.replace(/\/\d+$/, ''));
   const bytes = shortId(containerId).slice(0, 8).match(/../g) ?? [];

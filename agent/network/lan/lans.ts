@@ -9,12 +9,14 @@ import type { RunCommand } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
 import { containerNamespace, shortId, shortIdOfNamespace } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
+import { type Ownership, observeSandbox } from '../sandbox/observe.ts';
 import type { LanContainer } from './desired.ts';
-import { observeLans } from './observe.ts';
 import type { Parents } from './parents.ts';
 import { checkLink, describeParentProblem, readParents } from './parents.ts';
 import type { LanPlan } from './plan.ts';
 import { planLans, planRemoval } from './plan.ts';
+
+const ownership: Ownership = { ownsDevice: () => true, ownsLoopback: false, rules: 'sources' };
 
 export interface ContainerLansOptions {
   readonly namespacePrefix: string;
@@ -64,7 +66,7 @@ export class ContainerLans {
     return this.#mutex.run(shortId(containerId), async () => {
       this.#containers.delete(shortId(containerId));
       const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-      const observed = await observeLans(this.#deps.run, namespace);
+      const observed = await observeSandbox(this.#deps.run, namespace, ownership);
       const steps = observed === undefined ? [] : planRemoval(namespace, observed);
       if (steps.length > 0) await this.#deps.executor.submit(shortId(containerId), steps);
     });
@@ -121,7 +123,7 @@ export class ContainerLans {
 
   /** Undefined when the container has no namespace. */
   async #plan(container: LanContainer): Promise<LanPlan | undefined> {
-    const observed = await observeLans(this.#deps.run, container.namespace);
+    const observed = await observeSandbox(this.#deps.run, container.namespace, ownership);
     return observed === undefined ? undefined : planLans(container, observed);
   }
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { ObservedState } from '../sandbox/observe.ts';
+import { emptyState } from '../sandbox/state.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import type { LanContainer, LanLink } from './desired.ts';
-import type { ObservedLans } from './observe.ts';
 import { planLans, planRemoval } from './plan.ts';
 
 const namespace = 'shoal-c-c0ffeec0ffee';
@@ -28,37 +29,35 @@ function container(...links: readonly LanLink[]): LanContainer {
 
 const privateLink = 'address 02:67:c0:a8:07:09 type macvlan mode private';
 
-const nothing: ObservedLans = {
-  links: new Map(),
-  addresses: new Set(),
-  routes: new Map(),
-  rules: new Set(),
+const nothing: ObservedState = {
+  ...emptyState,
   hasIpv6: true,
 };
 
-const whole: ObservedLans = {
+const whole: ObservedState = {
+  ...emptyState,
   links: new Map([
-    ['eth1', { mode: 'bridge', mtu: 1500, hardware: '02:67:c0:a8:07:09', isUp: true }],
+    ['eth1', { macvlan: { mode: 'bridge' }, mtu: 1500, hardware: '02:67:c0:a8:07:09', isUp: true }],
   ]),
   addresses: new Set(['eth1 192.168.7.9/24', 'eth1 192.168.7.77/24']),
   routes: new Map([
-    ['default', 'via 169.254.1.1 dev eth0'],
-    ['0.0.0.0/1', 'via 192.168.7.1 dev eth1'],
-    ['128.0.0.0/1', 'via 192.168.7.1 dev eth1'],
-    ['169.254.200.1', 'via 169.254.1.1 dev eth0'],
-    ['default table 7600', 'via 169.254.1.1 dev eth0'],
+    ['default', 'via 169.254.1.1 dev eth0 onlink'],
+    ['0.0.0.0/1', 'via 192.168.7.1 dev eth1 onlink'],
+    ['128.0.0.0/1', 'via 192.168.7.1 dev eth1 onlink'],
+    ['169.254.200.1', 'via 169.254.1.1 dev eth0 onlink'],
+    ['default table 7600', 'via 169.254.1.1 dev eth0 onlink'],
   ]),
-  rules: new Set(['10.240.4.2 lookup 7600']),
+  rules: new Set(['from 10.240.4.2 lookup 7600 pref 7600']),
   hasIpv6: true,
 };
 
-function stepsOf(wanted: LanContainer, observed: ObservedLans): string {
+function stepsOf(wanted: LanContainer, observed: ObservedState): string {
   return renderSteps(planLans(wanted, observed).steps);
 }
 
 function differencesOf(
   wanted: LanContainer,
-  observed: ObservedLans,
+  observed: ObservedState,
 ): Record<string, readonly string[]> {
   return Object.fromEntries(planLans(wanted, observed).differences);
 }
@@ -160,25 +159,25 @@ rule add from fd73::2 lookup 7600 pref 7600`,
 
   test('one part missing or wrong → reported and repaired alone', () => {
     const prefix = 'container c0ffeec0ffee: ';
-    const cases: readonly [Partial<ObservedLans>, string, string][] = [
+    const cases: readonly [Partial<ObservedState>, string, string][] = [
       [
         { addresses: new Set(['eth1 192.168.7.77/24']) },
-        'missing address 192.168.7.9/24 on eth1',
+        'missing address eth1 192.168.7.9/24',
         'address replace 192.168.7.9/24 dev eth1',
       ],
       [
         { routes: new Map([...whole.routes, ['0.0.0.0/1', 'via 192.168.7.2 dev eth1']]) },
-        'wrong route (via 192.168.7.2 dev eth1) 0.0.0.0/1 via 192.168.7.1 dev eth1',
+        'wrong route 0.0.0.0/1 via 192.168.7.2 dev eth1 instead of via 192.168.7.1 dev eth1 onlink',
         'route replace 0.0.0.0/1 via 192.168.7.1 dev eth1 onlink',
       ],
       [
         { routes: new Map([...whole.routes].filter(([key]) => key !== '128.0.0.0/1')) },
-        'missing route 128.0.0.0/1 via 192.168.7.1 dev eth1',
+        'missing route 128.0.0.0/1 via 192.168.7.1 dev eth1 onlink',
         'route replace 128.0.0.0/1 via 192.168.7.1 dev eth1 onlink',
       ],
       [
         { rules: new Set() },
-        'missing rule for answers from 10.240.4.2',
+        'missing rule from 10.240.4.2 lookup 7600 pref 7600',
         'rule add from 10.240.4.2 lookup 7600 pref 7600',
       ],
     ];
@@ -192,7 +191,12 @@ rule add from fd73::2 lookup 7600 pref 7600`,
   });
 
   test('link with wrong settings → changed in place', () => {
-    const found = { mode: 'vepa', mtu: 1400, hardware: '02:00:00:00:00:01', isUp: true };
+    const found = {
+      macvlan: { mode: 'vepa' },
+      mtu: 1400,
+      hardware: '02:00:00:00:00:01',
+      isUp: true,
+    };
     const observed = { ...whole, links: new Map([['eth1', found]]) };
     assert.equal(
       stepsOf(container(link('eth1', { mtuBytes: 1500 })), observed),
@@ -209,13 +213,18 @@ link set eth1 mtu 1500`,
 
   test('link missing or down → one report; its address and routes are restored', () => {
     const links = new Map<string, never>();
-    const routes = new Map([...whole.routes].filter(([, way]) => !way.endsWith('eth1')));
+    const routes = new Map([...whole.routes].filter(([, way]) => !way.includes('eth1')));
     const gone = { ...whole, links, routes, addresses: new Set<string>() };
     assert.deepEqual(differencesOf(container(link('eth1')), gone), {
       'id-eth1': ['container c0ffeec0ffee: missing link eth1'],
     });
     assert.match(stepsOf(container(link('eth1')), gone), /route replace 128\.0\.0\.0\/1/);
-    const found = { mode: 'bridge', mtu: 1500, hardware: '02:67:c0:a8:07:09', isUp: false };
+    const found = {
+      macvlan: { mode: 'bridge' },
+      mtu: 1500,
+      hardware: '02:67:c0:a8:07:09',
+      isUp: false,
+    };
     const down = { ...whole, links: new Map([['eth1', found]]) };
     assert.deepEqual(differencesOf(container(link('eth1')), down), {
       'id-eth1': ['container c0ffeec0ffee: link eth1 is down'],

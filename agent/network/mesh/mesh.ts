@@ -3,6 +3,7 @@
  * sandbox. A published port on which a process of the node listens is left to that process.
  */
 import { isIPv6 } from 'node:net';
+import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
@@ -23,6 +24,9 @@ import type { MeshPort, NetworkStep } from '../types.ts';
 import type { MeshOptions } from './desired.ts';
 import { desiredMesh, meshPorts, meshTable } from './desired.ts';
 
+/** Listing the node's sockets costs more than a change of an overlay, so not each change does it. */
+const listenersPeriodMs = 10_000;
+
 export interface NodeMeshOptions extends MeshOptions {
   readonly nodeId: string;
   readonly namespacePrefix: string;
@@ -34,6 +38,7 @@ export interface NodeMeshDeps extends SandboxReconcilerDeps {
   readonly network: Pick<NodeNetwork, 'setMesh' | 'setBlock'>;
   readonly tables: NetworkTablesView;
   readonly readProcNet: ReadProcNet;
+  readonly clock: Clock;
   readonly log: Logger;
   silentNodes(): ReadonlySet<string>;
 }
@@ -46,6 +51,7 @@ export class NodeMesh {
   #backends: ReadonlySet<string> = new Set();
   #portsInUse: readonly string[] = [];
   #unreachable: readonly string[] = [];
+  #nextLookMs = 0;
   isDirty = true;
   /** The table that the kernel has. */
   applied: NetworkTable | undefined;
@@ -92,10 +98,16 @@ export class NodeMesh {
     return this.#work.request();
   }
 
-  /** Whether processes of the node began or ceased to use published ports since the last change. */
+  /**
+   * Whether processes of the node began or ceased to use published ports since the last change.
+   * False for a while after each look.
+   */
   async hasOtherListeners(): Promise<boolean> {
     const { table } = this;
     if (table === undefined || meshPorts(table).length === 0) return false;
+    const nowMs = this.#deps.clock.monotonic();
+    if (nowMs < this.#nextLookMs) return false;
+    this.#nextLookMs = nowMs + listenersPeriodMs;
     const { taken } = splitPorts(table, await listListeners(this.#deps.readProcNet));
     return taken.join('\n') !== this.#portsInUse.join('\n');
   }
@@ -174,7 +186,9 @@ export class NodeMesh {
     const { network } = this.#deps;
     this.#unreachable = unreachableNodes(table, own);
     if (own.gatewaySubnet !== '') network.setBlock(own.gatewaySubnet);
-    const listeners = await listListeners(this.#deps.readProcNet);
+    // To list sockets, the kernel walks a table that all namespaces share.
+    const hasPorts = table.services.some(({ ports }) => ports.length > 0);
+    const listeners = hasPorts ? await listListeners(this.#deps.readProcNet) : [];
     await network.setMesh({
       nodeAddress: own.address,
       subnets: table.subnets.filter((subnet) => !subnet.includes(':')),

@@ -5,14 +5,14 @@
 
 import { isIPv6 } from 'node:net';
 import { formatIp, parseIpBlock, requireIpv4Block } from '#lib/ip/ip-block';
-import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
+import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
 import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { hardwareAddress } from '#proto/model/network';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
 import { balanceRules, chainOf } from '../sandbox/balancer.ts';
-import type { NftMap, NftTable } from '../sandbox/nft-table.ts';
+import { isSameList, type NftMap, type NftTable } from '../sandbox/nft-table.ts';
 import {
   nodeNumberMax,
   tunnelAddress,
@@ -130,20 +130,25 @@ function stateOf(
   table: NetworkTable,
   own: TableNode,
   endpoints: readonly OverlayEndpoint[],
-  { tunnelPort, nodeId }: OverlayOptions,
+  { tunnelPort }: OverlayOptions,
 ): SandboxState {
   const { links, addresses, neighbours, tunnels } = tunnelState(table, own, tunnelPort);
   const device = tunnelLink(table.vni);
   const routes = new Map(table.subnets.map((subnet) => [subnet, 'unreachable']));
   addresses.add(`lo ${gatewayAddress}/32`);
-  const numbers = new Map(peersOf(table, own).map((peer) => [peer.nodeId, peer.number]));
+  const nextHops = new Map(
+    peersOf(table, own).map(({ nodeId, number }) => [
+      nodeId,
+      {
+        4: `via ${tunnelAddress(number)} dev ${device} onlink`,
+        6: `via ${tunnelAddress6(number)} dev ${device} onlink`,
+      },
+    ]),
+  );
   for (const endpoint of table.endpoints) {
-    const number = numbers.get(endpoint.nodeId);
-    if (number === undefined || endpoint.nodeId === nodeId) continue;
-    for (const address of endpoint.addresses) {
-      const via = isIPv6(address) ? tunnelAddress6(number) : tunnelAddress(number);
-      routes.set(address, `via ${via} dev ${device} onlink`);
-    }
+    const nextHop = nextHops.get(endpoint.nodeId);
+    if (nextHop === undefined) continue;
+    for (const address of endpoint.addresses) routes.set(address, nextHop[familyOf(address)]);
   }
   for (const port of endpoints)
     addEndpoint(port, table.mtu, { links, addresses, routes, neighbours });
@@ -235,16 +240,11 @@ function balancerTable(
   const empty = { 4: new Map<string, string>(), 6: new Map<string, string>() };
   const targets = new Map<string, readonly string[]>();
   for (const service of table.services) {
-    for (const vip of service.virtualIps) {
-      const family = familyOf(vip);
-      const backends = (ready.get(service.serviceId) ?? [])
-        .flatMap(({ addresses }) => addresses)
-        .filter((address) => familyOf(address) === family);
-      const key = `${service.serviceId}_${vip}`;
-      if (backends.length === 0) empty[family].set(vip, '');
+    for (const { vip, family, chain, verdict, rules } of balancersOf(service, ready)) {
+      if (rules === undefined) empty[family].set(vip, '');
       else {
-        vips[family].set(vip, `goto ${chainOf(key)}`);
-        targets.set(chainOf(key), balanceRules({ key, backends, affinity: service.affinity }));
+        vips[family].set(vip, verdict);
+        targets.set(chain, rules);
       }
     }
   }
@@ -269,8 +269,46 @@ function balancerTable(
   return { family: 'inet', name: balancerName, maps, targets, hooks };
 }
 
+/** The chain of one virtual address. */
+interface Balancer {
+  readonly vip: string;
+  readonly family: 4 | 6;
+  readonly chain: string;
+  readonly verdict: string;
+  /** Undefined without backends. */
+  readonly rules: readonly string[] | undefined;
+}
+
+/** Rows are immutable, so a change of the table renders only the services whose rows it replaced. */
+const rendered = new WeakMap<
+  TableService,
+  { readonly endpoints: readonly TableEndpoint[]; readonly balancers: readonly Balancer[] }
+>();
+
+function balancersOf(
+  service: TableService,
+  ready: ReadonlyMap<string, readonly TableEndpoint[]>,
+): readonly Balancer[] {
+  const endpoints = ready.get(service.serviceId) ?? [];
+  const known = rendered.get(service);
+  if (known !== undefined && isSameList(known.endpoints, endpoints)) return known.balancers;
+  const addresses = endpoints.flatMap((endpoint) => endpoint.addresses);
+  const balancers = service.virtualIps.map((vip): Balancer => {
+    const family = familyOf(vip);
+    const backends = addresses.filter((address) => familyOf(address) === family);
+    const key = `${service.serviceId}_${vip}`;
+    const rules =
+      backends.length === 0
+        ? undefined
+        : balanceRules({ key, backends, affinity: service.affinity });
+    return { vip, family, chain: chainOf(key), verdict: `goto ${chainOf(key)}`, rules };
+  });
+  rendered.set(service, { endpoints, balancers });
+  return balancers;
+}
+
 function familyOf(address: string): 4 | 6 {
-  return isIPv6(address) ? 6 : 4;
+  return address.includes(':') ? 6 : 4;
 }
 
 /** The endpoints that get new connections, by service. */

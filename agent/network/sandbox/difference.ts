@@ -18,6 +18,8 @@ export interface StateDifference {
   readonly addTunnels: readonly string[];
   readonly removeTunnels: readonly string[];
   readonly remove: readonly string[];
+  /** Settings of the links that `add` brings up. */
+  readonly sysctls: Readonly<Record<string, string>>;
   /** Names of the new tunnel links. */
   readonly newTunnelLinks: readonly string[];
   /** Names of all new links. */
@@ -53,17 +55,19 @@ export function difference(
   const tunnels = [...to.tunnels].filter((entry) => !base.tunnels.has(entry));
   const oldTunnels = [...base.tunnels].filter((entry) => !to.tunnels.has(entry));
   const addresses = [...to.addresses].filter((address) => !base.addresses.has(address));
-  const changedLinks = linkLines(base, to);
+  const links = linkChanges(base, to);
   return {
     deleteReplaced: replaced.map((name) => `link delete ${name}`),
     createFromNode: made.flatMap(([name, link]) => [
       ...tunnelLine(name, link, sandbox),
       ...nodeLine(name, link, sandbox),
+      ...macvlanLine(name, link, sandbox),
     ]),
     add: [
       ...made.flatMap(([name, link]) => creationLine(name, link)),
-      ...changedLinks,
+      ...links.lines,
       ...addresses.map(addressLine),
+      ...links.afterAddresses,
       ...neighbourLines(base, to),
       ...routes.add,
       ...rules.map((rule) => `rule add ${rule}`),
@@ -77,25 +81,35 @@ export function difference(
       ...oldRules.map((rule) => `rule delete ${rule}`),
       ...removed.map((name) => `link delete ${name}`),
     ],
+    sysctls: links.sysctls,
     newTunnelLinks: made.flatMap(([name, { tunnel }]) => (tunnel === undefined ? [] : [name])),
     newLinks: made.map(([name]) => name),
     keptLinks,
     descriptions: [
-      ...made.map(([name]) =>
-        replaced.includes(name) ? `wrong link ${name}` : `missing link ${name}`,
-      ),
+      ...made.map(([name]) => `${replaced.includes(name) ? 'wrong' : 'missing'} link ${name}`),
       ...removed.map((name) => `extra link ${name}`),
-      ...changedLinks.filter((line) => !made.some(([name]) => line.includes(` ${name} `))),
-      ...addresses.map((address) => `missing address ${address}`),
+      ...links.descriptions,
+      ...addresses
+        .filter((text) => !isNew(text.split(' ')[0], base, to))
+        .map((address) => `missing address ${address}`),
       ...routes.descriptions,
-      ...tunnels.map((entry) => `missing tunnel entry ${entry}`),
-      ...oldTunnels.map((entry) => `extra tunnel entry ${entry}`),
-      ...rules.map((rule) => `missing rule ${rule}`),
-      ...oldRules.map((rule) => `extra rule ${rule}`),
-      ...rules6.map((rule) => `missing IPv6 rule ${rule}`),
-      ...oldRules6.map((rule) => `extra IPv6 rule ${rule}`),
+      ...describe('tunnel entry', tunnels, oldTunnels),
+      ...describe('rule', rules, oldRules),
+      ...describe('IPv6 rule', rules6, oldRules6),
     ],
   };
+}
+
+function describe(what: string, missing: readonly string[], extra: readonly string[]): string[] {
+  return [
+    ...missing.map((text) => `missing ${what} ${text}`),
+    ...extra.map((text) => `extra ${what} ${text}`),
+  ];
+}
+
+/** A missing link has lost its addresses and routes, too: only the link is reported. */
+function isNew(device: string | undefined, from: SandboxState, to: SandboxState): boolean {
+  return device !== undefined && to.links.has(device) && !from.links.has(device);
 }
 
 function missingIn(has: ReadonlySet<string>, wants: ReadonlySet<string>): string[] {
@@ -139,18 +153,55 @@ function creationLine(name: string, { veth, mtu, isBridge }: LinkState): string[
   ];
 }
 
-function linkLines(from: SandboxState, to: SandboxState): string[] {
-  return [...to.links].flatMap(([name, link]) => {
-    const before = from.links.get(name);
-    const resized = before !== undefined && before.mtu !== link.mtu;
-    const joins = link.master !== undefined && before?.master !== link.master;
-    return [
-      ...(joins ? [`link set ${name} master ${link.master}`] : []),
-      ...(joins && link.isIsolated ? [`link set ${name} type bridge_slave isolated on`] : []),
-      ...(resized ? [`link set ${name} mtu ${link.mtu}`] : []),
-      ...(before?.isUp === true ? [] : [`link set ${name} up`]),
-    ];
-  });
+/** Creates the link beside its parent, in the node's namespace, and moves it. */
+function macvlanLine(name: string, link: LinkState, sandbox: string): string[] {
+  if (link.macvlan === undefined) return [];
+  const mtu = link.mtu === undefined ? '' : `mtu ${link.mtu} `;
+  return [
+    `link add link ${link.macvlan.parent} name ${name} netns ${sandbox} ${mtu}` +
+      `address ${link.hardware} type macvlan mode ${link.macvlan.mode}`,
+  ];
+}
+
+interface LinkChanges {
+  readonly lines: string[];
+  readonly afterAddresses: string[];
+  readonly sysctls: Record<string, string>;
+  readonly descriptions: string[];
+}
+
+function linkChanges(from: SandboxState, to: SandboxState): LinkChanges {
+  const changes: LinkChanges = { lines: [], afterAddresses: [], sysctls: {}, descriptions: [] };
+  for (const [name, link] of to.links) {
+    // A new link is created with its properties, but is down and no port yet.
+    const before = from.links.get(name) ?? { ...link, isUp: false, master: 'none' };
+    const faults = from.links.has(name) ? changes.descriptions : [];
+    for (const [title, words, has, wants] of propertiesOf(before, link)) {
+      if (wants === undefined || has === wants) continue;
+      changes.lines.push(`link set ${name} ${words} ${wants}`);
+      faults.push(`link ${name} has ${title} ${has ?? 'none'} instead of ${wants}`);
+    }
+    if (link.isIsolated && before.master !== link.master)
+      changes.lines.push(`link set ${name} type bridge_slave isolated on`);
+    if (before.isUp) continue;
+    // The kernel announces to a LAN the addresses that a link has when it goes up.
+    (link.macvlan ? changes.afterAddresses : changes.lines).push(`link set ${name} up`);
+    Object.assign(changes.sysctls, link.sysctls);
+    faults.push(`link ${name} is down`);
+  }
+  return changes;
+}
+
+type Value = string | number | undefined;
+type Property = readonly [title: string, words: string, has: Value, wants: Value];
+
+function propertiesOf(from: LinkState, to: LinkState): Property[] {
+  return [
+    ['master', 'master', from.master, to.master],
+    ['mode', 'type macvlan mode', from.macvlan?.mode, to.macvlan?.mode],
+    ['the hardware address', 'address', from.hardware, to.hardware],
+    ['MTU', 'mtu', from.mtu, to.keepsMtu ? undefined : to.mtu],
+  ];
 }
 
 function addressLine(text: string): string {
@@ -172,6 +223,7 @@ function routeLines(from: SandboxState, to: SandboxState) {
     const before = from.routes.get(destination);
     if (before === nextHop) continue;
     add.push(`route replace ${routeText(destination, nextHop)}`);
+    if (isNew(/dev (\S+)/.exec(nextHop)?.[1], from, to)) continue;
     descriptions.push(
       before === undefined
         ? `missing route ${destination} ${nextHop}`
@@ -190,6 +242,7 @@ function routeLines(from: SandboxState, to: SandboxState) {
 
 function routeText(destination: string, nextHop: string): string {
   const [address = '', ...table] = destination.split(' ');
-  const parts = nextHop === 'unreachable' ? ['unreachable', address] : [address, nextHop];
-  return [...parts, ...table].join(' ');
+  const [type = '', ...rest] = nextHop.split(' ');
+  const hasType = type === 'unreachable' || type === 'local';
+  return [...(hasType ? [type, address, ...rest] : [address, nextHop]), ...table].join(' ');
 }

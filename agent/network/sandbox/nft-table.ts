@@ -165,7 +165,8 @@ function elementLines(
   return [`${verb} element ${tableId} ${name} { ${list.join(', ')} }`];
 }
 
-function hasSameStructure(from: NftTable, to: NftTable): boolean {
+/** Whether one table becomes the other without being replaced. */
+export function hasSameStructure(from: NftTable, to: NftTable): boolean {
   return (
     from.hooks.size === to.hooks.size &&
     [...to.hooks].every(([name, lines]) => isSameList(from.hooks.get(name), lines)) &&
@@ -174,6 +175,8 @@ function hasSameStructure(from: NftTable, to: NftTable): boolean {
   );
 }
 
-function isSameList(one: readonly string[] | undefined, other: readonly string[]): boolean {
-  return one !== undefined && one.join('\n') === other.join('\n');
+export function isSameList<T>(one: readonly T[] | undefined, other: readonly T[]): boolean {
+  return (
+    one === other || (one?.length === other.length && one.every((line, at) => line === other[at]))
+  );
 }

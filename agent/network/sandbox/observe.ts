@@ -1,31 +1,52 @@
-/** Reads the state of a routing namespace from the JSON output of `ip` and `bridge`. */
+/** Reads the state of a namespace from the JSON output of `ip` and `bridge`. */
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '../command.ts';
-import { undefinedIfGone } from '../observe.ts';
+import { splitArrays, undefinedIfGone } from '../observe.ts';
+import type { NamespaceName } from '../types.ts';
 import type { LinkState, SandboxState } from './state.ts';
 
-const questions = 'link show\naddress show\nroute show table all\nneighbour show\nrule show\n';
+const questions = 'link show\naddress show\nroute show table all\nneighbour show\n';
 
 /** The parts of a namespace that a reconciler manages. It ignores everything else. */
 export interface Ownership {
   readonly ownsDevice: (name: string) => boolean;
   /** Whether it manages the addresses on the loopback device and unreachable routes. */
   readonly ownsLoopback: boolean;
+  /** The routing rules that it manages. The default is `marks`, which includes tunnel entries. */
+  readonly rules?: 'marks' | 'sources' | 'none';
+}
+
+export interface ObservedState extends SandboxState {
+  /** Whether the kernel has IPv6, and thus its settings. */
+  readonly hasIpv6: boolean;
 }
 
 /** Undefined when there is no namespace behind the name. Throws `unavailable`. */
 export async function observeSandbox(
   run: RunCommand,
-  sandbox: string,
+  namespace: NamespaceName,
   ownership: Ownership,
-): Promise<SandboxState | undefined> {
-  const [ip, rules6, bridge] = await Promise.all([
-    run('ip', ['-netns', sandbox, '-details', '-json', '-batch', '-'], questions),
-    run('ip', ['-6', '-netns', sandbox, '-json', 'rule', 'show'], ''),
-    run('bridge', ['-netns', sandbox, '-json', 'fdb', 'show'], ''),
+): Promise<ObservedState | undefined> {
+  const { rules = 'marks' } = ownership;
+  const target = namespace === undefined ? [] : ['-netns', namespace];
+  const input = rules === 'none' ? questions : `${questions}rule show\n`;
+  const [ip, ...others] = await Promise.all([
+    run('ip', [...target, '-details', '-json', '-batch', '-'], input),
+    rules === 'none' ? undefined : run('ip', ['-6', ...target, '-json', 'rule', 'show'], ''),
+    rules === 'marks' ? run('bridge', [...target, '-json', 'fdb', 'show'], '') : undefined,
   ]);
-  if (ip.code !== 0) return undefinedIfGone(sandbox, ip);
-  const [rules, fdb] = [rules6, bridge].map(({ code, stdout }) => (code === 0 ? stdout : '[]'));
-  return parseState(ip.stdout, rules ?? '[]', fdb ?? '[]', ownership);
+  const [rules6, fdb] = others.map((result) => (result?.code === 0 ? result.stdout : ''));
+  if (ip.code === 0) return parseState(ip.stdout, rules6 || '[]', fdb || '[]', ownership);
+  if (namespace !== undefined) return undefinedIfGone(namespace, ip);
+  throw new ShoalError('internal', `ip cannot show the node's links: ${ip.stderr.trim()}`);
+}
+
+/** One link of the node's own namespace, with its addresses and routes. */
+export async function observeNodeLink(run: RunCommand, link: string): Promise<SandboxState> {
+  const ownsDevice = (name: string): boolean => name === link;
+  const ownership = { ownsDevice, ownsLoopback: false, rules: 'none' } as const;
+  return must(await observeSandbox(run, undefined, ownership), "the node's namespace exists");
 }
 
 interface LinkJson {
@@ -34,9 +55,11 @@ interface LinkJson {
   readonly mtu?: number;
   readonly master?: string;
   readonly address?: string;
+  readonly inet6_addr_gen_mode?: string;
   readonly linkinfo?: {
     readonly info_kind?: string;
     readonly info_data?: {
+      readonly mode?: string;
       readonly id?: number;
       readonly port?: number;
       readonly local?: string;
@@ -53,6 +76,9 @@ interface RouteJson {
   readonly dev?: string;
   readonly table?: string;
   readonly protocol?: string;
+  readonly metric?: number;
+  /** Only IPv6 routes have a preference. */
+  readonly pref?: string;
   readonly flags?: readonly string[];
 }
 
@@ -64,6 +90,9 @@ interface NeighbourJson {
 }
 
 interface RuleJson {
+  readonly priority?: number;
+  readonly src?: string;
+  readonly srclen?: number;
   readonly fwmark?: string;
   readonly fwmask?: string;
   readonly table?: string;
@@ -81,12 +110,9 @@ export function parseState(
   rules6: string,
   fdb: string,
   ownership: Ownership,
-): SandboxState {
-  const arrays = text
-    .split('\n')
-    .filter((line) => line.trim().startsWith('['))
-    .map((line) => JSON.parse(line) as unknown[]);
-  const [links = [], addresses = [], routes = [], neighbours = [], rules = []] = arrays;
+): ObservedState {
+  const [links = [], addresses = [], routes = [], neighbours = [], rules = []] = splitArrays(text);
+  const parseRules = ownership.rules === 'sources' ? sourceRules : markRules;
   const owns = (device: string | undefined): device is string =>
     device !== undefined && ownership.ownsDevice(device);
   const isOwnAddress = (device: string | undefined): boolean =>
@@ -124,11 +150,17 @@ export function parseState(
       ),
     ),
     rules: parseRules(rules as RuleJson[]),
-    rules6: parseRules(JSON.parse(rules6 === '' ? '[]' : rules6) as RuleJson[]),
+    rules6: parseRules(JSON.parse(rules6) as RuleJson[]),
+    hasIpv6: (links as LinkJson[]).some((link) => link.inet6_addr_gen_mode !== undefined),
   };
 }
 
-function parseRules(rules: readonly RuleJson[]): ReadonlySet<string> {
+function sourceRules(rules: readonly RuleJson[]): ReadonlySet<string> {
+  const own = rules.filter(({ src = 'all', srclen }) => src !== 'all' && srclen === undefined);
+  return new Set(own.map((rule) => `from ${rule.src} lookup ${rule.table} pref ${rule.priority}`));
+}
+
+function markRules(rules: readonly RuleJson[]): ReadonlySet<string> {
   return new Set(
     rules.flatMap(({ fwmark, fwmask, table }) => {
       if (fwmark === undefined) return [];
@@ -139,7 +171,9 @@ function parseRules(rules: readonly RuleJson[]): ReadonlySet<string> {
 }
 
 function parseLink({ flags, mtu, address, master, linkinfo }: LinkJson): LinkState {
-  const state = { mtu: mtu ?? 0, isUp: flags?.includes('UP') === true };
+  const state = { mtu: mtu ?? 0, isUp: flags?.includes('UP') === true, hardware: address };
+  if (linkinfo?.info_kind === 'macvlan')
+    return { ...state, macvlan: { mode: linkinfo.info_data?.mode ?? '' } };
   if (master !== undefined) return { ...state, master };
   if (linkinfo?.info_kind !== 'vxlan') return state;
   const { id = 0, port = 0, local, local6 } = linkinfo.info_data ?? {};
@@ -147,16 +181,26 @@ function parseLink({ flags, mtu, address, master, linkinfo }: LinkJson): LinkSta
   return { ...state, tunnel };
 }
 
-const ownTypes = new Set(['unicast', 'unreachable']);
+const ownTypes = new Set(['unicast', 'unreachable', 'local']);
+const defaultMetric6 = 1024;
 
 /** Undefined for routes that the kernel creates itself, such as those of link-local addresses. */
 function parseRoute(route: RouteJson): [string, string] | undefined {
-  const { type = 'unicast', dst = '', gateway, dev, table = 'main', protocol, flags } = route;
+  const { type = 'unicast', gateway, dev, protocol, flags } = route;
   if (!ownTypes.has(type) || protocol === 'kernel' || protocol === 'ra') return undefined;
-  const target = dst === 'default' && gateway?.includes(':') === true ? '::/0' : dst;
-  const destination = table === 'main' ? target : `${target} table ${table}`;
+  const destination = destinationOf(route);
+  if (type === 'local') return [destination, `local dev ${dev}`];
   if (type === 'unreachable') return [destination, 'unreachable'];
   const via = gateway === undefined ? '' : `via ${gateway} `;
   const onlink = flags?.includes('onlink') === true ? ' onlink' : '';
   return [destination, `${via}dev ${dev}${onlink}`];
+}
+
+/** A route with another metric than ours exists beside ours. */
+function destinationOf({ dst = '', gateway, table = 'main', metric, pref }: RouteJson): string {
+  const isIpv6 = pref !== undefined || gateway?.includes(':') === true;
+  const words = [dst === 'default' && isIpv6 ? '::/0' : dst];
+  if (table !== 'main') words.push(`table ${table}`);
+  if (metric && !(isIpv6 && metric === defaultMetric6)) words.push(`metric ${metric}`);
+  return words.join(' ');
 }

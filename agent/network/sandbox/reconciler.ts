@@ -4,8 +4,9 @@
  */
 import type { RunCommand } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
-import type { NetworkStep } from '../types.ts';
-import type { KeepLink } from './difference.ts';
+import { listTable } from '../observe.ts';
+import type { NamespaceName, NetworkStep } from '../types.ts';
+import type { KeepLink, StateDifference } from './difference.ts';
 import { difference } from './difference.ts';
 import type { NftTable } from './nft-table.ts';
 import { describeChange, parseTable, renderChange } from './nft-table.ts';
@@ -41,10 +42,7 @@ export interface SandboxReconcilerDeps {
   readonly executor: NetworkExecutor;
 }
 
-/**
- * Plans the steps from the observed to the desired state. New routes are added before the rules
- * that use them, and old ones removed after.
- */
+/** Plans the steps from the observed to the desired state. */
 export function planChanges(
   observed: ObservedSandbox,
   desired: DesiredSandbox,
@@ -52,15 +50,32 @@ export function planChanges(
   keepLink: KeepLink,
 ): NetworkStep[] {
   const change = difference(observed.state, desired.state, sandbox, keepLink);
-  const rules = desired.tables
+  return stepsOf(change, sandbox, rulesOf(observed, desired, change));
+}
+
+function rulesOf(
+  observed: ObservedSandbox,
+  desired: DesiredSandbox,
+  change: StateDifference,
+): string {
+  return desired.tables
     .map((table, index) =>
       renderChange(remainingTable(observed.tables[index], change.deleteReplaced), table),
     )
     .join('');
+}
+
+/** New routes are added before the nftables `rules` that use them, and old ones removed after. */
+export function stepsOf(
+  change: StateDifference,
+  sandbox: NamespaceName,
+  rules = '',
+): NetworkStep[] {
   const filters = change.newTunnelLinks.map((name) => [`net.ipv4.conf.${name}.rp_filter`, '0']);
   const steps: NetworkStep[] = [
     { kind: 'ip', namespace: sandbox, lines: change.deleteReplaced },
     { kind: 'ip', namespace: undefined, lines: change.createFromNode },
+    { kind: 'sysctl', namespace: sandbox, settings: change.sysctls },
     { kind: 'ip', namespace: sandbox, lines: change.add },
     { kind: 'ip', namespace: sandbox, lines: change.addRules6, family: 6 },
     { kind: 'bridge', namespace: sandbox, lines: change.addTunnels },
@@ -113,12 +128,12 @@ export class SandboxReconciler {
     const observed =
       this.#observed ?? (await this.observe(desired)) ?? (await this.#createNamespace());
     this.#observed = undefined;
-    const steps = [...planChanges(observed, desired, sandbox, keepLink), ...finalSteps];
-    await this.#deps.executor.submit(sandbox, steps);
+    const change = difference(observed.state, desired.state, sandbox, keepLink);
+    const steps = [...stepsOf(change, sandbox, rulesOf(observed, desired, change)), ...finalSteps];
+    if (steps.length > 0) await this.#deps.executor.submit(sandbox, steps);
     // Kept links are not in the desired state, so read the state again next time.
-    const { keptLinks, newLinks } = difference(observed.state, desired.state, sandbox, keepLink);
-    if (keptLinks.size === 0) this.#observed = desired;
-    return newLinks;
+    if (change.keptLinks.size === 0) this.#observed = desired;
+    return change.newLinks;
   }
 
   /** Undefined when the namespace does not exist. */
@@ -128,13 +143,8 @@ export class SandboxReconciler {
     if (state === undefined) return undefined;
     const tables = await Promise.all(
       desired.tables.map(async ({ family, name }) => {
-        const path = `--net=${netnsDirectory}/${sandbox}`;
-        const result = await this.#deps.run(
-          'nsenter',
-          [path, 'nft', 'list', 'table', family, name],
-          '',
-        );
-        return result.code === 0 ? parseTable(result.stdout, targetPrefix) : undefined;
+        const text = await listTable(this.#deps.run, `${netnsDirectory}/${sandbox}`, family, name);
+        return parseTable(text, targetPrefix);
       }),
     );
     return { state, tables };

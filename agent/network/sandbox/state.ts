@@ -3,6 +3,7 @@
  * routes, neighbours, tunnel entries and rules. The texts have the form that `ip` and `bridge`
  * accept.
  */
+import { formatIp, parseIp } from '#lib/ip/ip-block';
 
 export interface Tunnel {
   readonly vni: number;
@@ -20,7 +21,16 @@ export interface VethPair {
 }
 
 export interface LinkState {
-  readonly mtu: number;
+  /** Undefined for any. */
+  readonly mtu?: number | undefined;
+  /** Whether only a new link gets `mtu`, because its other end would not follow a change. */
+  readonly keepsMtu?: boolean;
+  /** Undefined for any. */
+  readonly hardware?: string | undefined;
+  /** Written before a link goes up that exists or is created from the node. Not compared. */
+  readonly sysctls?: Readonly<Record<string, string>>;
+  /** `parent` is a link of the node, and not compared. */
+  readonly macvlan?: { readonly mode: string; readonly parent?: string };
   readonly isUp: boolean;
   readonly tunnel?: Tunnel;
   readonly veth?: VethPair;
@@ -39,15 +49,15 @@ export interface SandboxState {
   /** `DEVICE ADDRESS/LENGTH` */
   readonly addresses: ReadonlySet<string>;
   /**
-   * From `DESTINATION` or `DESTINATION table N` to `via X dev D onlink`, `dev D` or `unreachable`.
-   * The default route is `default` for IPv4 and `::/0` for IPv6.
+   * From `DESTINATION` or `DESTINATION table N` to `via X dev D onlink`, `dev D`, `local dev D` or
+   * `unreachable`. The default route is `default` for IPv4 and `::/0` for IPv6.
    */
   readonly routes: ReadonlyMap<string, string>;
   /** From `ADDRESS dev D` to the hardware address. Unused entries are harmless and stay. */
   readonly neighbours: ReadonlyMap<string, string>;
   /** `HARDWARE dev D dst ADDRESS` */
   readonly tunnels: ReadonlySet<string>;
-  /** `fwmark MARK/MASK lookup TABLE` or `fwmark MARK lookup TABLE` */
+  /** `fwmark MARK[/MASK] lookup TABLE` or `from ADDRESS lookup TABLE pref N` */
   readonly rules: ReadonlySet<string>;
   /** The same for IPv6. */
   readonly rules6: ReadonlySet<string>;
@@ -62,6 +72,12 @@ export const emptyState: SandboxState = {
   rules: new Set(),
   rules6: new Set(),
 };
+
+/** An IPv6 address has many spellings; the kernel prints only this one. */
+export function canonicalIp(address: string): string {
+  const ip = address.includes(':') ? parseIp(address) : undefined;
+  return ip === undefined ? address : formatIp(ip);
+}
 
 /** The device in an entry; undefined for an entry without one. */
 export function deviceOf(text: string): string | undefined {

@@ -10,6 +10,8 @@ import { encryptedTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-por
 import { isWireguardKey } from '#proto/model/wireguard';
 import { ownNode } from '../overlay/desired.ts';
 import type { NftTable } from '../sandbox/nft-table.ts';
+import type { Part } from '../sandbox/part.ts';
+import { deviceOf } from '../sandbox/state.ts';
 import {
   wireguardAddress,
   wireguardNumberMax,
@@ -87,6 +89,18 @@ export function desiredWireguard(
 /** Validates what other nodes report before it becomes lines of a configuration. */
 function isUsable({ wireguardKey, address, number }: TableNode): boolean {
   return isWireguardKey(wireguardKey) && isIP(address) !== 0 && number <= wireguardNumberMax;
+}
+
+/** The interface's address and routes. The kernel gives each interface a link-local address. */
+export function wireguardPart({ address, mtu, peers }: DesiredWireguard, link: string): Part {
+  return {
+    namespace: undefined,
+    links: new Map([[link, { isUp: true, mtu }]]),
+    addresses: new Set([`${link} ${address}/32`]),
+    routes: new Map(peers.map((peer) => [peer.address, `dev ${link}`])),
+    ownsRoute: (nextHop) => deviceOf(nextHop) === link,
+    ownsAddress: (text) => text.startsWith(`${link} `) && !text.includes(' fe80:'),
+  };
 }
 
 /** Renders the input of `wg syncconf`, which keeps the sessions of unchanged peers. */

@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { wireguardRules } from './desired.ts';
-import {
-  describeWireguard,
-  linkLines,
-  type ObservedWireguard,
-  observedWireguard,
-  parseDump,
-} from './state.ts';
+import { comparePart } from '../sandbox/part.ts';
+import { emptyState, type SandboxState } from '../sandbox/state.ts';
+import { renderSteps } from '../sandbox/testing/render-steps.ts';
+import { wireguardPart, wireguardRules } from './desired.ts';
+import { describeWireguard, type ObservedWireguard, parseDump } from './state.ts';
 
 const link = 'shoal-wg';
 const desired = {
@@ -27,11 +24,17 @@ const dump = [
   .map((line) => (typeof line === 'string' ? line : line.join('\t')))
   .join('\n');
 
+function stateOf(isUp: boolean, addresses: string[], routes: string[]): SandboxState {
+  return {
+    ...emptyState,
+    links: new Map([[link, { isUp, mtu: 1420 }]]),
+    addresses: new Set([...addresses, 'fe80::1/64'].map((address) => `${link} ${address}`)),
+    routes: new Map(routes.map((route) => [route, `dev ${link}`])),
+  };
+}
+
 const whole: ObservedWireguard = {
-  hasLink: true,
-  isUp: true,
-  addresses: ['169.254.2.1/32'],
-  routes: ['169.254.2.2', '169.254.2.3'],
+  state: stateOf(true, ['169.254.2.1/32'], ['169.254.2.2', '169.254.2.3']),
   device: parseDump(dump),
   rules: wireguardRules(link),
 };
@@ -54,39 +57,22 @@ test('wireguard state: output of wg → without the private key', () => {
   assert.equal(parseDump(''), undefined);
 });
 
-test('wireguard state: addresses and routes from the kernel → ignored', () => {
-  const route = { via: undefined, isUnreachable: false, device: link };
-  const host = {
-    links: new Map([[link, { isUp: true }]]),
-    addresses: new Set(['lo 127.0.0.1/8', `${link} 169.254.2.1/32`, `${link} fe80::1/64`]),
-    routes: ['169.254.2.2', '169.254.2.3', 'fe80::/64', 'ff00::/8'].map((destination) => ({
-      ...route,
-      destination,
-    })),
-  };
-  const observed = observedWireguard(host, link, whole.device, whole.rules);
-  assert.deepEqual(observed, whole);
-});
-
 test('wireguard state: complete, one peer at another address → no differences', () => {
   assert.deepEqual(differences({}), []);
 });
 
 test('wireguard state: parts missing or wrong → named', () => {
-  assert.deepEqual(differences({ hasLink: false }), ['missing WireGuard interface shoal-wg']);
+  assert.deepEqual(differences({ state: emptyState }), ['missing WireGuard interface shoal-wg']);
   assert.deepEqual(differences({ device: undefined }), [
     'no program answers for WireGuard interface shoal-wg',
   ]);
   assert.deepEqual(differences({ rules: undefined }), ['missing nft table inet shoal_wg']);
-  assert.deepEqual(
-    differences({ isUp: false, addresses: [], routes: ['169.254.2.2', '10.0.0.1'] }),
-    [
-      'WireGuard interface shoal-wg is down',
-      'missing WireGuard address 169.254.2.1/32',
-      'missing WireGuard route 169.254.2.3',
-      'extra WireGuard route 10.0.0.1',
-    ],
-  );
+  assert.deepEqual(differences({ state: stateOf(false, [], ['169.254.2.2', '10.0.0.1']) }), [
+    'link shoal-wg is down',
+    'missing address shoal-wg 169.254.2.1/32',
+    'missing route 169.254.2.3 dev shoal-wg',
+    'extra route 10.0.0.1 dev shoal-wg',
+  ]);
   const text = dump
     .replace('KA\t51821', 'KX\t0')
     .replace('KB\t', 'KD\t')
@@ -101,14 +87,14 @@ test('wireguard state: parts missing or wrong → named', () => {
 });
 
 test('wireguard state: lines for ip → add missing parts, delete others', () => {
-  const observed = { ...whole, addresses: ['169.254.2.7/32'], routes: ['169.254.2.9'] };
+  const observed = stateOf(true, ['169.254.2.7/32'], ['169.254.2.2', '169.254.2.9']);
   assert.equal(
-    linkLines(observed, desired, link).join('\n'),
-    `address delete 169.254.2.7/32 dev shoal-wg
+    renderSteps(comparePart(wireguardPart(desired, link), observed).steps),
+    `[node] ip
 address replace 169.254.2.1/32 dev shoal-wg
-link set shoal-wg mtu 1420 up
-route replace 169.254.2.2/32 dev shoal-wg
-route replace 169.254.2.3/32 dev shoal-wg
-route delete 169.254.2.9 dev shoal-wg`,
+route replace 169.254.2.3 dev shoal-wg
+[node] ip
+route delete 169.254.2.9 dev shoal-wg
+address delete 169.254.2.7/32 dev shoal-wg`,
   );
 });

@@ -97,8 +97,9 @@ test('wireguard: encrypted network → rules, then interface, configuration and 
     'link delete',
     'link add',
     'configuration',
-    'address replace',
     'link set',
+    'link set',
+    'address replace',
     'route replace',
   ]);
   assert.equal(await wireguard.verify(), '');
@@ -139,7 +140,7 @@ test('wireguard: changed by hand → reported and repaired; new handshakes where
   node.routes.clear();
   assert.equal(
     await wireguard.verify(),
-    'missing nft table inet shoal_wg\nmissing WireGuard route 169.254.2.2',
+    `missing nft table inet shoal_wg\nmissing route 169.254.2.2 dev ${link}`,
   );
   assert.equal(await wireguard.verify(), '');
   assert.deepEqual(state.handshakes, ['169.254.2.2'], 'the peer kept its keys');

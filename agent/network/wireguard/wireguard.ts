@@ -17,25 +17,22 @@ import type { OpenProbe } from '../mesh/prober.ts';
 import { ownNode } from '../overlay/desired.ts';
 import { MergedWork } from '../sandbox/merged-work.ts';
 import { renderChange } from '../sandbox/nft-table.ts';
+import { comparePart } from '../sandbox/part.ts';
+import { emptyState } from '../sandbox/state.ts';
 import type { NetworkStep } from '../types.ts';
 import {
   type DesiredWireguard,
   desiredWireguard,
   renderConfig,
   type WireguardPeer,
+  wireguardPart,
   wireguardRules,
 } from './desired.ts';
 import type { WireguardKey } from './key.ts';
 import { wireguardNumberMax, wireguardTable } from './numbers.ts';
 import type { WireguardMode } from './probe.ts';
 import { WireguardProgram } from './program.ts';
-import {
-  describeWireguard,
-  linkLines,
-  newPeers,
-  type ObservedWireguard,
-  observeWireguard,
-} from './state.ts';
+import { describeWireguard, newPeers, type ObservedWireguard, observeWireguard } from './state.ts';
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
 const programPeriodMs = 2_000;
@@ -49,9 +46,6 @@ const handshakeMs = 1_000;
  * Its own try is needed all the same: the first one is lost if this node was not configured yet.
  */
 const secondHandshakeDelayMs = 500;
-
-/** The addresses and routes of a new interface. */
-const emptyLink = { addresses: [], routes: [] };
 
 export interface WireguardOptions {
   readonly mode: WireguardMode;
@@ -223,8 +217,9 @@ export class NodeWireguard {
     const isThere = observed.device !== undefined && (await this.#isOurs());
     if (!isThere) await this.#makeLink();
     await this.#configure(desired);
-    const lines = linkLines(isThere ? observed : { ...observed, ...emptyLink }, desired, link);
-    await this.#submit({ kind: 'ip', namespace: undefined, lines });
+    const fresh = { ...emptyState, links: new Map([[link, { isUp: false }]]) };
+    const { steps } = comparePart(wireguardPart(desired, link), isThere ? observed.state : fresh);
+    await this.#deps.executor.submit('wireguard', steps);
     this.#applied = keyOf(desired);
     this.#recordHolders(desired);
     this.#startHandshakes(

@@ -28,7 +28,7 @@ export class FakeContainer {
   readonly run: RunCommand = async (program, args, input) => {
     const stdout = this.#answer(program, args, input);
     if (stdout !== undefined) return { code: 0, stdout, stderr: '' };
-    return { code: 1, stdout: '', stderr: 'Cannot open network namespace\nCommand failed -:1' };
+    return { code: 1, stdout: '', stderr: 'Cannot open network namespace "c": No such file' };
   };
 
   /** Removes the link with its addresses and routes. */
@@ -92,7 +92,7 @@ export class FakeContainer {
     const v6 = (text: string): boolean => text.includes(':');
     const rules = [...this.rules].map((text) => {
       const [src, , table] = text.split(' ');
-      return { src, table };
+      return { src, table, priority: Number(table) };
     });
     if (args.includes('rule')) return JSON.stringify(rules.filter(({ src }) => v6(src ?? '')));
     const links = [...this.links].map(([ifname, { hardware, mode, mtu, isUp }]) => ({
@@ -109,10 +109,10 @@ export class FakeContainer {
     const routes = [...this.routes].map(([key, way]) => {
       const [dst, table = 'main'] = key.split(' table ');
       const [, gateway, , dev] = way.split(' ');
-      return { dst: dst === '::/0' ? 'default' : dst, table, gateway, dev };
+      return { dst: dst === '::/0' ? 'default' : dst, table, gateway, dev, flags: ['onlink'] };
     });
     const lo = { ifname: 'lo', flags: ['UP'], mtu: 65536, inet6_addr_gen_mode: 'eui64' };
-    const answers = [[lo, ...links], addresses, routes, rules.filter(({ src }) => !v6(src ?? ''))];
+    const answers = [[lo, ...links], addresses, routes, [], rules.filter(({ src }) => !v6(src ?? ''))];
     return answers.map((answer) => JSON.stringify(answer)).join('\n');
   }
 

@@ -20,6 +20,7 @@ export class FakeNode {
   readonly routes = new Set<string>();
   device: Device | undefined;
   isUp = false;
+  mtu = 1500;
   hasRules = false;
   /** The error of `wg`, if it is to fail. */
   complaint: string | undefined;
@@ -63,6 +64,7 @@ export class FakeNode {
     const words = line.split(' ');
     if (line.startsWith('link add')) this.makeLink();
     else if (line.startsWith('link delete')) this.loseLink();
+    else if (words[3] === 'mtu') this.mtu = Number(words[4]);
     else if (line.startsWith('link set')) this.isUp = true;
     else if (line.startsWith('address replace')) this.addresses.add(words[2] ?? '');
     else if (line.startsWith('address delete')) this.addresses.delete(words[2] ?? '');
@@ -114,7 +116,8 @@ export class FakeNode {
 
   #show(): string {
     const ifname = this.link;
-    const links = this.device === undefined ? [] : [{ ifname, flags: this.isUp ? ['UP'] : [] }];
+    const links =
+      this.device === undefined ? [] : [{ ifname, mtu: this.mtu, flags: this.isUp ? ['UP'] : [] }];
     const addresses = [...this.addresses].map((text) => {
       const [local, length] = text.split('/');
       return { local, prefixlen: Number(length) };

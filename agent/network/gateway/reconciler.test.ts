@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
-import type { RunCommand } from './command.ts';
-import { NetworkExecutor } from './executor.ts';
-import { hostTable, sandboxName } from './names.ts';
+import type { RunCommand } from '../command.ts';
+import { NetworkExecutor } from '../executor.ts';
+import { hostTable, sandboxName } from '../names.ts';
 import { Reconciler } from './reconciler.ts';
-import { PortRules } from './verify/port-rules.ts';
 
 const desired = { block: undefined, endpoints: [], hasIpv6: false, mesh: undefined };
 const state = () => ({ desired, busy: new Set<string>() });
@@ -46,9 +45,8 @@ async function onNode(
   };
   const reconciler = (): Reconciler => {
     const executor = new NetworkExecutor(options, { run });
-    const ports = new PortRules(options, executor);
     const onSandboxRemoved = async (): Promise<void> => undefined;
-    return new Reconciler(options, { run, log, executor, ports, onSandboxRemoved });
+    return new Reconciler(options, { run, log, executor, state, onSandboxRemoved });
   };
   try {
     await story({ reconciler, warnings, folder, kernel, lines });
@@ -60,10 +58,10 @@ async function onNode(
 test('reconciler: first round on a new node → reports no repair; later faults → reported', () =>
   onNode(async ({ reconciler, warnings, kernel }) => {
     const node = reconciler();
-    assert.deepEqual(await node.round(state), []);
+    assert.deepEqual(await node.round(), []);
     assert.deepEqual(warnings, []);
     kernel.rules = 'table ip any { # changed\n}\n';
-    assert.deepEqual(await node.round(state), ['sandbox', 'packet rules']);
+    assert.deepEqual(await node.round(), ['sandbox', 'packet rules']);
     assert.deepEqual(warnings, ['gateway network repaired']);
   }));
 
@@ -74,36 +72,20 @@ test('reconciler: another program adds an element → rewrites the sets and repo
       `table ip ${hostTable} {\n\tset tunnel_peers {\n\t\ttype ipv4_addr${elements}\n\t}\n}\n`;
     kernel.rules = withPeers('');
     const node = reconciler();
-    await node.round(state);
-    assert.deepEqual(await node.round(state), ['sandbox'], 'links are never right on this node');
+    await node.round();
+    assert.deepEqual(await node.round(), ['sandbox'], 'links are never right on this node');
     kernel.rules = withPeers('\n\t\telements = { 10.9.9.9 }');
-    assert.deepEqual(await node.round(state), ['sandbox', 'published ports']);
+    assert.deepEqual(await node.round(), ['sandbox', 'published ports']);
     kernel.rules = withPeers('');
-    assert.deepEqual(await node.round(state), ['sandbox']);
+    assert.deepEqual(await node.round(), ['sandbox']);
   }));
 
 test('reconciler: restart with a broken sandbox → reports the sandbox, not the rules', () =>
   onNode(async ({ reconciler, warnings, folder }) => {
     await mkdir(join(folder, sandboxName('shoal-')));
-    const repaired = await reconciler().round(state);
+    const repaired = await reconciler().round();
     assert.deepEqual(repaired, ['sandbox']);
     assert.deepEqual(warnings, ['gateway network repaired']);
-  }));
-
-test('reconciler: desired rules change during a write → writes them again', () =>
-  onNode(async ({ reconciler, kernel, folder }) => {
-    await mkdir(join(folder, sandboxName('shoal-')));
-    const node = reconciler();
-    let writes = 0;
-    kernel.written = () => {
-      writes++;
-      if (writes === 1) node.invalidateRules();
-    };
-    await node.ensureSandbox(state);
-    await node.ensureSandbox(state);
-    assert.equal(writes, 2);
-    await node.round(state);
-    assert.equal(writes, 2);
   }));
 
 test('reconciler: rules are flushed during a write → unavailable, then repaired', () =>
@@ -113,11 +95,11 @@ test('reconciler: rules are flushed during a write → unavailable, then repaire
     kernel.written = () => {
       kernel.rules = '';
     };
-    await assert.rejects(node.round(state), (error) => isShoalError(error, 'unavailable'));
+    await assert.rejects(node.round(), (error) => isShoalError(error, 'unavailable'));
     kernel.written = () => {
       kernel.rules = rules;
     };
-    assert.deepEqual(await node.round(state), []);
+    assert.deepEqual(await node.round(), []);
   }));
 
 test('reconciler: sandbox cannot be read → kept; its name refers to nothing → created again', () =>
@@ -130,17 +112,17 @@ test('reconciler: sandbox cannot be read → kept; its name refers to nothing �
     ]) {
       kernel.complaint = complaint;
       const isTrouble = (error: unknown): boolean => isShoalError(error, 'unavailable');
-      await assert.rejects(reconciler().round(state), isTrouble);
+      await assert.rejects(reconciler().round(), isTrouble);
     }
     assert.ok(!lines.includes(`netns delete ${sandbox}`), lines.join('\n'));
     kernel.complaint = `setting the network namespace "${sandbox}" failed: Invalid argument\n`;
-    await reconciler().round(state);
+    await reconciler().round();
     assert.ok(lines.includes(`netns delete ${sandbox}`), lines.join('\n'));
   }));
 
 test('reconciler: new node → limits the DNS queries of each container', () =>
   onNode(async ({ reconciler, lines }) => {
-    await reconciler().round(state);
+    await reconciler().round();
     const rules = lines.filter((line) => line.includes('@askers'));
     assert.equal(rules.length, 1, lines.join('\n'));
     assert.match(

@@ -1,17 +1,17 @@
 /**
- * Compares the gateway network in the kernel with its desired state and repairs the difference: the
- * sandbox, the nftables tables and both ends of every endpoint. Removes what belongs to no
- * container.
+ * Decides when the parts of the gateway network are compared and repaired: the sandbox, the nftables
+ * tables and both ends of every endpoint. Removes what belongs to no container.
  */
-import { assert } from '#lib/assert';
-import { explain, ShoalError } from '#lib/errors';
+import { isIPv4 } from 'node:net';
+import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { RunCommand } from './command.ts';
-import type { NetworkExecutor } from './executor.ts';
+import type { RunCommand } from '../command.ts';
+import type { NetworkExecutor } from '../executor.ts';
 import {
   addressPair,
   containerInterface,
   containerNamespace,
+  hostLink,
   hostTable,
   linkName,
   sandboxName,
@@ -19,39 +19,39 @@ import {
   shortId,
   shortIdOfLink,
   shortIdOfNamespace,
-} from './names.ts';
-import {
-  listNamespaces,
-  listTable,
-  observeNamespace,
-  parseMembers,
-  parsePorts,
-  withoutElements,
-} from './observe.ts';
-import type { ObservedEndpoint } from './plan.ts';
-import {
-  isContainerSideComplete,
-  isEndpointComplete,
-  isSandboxComplete,
-  planAttach,
-  planContainerSide,
-  planDetach,
-  planQueryLimit,
-  planRemoval,
-  planSandbox,
-  planTables,
-  withoutDisabledIpv6,
-} from './plan.ts';
+  uplink,
+} from '../names.ts';
+import { listNamespaces, listTable, parseMembers, parsePorts } from '../observe.ts';
+import { KeptTables } from '../sandbox/kept-tables.ts';
+import { type Ownership, observeNodeLink, observeSandbox } from '../sandbox/observe.ts';
+import { comparePart } from '../sandbox/part.ts';
+import { deviceOf, type SandboxState } from '../sandbox/state.ts';
 import type {
   DesiredGateway,
   Endpoint,
   NetworkSettings,
   NetworkStep,
-  ObservedGateway,
   PlanContainer,
-} from './types.ts';
-import { elementsInTables } from './verify/elements.ts';
-import type { PortRules } from './verify/port-rules.ts';
+} from '../types.ts';
+import { endpointPart } from './desired.ts';
+import {
+  compareContainer,
+  type ObservedEndpoint,
+  type ObservedGateway,
+  planAttach,
+  planDetach,
+  planRemoval,
+  planSandbox,
+} from './plan.ts';
+import { hostTables, renderQueryLimit, sandboxTables } from './rules.ts';
+
+/** The same in the sandbox and in a container. */
+const ownership: Ownership = {
+  ownsDevice: (name) =>
+    ['lo', uplink, containerInterface].includes(name) || shortIdOfLink(name) !== undefined,
+  ownsLoopback: true,
+  rules: 'none',
+};
 
 /** Containers whose own namespace is checked per round. Each check takes two milliseconds. */
 const containersPerRound = 16;
@@ -66,15 +66,10 @@ export interface ReconcilerOptions extends NetworkSettings {
 export interface ReconcilerDeps {
   readonly run: RunCommand;
   readonly executor: NetworkExecutor;
-  readonly ports: PortRules;
+  readonly state: () => ReconcilerState;
   readonly log: Logger;
   /** Called when the sandbox was removed. Sockets that are open in it must be closed. */
   readonly onSandboxRemoved: () => Promise<void>;
-}
-
-interface ObservedGatewayAndSets extends ObservedGateway {
-  /** Elements of the tables' sets, see verify/elements.ts. */
-  readonly elements: readonly string[];
 }
 
 /** The desired state at this moment. */
@@ -88,19 +83,15 @@ interface SandboxRepair {
   /** Descriptions of the repairs. */
   readonly repaired: readonly string[];
   /** The observed state; undefined when the repair has changed links since. */
-  readonly observed: ObservedGatewayAndSets | undefined;
+  readonly observed: ObservedGateway | undefined;
 }
-
-export type StateReader = () => ReconcilerState;
 
 export class Reconciler {
   readonly #options: ReconcilerOptions;
   readonly #deps: ReconcilerDeps;
-  /** The tables' text read back right after writing: the kernel prints rules in its own form. */
-  #hostTableText: string | undefined;
-  #sandboxTableText: string | undefined;
-  /** Counts changes of the desired rules, to detect a change while they are being written. */
-  #rulesVersion = 0;
+  readonly #tables: readonly KeptTables[];
+  /** Until the sandbox was complete once, its absence is not a fault to report. */
+  #wasComplete = false;
   #sandboxReady: Promise<void> | undefined;
   #nextContainer = 0;
   #lastRepair: Promise<unknown> = Promise.resolve();
@@ -108,6 +99,21 @@ export class Reconciler {
   constructor(options: ReconcilerOptions, deps: ReconcilerDeps) {
     this.#options = options;
     this.#deps = deps;
+    const { netnsDirectory } = options;
+    this.#tables = [
+      new KeptTables(
+        { namespace: undefined, netnsDirectory },
+        { ...deps, desired: () => hostTables(deps.state().desired) },
+      ),
+      new KeptTables(
+        { namespace: this.#sandbox, netnsDirectory },
+        {
+          ...deps,
+          desired: () => sandboxTables(deps.state().desired),
+          onReplaced: () => this.#limitQueries(),
+        },
+      ),
+    ];
   }
 
   /**
@@ -115,17 +121,18 @@ export class Reconciler {
    * Their container ids are short ids.
    */
   async findEndpoints(): Promise<Endpoint[]> {
-    const observed = await observeNamespace(this.#deps.run, this.#sandbox);
-    const families = this.#options.hasIpv6 ? (['ip', 'ip6'] as const) : (['ip'] as const);
-    const tables = await Promise.all(
-      families.map((family) => listTable(this.#deps.run, undefined, family, hostTable)),
-    );
+    const { run } = this.#deps;
+    const families = this.#options.hasIpv6 ? ['ip', 'ip6'] : ['ip'];
+    const [observed, members, ...tables] = await Promise.all([
+      this.#read(this.#sandbox),
+      listTable(run, this.#sandboxPath, 'ip', sandboxTable),
+      ...families.map((family) => listTable(run, undefined, family, hostTable)),
+    ]);
     const [ports = [], ports6 = []] = tables.map(parsePorts);
-    const members = await listTable(this.#deps.run, this.#sandboxPath, 'ip', sandboxTable);
     const [closed, bridged] = [parseMembers(members, 'closed'), parseMembers(members, 'bridged')];
-    return (observed?.routes ?? []).flatMap(({ destination, device }): Endpoint[] => {
-      const id = device === undefined ? undefined : shortIdOfLink(device);
-      if (id === undefined || destination.includes(':')) return [];
+    return [...(observed?.routes ?? [])].flatMap(([destination, nextHop]): Endpoint[] => {
+      const id = shortIdOfLink(deviceOf(nextHop) ?? '');
+      if (id === undefined || !isIPv4(destination)) return [];
       const pair = addressPair(destination, this.#options.hasIpv6);
       const own = [
         ...ports.filter(({ address }) => address === pair.v4),
@@ -150,16 +157,14 @@ export class Reconciler {
     this.#sandboxReady = undefined;
   }
 
-  /** Call when the desired rules of the node have changed, too. */
-  invalidateRules(): void {
-    this.#sandboxReady = undefined;
-    this.#hostTableText = undefined;
-    this.#rulesVersion++;
+  /** Writes what has changed in the tables: published ports, members of sets, rules. */
+  async writeTables(): Promise<void> {
+    await Promise.all(this.#tables.map((tables) => tables.write()));
   }
 
   /** Prepares node and sandbox for endpoints. Returns at once if that was done before. */
-  async ensureSandbox(state: StateReader): Promise<void> {
-    this.#sandboxReady ??= this.#repairSandbox(state).then(() => undefined);
+  async ensureSandbox(): Promise<void> {
+    this.#sandboxReady ??= this.#repairSandbox().then(() => undefined);
     try {
       await this.#sandboxReady;
     } catch (error) {
@@ -172,15 +177,16 @@ export class Reconciler {
   async observeEndpoint(containerId: string): Promise<ObservedEndpoint> {
     const namespaces = await this.#namespaces();
     const name = containerNamespace(this.#options.namespacePrefix, containerId);
-    const sandbox = await observeNamespace(this.#deps.run, this.#sandbox);
+    const sandbox = await this.#read(this.#sandbox);
     const hasLink = sandbox?.links.has(linkName(containerId)) === true;
     return { hasNamespace: namespaces.has(name), hasLink };
   }
 
   /** Compares everything with the kernel once. Resolves to descriptions of the repairs. */
-  async round(state: StateReader): Promise<string[]> {
+  async round(): Promise<string[]> {
+    const { state } = this.#deps;
     const before = new Map(state().desired.endpoints.map((each) => [each.containerId, each]));
-    const { repaired: ofSandbox, observed: seen } = await this.#repairSandbox(state);
+    const { repaired: ofSandbox, observed: seen } = await this.#repairSandbox();
     const observed = seen ?? (await this.#observe());
     const repaired = [...ofSandbox];
     const now = state();
@@ -197,7 +203,9 @@ export class Reconciler {
 
   /** Removes the sandbox and the node's rules. `ensureSandbox` must not be called meanwhile. */
   async remove(): Promise<void> {
-    this.invalidateRules();
+    this.invalidateSandbox();
+    this.#wasComplete = false;
+    for (const tables of this.#tables) tables.forget();
     const observed = await this.#observe();
     await this.#deps.executor.submit(
       'sandbox',
@@ -215,50 +223,34 @@ export class Reconciler {
   }
 
   /** Repairs run one by one: two plans from the same observed state would create a link twice. */
-  #repairSandbox(state: StateReader): Promise<SandboxRepair> {
-    const work = (): Promise<SandboxRepair> => this.#repairSandboxNow(state);
+  #repairSandbox(): Promise<SandboxRepair> {
+    const work = (): Promise<SandboxRepair> => this.#repairSandboxNow();
     const current = this.#lastRepair.then(work, work);
     this.#lastRepair = current;
     return current;
   }
 
-  async #repairSandboxNow(state: StateReader): Promise<SandboxRepair> {
-    const { executor, ports } = this.#deps;
+  async #repairSandboxNow(): Promise<SandboxRepair> {
     const repaired: string[] = [];
-    const portsVersion = ports.version;
     const observed = await this.#observe();
-    // In the first round, a missing sandbox and unknown rules are not faults to report.
-    const isFirst = this.#hostTableText === undefined;
-    const isWhole = isSandboxComplete(state().desired, observed);
-    if (!isWhole) {
+    const steps = planSandbox(this.#deps.state().desired, observed, this.#options);
+    if (steps.length > 0) {
       if (observed.sandbox === undefined) await this.#deps.onSandboxRemoved();
-      await executor.submit('sandbox', planSandbox(state().desired, observed, this.#options));
-      if (!isFirst || observed.sandbox !== undefined) repaired.push('sandbox');
+      await this.#deps.executor.submit('sandbox', steps);
+      if (this.#wasComplete || observed.sandbox !== undefined) repaired.push('sandbox');
     }
-    const areRulesIntact = observed.isHostTableIntact && observed.isSandboxTableIntact;
-    if (!areRulesIntact) {
-      // Read the desired state again: a port may have been published since the start of this round.
-      const version = this.#rulesVersion;
-      await executor.submit('sandbox', planTables(state().desired, this.#options));
-      await this.#limitQueries();
-      const hostText = withoutElements(await this.#hostRules());
-      if (hostText === '') throw rulesRemoved();
-      this.#sandboxTableText = withoutElements(await this.#sandboxRules());
-      if (version === this.#rulesVersion) this.#hostTableText = hostText;
-      if (!isFirst) repaired.push('packet rules');
-    }
-    const arePortsBroken = areRulesIntact && ports.hasDrifted(portsVersion, observed.elements);
-    if (arePortsBroken) repaired.push('published ports');
-    // After a failed write, it is unknown what the kernel has.
-    const isKnown = portsVersion !== undefined && areRulesIntact;
-    if (arePortsBroken || !isKnown) await ports.write(state().desired);
-    return { repaired, observed: isWhole ? observed : undefined };
+    const faults = await Promise.all(this.#tables.map((tables) => tables.repair()));
+    if (faults.includes('rules')) repaired.push('packet rules');
+    if (faults.includes('elements')) repaired.push('published ports');
+    this.#wasComplete = true;
+    return { repaired, observed: steps.length === 0 ? observed : undefined };
   }
 
   /** Only logs a failure: names must be resolved even if nftables lacks its module for limits. */
   async #limitQueries(): Promise<void> {
     try {
-      await this.#deps.executor.submit('sandbox', planQueryLimit(this.#options));
+      const step = { kind: 'nft', namespace: this.#sandbox, text: renderQueryLimit() } as const;
+      await this.#deps.executor.submit('sandbox', [step]);
     } catch (error) {
       const err = explain(error);
       this.#deps.log.warn('DNS queries of containers are not limited', { err });
@@ -274,7 +266,9 @@ export class Reconciler {
     const settings = { namespacePrefix, mtuBytes: mesh?.mtuBytes ?? mtuBytes };
     const { sandbox, namespaces } = observed;
     if (sandbox === undefined) return [];
-    const broken = endpoints.filter((endpoint) => !isEndpointComplete(endpoint, sandbox));
+    const broken = endpoints.filter(
+      (endpoint) => comparePart(endpointPart(endpoint, settings), sandbox).faults.length > 0,
+    );
     return this.#repairEach(broken, (endpoint) => {
       const id = endpoint.containerId;
       const name = containerNamespace(this.#options.namespacePrefix, id);
@@ -290,16 +284,16 @@ export class Reconciler {
     const start = this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
     const chosen = endpoints.slice(start, start + containersPerRound);
     this.#nextContainer = start + chosen.length;
-    const broken: Endpoint[] = [];
+    const repairs = new Map<Endpoint, readonly NetworkStep[]>();
     for (const endpoint of chosen) {
       const name = containerNamespace(this.#options.namespacePrefix, endpoint.containerId);
-      const inside = await observeNamespace(this.#deps.run, name);
+      const inside = await this.#read(name);
       if (inside === undefined) continue;
-      const wanted = withoutDisabledIpv6(endpoint, inside);
-      if (!isContainerSideComplete(wanted, inside)) broken.push(wanted);
+      const { steps } = compareContainer(endpoint, this.#options, inside);
+      if (steps.length > 0) repairs.set(endpoint, steps);
     }
-    return this.#repairEach(broken, (endpoint) => [
-      ...planContainerSide(endpoint, this.#options),
+    return this.#repairEach([...repairs.keys()], (endpoint) => [
+      ...(repairs.get(endpoint) ?? []),
       ...this.#planContainer(endpoint.containerId),
     ]);
   }
@@ -357,52 +351,22 @@ export class Reconciler {
     return leftovers.map((id) => `leftover ${id}`);
   }
 
-  async #observe(): Promise<ObservedGatewayAndSets> {
-    const [namespaces, host, hostText] = await Promise.all([
-      this.#namespaces(),
-      observeNamespace(this.#deps.run, undefined),
-      this.#hostRules(),
+  async #observe(): Promise<ObservedGateway> {
+    const namespaces = await this.#namespaces();
+    const [host, sandbox] = await Promise.all([
+      observeNodeLink(this.#deps.run, hostLink),
+      namespaces.has(this.#sandbox) ? this.#read(this.#sandbox) : undefined,
     ]);
-    const hasSandbox = namespaces.has(this.#sandbox);
-    const [sandbox, sandboxText] = hasSandbox
-      ? await Promise.all([observeNamespace(this.#deps.run, this.#sandbox), this.#sandboxRules()])
-      : [undefined, ''];
-    assert(host !== undefined, "the node's own namespace can always be shown");
-    return {
-      namespaces,
-      host,
-      sandbox,
-      isHostTableIntact: withoutElements(hostText) === this.#hostTableText,
-      isSandboxTableIntact: withoutElements(sandboxText) === this.#sandboxTableText,
-      elements: elementsInTables(`${hostText}${sandboxText}`),
-    };
+    return { namespaces, host, sandbox };
+  }
+
+  #read(namespace: string): Promise<SandboxState | undefined> {
+    return observeSandbox(this.#deps.run, namespace, ownership);
   }
 
   #namespaces(): Promise<ReadonlySet<string>> {
     return listNamespaces(this.#options.netnsDirectory, this.#options.namespacePrefix);
   }
-
-  #hostRules(): Promise<string> {
-    return this.#rules(undefined, hostTable);
-  }
-
-  #sandboxRules(): Promise<string> {
-    return this.#rules(this.#sandboxPath, sandboxTable);
-  }
-
-  async #rules(path: string | undefined, table: string): Promise<string> {
-    const families = this.#options.hasIpv6 ? (['ip', 'ip6'] as const) : (['ip'] as const);
-    const texts = await Promise.all(
-      families.map((family) => listTable(this.#deps.run, path, family, table)),
-    );
-    return texts.join('');
-  }
-}
-
-/** Another program has removed our rules, for example a firewall that was reloaded. */
-function rulesRemoved(): ShoalError {
-  const message = `table ${hostTable} was removed right after it was written; writing it again`;
-  return new ShoalError('unavailable', message);
 }
 
 function idsOf(namesOf: Iterable<string>, parse: (name: string) => string | undefined): string[] {

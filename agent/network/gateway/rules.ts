@@ -1,0 +1,314 @@
+/**
+ * Says which nftables tables the gateway network needs. Published ports are elements of maps, so
+ * changing them touches no rule. IPv4 and IPv6 have one table each, with the same chains. Pure.
+ */
+import { isIPv6 } from 'node:net';
+import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import {
+  bridgeGroup,
+  gatewayAddress,
+  hostAddress,
+  hostLink,
+  hostTable,
+  internalBridgeGroup,
+  neighbourMark,
+  queriesPerSecondMax,
+  resolverPort,
+  sandboxTable,
+  uplink,
+  uplinkAddress,
+  uplinkAddress6,
+} from '../names.ts';
+import type { NftMap, NftTable } from '../sandbox/nft-table.ts';
+import { sourceRules6, sourcesName } from '../sandbox/source-check.ts';
+import { canonicalIp } from '../sandbox/state.ts';
+import type {
+  AddressPair,
+  DesiredGateway,
+  Endpoint,
+  GatewayMesh,
+  TransportProtocol,
+} from '../types.ts';
+
+const protocols: readonly TransportProtocol[] = ['tcp', 'udp', 'sctp'];
+
+/** What differs between the tables of IPv4 and IPv6. */
+interface Family {
+  readonly name: 'ip' | 'ip6';
+  readonly type: 'ipv4_addr' | 'ipv6_addr';
+  readonly localhost: string;
+  /** Let pass what is not for an address on which published ports answer. */
+  readonly foreignRules: readonly string[];
+  readonly uplinkAddress: string;
+  includes(address: string): boolean;
+  addressOf(pair: AddressPair): string | undefined;
+  /** The source address of the node's packets to containers. */
+  nodeAddress(mesh: GatewayMesh): string | undefined;
+}
+
+const ipv4: Family = {
+  name: 'ip',
+  type: 'ipv4_addr',
+  localhost: '127.0.0.0/8',
+  foreignRules: ['fib daddr type != local accept'],
+  uplinkAddress,
+  includes: (address) => !isIPv6(address),
+  addressOf: ({ v4 }) => v4,
+  nodeAddress: ({ nodeAddress }) => (isIPv6(nodeAddress) ? undefined : nodeAddress),
+};
+
+const ipv6: Family = {
+  name: 'ip6',
+  type: 'ipv6_addr',
+  localhost: '::1',
+  // Answers to link-local clients could not be routed, so refuse them at once.
+  foreignRules: ['ip6 daddr fe80::/10 accept', ...ipv4.foreignRules],
+  uplinkAddress: uplinkAddress6,
+  includes: isIPv6,
+  addressOf: ({ v6 }) => v6,
+  nodeAddress: ({ nodeAddress }) =>
+    isIPv6(nodeAddress) ? nodeAddress : gatewayAddress6Of(nodeAddress),
+};
+
+/**
+ * The tables in the node's own namespace. Published ports answer on every address of the node,
+ * localhost included, and also for processes of the node. From outside, a container can be reached
+ * only through its published ports. Ports of the mesh go to the sandbox, which chooses the
+ * container.
+ */
+export function hostTables(desired: DesiredGateway): NftTable[] {
+  return familiesOf(desired).map((family) => hostTableOf(desired, family));
+}
+
+/** Removes the tables. `table` creates a missing one first, so the text can be run repeatedly. */
+export function renderHostTableRemoval(hasIpv6: boolean): string {
+  return familiesOf({ hasIpv6 })
+    .map(({ name }) => `table ${name} ${hostTable}\ndelete table ${name} ${hostTable}\n`)
+    .join('');
+}
+
+function familiesOf({ hasIpv6 }: Pick<DesiredGateway, 'hasIpv6'>): readonly Family[] {
+  return hasIpv6 ? [ipv4, ipv6] : [ipv4];
+}
+
+type Chains = Readonly<Record<string, readonly string[]>>;
+type Maps = Record<string, NftMap>;
+
+function tableOf(family: Family, name: string, maps: Maps, chains: Chains): NftTable {
+  const hooks = new Map(Object.entries(chains));
+  return {
+    family: family.name,
+    name,
+    maps: new Map(Object.entries(maps)),
+    targets: new Map(),
+    hooks,
+  };
+}
+
+function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
+  const { mesh } = desired;
+  const { name } = family;
+  const jumps = [
+    ...family.foreignRules,
+    ...protocols.flatMap((protocol) => {
+      const start = `meta l4proto ${protocol} dnat ${name} to`;
+      return [
+        `${start} ${protocol} dport map @${protocol}_ports`,
+        `${start} ${name} daddr . ${protocol} dport map @${protocol}_bound`,
+      ];
+    }),
+    `meta l4proto . th dport @mesh_ports dnat to ${family.uplinkAddress}`,
+    `${name} daddr . meta l4proto . th dport @mesh_bound dnat to ${family.uplinkAddress}`,
+  ];
+  // Containers see the node as the source, so answers return through it, from any node.
+  const address = mesh === undefined ? undefined : family.nodeAddress(mesh);
+  const sourceNat = address === undefined ? 'masquerade' : `snat to ${address}`;
+  return tableOf(family, hostTable, hostMaps(desired, family), {
+    prerouting: ['type nat hook prerouting priority dstnat; policy accept;', ...jumps],
+    output: ['type nat hook output priority -100; policy accept;', ...jumps],
+    postrouting: [
+      'type nat hook postrouting priority srcnat; policy accept;',
+      `oifname "${hostLink}" ${name} saddr ${family.localhost} ${sourceNat}`,
+      `iifname "${hostLink}" oifname "${hostLink}" ${sourceNat}`,
+      `iifgroup ${bridgeGroup} oifname "${hostLink}" ${sourceNat}`,
+      `iifname "${hostLink}" oifname != "${hostLink}" masquerade`,
+    ],
+    forward: [
+      'type filter hook forward priority 0; policy accept;',
+      ...spoofingRules(mesh, family),
+      ...bridgeIsolation,
+      `oifname "${hostLink}" ct status dnat accept`,
+      `oifname "${hostLink}" ct state new reject`,
+    ],
+    ...inputChain(mesh, family),
+    ...bridgeSourceChain(family),
+  });
+}
+
+/** The node routes nothing from or to a bridge network, except to its own published ports. */
+const bridgeIsolation = ['iifgroup', 'oifgroup'].flatMap((direction) => [
+  `${direction} ${bridgeGroup} ct status dnat accept`,
+  `${direction} ${bridgeGroup}-${internalBridgeGroup} reject`,
+]);
+
+/** Containers on bridge networks must not pass for other machines, or for the node's router. */
+function bridgeSourceChain(family: Family): Chains {
+  const rules6 = [
+    'icmpv6 type { nd-router-advert, nd-redirect } drop',
+    'ip6 saddr fe80::/10 accept',
+  ];
+  return {
+    bridges: [
+      'type filter hook prerouting priority mangle; policy accept;',
+      `iifgroup != ${bridgeGroup}-${internalBridgeGroup} accept`,
+      'ct status dnat accept',
+      ...(family === ipv6 ? rules6 : []),
+      'fib saddr . iif oif missing drop',
+    ],
+  };
+}
+
+/**
+ * Drops packets of containers to the tunnel port of other nodes. They leave with the node's
+ * address, so the other nodes would accept them as tunnel packets, into any network.
+ */
+function spoofingRules(mesh: GatewayMesh | undefined, { name }: Family): string[] {
+  if (mesh === undefined) return [];
+  return [`iifname "${hostLink}" udp dport ${mesh.tunnelPort} ${name} daddr @tunnel_peers drop`];
+}
+
+/** Accepts tunnel packets from nodes of the cluster only. */
+function inputChain(mesh: GatewayMesh | undefined, { name }: Family): Chains {
+  if (mesh === undefined) return {};
+  return {
+    input: [
+      'type filter hook input priority 0; policy accept;',
+      `udp dport ${mesh.tunnelPort} ${name} saddr != @tunnel_peers drop`,
+    ],
+  };
+}
+
+function hostMaps({ endpoints, mesh }: DesiredGateway, family: Family): Maps {
+  const { type } = family;
+  const unbound = mesh?.ports.filter(({ hostIp }) => hostIp === '') ?? [];
+  const bound = mesh?.ports.filter(({ hostIp }) => hostIp !== '' && family.includes(hostIp)) ?? [];
+  return {
+    ...Object.fromEntries(protocols.flatMap((protocol) => portMaps(endpoints, protocol, family))),
+    mesh_ports: setOf(
+      'inet_proto . inet_service',
+      unbound.map(({ protocol, port }) => `${protocol} . ${port}`),
+    ),
+    mesh_bound: setOf(
+      `${type} . inet_proto . inet_service`,
+      bound.map(({ hostIp, protocol, port }) => `${canonicalIp(hostIp)} . ${protocol} . ${port}`),
+    ),
+    tunnel_peers: setOf(type, mesh?.peers.filter(family.includes).map(canonicalIp) ?? []),
+  };
+}
+
+/** The maps of the ports on all addresses of the node, and of those on one address. */
+function portMaps(
+  endpoints: readonly Endpoint[],
+  protocol: TransportProtocol,
+  family: Family,
+): [string, NftMap][] {
+  const unbound = new Map<string, string>();
+  const bound = new Map<string, string>();
+  for (const { address, ports } of endpoints) {
+    const own = family.addressOf(address);
+    if (own === undefined) continue;
+    for (const { hostIp, publishedPort, targetPort } of ports.filter(
+      (port) => port.protocol === protocol,
+    )) {
+      const target = `${own} . ${targetPort}`;
+      if (hostIp === undefined) unbound.set(`${publishedPort}`, target);
+      else if (family.includes(hostIp))
+        bound.set(`${canonicalIp(hostIp)} . ${publishedPort}`, target);
+    }
+  }
+  const type = `inet_service : ${family.type} . inet_service`;
+  return [
+    [`${protocol}_ports`, { kind: 'map', type, elements: unbound }],
+    [`${protocol}_bound`, { kind: 'map', type: `${family.type} . ${type}`, elements: bound }],
+  ];
+}
+
+function setOf(type: string, keys: readonly string[]): NftMap {
+  return { kind: 'set', type, elements: new Map(keys.map((key) => [key, ''])) };
+}
+
+/**
+ * The tables in the sandbox. Through the gateway network, containers cannot reach other containers
+ * on any node, except those that share a bridge network with them. Containers on internal networks
+ * reach only the resolver.
+ */
+export function sandboxTables(desired: DesiredGateway): NftTable[] {
+  return familiesOf(desired).map((family) =>
+    tableOf(family, sandboxTable, memberSets(desired, family), {
+      ...(family === ipv6 ? { [sourcesName]: sourceRules6 } : resolverChains),
+      forward: [
+        'type filter hook forward priority 0; policy accept;',
+        `iifname "v-*" oifname "v-*" ${family.name} saddr @bridged ` +
+          `${family.name} daddr @bridged accept`,
+        `iifname "v-*" oifname "v-*" meta mark ${neighbourMark} accept`,
+        'iifname "v-*" oifname { "v-*", "vx*" } ct state new reject',
+        `iifname "v-*" oifname "${uplink}" ${family.name} saddr @closed ct state new reject`,
+      ],
+    }),
+  );
+}
+
+/** The refused port in an ICMP error, which follows the ICMP header and an IP header. */
+const refusedPort = '@th,240,16';
+
+/**
+ * Queries go to the resolver, which listens in this namespace, where the node's firewall does not
+ * filter. While the daemon restarts, the errors "port unreachable" are dropped: clients would fail
+ * at once instead of asking again.
+ */
+const resolverChains: Chains = {
+  resolver: [
+    'type nat hook prerouting priority dstnat; policy accept;',
+    `iifname "v-*" ip daddr ${hostAddress} meta l4proto { tcp, udp } th dport ${resolverPort} ` +
+      `dnat to ${gatewayAddress}`,
+  ],
+  output: [
+    'type filter hook output priority 0; policy accept;',
+    'oifname "v-*" icmp type destination-unreachable icmp code port-unreachable ' +
+      `${refusedPort} ${resolverPort} drop`,
+  ],
+};
+
+/**
+ * Limits the DNS queries of each container. This is a table of its own, because the kernel adds
+ * elements to its set. Its chain runs before connection tracking, so that a flood does not fill the
+ * conntrack table.
+ */
+export function renderQueryLimit(): string {
+  const rate = `limit rate over ${queriesPerSecondMax}/second burst ${queriesPerSecondMax} packets`;
+  return [
+    'table ip questions',
+    'delete table ip questions',
+    'table ip questions {',
+    '  set askers { type ipv4_addr; size 65536; flags dynamic,timeout; timeout 10s; }',
+    '  chain prerouting {',
+    '    type filter hook prerouting priority raw; policy accept;',
+    `    iifname "v-*" ip daddr { ${hostAddress}, ${gatewayAddress} } meta l4proto { tcp, udp } ` +
+      `th dport ${resolverPort} update @askers { ip saddr ${rate} } drop`,
+    '  }',
+    '}',
+    '',
+  ].join('\n');
+}
+
+function memberSets({ endpoints }: DesiredGateway, family: Family): Maps {
+  const setWith = (members: readonly Endpoint[]): NftMap =>
+    setOf(
+      family.type,
+      members.flatMap(({ address }) => family.addressOf(address) ?? []),
+    );
+  return {
+    closed: setWith(endpoints.filter(({ isInternal }) => isInternal)),
+    bridged: setWith(endpoints.filter(({ isBridged }) => isBridged)),
+  };
+}
