@@ -319,9 +319,9 @@ export function readyByService(
   const ready = new Map<string, TableEndpoint[]>();
   for (const endpoint of table.endpoints) {
     if (!isServing(endpoint) || silentNodes.has(endpoint.nodeId)) continue;
-    const others = ready.get(endpoint.serviceId) ?? [];
-    others.push(endpoint);
-    ready.set(endpoint.serviceId, others);
+    const others = ready.get(endpoint.serviceId);
+    if (others === undefined) ready.set(endpoint.serviceId, [endpoint]);
+    else others.push(endpoint);
   }
   return ready;
 }

@@ -219,15 +219,13 @@ export function backendsOf(
   silentNodes: ReadonlySet<string>,
 ): ReadonlySet<string> {
   const { ENDPOINT_READY, ENDPOINT_DRAINING } = EndpointState;
-  return new Set(
-    table.endpoints
-      .filter(
-        ({ state, serviceId, nodeId }) =>
-          serviceId !== '' &&
-          (state === ENDPOINT_READY || (state === ENDPOINT_DRAINING && !silentNodes.has(nodeId))),
-      )
-      .flatMap(({ addresses }) => addresses),
-  );
+  const backends = new Set<string>();
+  for (const { state, serviceId, nodeId, addresses } of table.endpoints) {
+    const isDraining = state === ENDPOINT_DRAINING && !silentNodes.has(nodeId);
+    if (serviceId === '' || (state !== ENDPOINT_READY && !isDraining)) continue;
+    for (const address of addresses) backends.add(address);
+  }
+  return backends;
 }
 
 function isOverlayDevice(name: string): boolean {

@@ -2,6 +2,7 @@
  * Represents an nftables table as data: chains of rules, and maps and sets with elements. Rules are
  * written as the kernel prints them, so that the desired and the observed table can be compared.
  */
+import { entriesWhere } from './state.ts';
 
 export interface NftMap {
   readonly kind: 'map' | 'set';
@@ -51,8 +52,9 @@ export function renderTable(table: NftTable): string {
 export function renderChange(from: NftTable | undefined, to: NftTable): string {
   if (from === undefined || !hasSameStructure(from, to)) return renderTable(to);
   const tableId = `${to.family} ${to.name}`;
-  const changed = [...to.targets].filter(
-    ([name, lines]) => !isSameList(from.targets.get(name), lines),
+  const changed = entriesWhere(
+    to.targets,
+    (name, lines) => !isSameList(from.targets.get(name), lines),
   );
   const gone = [...from.targets.keys()].filter((name) => !to.targets.has(name));
   const lines = [
@@ -141,8 +143,8 @@ function elementChanges(
   to: NftMap,
 ): string[] {
   const before = from?.elements ?? new Map<string, string>();
-  const old = [...before].filter(([key, value]) => to.elements.get(key) !== value);
-  const added = [...to.elements].filter(([key, value]) => before.get(key) !== value);
+  const old = entriesWhere(before, (key, value) => to.elements.get(key) !== value);
+  const added = entriesWhere(to.elements, (key, value) => before.get(key) !== value);
   return [
     ...elementLines(
       'delete',

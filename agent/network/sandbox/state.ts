@@ -79,6 +79,18 @@ export function canonicalIp(address: string): string {
   return ip === undefined ? address : formatIp(ip);
 }
 
+/** The matching entries, without the copy of all that `[...map].filter` makes for each change. */
+export function entriesWhere<V>(
+  map: ReadonlyMap<string, V>,
+  matches: (key: string, value: V) => boolean,
+): [string, V][] {
+  const found: [string, V][] = [];
+  map.forEach((value, key) => {
+    if (matches(key, value)) found.push([key, value]);
+  });
+  return found;
+}
+
 /** The device in an entry; undefined for an entry without one. */
 export function deviceOf(text: string): string | undefined {
   return /(?:^| )dev (\S+)/.exec(text)?.[1];

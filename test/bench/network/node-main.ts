@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path';
-import { runCommand, startDetached } from '#agent/network/command';
+import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import { ContainerNetworks } from '#agent/network/container-networks';
 import { readProcNet } from '#agent/network/listeners';
 import { openProbe } from '#agent/network/mesh/probe-socket';
@@ -78,6 +78,7 @@ class NodeAgent {
         ...deps,
         run: runCommand,
         startDetached,
+        watchCommand,
         readProcNet,
         openProbe,
         tables: {

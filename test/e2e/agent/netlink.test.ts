@@ -6,9 +6,11 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type RunCommand, runCommand } from '#agent/network/command';
 import { NetworkExecutor } from '#agent/network/executor';
+import { createRelay, operations } from '#agent/network/netlink/relay';
 import { planDns } from '#agent/network/resolver/render-dns';
 import { balanceRules } from '#agent/network/sandbox/balancer';
 import type { NetworkStep } from '#agent/network/types';
+import { systemClock } from '#lib/clock';
 import { must, netnsDirectory, prefix, removeHosts } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -167,3 +169,22 @@ test(
     await assert.rejects(elsewhere, /Cannot open network namespace/);
   },
 );
+
+test('relay: killed during a request → unavailable; the next one works', options, async () => {
+  const relay = createRelay(systemClock);
+  const askPid = async (): Promise<number> =>
+    Number.parseInt((await relay([operations.read('/proc/self/stat')])).data.toString(), 10);
+  const pid = await askPid();
+  process.kill(pid, 'SIGKILL');
+  await assert.rejects(askPid(), { code: 'unavailable', message: 'shoald-netlink has ended' });
+  const next = await askPid();
+  assert.ok(next > 0 && next !== pid);
+});
+
+test('relay: Perl is not installed → nothing is done, so programs run', options, async () => {
+  const { PATH } = process.env;
+  process.env.PATH = '/nowhere';
+  const answer = createRelay(systemClock)([operations.read('/proc/self/stat')]);
+  process.env.PATH = PATH;
+  assert.equal((await answer).done, 0);
+});
