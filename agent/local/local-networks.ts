@@ -18,7 +18,7 @@ import type { ReadProcNet } from '../network/listeners.ts';
 import { openProbe } from '../network/mesh/probe-socket.ts';
 import { sandboxName } from '../network/names.ts';
 import { listNamespaces } from '../network/observe.ts';
-import { type ProbeReport, probeNetwork } from '../network/probe/probe.ts';
+import { type ProbeReport, probeOncePerBoot } from '../network/probe/probe.ts';
 import { NodeResolver } from '../network/resolver/node-resolver.ts';
 import { planDns } from '../network/resolver/render-dns.ts';
 import { parseResolvConf } from '../network/resolver/resolv-conf.ts';
@@ -186,7 +186,7 @@ export class LocalNetworks {
 
   async #start(): Promise<Parts> {
     const { runCommand, log } = this.#deps;
-    const probe = await probeNetwork(this.#options, runCommand);
+    const probe = await probeOncePerBoot(this.#options, runCommand);
     // Not a warning: features that only a swarm needs are reported once the node is in one.
     for (const warning of probe.warnings) log.info(warning);
     const networks = this.#makeNetworks(probe);
