@@ -112,7 +112,13 @@ export class FakeContainer {
       return { dst: dst === '::/0' ? 'default' : dst, table, gateway, dev, flags: ['onlink'] };
     });
     const lo = { ifname: 'lo', flags: ['UP'], mtu: 65536, inet6_addr_gen_mode: 'eui64' };
-    const answers = [[lo, ...links], addresses, routes, [], rules.filter(({ src }) => !v6(src ?? ''))];
+    const answers = [
+      [lo, ...links],
+      addresses,
+      routes,
+      [],
+      rules.filter(({ src }) => !v6(src ?? '')),
+    ];
     return answers.map((answer) => JSON.stringify(answer)).join('\n');
   }
 
