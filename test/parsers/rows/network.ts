@@ -3,7 +3,8 @@ import { encode } from 'dns-packet';
 import { parseIptables } from '#agent/network/firewall/parse-iptables';
 import { parseNftRuleset } from '#agent/network/firewall/parse-nft';
 import { readQuery } from '#agent/network/resolver/packet';
-import { describeWireguard, linkLines, observedWireguard } from '#agent/network/wireguard/state';
+import { emptyState } from '#agent/network/sandbox/state';
+import { describeWireguard } from '#agent/network/wireguard/state';
 import { applyMessage, type Tables } from '#agent/tables/apply';
 import { parseTables, renderTables } from '#agent/tables/table-file';
 import {
@@ -75,18 +76,13 @@ function wireguardPeers(size: number): Parse {
     address: `10.1.${number}`,
   }));
   const desired = { address: '10.0.0.1', mtu: 1_400, peers };
-  const way = { device: 'wg0', via: undefined, isUnreachable: false };
-  const host = {
+  const state = {
+    ...emptyState,
     links: new Map([['wg0', { isUp: true }]]),
-    addresses: new Set<string>(),
-    routes: numbers.map((number) => ({ ...way, destination: `10.2.${number}` })),
+    routes: new Map(numbers.map((number) => [`10.2.${number}`, 'dev wg0'])),
   };
   const device = { publicKey: 'own', port: 0, peers: new Map() };
-  const observed = observedWireguard(host, 'wg0', device, undefined);
-  return () => [
-    describeWireguard(observed, desired, 'own', 'wg0'),
-    linkLines(observed, desired, 'wg0'),
-  ];
+  return () => describeWireguard({ state, device, rules: undefined }, desired, 'own', 'wg0');
 }
 
 export const networkRows: readonly ParserRow[] = [
