@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The package has 26 files and 1.8 MB. More means that something has slipped in. */
+/** The package has 26 files and 2.0 MB. More means that something has slipped in. */
 const filesMax = 33;
 const packageBytesMax = 2_500_000;
 const commandDeadlineMs = 60_000;
