@@ -9,8 +9,6 @@ import { createHeartbeatRequest, createPlannedStop } from '#proto/gen/swarm';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import type { DispatcherClient } from './types.ts';
 
-/** Used until the answer to the first heartbeat names the manager's period. */
-const periodInitialMs = 1_000;
 /** Protects against a manager that sends zero. */
 const periodMsMin = 100;
 /** The minimum time to wait for an answer. Where answers are slow, the wait is longer. */
@@ -26,22 +24,23 @@ export interface HeartbeatsDeps {
   readonly client: DispatcherClient;
   readonly clock: Clock;
   readonly sessionId: () => string;
+  /** Of the previous session. The new leader of a large cluster answers its first calls late. */
+  readonly lastPeriodMs: number;
 }
 
 export class Heartbeats {
   readonly #deps: HeartbeatsDeps;
-  #periodMs = periodInitialMs;
-  #hasAnswer = false;
+  #periodMs: number;
   #slowestMs = 0;
   #isStopping = false;
 
   constructor(deps: HeartbeatsDeps) {
     this.#deps = deps;
+    this.#periodMs = deps.lastPeriodMs;
   }
 
-  /** Undefined until the manager has answered. */
-  get periodMs(): number | undefined {
-    return this.#hasAnswer ? this.#periodMs : undefined;
+  get periodMs(): number {
+    return this.#periodMs;
   }
 
   /** Sends heartbeats until the signal aborts. Rejects if one is refused or not answered. */
@@ -79,7 +78,6 @@ export class Heartbeats {
       })
       .then(({ period }) => {
         if (period !== undefined) this.#periodMs = Math.max(periodMsMin, msOfDuration(period));
-        this.#hasAnswer = true;
         return true;
       });
     const patienceMs = Math.max(answerMsMin, this.#periodMs, this.#slowestMs * slownessFactor);

@@ -22,6 +22,7 @@ export interface RegistrationDeps {
   readonly listener: SessionListener;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly lastPeriodMs: number;
   onSessionMessage(message: SessionMessage): void;
 }
 
@@ -72,7 +73,7 @@ export class Registration {
     return this.#heartbeats.announceStop(returnWithinMs);
   }
 
-  get heartbeatPeriodMs(): number | undefined {
+  get heartbeatPeriodMs(): number {
     return this.#heartbeats.periodMs;
   }
 

@@ -176,6 +176,7 @@ export class Session {
       listener: this.#deps.listener,
       clock: this.#deps.clock,
       log: this.#deps.log,
+      lastPeriodMs: this.#periodMs,
       onSessionMessage: (message) => this.#handleMessage(message),
     });
     this.#registration = registration;
@@ -190,7 +191,7 @@ export class Session {
       this.#lastSessionId = isRegistered && isSessionKnown(error) ? registration.sessionId : '';
       return signal.aborted ? undefined : this.#afterFailure(address, error, isRegistered);
     } finally {
-      this.#periodMs = registration.heartbeatPeriodMs ?? this.#periodMs;
+      this.#periodMs = registration.heartbeatPeriodMs;
       this.#registration = undefined;
       this.#client = undefined;
       if (isRegistered) this.#deps.listener.onDisconnected(this.#state.reason);

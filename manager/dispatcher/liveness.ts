@@ -116,7 +116,8 @@ export class Liveness {
     const probes = this.#dueProbes();
     const silent = [...this.#nodes].filter(([id, entry]) => {
       if (entry.deadlineMs > this.#ranMs) return false;
-      if (this.#returning.has(id) && this.#ranMs < this.#queueEndMs) return false;
+      // A node that has returned may lose its session in the crowd and has to queue again.
+      if (this.#ranMs < this.#queueEndMs) return false;
       const isHung = entry.probeMs !== undefined && answers(id);
       if (!isHung || this.#ranMs - entry.heardMs >= hungMsMax) return true;
       entry.deadlineMs = this.#ranMs + entry.periodMs;
