@@ -1,9 +1,11 @@
 /** CPU time and resident memory of processes. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { parseStat } from './stat-file.ts';
 
 const bytesPerKiB = 1024;
 const bytesPerMB = 1e6;
+const msPerTick = 10;
 
 function statOf(pid: number) {
   return parseStat(readFileSync(`/proc/${pid}/stat`, 'latin1'));
@@ -15,6 +17,12 @@ function sum(values: readonly number[]): number {
 
 export function cpuMs(pids: readonly number[]): number {
   return sum(pids.map(statOf).map(({ userMs, kernelMs }) => userMs + kernelMs));
+}
+
+/** How long the host of this virtual machine has withheld an average core. */
+export function stolenMs(): number {
+  const ticks = Number(readFileSync('/proc/stat', 'latin1').split(/\s+/, 9)[8]);
+  return (ticks * msPerTick) / cpus().length;
 }
 
 /** The part of the CPU time that was spent in the kernel. */

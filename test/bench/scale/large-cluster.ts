@@ -1,7 +1,8 @@
 /** A lab with one real manager, and the simulated workers that join it. */
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
 import { gatewayPool } from '#manager/allocator/limits';
@@ -23,6 +24,12 @@ const processes = 4;
  * from it, so that each has its own, as real nodes do.
  */
 const workerPrefix = '10.78';
+
+/** Real workers have machines of their own, so the simulated ones leave a core to the leader. */
+function keepOffFirstCore(pid: number): void {
+  const last = availableParallelism() - 1;
+  if (last > 0) execFileSync('taskset', ['--all-tasks', '-pc', `1-${last}`, String(pid)]);
+}
 
 export class LargeCluster {
   readonly #lab = new Lab();
@@ -84,6 +91,7 @@ export class LargeCluster {
     const joinFrom = async (first: number): Promise<void> => {
       const worker = new Worker<AgentMethods>({ title: 'workers', script, netns }, this.#children);
       this.#workers.push(worker);
+      keepOffFirstCore(worker.pid);
       for (let at = first; at < nodes; at += processes) {
         const address = `${workerPrefix}.${Math.floor(at / 250)}.${(at % 250) + 1}:2377`;
         await worker.call('join', `w${at + 1}`, address, token);

@@ -6,7 +6,7 @@ import { valueAtMost } from '../../measure/goal.ts';
 import type { BenchOptions } from '../../measure/options.ts';
 import { type Metric, renderReport } from '../../measure/report.ts';
 import { SampleCollector } from '../../measure/sample-collector.ts';
-import { cpuMs } from '../processes/process-usage.ts';
+import { cpuMs, stolenMs } from '../processes/process-usage.ts';
 import { downAtExit } from '../shutdown.ts';
 import { pause, until } from '../until.ts';
 import { LargeCluster } from './large-cluster.ts';
@@ -25,6 +25,7 @@ function phaseMetrics(id: string, what: string, hasGoal = false): Metric[] {
     { id, what, unit: 's' },
     { id: `${id}Cpu`, what: '  CPU of the leader', unit: '%' },
     { id: `${id}Wait`, what: '  it waited for a CPU', unit: '%' },
+    { id: `${id}Steal`, what: '  the hypervisor took', unit: '%' },
     {
       id: `${id}Lag`,
       what: '  event-loop lag, p99',
@@ -69,6 +70,7 @@ async function measure(
     await cluster.takeLagsMs();
     const [startMs, startCpuMs] = [performance.now(), cpuMs([cluster.leaderPid])];
     const { waitedMs } = cluster;
+    const startStolenMs = stolenMs();
     await run();
     const durationMs = performance.now() - startMs;
     const lagsMs = await cluster.takeLagsMs();
@@ -76,6 +78,7 @@ async function measure(
       [id]: durationMs / 1_000,
       [`${id}Cpu`]: (100 * (cpuMs([cluster.leaderPid]) - startCpuMs)) / durationMs,
       [`${id}Wait`]: (100 * (cluster.waitedMs - waitedMs)) / durationMs,
+      [`${id}Steal`]: (100 * (stolenMs() - startStolenMs)) / durationMs,
       [`${id}Lag`]: p99(lagsMs),
       [`${id}Stall`]: Math.max(...lagsMs),
     });
