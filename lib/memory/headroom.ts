@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 const growthPercent = 200;
 
 /** V8 itself lets a busy heap grow to four times its live size. */
-const tightGrowthPercent = 25;
+const tightGrowthPercent = 15;
 
 /** A small buffer keeps its whole pool alive, and each connection and log entry has some. */
 const tightPoolBytes = 512;

@@ -174,6 +174,17 @@ describe('liveness', () => {
   });
 });
 
+test('liveness: a node loses its first session while others still return → not down', () => {
+  const periodMs = 4_000;
+  const liveness = new Liveness(0);
+  for (const id of ['dropped', 'late']) liveness.expectReturn(id, periodMs, 0);
+  liveness.beat('dropped', periodMs, 0);
+  for (let nowMs = 0; nowMs <= 25_000; nowMs += 200) {
+    if (nowMs >= 10_000) liveness.beat('late', periodMs, nowMs);
+    assert.deepEqual(liveness.tick(nowMs).down, []);
+  }
+});
+
 test('liveness: nodes of a large cluster return slowly → only the one that stays away is down', () => {
   const periodMs = 4_000;
   const liveness = new Liveness(0);

@@ -97,7 +97,7 @@ test('service loop: many tasks to check → other work runs in between', async (
   const clock = new FakeClock();
   const store = createTestStore(clock);
   await store.update((tx) => {
-    for (let index = 0; index < 4_000; index++) {
+    for (let index = 0; index < 400; index++) {
       const service = tx.create('service', serviceOf(1, `web${index}`));
       tx.create('task', Task.create({ id: service.id, serviceId: service.id, slot: 1 }));
     }

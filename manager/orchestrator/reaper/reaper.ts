@@ -91,7 +91,7 @@ export class TaskReaper implements Planner {
     for (const [key, slot] of this.#slots) {
       if (room <= 0) return;
       this.#slots.delete(key);
-      room -= this.#reapSlot(tx, slot);
+      room -= Math.max(1, this.#reapSlot(tx, slot));
     }
     for (const taskId of this.#withoutService) {
       if (room <= 0) return;
