@@ -205,7 +205,8 @@ export async function createHosts(hosts: readonly Host[]): Promise<void> {
 export async function removeHosts(): Promise<void> {
   const names = (await must('ip', ['netns', 'list'])).split('\n').map((line) => line.split(' ')[0]);
   for (const name of names) {
-    if (name?.startsWith(prefix) === true) await must('ip', ['netns', 'delete', name]);
+    // The PID of another test may begin with the same digits.
+    if (name?.match(/^sv\d+/)?.[0] === prefix) await must('ip', ['netns', 'delete', name]);
   }
 }
 
