@@ -15,6 +15,7 @@ import { memoryFlags, Worker } from '../processes/worker.ts';
 import { until } from '../until.ts';
 import type { AgentCounts, AgentMethods } from './agents-main.ts';
 
+const lastCore = availableParallelism() - 1;
 const host = 'm1';
 const metricsAddress = '127.0.0.1:9323';
 /** With all workers in one process, their heartbeats would wait for each other. */
@@ -25,10 +26,9 @@ const processes = 4;
  */
 const workerPrefix = '10.78';
 
-/** Real workers have machines of their own, so the simulated ones leave a core to the leader. */
+/** Real workers and clients have their own machines, so the leader's main thread gets a core. */
 function keepOffFirstCore(pid: number): void {
-  const last = availableParallelism() - 1;
-  if (last > 0) execFileSync('taskset', ['--all-tasks', '-pc', `1-${last}`, String(pid)]);
+  if (lastCore > 0) execFileSync('taskset', ['--all-tasks', '-pc', `1-${lastCore}`, String(pid)]);
 }
 
 export class LargeCluster {
@@ -62,6 +62,8 @@ export class LargeCluster {
     await this.#lab.lab('start', host);
     const waiting = { what: 'the daemon runs', deadlineMs: 60_000, periodMs: 50 };
     await until(waiting, () => new HttpClient(this.#lagSocket).request('HEAD', '/ready'));
+    for (const pid of [process.pid, this.leaderPid]) keepOffFirstCore(pid);
+    execFileSync('taskset', ['-pc', '0', String(this.leaderPid)]);
   }
 
   get leaderPid(): number {
@@ -91,7 +93,6 @@ export class LargeCluster {
     const joinFrom = async (first: number): Promise<void> => {
       const worker = new Worker<AgentMethods>({ title: 'workers', script, netns }, this.#children);
       this.#workers.push(worker);
-      keepOffFirstCore(worker.pid);
       for (let at = first; at < nodes; at += processes) {
         const address = `${workerPrefix}.${Math.floor(at / 250)}.${(at % 250) + 1}:2377`;
         await worker.call('join', `w${at + 1}`, address, token);
