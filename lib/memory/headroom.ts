@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 const growthPercent = 200;
 
 /** V8 itself lets a busy heap grow to four times its live size. */
-const tightGrowthPercent = 15;
+const tightGrowthPercent = 25;
 
 /** A small buffer keeps its whole pool alive, and each connection and log entry has some. */
 const tightPoolBytes = 512;
@@ -29,6 +29,8 @@ export function keepHeapTight(isWanted: boolean): void {
   Buffer.poolSize = isTight ? tightPoolBytes : defaultPoolBytes;
   // The young generation is so small that waiting for helper threads takes longer than the work.
   setFlagsFromString(isTight ? '--no-parallel-scavenge' : '--parallel-scavenge');
+  // Otherwise V8 rarely compacts, and a third of the old generation is holes.
+  setFlagsFromString(isTight ? '--optimize-for-size' : '--no-optimize-for-size');
   applyGrowth();
 }
 

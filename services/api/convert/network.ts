@@ -58,10 +58,19 @@ function swarmNetworkJson(network: Network) {
   };
 }
 
+/** Tasks share the objects of their networks, so a list of tasks converts each network once. */
+const attachedNetworks = new WeakMap<Network, ReturnType<typeof swarmNetworkJson>>();
+
+function attachedNetworkJson(network: Network): ReturnType<typeof swarmNetworkJson> {
+  const json = attachedNetworks.get(network) ?? swarmNetworkJson(network);
+  attachedNetworks.set(network, json);
+  return json;
+}
+
 export function networkAttachmentJson(attachment: NetworkAttachment) {
   const { network, addresses } = attachment;
   return {
-    ...(network === undefined ? {} : { Network: swarmNetworkJson(network) }),
+    ...(network === undefined ? {} : { Network: attachedNetworkJson(network) }),
     ...(addresses.length === 0 ? {} : { Addresses: addresses }),
   };
 }
