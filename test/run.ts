@@ -53,7 +53,7 @@ if (selected.length === 0) {
   process.stderr.write(`no ${kind} test file below ${wanted.join(', ')}\n`);
   process.exit(1);
 }
-// Fast property tests name their seed. CI must not fail at random for a change that it tests.
+// Every property test gets a seed: CI must not fail at random for a change that it tests.
 if (!Number.isSafeInteger(Number(values.seed))) {
   throw new Error(`--seed ${values.seed}: must be an integer`);
 }
@@ -72,8 +72,7 @@ const flags = [
 // Most fast tests end before optimized code pays: compiling it took a fifth of the processor time.
 // Later releases of Node.js have no such flag, and a faster compiler.
 if (!values.slow && process.version.startsWith('v20.')) flags.push('--interrupt-budget=2000000');
-const options = [`--tests=${join(folder, bundled.tests)}`];
-if (values.slow) options.push(`--seed=${values.seed}`);
+const options = [`--tests=${join(folder, bundled.tests)}`, `--seed=${values.seed}`];
 if (wanted.length > 0) options.push('--track');
 const child = spawn(process.execPath, [...flags, join(folder, bundled.start), ...options], {
   stdio: 'inherit',

@@ -22,7 +22,9 @@ describe('summary', () => {
   });
 
   test('random values in any order → min ≤ median ≤ max, input unchanged', () => {
-    const values = fc.array(fc.double({ noNaN: true, min: -1e9, max: 1e9 }), { minLength: 1 });
+    // Adding 0 turns -0 into 0: both sort alike, but `deepEqual` tells them apart.
+    const value = fc.double({ noNaN: true, min: -1e9, max: 1e9 }).map((each) => each + 0);
+    const values = fc.array(value, { minLength: 1 });
     fc.assert(
       fc.property(values, (input) => {
         const before = [...input];
