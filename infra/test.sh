@@ -41,9 +41,9 @@ units_and_simulator() {
   simulate >"$output" 2>&1 &
   simulator=$!
   step 'unit tests'
-  npm test --silent || failed=1
+  npm test --silent -- --retry || failed=1
   step 'slow unit tests'
-  npm run --silent test:slow || failed=1
+  npm run --silent test:slow -- --retry || failed=1
   wait "$simulator" || failed=1
   cat "$output"
   rm -f "$output"

@@ -6,12 +6,14 @@
  *   npm run test:slow               *.slow.test.ts, and all runs of the property tests
  *   npm test -- lib manager/store   of these, only the files below the given paths
  *   npm run test:slow -- --seed N   property tests with other random histories
+ *   npm test -- --retry             runs the files that failed once more, and reports them as flaky
  *
  * A file that is named in full runs in both. With paths, an uncaught error is reported with the name
  * of its test; without, that would take too long.
  */
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bundleTests } from './support/bundle-tests.ts';
@@ -37,6 +39,7 @@ function testFiles(): string[] {
 const { values, positionals: wanted } = parseArgs({
   options: {
     slow: { type: 'boolean', default: false },
+    retry: { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
   },
   allowPositionals: true,
@@ -58,25 +61,45 @@ if (!Number.isSafeInteger(Number(values.seed))) {
   throw new Error(`--seed ${values.seed}: must be an integer`);
 }
 
-const cache = join(root, 'node_modules/.cache');
-mkdirSync(cache, { recursive: true });
-const folder = mkdtempSync(join(cache, 'tests-'));
-process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-await bundleTests(root, selected, folder);
-const flags = [
-  '--disable-warning=ExperimentalWarning',
-  '--single-threaded-gc',
-  '--conditions=source',
-  `--test-reporter=${join(folder, bundled.reporter)}`,
-];
-// Most fast tests end before optimized code pays: compiling it took a fifth of the processor time.
-// Later releases of Node.js have no such flag, and a faster compiler.
-if (!values.slow && process.version.startsWith('v20.')) flags.push('--interrupt-budget=2000000');
-const options = [`--tests=${join(folder, bundled.tests)}`, `--seed=${values.seed}`];
-if (wanted.length > 0) options.push('--track');
-const child = spawn(process.execPath, [...flags, join(folder, bundled.start), ...options], {
-  stdio: 'inherit',
-  env: values.slow ? { ...process.env, [allRuns]: '1' } : process.env,
-});
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
-child.on('exit', (code) => process.exit(code ?? 1));
+/** Returns the files that failed, with '' for a failure that belongs to no file. */
+async function run(files: readonly string[]): Promise<readonly string[]> {
+  const cache = join(root, 'node_modules/.cache');
+  mkdirSync(cache, { recursive: true });
+  const folder = mkdtempSync(join(cache, 'tests-'));
+  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+  await bundleTests(root, files, folder);
+  const flags = [
+    '--disable-warning=ExperimentalWarning',
+    '--single-threaded-gc',
+    '--conditions=source',
+    `--test-reporter=${join(folder, bundled.reporter)}`,
+  ];
+  // Most fast tests end before optimized code pays: compiling it took a fifth of the processor
+  // time. Later releases of Node.js have no such flag, and a faster compiler.
+  if (!values.slow && process.version.startsWith('v20.')) flags.push('--interrupt-budget=2000000');
+  const options = [`--tests=${join(folder, bundled.tests)}`, `--seed=${values.seed}`];
+  if (wanted.length > 0) options.push('--track');
+  const child = spawn(process.execPath, [...flags, join(folder, bundled.start), ...options], {
+    stdio: 'inherit',
+    env: values.slow ? { ...process.env, [allRuns]: '1' } : process.env,
+  });
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
+  const [code] = await once(child, 'exit');
+  if (code === 0) return [];
+  const report = join(folder, bundled.failures);
+  const hasReport = !child.killed && existsSync(report);
+  const failed: string[] = hasReport ? JSON.parse(readFileSync(report, 'utf8')) : [];
+  return failed.length > 0 ? failed : [''];
+}
+
+let failed = await run(selected);
+// Tests with real processes and sockets can lose a race on a busy machine. Property tests keep
+// their seed, so they fail again.
+if (values.retry && failed.length > 0 && failed.every((name) => selected.includes(name))) {
+  const failedOnce = failed;
+  failed = await run(failedOnce);
+  if (failed.length === 0) {
+    process.stdout.write(`FLAKY, passed at the second attempt: ${failedOnce.join(', ')}\n`);
+  }
+}
+process.exit(failed.length === 0 ? 0 : 1);

@@ -2,6 +2,7 @@
  * Reporter for node:test: prints failed tests with their errors, a line per skipped test, and the
  * counts at the end. Passed tests are only counted.
  */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestEvent } from 'node:test/reporters';
 import { bundled } from './bundled.ts';
@@ -31,6 +32,7 @@ export default async function* summary(source: AsyncIterable<TestEvent>): AsyncG
   let passed = 0;
   let failed = 0;
   let skipped = 0;
+  const files = new Set<string>();
   for await (const { type, data } of source) {
     if (type === 'test:pass') {
       if (data.details.type === 'suite') continue;
@@ -42,15 +44,19 @@ export default async function* summary(source: AsyncIterable<TestEvent>): AsyncG
       }
     } else if (type === 'test:fail') {
       if (data.details.type !== 'suite') failed++;
+      const place = positions.translate(`${data.file}:${data.line}:${data.column}`);
+      files.add(place.split(':')[0] ?? '');
       const error = describe(causeOf(data.details.error));
       yield positions.translate(`FAILED: ${title(data)}\n${error}\n\n`);
     } else if (type === 'test:diagnostic' && /^(Error|Warning):/.test(data.message)) {
       // An error that belongs to no test, or to one that had ended.
       failed++;
+      files.add('');
       yield positions.translate(`FAILED: ${data.message}\n\n`);
     } else if (type === 'test:stderr' || type === 'test:stdout') {
       yield positions.translate(data.message);
     }
   }
+  writeFileSync(join(import.meta.dirname, bundled.failures), JSON.stringify([...files]));
   yield `${passed} passed, ${failed} failed, ${skipped} skipped\n`;
 }
