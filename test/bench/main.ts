@@ -3,6 +3,7 @@ import { type BenchOptions, parseOptions } from '../measure/options.ts';
 
 const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT] [--alone]
   skeleton    operations of a whole cluster, compared with Docker Swarm if dockerd is installed
+  density     1,000 containers on five nodes, and 100 replicas on an overloaded machine
   stacks      'docker stack deploy' of 50 services, compared with Docker Swarm
   interactive 'docker exec' and logs, compared with Docker Swarm
   images      a task whose image another node has, compared with a registry
@@ -18,6 +19,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
 /** Each suite resolves to whether everything could be measured. Imported only when needed. */
 const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean>>> = {
   skeleton: async (options) => (await import('./skeleton/suite.ts')).runSkeleton(options),
+  density: async (options) => (await import('./density.ts')).runDensity(options),
   stacks: async (options) => (await import('./stacks.ts')).runStacks(options),
   interactive: async (options) => (await import('./interactive/suite.ts')).runInteractive(options),
   images: async (options) => (await import('./images.ts')).runImages(options),

@@ -1,9 +1,11 @@
 /** CPU time and memory of the processes on a lab's hosts. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { parseStartTicks } from '#lib/process-identity';
 
 const cgroupRoot = '/sys/fs/cgroup';
 const nsPerMs = 1e6;
+const msPerTick = 10;
 const usPerMs = 1e3;
 const bytesPerKib = 1024;
 
@@ -36,6 +38,11 @@ export function cpuMsOf(folder: string): number {
   const used = /^usage_usec (\d+)$/m.exec(readFileSync(join(folder, 'cpu.stat'), 'utf8'))?.[1];
   if (used === undefined) throw new Error(`${folder}/cpu.stat says nothing of usage_usec`);
   return Number(used) / usPerMs;
+}
+
+export function ageMs(pid: number): number {
+  const uptimeMs = Number.parseFloat(readFileSync('/proc/uptime', 'utf8')) * 1000;
+  return uptimeMs - parseStartTicks(readFileSync(`/proc/${pid}/stat`, 'utf8')) * msPerTick;
 }
 
 function residentBytes(pid: number): number {

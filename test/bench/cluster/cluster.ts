@@ -17,7 +17,15 @@ export interface Cluster {
   downNow(): void;
   /** Sends SIGKILL to the host's daemon only. Resolves once the signal is sent. */
   kill(host: string): Promise<void>;
+  /** Sends SIGTERM to the host's daemon. Resolves when it has ended. */
+  stop(host: string): Promise<void>;
   start(host: string): Promise<void>;
+  /** When the process of the host's daemon was created, on the clock of `performance.now`. */
+  startedAtMs(host: string): Promise<number>;
+  /** Runs endless loops in the cgroup of the host's daemon. Returns the function that ends them. */
+  keepBusy(host: string, processes: number): () => void;
+  /** The socket of the containerd that shoald runs on the host. */
+  containerdSocket(host: string): Promise<string>;
   powerOff(host: string): Promise<void>;
   powerOn(host: string): Promise<void>;
   /** Cuts the host off from all others in both directions. */

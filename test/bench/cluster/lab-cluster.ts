@@ -2,12 +2,12 @@
  * A cluster in infra/lab. The environment selects the daemon, so that Shoal and Docker Swarm run
  * with the same namespaces, links, cgroups and weights.
  */
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mustRun } from '../../e2e/support/command.ts';
-import { cpuMsOf, daemonBytes, labCpuFolder } from './accounting.ts';
+import { ageMs, cpuMsOf, daemonBytes, labCpuFolder } from './accounting.ts';
 import { type Cluster, hostsOf } from './cluster.ts';
 import { archives } from './images.ts';
 
@@ -70,6 +70,28 @@ export class LabCluster implements Cluster {
 
   start(host: string): Promise<void> {
     return this.#lab(commandMs, 'start', host);
+  }
+
+  stop(host: string): Promise<void> {
+    return this.#lab(commandMs, 'stop', host);
+  }
+
+  async startedAtMs(host: string): Promise<number> {
+    const pid = await this.#pid(host);
+    return performance.now() - ageMs(pid);
+  }
+
+  keepBusy(host: string, processes: number): () => void {
+    const loops = `${'while :; do :; done & pids="$pids $!"; '.repeat(processes)}read _; kill $pids`;
+    const { stdin } = spawn(script, ['exec', host, '--', 'sh', '-c', loops], {
+      env: { ...process.env, ...this.#environment },
+      stdio: ['pipe', 'ignore', 'inherit'],
+    });
+    return () => stdin.end();
+  }
+
+  async containerdSocket(host: string): Promise<string> {
+    return `/proc/${await this.#pid(host)}/root/run/shoal/containerd/containerd.sock`;
   }
 
   powerOff(host: string): Promise<void> {

@@ -6,16 +6,13 @@
 import { ratioAtLeast, ratioAtMost, valueAtLeast, valueAtMost } from '../../measure/goal.ts';
 import type { Metric } from '../../measure/report.ts';
 
-/** What containerd and runc alone reached on that machine, without a daemon. */
-const runtimeCeilingPerSecond = 23;
-
 const starting: readonly Metric[] = [
   { id: 'assigned', what: 'create → assigned, idle', unit: 'ms', goal: valueAtMost(20) },
   {
     id: 'run1',
     what: 'create → running, 1 replica',
     unit: 's',
-    goal: ratioAtMost(0.5),
+    goal: ratioAtMost(0.4),
     quotedPeer: 0.5,
   },
   { id: 'run10', what: 'create → running, 10', unit: 's', quotedPeer: 1.43 },
@@ -23,23 +20,30 @@ const starting: readonly Metric[] = [
     id: 'run100',
     what: 'create → running, 100',
     unit: 's',
-    goal: ratioAtMost(0.6),
+    goal: ratioAtMost(0.4),
     quotedPeer: 11.2,
   },
   {
     id: 'cpu100',
     what: '  CPU per container, all nodes',
     unit: 'ms',
-    goal: ratioAtMost(0.6),
+    goal: ratioAtMost(0.4),
     quotedPeer: 183,
   },
   {
     id: 'oneNode',
     what: 'containers started on one node',
     unit: '/s',
-    goal: valueAtLeast(0.9 * runtimeCeilingPerSecond),
+    goal: ratioAtLeast(3),
     quotedPeer: 9,
   },
+  { id: 'ofBare', what: '  against containerd alone', unit: '×', goal: valueAtLeast(0.9) },
+  { id: 'bareRate', what: 'containerd alone: starts', unit: '/s' },
+  { id: 'bareRemovals', what: '  removals', unit: '/s' },
+  { id: 'bareCpu', what: '  CPU per start', unit: 'ms' },
+  { id: 'bareRun1', what: '  a single start', unit: 's' },
+  { id: 'restart', what: 'daemon start → active, 20 tasks', unit: 's', goal: ratioAtMost(1) },
+  { id: 'restartSeconds', what: '  the same', unit: 's', goal: valueAtMost(1) },
 ];
 
 const stopping: readonly Metric[] = [
@@ -50,12 +54,12 @@ const stopping: readonly Metric[] = [
     unit: 's',
     quotedPeer: 2.72,
   },
-  { id: 'remove100', what: 'remove → gone, 100', unit: 's' },
+  { id: 'remove100', what: 'remove → gone, 100', unit: 's', goal: ratioAtMost(0.3) },
   {
     id: 'update20',
     what: 'update 20, 5 at once, stop-first',
     unit: 's',
-    goal: ratioAtMost(0.5),
+    goal: ratioAtMost(0.4),
     quotedPeer: 8.5,
   },
 ];
@@ -108,12 +112,15 @@ const failing: readonly Metric[] = [
   },
 ];
 
-const memory: readonly Metric[] = [
+const idle: readonly Metric[] = [
+  { id: 'cpuIdle', what: 'CPU per node, idle', unit: 'ms/s', goal: ratioAtMost(0.7) },
+  { id: 'cpuIdleWorker', what: '  workers only', unit: 'ms/s' },
+  { id: 'cpuIdle100', what: '  with 100 tasks', unit: 'ms/s', goal: ratioAtMost(0.7) },
   {
     id: 'memoryIdle',
     what: 'memory, largest manager, idle',
     unit: 'MB',
-    goal: valueAtMost(130),
+    goal: ratioAtMost(0.75),
     quotedPeer: 133,
   },
   { id: 'memory100', what: '  with 100 tasks', unit: 'MB', quotedPeer: 163 },
@@ -124,5 +131,5 @@ export const metrics: readonly Metric[] = [
   ...stopping,
   ...writing,
   ...failing,
-  ...memory,
+  ...idle,
 ];

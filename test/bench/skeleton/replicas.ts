@@ -1,4 +1,6 @@
 /** Measures time and CPU to start the replicas of a service, and the time to remove them. */
+
+import { shoalTitle } from '../cluster/clusters.ts';
 import { stubborn } from '../cluster/images.ts';
 import {
   containersOf,
@@ -8,14 +10,16 @@ import {
   wantedTasks,
 } from '../cluster/swarm-api.ts';
 import type { HttpClient } from '../http.ts';
-import { until } from '../until.ts';
+import { pause, until, type Waiting } from '../until.ts';
+import { BareRuntime } from './bare-runtime.ts';
 import { type Measurement, type Setting, secondsSince, stepMs } from './measurement.ts';
-import { largestManagerMb } from './memory.ts';
 
 /** Polling many tasks is expensive and would slow the cluster down, so it happens less often. */
 const pollFewMs = 10;
 const pollManyMs = 50;
 const fewReplicas = 10;
+/** containerd collects the garbage of a removal a little later. */
+export const cleanupMs = 500;
 
 function pollMs(replicas: number): number {
   return replicas <= fewReplicas ? pollFewMs : pollManyMs;
@@ -26,23 +30,31 @@ export function awaitRunning(
   client: HttpClient,
   { name, replicas }: Pick<ServiceInit, 'name' | 'replicas'>,
   counts: (task: TaskJson) => boolean = () => true,
+  patience: Partial<Waiting> = {},
 ): Promise<true> {
   const waiting = { what: `${replicas} running tasks of ${name}`, deadlineMs: stepMs };
-  return until({ ...waiting, periodMs: pollMs(replicas) }, async () => {
+  return until({ ...waiting, periodMs: pollMs(replicas), ...patience }, async () => {
     const tasks = await wantedTasks(client, name);
     const running = tasks.filter((task) => task.Status.State === 'running' && counts(task));
     return running.length === replicas && tasks.length === replicas ? true : undefined;
   });
 }
 
-async function timeToRun({ client }: Setting, init: ServiceInit): Promise<number> {
+export async function timeToRun(
+  { client }: Setting,
+  init: ServiceInit,
+  patience: Partial<Waiting> = {},
+): Promise<number> {
   const began = performance.now();
   await createService(client, init);
-  await awaitRunning(client, init);
+  await awaitRunning(client, init, undefined, patience);
   return secondsSince(began);
 }
 
-async function timeToRemove({ client, cluster }: Setting, init: ServiceInit): Promise<number> {
+export async function timeToRemove(
+  { client, cluster }: Setting,
+  init: ServiceInit,
+): Promise<number> {
   const began = performance.now();
   await client.must('DELETE', `/services/${init.name}`);
   const waiting = { what: `the containers of ${init.name} gone`, deadlineMs: stepMs };
@@ -77,9 +89,8 @@ export const hundredReplicas: Measurement = {
     const cpuBefore = await cluster.cpuMs();
     const run100 = await timeToRun(setting, init);
     const cpu100 = ((await cluster.cpuMs()) - cpuBefore) / init.replicas;
-    const memory100 = await largestManagerMb(cluster);
     const remove100 = await timeToRemove(setting, init);
-    return { run100, cpu100, memory100, remove100 };
+    return { run100, cpu100, remove100 };
   },
 };
 
@@ -88,9 +99,38 @@ export const oneNode: Measurement = {
   async run(setting) {
     const [on = ''] = setting.cluster.workers;
     const init = { name: 'packed', replicas: 50, on };
-    return { oneNode: init.replicas / (await timeToRun(setting, init)) };
+    const rate = init.replicas / (await timeToRun(setting, init));
+    if (setting.cluster.title !== shoalTitle) return { oneNode: rate };
+    const runtime = await BareRuntime.open(await setting.cluster.containerdSocket(on));
+    try {
+      await timeToRemove(setting, init);
+      const many = await measureBare(setting, runtime, init.replicas);
+      const one = await measureBare(setting, runtime, 1);
+      const bareRate = init.replicas / many.startSeconds;
+      return {
+        oneNode: rate,
+        bareRate,
+        ofBare: rate / bareRate,
+        bareCpu: many.cpuMs / init.replicas,
+        bareRemovals: init.replicas / many.removeSeconds,
+        bareRun1: one.startSeconds,
+      };
+    } finally {
+      runtime.close();
+    }
   },
 };
+
+async function measureBare({ cluster }: Setting, runtime: BareRuntime, count: number) {
+  await pause(cleanupMs);
+  const cpuBefore = await cluster.cpuMs();
+  const began = performance.now();
+  await runtime.start(count);
+  const startSeconds = secondsSince(began);
+  const cpuMs = (await cluster.cpuMs()) - cpuBefore;
+  await runtime.removeAll();
+  return { startSeconds, cpuMs, removeSeconds: secondsSince(began) - startSeconds };
+}
 
 /** States of tasks without a node. */
 const unassigned = new Set(['new', 'allocated', 'pending']);

@@ -1,10 +1,11 @@
 /** `npm run bench -- skeleton`: measures operations of a whole cluster beside Docker Swarm. */
 import type { BenchOptions } from '../../measure/options.ts';
+import { idle, idleWithTasks } from './idle.ts';
 import { leaderCut, leaderKilled } from './leader-loss.ts';
 import type { Measurement } from './measurement.ts';
-import { idleMemory } from './memory.ts';
 import { metrics } from './metrics.ts';
 import { assignment, hundredReplicas, oneNode, oneReplica, tenReplicas } from './replicas.ts';
+import { restart } from './restart.ts';
 import { runRounds } from './rounds.ts';
 import { rollingUpdate } from './update.ts';
 import { powerCut, workerKilled } from './worker-loss.ts';
@@ -15,13 +16,15 @@ import { writes } from './writes.ts';
  * after-effects.
  */
 const measurements: readonly Measurement[] = [
-  idleMemory,
+  idle,
   assignment,
   oneReplica,
   tenReplicas,
   hundredReplicas,
   oneNode,
   rollingUpdate,
+  idleWithTasks,
+  restart,
   writes,
   leaderKilled,
   leaderCut,

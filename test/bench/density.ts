@@ -1,0 +1,87 @@
+/** `npm run bench -- density`: five nodes with 1,000 containers, and on an overloaded machine. */
+import { valueAtMost } from '../measure/goal.ts';
+import type { BenchOptions } from '../measure/options.ts';
+import type { Metric } from '../measure/report.ts';
+import { summarize } from '../measure/summary.ts';
+import { hostsOf } from './cluster/cluster.ts';
+import { idleCpu } from './skeleton/idle.ts';
+import type { Measurement, Setting } from './skeleton/measurement.ts';
+import { cleanupMs, timeToRemove, timeToRun } from './skeleton/replicas.ts';
+import { runRounds } from './skeleton/rounds.ts';
+import { pause } from './until.ts';
+
+const busyProcesses = 20;
+const singleStarts = 9;
+/** Each poll lists all tasks, and these starts take minutes on a slow machine. */
+const patience = { periodMs: 1_000, deadlineMs: 600_000 };
+
+const none = valueAtMost(0);
+const metrics: readonly Metric[] = [
+  { id: 'run900', what: 'from 100 to 1,000 containers', unit: 's' },
+  { id: 'first', what: 'the first container', unit: 's' },
+  { id: 'last', what: 'one more than 1,000', unit: 's' },
+  { id: 'slowdown', what: '  against the first', unit: '×', goal: valueAtMost(1.5) },
+  { id: 'idle0', what: 'idle CPU per node, empty', unit: 'ms/s' },
+  { id: 'idle20', what: '  with 20 containers', unit: 'ms/s' },
+  { id: 'idle200', what: '  with 200 containers', unit: 'ms/s' },
+  { id: 'downFull', what: 'nodes marked down', unit: '', goal: none },
+  { id: 'runLoaded', what: `100 replicas beside ${busyProcesses} busy processes`, unit: 's' },
+  { id: 'downLoaded', what: '  nodes marked down', unit: '', goal: none },
+];
+
+/** How often a node was marked down since then. */
+async function countDowns({ client }: Setting, sinceMs: number): Promise<number> {
+  const filters = encodeURIComponent(JSON.stringify({ type: ['node'] }));
+  const path = `/events?since=${sinceMs / 1000}&until=${Date.now() / 1000}&filters=${filters}`;
+  const { status, body } = await client.request('GET', path);
+  if (status !== 200) throw new Error(`GET ${path}: ${status} ${body}`);
+  return body.split('\n').filter((line) => line.includes('"state.new":"down"')).length;
+}
+
+async function medianStart(setting: Setting): Promise<number> {
+  const init = { name: 'single', replicas: 1, on: setting.cluster.workers[0] ?? '' };
+  const seconds: number[] = [];
+  while (seconds.length < singleStarts) {
+    seconds.push(await timeToRun(setting, init));
+    await timeToRemove(setting, init);
+    await pause(cleanupMs);
+  }
+  return summarize(seconds)?.median ?? Number.NaN;
+}
+
+const thousand: Measurement = {
+  name: '1,000 containers',
+  async run(setting) {
+    const sinceMs = Date.now();
+    const idle = async (): Promise<number> => (await idleCpu(setting.cluster)).node;
+    const idle0 = await idle();
+    const first = await medianStart(setting);
+    await timeToRun(setting, { name: 'few', replicas: 100 }, patience);
+    const idle20 = await idle();
+    const run900 = await timeToRun(setting, { name: 'many', replicas: 900 }, patience);
+    const idle200 = await idle();
+    const last = await medianStart(setting);
+    const downFull = await countDowns(setting, sinceMs);
+    return { run900, first, last, slowdown: last / first, idle0, idle20, idle200, downFull };
+  },
+};
+
+const overloaded: Measurement = {
+  name: 'overload',
+  async run(setting) {
+    const sinceMs = Date.now();
+    const hosts = hostsOf(setting.cluster);
+    const ends = hosts.map((host) => setting.cluster.keepBusy(host, busyProcesses / hosts.length));
+    try {
+      const runLoaded = await timeToRun(setting, { name: 'loaded', replicas: 100 }, patience);
+      return { runLoaded, downLoaded: await countDowns(setting, sinceMs) };
+    } finally {
+      for (const end of ends) end();
+    }
+  },
+};
+
+export function runDensity(options: BenchOptions): Promise<boolean> {
+  const suite = { measurements: [overloaded, thousand], metrics };
+  return runRounds(suite, { ...options, rounds: options.rounds ?? 1, alone: true });
+}
