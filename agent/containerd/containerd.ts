@@ -323,7 +323,6 @@ function feedListenerOf(
 ): EventFeedListener {
   return {
     onCreate: (id) => emit({ kind: 'create', id }),
-    onDelete: (id) => containers.recordDeletion(id),
     onStart: (id) => emit({ kind: 'start', id }),
     onOpen: async () => {
       await containers.reconcile();

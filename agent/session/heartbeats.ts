@@ -5,7 +5,6 @@
 import type { Clock } from '#lib/clock';
 import { sleep, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { withEither } from '#lib/signal';
 import { createHeartbeatRequest, createPlannedStop } from '#proto/gen/swarm';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import type { DispatcherClient } from './types.ts';
@@ -31,8 +30,6 @@ export interface HeartbeatsDeps {
 
 export class Heartbeats {
   readonly #deps: HeartbeatsDeps;
-  /** Cancels a heartbeat that got no answer. */
-  readonly #late = new AbortController();
   #periodMs: number;
   #slowestMs = 0;
   #isStopping = false;
@@ -47,11 +44,7 @@ export class Heartbeats {
   }
 
   /** Sends heartbeats until the signal aborts. Rejects if one is refused or not answered. */
-  run(signal: AbortSignal): Promise<void> {
-    return withEither([signal, this.#late.signal], (either) => this.#run(either));
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     while (!signal.aborted && !this.#isStopping) {
       const sentMs = clock.monotonic();
@@ -78,8 +71,11 @@ export class Heartbeats {
 
   async #sendHeartbeat(signal: AbortSignal): Promise<void> {
     const { client, sessionId } = this.#deps;
+    const late = new AbortController();
     const answered = client
-      .heartbeat(createHeartbeatRequest({ sessionId: sessionId() }), { signal })
+      .heartbeat(createHeartbeatRequest({ sessionId: sessionId() }), {
+        signal: AbortSignal.any([signal, late.signal]),
+      })
       .then(({ period }) => {
         if (period !== undefined) this.#periodMs = Math.max(periodMsMin, msOfDuration(period));
         return true;
@@ -89,7 +85,7 @@ export class Heartbeats {
     for (let waitedMs = 0; waitedMs < limitMs; waitedMs += waitSliceMs) {
       if (await within(this.#deps.clock, waitSliceMs, answered)) return;
     }
-    this.#late.abort();
+    late.abort();
     answered.catch(() => undefined);
     throw new ShoalError('deadline_exceeded', `no answer to a heartbeat within ${limitMs} ms`);
   }

@@ -1,6 +1,7 @@
 /**
- * Creates a container: its record and its snapshot. The record comes first, because it refers to
- * the snapshot, which protects the snapshot from the garbage collector without a lease.
+ * Creates a container: its record, its snapshot and its log files. The record comes first, because
+ * it refers to the snapshot, which protects the snapshot from the garbage collector without a
+ * lease.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -74,7 +75,8 @@ export class Creator {
       cgroupsPath: spec.linux.cgroupsPath,
       ...(hasImages ? { images } : {}),
     };
-    await this.#createRecord(record, specJson(spec), image);
+    const logs = this.#deps.logs.create(request.id);
+    await Promise.all([this.#createRecord(record, specJson(spec), image), logs]);
     if (hasImages) await this.#deps.imageMounts.create(images);
     return this.#prepareUnpacked(request.id, image);
   }
@@ -127,7 +129,7 @@ export class Creator {
       extensions: renderExtension(record),
     });
     try {
-      await this.#records.create(container);
+      await this.#deps.connection.clients.containers.create({ container }, callOptions);
     } catch (error) {
       if (!isShoalError(error, 'already_exists')) throw error;
       await this.#requireSame(request);

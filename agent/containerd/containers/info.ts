@@ -1,10 +1,9 @@
 /** Derives a container's state from its record and its containerd task. */
-import { Status } from '#proto/gen/containerd/task-types';
+import { type Process, Status } from '#proto/gen/containerd/task-types';
 import type { ContainerInfo, ContainerState } from '../types.ts';
 import type { ContainerRecord } from './record.ts';
-import type { ObservedTask } from './record-store.ts';
 
-function stateOf(record: ContainerRecord, task: ObservedTask | undefined): ContainerState {
+function stateOf(record: ContainerRecord, task: Process | undefined): ContainerState {
   if (record.exit !== undefined) return 'exited';
   switch (task?.status) {
     case Status.RUNNING:
@@ -20,10 +19,7 @@ function stateOf(record: ContainerRecord, task: ObservedTask | undefined): Conta
   }
 }
 
-export function containerInfo(
-  record: ContainerRecord,
-  task: ObservedTask | undefined,
-): ContainerInfo {
+export function containerInfo(record: ContainerRecord, task: Process | undefined): ContainerInfo {
   const state = stateOf(record, task);
   const isAlive = state === 'running' || state === 'paused';
   const { request } = record;

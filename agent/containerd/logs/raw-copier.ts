@@ -4,7 +4,6 @@
  */
 
 import { execFile } from 'node:child_process';
-import { fstatSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { Clock } from '#lib/clock';
@@ -123,8 +122,7 @@ export class RawCopier {
   async copyBatch(atEnd: boolean): Promise<boolean> {
     const handle = await this.#open();
     if (handle === undefined) return false;
-    // The size of an open file is in memory, so this does not block.
-    const { size } = fstatSync(handle.fd);
+    const { size } = await handle.stat();
     const start = await this.#skipBacklog(handle, size);
     if (start >= size) return false;
     const { block } = this.#deps;
