@@ -19,7 +19,7 @@ const none = valueAtMost(0);
 const metrics: readonly Metric[] = [
   { id: 'run900', what: 'from 100 to 1,000 containers', unit: 's' },
   { id: 'first', what: 'the first container', unit: 's' },
-  { id: 'last', what: 'one more than 1,000', unit: 's' },
+  { id: 'last', what: 'container 1,001', unit: 's' },
   { id: 'slowdown', what: '  against the first', unit: '×', goal: valueAtMost(1.5) },
   { id: 'idle0', what: 'idle CPU per node, empty', unit: 'ms/s' },
   { id: 'idle20', what: '  with 20 containers', unit: 'ms/s' },
@@ -29,7 +29,7 @@ const metrics: readonly Metric[] = [
   { id: 'downLoaded', what: '  nodes marked down', unit: '', goal: none },
 ];
 
-/** How often a node was marked down since then. */
+/** Counts the events since `sinceMs` that mark a node as down. */
 async function countDowns({ client }: Setting, sinceMs: number): Promise<number> {
   const filters = encodeURIComponent(JSON.stringify({ type: ['node'] }));
   const path = `/events?since=${sinceMs / 1000}&until=${Date.now() / 1000}&filters=${filters}`;

@@ -1,6 +1,6 @@
 /**
- * Starts and removes containers with the fewest calls of containerd, without networks and logs. This
- * is the limit for every daemon that uses containerd.
+ * Starts and removes containers directly through containerd, without networks and logs, to show how
+ * much the daemon adds.
  */
 import { Connection, callDeadlineMs } from '#agent/containerd/connection/connection';
 import { jsonAny, textOf, typeUrls } from '#agent/containerd/connection/values';

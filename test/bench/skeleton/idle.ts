@@ -5,7 +5,7 @@ import { type Measurement, secondsSince } from './measurement.ts';
 import { timeToRun } from './replicas.ts';
 
 const bytesPerMb = 1e6;
-/** For the work that follows a start, such as the first comparison of the networks. */
+/** Lets most of the background work after a start finish. */
 const calmMs = 10_000;
 const idleMs = 20_000;
 

@@ -43,7 +43,7 @@ const starting: readonly Metric[] = [
   { id: 'bareCpu', what: '  CPU per start', unit: 'ms' },
   { id: 'bareRun1', what: '  a single start', unit: 's' },
   { id: 'restart', what: 'daemon start → active, 20 tasks', unit: 's', goal: ratioAtMost(1) },
-  { id: 'restartSeconds', what: '  the same', unit: 's', goal: valueAtMost(1) },
+  { id: 'restartSeconds', what: '  against the absolute goal', unit: 's', goal: valueAtMost(1) },
 ];
 
 const stopping: readonly Metric[] = [

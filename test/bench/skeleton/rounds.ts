@@ -87,7 +87,7 @@ export async function runRounds(
   try {
     for (const cluster of clusters) await cluster.up();
     for (const measurement of measurements) {
-      if (!only.split('|').some((text) => measurement.name.includes(text))) continue;
+      if (!measurement.name.includes(only)) continue;
       for (let round = 0; round < rounds; round++) {
         const order = round % 2 === 0 ? systems : [...systems].reverse();
         for (const system of order)
