@@ -8,6 +8,7 @@ import { explain, isShoalError } from '#lib/errors';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { Daemon } from './daemon.ts';
+import { delayOptimization } from './process/compiler.ts';
 import { readConfigFile } from './process/config-file.ts';
 import { claimDataRoot } from './process/data-format.ts';
 import {
@@ -43,6 +44,7 @@ async function readFlags(args: readonly string[]): Promise<Flags | 'help' | 'ver
 }
 
 async function run(flags: Flags): Promise<void> {
+  delayOptimization();
   const log = stderrLogger(flags.logLevel);
   const fail = (what: string) => (error: unknown) => {
     const stack = error instanceof Error ? error.stack : undefined;
