@@ -323,6 +323,7 @@ function feedListenerOf(
 ): EventFeedListener {
   return {
     onCreate: (id) => emit({ kind: 'create', id }),
+    onDelete: (id) => containers.recordDeletion(id),
     onStart: (id) => emit({ kind: 'start', id }),
     onOpen: async () => {
       await containers.reconcile();

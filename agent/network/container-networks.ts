@@ -22,8 +22,7 @@ import { NodeMesh } from './mesh/mesh.ts';
 import { NodeProbes } from './mesh/node-probes.ts';
 import type { OpenProbe } from './mesh/prober.ts';
 import { connectedInterface, containerNamespace, shortId } from './names.ts';
-import type { Attachment, NodeNetworkOptions } from './network.ts';
-import { NodeNetwork } from './network.ts';
+import { type Attachment, NodeNetwork, type NodeNetworkOptions } from './network.ts';
 import type { ContainerLink } from './overlay/overlays.ts';
 import { Overlays } from './overlay/overlays.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
@@ -282,7 +281,8 @@ export class ContainerNetworks {
     const networking = this.#networking.get(shortId(containerId));
     await this.#overlays.detach(containerId);
     // For a container of an earlier run, only the kernel knows whether it has links on a LAN.
-    if (networking === undefined || isOnLan(networking)) await this.#lans.detach(containerId);
+    const mayBeOnLan = networking ? isOnLan(networking) : this.#gateway.has(containerId);
+    if (mayBeOnLan) await this.#lans.detach(containerId);
     await this.#gateway.detach(containerId);
     await this.#isolated.detach(containerId);
     if (networking !== undefined) this.#deps.tables.forgetDrained(networking.taskId);

@@ -2,6 +2,7 @@
  * Secrets and configs as files for containers. They are written only to a file system in memory,
  * below a directory that only root can read.
  */
+import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
@@ -59,7 +60,8 @@ export class ContainerFiles {
   }
 
   async remove(containerId: string): Promise<void> {
-    await rm(join(this.#directory, containerId), { recursive: true, force: true });
+    const directory = join(this.#directory, containerId);
+    if (existsSync(directory)) await rm(directory, { recursive: true, force: true });
   }
 
   /** Mounts a tmpfs if the directory is on a disk. Throws `failed_precondition` if that fails. */

@@ -7,7 +7,12 @@ import { type Clock, sleep } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { ContainerCreate, TaskOOM, TaskStart } from '#proto/gen/containerd/lifecycle';
+import {
+  ContainerCreate,
+  ContainerDelete,
+  TaskOOM,
+  TaskStart,
+} from '#proto/gen/containerd/lifecycle';
 import type { Envelope } from '#proto/gen/containerd/types';
 import { type Connection, callDeadlineMs } from './connection.ts';
 
@@ -20,6 +25,7 @@ export interface EventFeedListener {
   /** The stream was opened, for the first time or again. A rejection closes and reopens it. */
   onOpen(): Promise<void>;
   onCreate(containerId: string): void;
+  onDelete(containerId: string): void;
   onStart(containerId: string): void;
   onOom(containerId: string): void;
 }
@@ -31,7 +37,12 @@ export interface EventFeedDeps {
   readonly logger: Logger;
 }
 
-const topics = { create: '/containers/create', start: '/tasks/start', oom: '/tasks/oom' };
+const topics = {
+  create: '/containers/create',
+  delete: '/containers/delete',
+  start: '/tasks/start',
+  oom: '/tasks/oom',
+};
 
 export class EventFeed {
   readonly #deps: EventFeedDeps;
@@ -93,6 +104,9 @@ export class EventFeed {
     switch (topic) {
       case topics.create:
         this.#listener.onCreate(ContainerCreate.decode(event).id);
+        break;
+      case topics.delete:
+        this.#listener.onDelete(ContainerDelete.decode(event).id);
         break;
       case topics.start:
         this.#listener.onStart(TaskStart.decode(event).containerId);

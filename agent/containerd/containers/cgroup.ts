@@ -2,6 +2,7 @@
  * Reads and controls containers' cgroups through the file system: counts OOM kills, and kills the
  * processes that are left when a container's shim is gone.
  */
+import { existsSync } from 'node:fs';
 import { readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
@@ -119,6 +120,20 @@ function killProcess(pid: number): void {
   }
 }
 
+/**
+ * Signals the process if it is in the cgroup or below it, which rules out a reused process id and
+ * one of another pid namespace. Returns whether the signal was sent.
+ */
+export async function signalMember(cgroup: string, pid: number, signal: number): Promise<boolean> {
+  try {
+    const lines = (await readFile(`/proc/${pid}/cgroup`, 'utf8')).split('\n');
+    return lines.some((line) => `${line}/`.includes(`:${cgroup}/`)) && process.kill(pid, signal);
+  } catch {
+    // The process has ended, or a security module forbids the signal.
+    return false;
+  }
+}
+
 async function removeFolders(mounts: CgroupMounts, cgroup: string): Promise<void> {
   for (const mount of mounts.all) {
     for (const path of await listFolders(join(mount, cgroup))) {
@@ -151,6 +166,8 @@ export async function killCgroup(
   cgroup: string,
   clock: Clock,
 ): Promise<boolean> {
+  // Usually runc has removed it. These files are in memory, so looking for them does not block.
+  if (!mounts.all.some((mount) => existsSync(join(mount, cgroup)))) return false;
   const deadline = clock.monotonic() + emptyWaitMsMax;
   let hasKilled = false;
   for (;;) {

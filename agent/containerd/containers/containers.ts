@@ -87,6 +87,7 @@ export class ContainerdContainers implements Containers {
     this.#creation = new Creator(options, deps, this.#records);
     const runDeps = {
       ...deps,
+      records: this.#records,
       cdiDirectories,
       sharedMemory,
       inspect: (id: string) => this.inspect(id),
@@ -154,8 +155,9 @@ export class ContainerdContainers implements Containers {
   }
 
   async list(): Promise<readonly ContainerInfo[]> {
-    const [records, tasks] = await Promise.all([this.#records.list(), this.#records.tasks()]);
-    return records.map((record) => containerInfo(record, tasks.get(record.request.id)));
+    return (await this.#records.observeAll()).map(({ record, task }) =>
+      containerInfo(record, task),
+    );
   }
 
   writtenBytes(id: string, signal: AbortSignal): Promise<number> {
@@ -230,7 +232,7 @@ export class ContainerdContainers implements Containers {
   }
 
   update(id: string, resources: ResourceRequest): Promise<void> {
-    return this.#records.changing(id, updateContainer(id, resources, this.#deps, this.#records));
+    return updateContainer(id, resources, this.#deps, this.#records);
   }
 
   async cgroup(id: string): Promise<ContainerCgroup> {
@@ -252,7 +254,7 @@ export class ContainerdContainers implements Containers {
   }
 
   async commit(id: string, request: CommitRequest, signal: AbortSignal): Promise<string> {
-    const imageId = await this.#records.imageIdOf(id);
+    const { imageId = '' } = await this.#records.get(id);
     const mounts = await this.#creation.mounts(id);
     const deps = { ...this.#deps, snapshotter: this.#snapshotter };
     return commitContainer(deps, { id, imageId, mounts }, request, signal);
@@ -261,6 +263,11 @@ export class ContainerdContainers implements Containers {
   /** Takes over the processes that an earlier run of this program started in containers. */
   adoptProcesses(): Promise<void> {
     return this.#processes.adopt();
+  }
+
+  /** Called when containerd reports that a record was deleted. */
+  recordDeletion(id: string): void {
+    this.#records.invalidate(id);
   }
 
   /** Called for OOM events from containerd. */
@@ -273,7 +280,7 @@ export class ContainerdContainers implements Containers {
    * start of this process and after a broken connection. Logs continue where they stopped.
    */
   async reconcile(): Promise<void> {
-    const [records, tasks] = await Promise.all([this.#records.list(), this.#records.tasks()]);
+    const [records, tasks] = await Promise.all([this.#records.load(), this.#records.tasks()]);
     const known = new Set(records.map((record) => record.request.id));
     for (const { request, startedAt, exit } of records) {
       if (startedAt === undefined) continue;

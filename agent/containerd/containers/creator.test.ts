@@ -58,7 +58,6 @@ test('memory limit on a kernel without the controller → created, with a warnin
     store: { find: async () => ({}), details: async () => ({ config: plainImage }) },
     users: { read: async () => emptyUserDatabase },
     info: { ...plainHost, controllers: new Set() },
-    logs: { create: async () => {} },
     logger: { ...nullLogger, warn: (message: string) => warnings.push(message) },
   } as unknown as ContainersDeps;
   const options = { snapshotter: 'overlayfs', cgroupParent: '/shoal' } as ContainersOptions;

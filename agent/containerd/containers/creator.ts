@@ -1,7 +1,6 @@
 /**
- * Creates a container: its record, its snapshot and its log files. The record comes first, because
- * it refers to the snapshot, which protects the snapshot from the garbage collector without a
- * lease.
+ * Creates a container: its record and its snapshot. The record comes first, because it refers to
+ * the snapshot, which protects the snapshot from the garbage collector without a lease.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -75,8 +74,7 @@ export class Creator {
       cgroupsPath: spec.linux.cgroupsPath,
       ...(hasImages ? { images } : {}),
     };
-    const logs = this.#deps.logs.create(request.id);
-    await Promise.all([this.#createRecord(record, specJson(spec), image), logs]);
+    await this.#createRecord(record, specJson(spec), image);
     if (hasImages) await this.#deps.imageMounts.create(images);
     return this.#prepareUnpacked(request.id, image);
   }
@@ -129,7 +127,7 @@ export class Creator {
       extensions: renderExtension(record),
     });
     try {
-      await this.#deps.connection.clients.containers.create({ container }, callOptions);
+      await this.#records.create(container);
     } catch (error) {
       if (!isShoalError(error, 'already_exists')) throw error;
       await this.#requireSame(request);

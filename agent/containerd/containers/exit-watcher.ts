@@ -53,6 +53,8 @@ export class ExitWatcher {
   readonly #oomSeen = new Set<string>();
   /** Containers that are marked as started but whose task is still being created. */
   readonly #starting = new Set<string>();
+  /** Containers whose task this process has deleted since their last start. */
+  readonly #deleted = new Set<string>();
 
   constructor(
     deps: ContainersDeps,
@@ -80,6 +82,7 @@ export class ExitWatcher {
   /** Call this when the task has been created or could not be created. */
   endStart(id: string): void {
     this.#starting.delete(id);
+    this.#deleted.delete(id);
   }
 
   /** Starts waiting for the container's exit, unless that has already begun. */
@@ -119,6 +122,7 @@ export class ExitWatcher {
     const watched = this.#watched.get(id);
     this.#watched.delete(id);
     this.#oomSeen.delete(id);
+    this.#deleted.delete(id);
     watched?.ended.reject(new ShoalError('not_found', `container ${id} was removed`));
   }
 
@@ -218,15 +222,17 @@ export class ExitWatcher {
 
   /** Does nothing if there is no task. */
   async deleteTask(id: string): Promise<void> {
+    if (this.#deleted.has(id)) return;
     const { connection, clock, random } = this.#deps;
     const backoff = new Backoff({ firstMs: lookFirstMs, capMs: lookMsMax }, random);
     const endMs = clock.monotonic() + deadShimWaitMsMax;
     for (;;) {
       try {
         const request = { containerId: id };
-        await unlessMissing(
+        const deleted = await unlessMissing(
           connection.clients.tasks.delete(request, { deadlineMs: callDeadlineMs }),
         );
+        if (deleted !== undefined) this.#deleted.add(id);
         return;
       } catch (error) {
         // containerd notices the dead shim a little later and removes the task itself.

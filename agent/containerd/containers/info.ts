@@ -1,9 +1,10 @@
 /** Derives a container's state from its record and its containerd task. */
-import { type Process, Status } from '#proto/gen/containerd/task-types';
+import { Status } from '#proto/gen/containerd/task-types';
 import type { ContainerInfo, ContainerState } from '../types.ts';
 import type { ContainerRecord } from './record.ts';
+import type { ObservedTask } from './record-store.ts';
 
-function stateOf(record: ContainerRecord, task: Process | undefined): ContainerState {
+function stateOf(record: ContainerRecord, task: ObservedTask | undefined): ContainerState {
   if (record.exit !== undefined) return 'exited';
   switch (task?.status) {
     case Status.RUNNING:
@@ -19,7 +20,10 @@ function stateOf(record: ContainerRecord, task: Process | undefined): ContainerS
   }
 }
 
-export function containerInfo(record: ContainerRecord, task: Process | undefined): ContainerInfo {
+export function containerInfo(
+  record: ContainerRecord,
+  task: ObservedTask | undefined,
+): ContainerInfo {
   const state = stateOf(record, task);
   const isAlive = state === 'running' || state === 'paused';
   const { request } = record;

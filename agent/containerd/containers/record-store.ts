@@ -1,15 +1,17 @@
 /**
- * Reads and labels containerd's container records, and reads their tasks. A running container
- * changes only through this process or by its exit, so `observe` asks containerd about it once.
+ * Reads and writes containerd's container records, and reads their tasks. Only this process writes
+ * the records, so it caches what containerd answered last. A running task changes only through this
+ * process or by its exit, so it is cached while its exit is awaited.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { createContainer } from '#proto/gen/containerd/containers';
+import { KeyedMutex } from '#lib/keyed-mutex';
+import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { createFieldMask } from '#proto/gen/google';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
 import { textOf } from '../connection/values.ts';
 import type { OciSpec } from '../spec/oci.ts';
-import { type ContainerRecord, imageLabel, parseRecord } from './record.ts';
+import { type ContainerRecord, parseRecord } from './record.ts';
 
 const options = { deadlineMs: callDeadlineMs };
 
@@ -31,60 +33,66 @@ export function isDeadShimError(error: unknown): boolean {
   return isShoalError(error) && /ttrpc: closed/.test(error.message);
 }
 
-export interface ObservedContainer {
+export type ObservedTask = Pick<Process, 'status' | 'pid'>;
+
+interface Entry {
   readonly record: ContainerRecord;
-  readonly task: Process | undefined;
   spec(): OciSpec;
+}
+
+export interface ObservedContainer extends Entry {
+  /** Undefined also before the start and after the recorded exit. */
+  readonly task: ObservedTask | undefined;
+}
+
+/** `uncertain`: a write has failed, but may still take effect. Each read then asks containerd. */
+type Cached = Entry | 'uncertain' | undefined;
+
+function entryOf(container: Container | undefined): Entry | undefined {
+  const record = container && parseRecord(container);
+  const text = textOf(container?.spec);
+  return record && { record, spec: () => JSON.parse(text) };
 }
 
 export class RecordStore {
   readonly #connection: Connection;
-  /** The containers whose exit is awaited. A change replaces the entry. */
-  readonly #awaited = new Map<string, { running?: ObservedContainer }>();
+  readonly #cache = new Map<string, Cached>();
+  /** Whether `#cache` has all containers. */
+  #isLoaded = false;
+  /** For each running `load`: the ids that were written meanwhile, of which its list is outdated. */
+  readonly #loads = new Set<Set<string>>();
+  /** Keeps the answers to the writes of a record in the order of the writes. */
+  readonly #writes = new KeyedMutex();
+  /** The containers whose exit is awaited or about to be recorded. A change replaces the entry. */
+  readonly #tasks = new Map<string, { known?: ObservedTask }>();
 
   constructor(connection: Connection) {
     this.#connection = connection;
   }
 
+  /** Fills the cache and returns all records. Call it after each new connection to containerd. */
+  async load(): Promise<readonly ContainerRecord[]> {
+    const written = new Set<string>();
+    const listed = new Map<string, Entry | undefined>();
+    this.#loads.add(written);
+    try {
+      // Use the stream, because many specs would exceed the size limit of one message.
+      const stream = this.#connection.clients.containers.listStream({ filters: [] }, options);
+      for await (const { container } of stream) listed.set(container?.id ?? '', entryOf(container));
+    } finally {
+      this.#loads.delete(written);
+    }
+    for (const id of new Set([...this.#cache.keys(), ...listed.keys()])) {
+      if (!written.has(id)) this.#set(id, listed.get(id));
+    }
+    this.#isLoaded = true;
+    const records = await Promise.all([...this.#cache.keys()].map((id) => this.find(id)));
+    return records.filter((record) => record !== undefined);
+  }
+
   /** Returns undefined if there is no such container or another client created it. */
   async find(id: string): Promise<ContainerRecord | undefined> {
-    const found = await unlessMissing(this.#connection.clients.containers.get({ id }, options));
-    return found?.container === undefined ? undefined : parseRecord(found.container);
-  }
-
-  /** Like `find`, with the task and the spec. */
-  async observe(id: string): Promise<ObservedContainer | undefined> {
-    const entry = this.#awaited.get(id);
-    if (entry?.running !== undefined) return entry.running;
-    const [found, task] = await Promise.all([
-      unlessMissing(this.#connection.clients.containers.get({ id }, options)),
-      this.task(id),
-    ]);
-    const record = found?.container && parseRecord(found.container);
-    if (record === undefined) return undefined;
-    const text = textOf(found?.container?.spec);
-    const observed = { record, task, spec: (): OciSpec => JSON.parse(text) };
-    if (entry !== undefined && task?.status === Status.RUNNING) entry.running = observed;
-    return observed;
-  }
-
-  /** Settles like `exit`, the call that waits for the task. Until then, `observe` may cache. */
-  async untilExit<T>(id: string, exit: Promise<T>): Promise<T> {
-    this.#awaited.set(id, {});
-    try {
-      return await exit;
-    } finally {
-      this.#awaited.delete(id);
-    }
-  }
-
-  /** Settles like `change`. Every call that changes a running container must pass through here. */
-  async changing<T>(id: string, change: Promise<T>): Promise<T> {
-    try {
-      return await change;
-    } finally {
-      if (this.#awaited.has(id)) this.#awaited.set(id, {});
-    }
+    return (await this.#read(id))?.record;
   }
 
   /** Errors: not_found. */
@@ -94,36 +102,84 @@ export class RecordStore {
     return record;
   }
 
-  /** The digest of the configuration of the container's image. Errors: not_found. */
-  async imageIdOf(id: string): Promise<string> {
-    const { container } = await this.#connection.clients.containers.get({ id }, options);
-    return container?.labels[imageLabel] ?? '';
+  /** Like `find`, with the task and the spec. */
+  async observe(id: string): Promise<ObservedContainer | undefined> {
+    const entry = await this.#read(id);
+    if (entry === undefined) return undefined;
+    const { startedAt, exit } = entry.record;
+    const hasTask = startedAt !== undefined && exit === undefined;
+    return { ...entry, task: hasTask ? await this.#observeTask(id) : undefined };
   }
 
-  async list(): Promise<readonly ContainerRecord[]> {
-    const records: ContainerRecord[] = [];
-    // Use the stream, because many specs would exceed the size limit of one message.
-    const stream = this.#connection.clients.containers.listStream({ filters: [] }, options);
-    for await (const { container } of stream) {
-      const record = container === undefined ? undefined : parseRecord(container);
-      if (record !== undefined) records.push(record);
-    }
-    return records;
+  /** Sorted by id. */
+  async observeAll(): Promise<readonly ObservedContainer[]> {
+    if (!this.#isLoaded) await this.load();
+    const all = await Promise.all([...this.#cache.keys()].sort().map((id) => this.observe(id)));
+    return all.filter((observed) => observed !== undefined);
+  }
+
+  /** Errors: already_exists. */
+  create(container: Container): Promise<void> {
+    const { containers } = this.#connection.clients;
+    return this.#write(container.id, () => containers.create({ container }, options));
+  }
+
+  /** Replaces the fields that `paths` names. */
+  update(container: Container, paths: readonly string[]): Promise<void> {
+    const { containers } = this.#connection.clients;
+    const updateMask = createFieldMask({ paths });
+    return this.#write(container.id, () => containers.update({ container, updateMask }, options));
   }
 
   /** Sets one label and keeps the others. An empty value counts as absent. */
-  async mark(id: string, label: string, value: string): Promise<void> {
-    const update = this.#connection.clients.containers.update(
-      {
-        container: createContainer({ id, labels: { [label]: value } }),
-        updateMask: createFieldMask({ paths: [`labels.${label}`] }),
-      },
-      options,
-    );
-    await this.changing(id, update);
+  mark(id: string, label: string, value: string): Promise<void> {
+    return this.update(createContainer({ id, labels: { [label]: value } }), [`labels.${label}`]);
   }
 
-  /** Returns undefined if the task was never created or is already deleted. */
+  /** Does nothing if there is no such record. */
+  delete(id: string): Promise<void> {
+    return this.#write(id, async () => {
+      await unlessMissing(this.#connection.clients.containers.delete({ id }, options));
+      return { container: undefined };
+    });
+  }
+
+  /** Call this when containerd reports a deletion, which may be that of another client. */
+  invalidate(id: string): void {
+    if (this.#cache.has(id)) this.#set(id, 'uncertain');
+  }
+
+  /** Settles like `exit`, the call that waits for the task. Until then, the task may be cached. */
+  async untilExit<T>(id: string, exit: Promise<T>): Promise<T> {
+    this.#tasks.set(id, {});
+    try {
+      const result = await exit;
+      this.#tasks.set(id, { known: { status: Status.STOPPED, pid: 0 } });
+      return result;
+    } catch (error) {
+      this.#tasks.delete(id);
+      throw error;
+    }
+  }
+
+  /** Settles like `start`, the call that starts the task. */
+  async starting(id: string, start: Promise<{ pid: number }>): Promise<{ pid: number }> {
+    const entry = this.#tasks.get(id);
+    const { pid } = await start;
+    if (entry !== undefined) entry.known ??= { status: Status.RUNNING, pid };
+    return { pid };
+  }
+
+  /** Settles like `change`. Every call that changes a running task must pass through here. */
+  async changing<T>(id: string, change: Promise<T>): Promise<T> {
+    try {
+      return await change;
+    } finally {
+      if (this.#tasks.has(id) && !this.#hasEnded(id)) this.#tasks.set(id, {});
+    }
+  }
+
+  /** Asks containerd. Returns undefined if the task was never created or is already deleted. */
   async task(id: string): Promise<Process | undefined> {
     const { tasks } = this.#connection.clients;
     const found = await unlessMissing(tasks.get({ containerId: id, execId: '' }, options));
@@ -133,5 +189,52 @@ export class RecordStore {
   async tasks(): Promise<ReadonlyMap<string, Process>> {
     const response = await this.#connection.clients.tasks.list({ filter: '' }, options);
     return new Map(response.tasks.map((task) => [task.containerId || task.id, task]));
+  }
+
+  async #observeTask(id: string): Promise<ObservedTask | undefined> {
+    const entry = this.#tasks.get(id);
+    if (entry?.known !== undefined) return entry.known;
+    try {
+      const task = await this.task(id);
+      if (entry !== undefined && task?.status === Status.RUNNING) entry.known = task;
+      return task;
+    } catch (error) {
+      if (isDeadShimError(error)) return undefined;
+      throw error;
+    }
+  }
+
+  #hasEnded(id: string): boolean {
+    return this.#tasks.get(id)?.known?.status === Status.STOPPED;
+  }
+
+  async #read(id: string): Promise<Entry | undefined> {
+    // containerd may report a creation before it answers the call.
+    const isCreating = !this.#cache.has(id) && this.#writes.has(id);
+    if (isCreating) await this.#writes.run(id, async () => {});
+    const cached = this.#cache.get(id);
+    if (this.#isLoaded && cached !== 'uncertain') return cached;
+    const found = await unlessMissing(this.#connection.clients.containers.get({ id }, options));
+    return entryOf(found?.container);
+  }
+
+  #write(id: string, call: () => Promise<{ container: Container | undefined }>): Promise<void> {
+    return this.#writes.run(id, async () => {
+      try {
+        this.#set(id, entryOf((await call()).container));
+      } catch (error) {
+        this.#set(id, 'uncertain');
+        throw error;
+      } finally {
+        // A write precedes each further run, so an ended task is never taken for the next one.
+        if (this.#hasEnded(id)) this.#tasks.delete(id);
+      }
+    });
+  }
+
+  #set(id: string, cached: Cached): void {
+    if (cached === undefined) this.#cache.delete(id);
+    else this.#cache.set(id, cached);
+    for (const written of this.#loads) written.add(id);
   }
 }

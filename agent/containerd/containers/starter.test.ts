@@ -48,6 +48,7 @@ function fakeContainerd(isRestartable: boolean) {
         get: async () => ({ container: structuredClone(container) }),
         update: async (change: { container: { labels: Record<string, string> } }) => {
           Object.assign(container.labels, change.container.labels);
+          return { container: structuredClone(container) };
         },
       },
       tasks: {

@@ -112,7 +112,8 @@ export class Starter {
     this.#exits.follow(id);
     try {
       const { tasks } = this.#deps.connection.clients;
-      return await tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs });
+      const start = tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs });
+      return await this.#records.starting(id, start);
     } catch (error) {
       // Delete the task; callers that wait for the container get the exit code of a killed one.
       if (!isUncertain(error)) await this.#exits.deleteTask(id);
@@ -126,7 +127,7 @@ export class Starter {
     if (!needsRunSpec(request)) return;
     // The end of the previous run releases its shared memory.
     if (exit !== undefined) await this.#exits.settled(request.id);
-    await this.#records.changing(request.id, this.#deps.storeRunSpec(request));
+    await this.#deps.storeRunSpec(request);
   }
 
   /** Meanwhile there is a start mark but no task, which must not count as a lost container. */

@@ -15,7 +15,7 @@ async function removal(log: LogSettings | undefined, keptLogMs: number): Promise
   const nothing = async (): Promise<void> => {};
   const deps = {
     clock: instantClock,
-    connection: { clients: { snapshots: { remove: nothing }, containers: { delete: nothing } } },
+    connection: { clients: { snapshots: { remove: nothing } } },
     cgroups: { version: 2, all: [] },
     logs: { retire: nothing, remove: step('deleted') },
     removedLogs: { keep: step('kept') },
@@ -23,7 +23,7 @@ async function removal(log: LogSettings | undefined, keptLogMs: number): Promise
   } as unknown as ContainersDeps;
   const request = requestOf('c', 'web', ['x'], log === undefined ? {} : { log });
   const record = { request, cgroupsPath: '/none' };
-  const records = { find: async () => record } as unknown as RecordStore;
+  const records = { find: async () => record, delete: nothing } as unknown as RecordStore;
   const exits = { settled: nothing, deleteTask: nothing, forget: () => {} };
   const options = { snapshotter: 'native' } as ContainersOptions;
   await new Stopper(options, deps, records, exits as unknown as ExitWatcher).remove('c', keptLogMs);

@@ -8,7 +8,7 @@ import { sigkill, signalNumber } from '#proto/model/kernel/signals';
 import { hasReadableLog } from '#proto/model/logging/log-driver';
 import { callDeadlineMs } from '../connection/connection.ts';
 import type { ExitStatus } from '../types.ts';
-import { killCgroup } from './cgroup.ts';
+import { killCgroup, signalMember } from './cgroup.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
 import type { ContainerRecord } from './record.ts';
@@ -69,8 +69,7 @@ export class Stopper {
     const finished = new AbortController();
     const ended = ignoreRejection(this.#exits.wait(id, finished.signal));
     try {
-      await this.#send(id, signalNumber(record.stopSignal), false);
-      await this.#thaw(id);
+      await this.#sendStopSignal(record);
       const inTime = await within(clock, graceMs, ended);
       if (inTime !== undefined) return inTime;
       return await this.#killAll(id, ended);
@@ -103,8 +102,22 @@ export class Stopper {
       isKept ? removedLogs.keep(id, keptLogMs) : logs.remove(id),
     ]);
     // Delete the record last, so that an interrupted removal can be found and repeated.
-    await unlessMissing(connection.clients.containers.delete({ id }, callOptions));
+    await this.#records.delete(id);
     this.#exits.forget(id);
+  }
+
+  /** Sends it directly if possible: containerd would start runc for this one system call. */
+  async #sendStopSignal({
+    request: { id },
+    stopSignal,
+    cgroupsPath,
+  }: ContainerRecord): Promise<void> {
+    const signal = signalNumber(stopSignal);
+    const task = (await this.#records.observe(id))?.task;
+    if (task?.status === Status.RUNNING && (await signalMember(cgroupsPath, task.pid, signal)))
+      return;
+    await this.#send(id, signal, false);
+    await this.#thaw(id);
   }
 
   /** A paused container cannot handle its stop signal. */

@@ -5,7 +5,6 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Status } from '#proto/gen/containerd/task-types';
-import { createFieldMask } from '#proto/gen/google';
 import { callDeadlineMs } from '../connection/connection.ts';
 import { jsonAny, textOf, typeUrls } from '../connection/values.ts';
 import { renderResourceChange, renderResources } from '../spec/limits.ts';
@@ -54,11 +53,7 @@ export async function updateContainer(
     spec: jsonAny(typeUrls.spec, specJson({ ...spec, linux })),
     extensions: renderExtension({ ...stored, request: { ...stored.request, resources } }),
   });
-  const paths = ['spec', `extensions.${recordExtension}`];
-  await containers.update(
-    { container: changed, updateMask: createFieldMask({ paths }) },
-    callOptions,
-  );
+  await records.update(changed, ['spec', `extensions.${recordExtension}`]);
 }
 
 /** containerd appends `: unknown` to errors from runc. */

@@ -60,6 +60,8 @@ export class ImageStore {
   readonly #content: ContentStore;
   readonly #details = new Map<string, Promise<ImageDetails>>();
   readonly #changes = new KeyedMutex();
+  /** Replicas that start together share a running lookup, unless a record has changed since. */
+  readonly #lookups = new Map<string, Promise<LocalImage | undefined>>();
 
   constructor(options: ImageStoreOptions, connection: Connection) {
     this.#options = options;
@@ -77,7 +79,15 @@ export class ImageStore {
   }
 
   /** Finds an image by name, `name@digest`, digest, id or a prefix of the id. */
-  async find(reference: string): Promise<LocalImage | undefined> {
+  find(reference: string): Promise<LocalImage | undefined> {
+    const lookup =
+      this.#lookups.get(reference) ??
+      this.#lookUp(reference).finally(() => this.#lookups.delete(reference));
+    this.#lookups.set(reference, lookup);
+    return lookup;
+  }
+
+  async #lookUp(reference: string): Promise<LocalImage | undefined> {
     const name = fullName(reference);
     const byName = name === undefined ? undefined : await this.#get(name);
     if (byName !== undefined) return byName;
@@ -164,6 +174,8 @@ export class ImageStore {
       if (!isShoalError(error, 'already_exists')) throw error;
       const updateMask = createFieldMask({ paths: ['target', 'labels'] });
       await images.update({ image, updateMask, sourceDateEpoch: undefined }, options);
+    } finally {
+      this.#lookups.clear();
     }
   }
 
@@ -174,6 +186,8 @@ export class ImageStore {
       await this.#connection.clients.images.delete(request, { deadlineMs: callDeadlineMs });
     } catch (error) {
       if (!isShoalError(error, 'not_found')) throw error;
+    } finally {
+      this.#lookups.clear();
     }
   }
 

@@ -40,11 +40,11 @@ export function rawPaths(folder: string): RawPaths {
  * Creates the files before the shim opens them, because the shim appends only to existing files.
  */
 export async function createRawFiles(folder: string): Promise<RawPaths> {
-  await mkdir(rawFolder(folder), { recursive: true, mode: 0o700 });
+  const isNew = (await mkdir(rawFolder(folder), { recursive: true, mode: 0o700 })) !== undefined;
   const paths = rawPaths(folder);
   for (const path of [paths.stdout, paths.stderr]) {
     // A pipe is left from a failed start. Opening it would wait for a reader.
-    if (await isFifo(path)) await rm(path);
+    if (!isNew && (await isFifo(path))) await rm(path);
     await (await open(path, 'a', 0o600)).close();
   }
   return paths;

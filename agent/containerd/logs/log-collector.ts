@@ -3,7 +3,7 @@
  * small batches, one container after the other, so that a container with much output delays neither
  * the other logs nor the agent.
  */
-import { watch } from 'node:fs';
+import { existsSync, watch } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep, within } from '#lib/clock';
@@ -24,6 +24,7 @@ import {
   openRawPipes,
   type RawPaths,
   rawFolder,
+  rawPaths,
 } from './container-log.ts';
 import { copyPace, type LogLimits, limitsOf } from './limits.ts';
 import { type LogChanges, readLog } from './log-reader.ts';
@@ -147,7 +148,7 @@ export class LogCollector {
     const isKept = requested?.driver !== noLogDriver;
     const pipes = await openRawPipes(folder);
     if (pipes === undefined && !isKept) return;
-    if (pipes === undefined) await createRawFiles(folder);
+    if (pipes === undefined && !existsSync(rawPaths(folder).stderr)) await createRawFiles(folder);
     const deps = { ...this.#deps, block: this.#block };
     const limits = limitsOf(this.#options.limits, requested);
     const log = await ContainerLog.open(folder, limits, deps, pipes !== undefined);

@@ -4,6 +4,7 @@
  */
 
 import { execFile } from 'node:child_process';
+import { fstatSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { Clock } from '#lib/clock';
@@ -122,7 +123,8 @@ export class RawCopier {
   async copyBatch(atEnd: boolean): Promise<boolean> {
     const handle = await this.#open();
     if (handle === undefined) return false;
-    const { size } = await handle.stat();
+    // The size of an open file is in memory, so this does not block.
+    const { size } = fstatSync(handle.fd);
     const start = await this.#skipBacklog(handle, size);
     if (start >= size) return false;
     const { block } = this.#deps;

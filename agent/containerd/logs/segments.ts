@@ -43,10 +43,10 @@ async function scanSegment(folder: string, segment: number): Promise<Scan> {
   try {
     const { size } = await handle.stat();
     const positions: Partial<Record<FrameStream, number>> = {};
-    const block = Buffer.alloc(scanBytes);
+    const block = Buffer.alloc(Math.min(size, scanBytes));
     let end = 0;
-    for (let more = true; more; ) {
-      const { bytesRead } = await handle.read(block, 0, scanBytes, end);
+    for (let more = size > 0; more; ) {
+      const { bytesRead } = await handle.read(block, 0, block.length, end);
       const known = block.subarray(0, bytesRead);
       let at = 0;
       for (;;) {
@@ -121,7 +121,12 @@ export class SegmentWriter {
   static async open(folder: string, limits: LogLimits): Promise<SegmentWriter> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
     const existing = [...(await listSegments(folder))].reverse();
-    const newest = existing[0] ?? 1;
+    const [newest] = existing;
+    if (newest === undefined) {
+      const first = await open(segmentPath(folder, 1), 'a', 0o600);
+      const positions = { stdout: 0, stderr: 0 };
+      return new SegmentWriter(folder, limits, 1, first, { size: 0, positions });
+    }
     // After a power failure, the file that followed a compressed one may be missing.
     const number = (await isCompressed(folder, newest)) ? newest + 1 : newest;
     const older = existing.filter((other) => other < number);

@@ -1,9 +1,9 @@
 /** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
 import { explain, ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
-import { createFieldMask } from '#proto/gen/google';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
 import { jsonAny, textOf, typeUrls } from '../connection/values.ts';
+import type { RecordStore } from '../containers/record-store.ts';
 import type { OciSpec } from '../spec/oci.ts';
 import { specJson } from '../spec/spec.ts';
 import type { ContainerRequest } from '../types.ts';
@@ -16,7 +16,7 @@ const callOptions = { deadlineMs: callDeadlineMs };
 /** Errors: failed_precondition, and those of containerd. */
 export async function storeRunSpec(
   request: ContainerRequest,
-  deps: RunSpecDeps & { readonly connection: Connection },
+  deps: RunSpecDeps & { readonly connection: Connection; readonly records: RecordStore },
 ): Promise<void> {
   const { id, name } = request;
   const { containers } = deps.connection.clients;
@@ -34,6 +34,5 @@ export async function storeRunSpec(
     spec: jsonAny(typeUrls.spec, specJson(spec)),
     extensions: { [baseExtension]: jsonAny(typeUrls.spec, base) },
   });
-  const updateMask = createFieldMask({ paths: ['spec', `extensions.${baseExtension}`] });
-  await containers.update({ container, updateMask }, callOptions);
+  await deps.records.update(container, ['spec', `extensions.${baseExtension}`]);
 }

@@ -95,6 +95,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #checks = new Map<string, Healthcheck | undefined>();
   /** The results of the health checks, by container id. */
   readonly #health = new Map<string, HealthReport>();
+  /** Containers whose files this process has written for their coming start. */
+  readonly #prepared = new Set<string>();
 
   constructor(options: ExecutorOptions, deps: ExecutorDeps) {
     this.#options = options;
@@ -161,6 +163,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       netnsPath: attachment.netnsPath,
     });
     await this.#operations.run(() => runtime.containers.create(request), signal);
+    this.#prepared.add(request.id);
   }
 
   async start(task: Task, signal: AbortSignal): Promise<{ pid: number }> {
@@ -168,7 +171,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { network, runtime } = this.#deps;
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, networkingOf(task));
-    await this.#writeFiles(task, specOf(task), attachment);
+    if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);
     await network.publish(id, taskName(task), hostPortRequests(task));
     const hasVolumes = specOf(task).mounts.some(({ type }) => type === MountType.VOLUME);
     const start = (): Promise<{ pid: number }> =>
@@ -243,6 +246,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   async release(task: Task): Promise<void> {
+    this.#prepared.delete(containerIdOf(task.id));
     await this.#secretFiles.remove(containerIdOf(task.id));
     await this.#deps.network.detach(containerIdOf(task.id));
   }
@@ -274,6 +278,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { runtime, network, volumes } = this.#deps;
     await this.#operations.run(() => runtime.containers.remove(containerId, removedLogMs));
     await network.detach(containerId);
+    this.#prepared.delete(containerId);
     this.#checks.delete(containerId);
     this.#health.delete(containerId);
     await removeAnonymousVolumes(taskId, { runtime, volumes });
