@@ -16,7 +16,8 @@ const inflightAppendsMax = 256;
 const inflightBytesMax = 8 * 1024 * 1024;
 
 export const electionTicksDefault = 10;
-export const heartbeatTicksDefault = 1;
+/** Heartbeats are most of the work of an idle manager. TCP loses none, so five per timeout suffice. */
+export const heartbeatTicksDefault = 2;
 
 export interface CoreSettings {
   readonly raftId: number;
