@@ -2,6 +2,7 @@
  * Identifies the process behind a pid file. The kernel reuses process ids, so the identity includes
  * the start time and the boot id.
  */
+import { readFileSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
 import { readIfExists, writeDurable } from './durable-file.ts';
 
@@ -32,15 +33,16 @@ async function readBootId(): Promise<string> {
 
 /** Returns undefined if the process has ended. */
 export async function identify(pid: number): Promise<ProcessIdentity | undefined> {
-  const stat = await readProc(`/proc/${pid}/stat`);
+  const stat = readProc(`/proc/${pid}/stat`);
   const startTicks = parseStartTicks(stat);
   if (startTicks === 0) return undefined;
   return { pid, startTicks, bootId: await readBootId() };
 }
 
-async function readProc(path: string): Promise<string> {
+/** The file is in memory: reading it in the thread pool would take ten times as long. */
+function readProc(path: string): string {
   try {
-    return await readFile(path, 'utf8');
+    return readFileSync(path, 'utf8');
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ESRCH') return '';

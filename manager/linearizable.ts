@@ -6,6 +6,7 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Service } from '#lib/rpc/service';
 import type { CallContext, Handlers } from '#lib/rpc/types';
+import { withEither } from '#lib/signal';
 
 /** A confirmation takes a round trip. Without a majority the leader steps down in two elections. */
 export const confirmDeadlineMs = 3_000;
@@ -21,7 +22,7 @@ export async function confirmLeadership(
   const late = new AbortController();
   const timer = clock.schedule(confirmDeadlineMs, () => late.abort(notConfirmed()));
   try {
-    await readIndex(AbortSignal.any([signal, late.signal]));
+    await withEither([signal, late.signal], readIndex);
   } finally {
     timer.cancel();
   }

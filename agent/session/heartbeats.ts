@@ -5,6 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { sleep, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { withEither } from '#lib/signal';
 import { createHeartbeatRequest, createPlannedStop } from '#proto/gen/swarm';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import type { DispatcherClient } from './types.ts';
@@ -30,6 +31,8 @@ export interface HeartbeatsDeps {
 
 export class Heartbeats {
   readonly #deps: HeartbeatsDeps;
+  /** Cancels a heartbeat that got no answer. */
+  readonly #late = new AbortController();
   #periodMs: number;
   #slowestMs = 0;
   #isStopping = false;
@@ -44,7 +47,11 @@ export class Heartbeats {
   }
 
   /** Sends heartbeats until the signal aborts. Rejects if one is refused or not answered. */
-  async run(signal: AbortSignal): Promise<void> {
+  run(signal: AbortSignal): Promise<void> {
+    return withEither([signal, this.#late.signal], (either) => this.#run(either));
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     while (!signal.aborted && !this.#isStopping) {
       const sentMs = clock.monotonic();
@@ -71,11 +78,8 @@ export class Heartbeats {
 
   async #sendHeartbeat(signal: AbortSignal): Promise<void> {
     const { client, sessionId } = this.#deps;
-    const late = new AbortController();
     const answered = client
-      .heartbeat(createHeartbeatRequest({ sessionId: sessionId() }), {
-        signal: AbortSignal.any([signal, late.signal]),
-      })
+      .heartbeat(createHeartbeatRequest({ sessionId: sessionId() }), { signal })
       .then(({ period }) => {
         if (period !== undefined) this.#periodMs = Math.max(periodMsMin, msOfDuration(period));
         return true;
@@ -85,7 +89,7 @@ export class Heartbeats {
     for (let waitedMs = 0; waitedMs < limitMs; waitedMs += waitSliceMs) {
       if (await within(this.#deps.clock, waitSliceMs, answered)) return;
     }
-    late.abort();
+    this.#late.abort();
     answered.catch(() => undefined);
     throw new ShoalError('deadline_exceeded', `no answer to a heartbeat within ${limitMs} ms`);
   }

@@ -21,7 +21,9 @@ const retryCapMs = 5_000;
  * A call takes the managers some 10 ms, and each makes all nodes of the task's networks update their
  * tables. Managers act only on states from RUNNING on, which are therefore reported at once.
  */
-const pace = { share: 0.1, burstMs: 100, pauseMsMax: 200 };
+const pace = { share: 0.05, burstMs: 100, pauseMsMax: 400 };
+/** While this many tasks are starting, RUNNING waits too: more such reports are about to follow. */
+const crowdedStartsMin = 4;
 
 export interface StatusUpdate {
   readonly taskId: string;
@@ -44,6 +46,7 @@ export class Reporter {
   readonly #pacer: Pacer;
   readonly #latest = new Map<string, TaskStatus>();
   readonly #unsent = new Set<string>();
+  readonly #starting = new Set<string>();
   readonly #wakeup = new Wakeup();
   /** Ends the pause after a failure: a new session is worth an immediate attempt. */
   #retry = new AbortController();
@@ -61,13 +64,17 @@ export class Reporter {
     if (known !== undefined && known.state > status.state) return;
     this.#latest.set(taskId, status);
     this.#unsent.add(taskId);
-    if (status.state >= TaskState.RUNNING) this.#pacer.hurry();
+    if (status.state === TaskState.STARTING) this.#starting.add(taskId);
+    else this.#starting.delete(taskId);
+    const mayWait = status.state === TaskState.RUNNING && this.#starting.size >= crowdedStartsMin;
+    if (status.state >= TaskState.RUNNING && !mayWait) this.#pacer.hurry();
     this.#wakeup.signal();
   }
 
   /** Call when the task is gone from this node: its status is no longer needed. */
   forget(taskId: string): void {
     this.#latest.delete(taskId);
+    this.#starting.delete(taskId);
     this.#unsent.delete(taskId);
   }
 

@@ -4,6 +4,7 @@
  */
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { idLength } from '#lib/ids';
 import {
   GetNodeRequest,
   GetServiceRequest,
@@ -43,9 +44,15 @@ async function getOrUndefined<T>(call: () => Promise<T | undefined>): Promise<T 
 
 /** Throws `not_found`, or `invalid_argument` if the name or prefix matches several objects. */
 export async function resolve<T>(lookup: Lookup<T>, wanted: string): Promise<T> {
-  const exact = await getOrUndefined(() => lookup.get(wanted));
-  if (exact !== undefined) return exact;
-  let found = await lookup.list({ names: [wanted] });
+  const byId = async (): Promise<readonly T[]> => {
+    const exact = await getOrUndefined(() => lookup.get(wanted));
+    return exact === undefined ? [] : [exact];
+  };
+  const byName = (): Promise<readonly T[]> => lookup.list({ names: [wanted] });
+  // Each read waits for a majority of the managers, so begin with the one that is likely to match.
+  const [first, second] = wanted.length === idLength ? [byId, byName] : [byName, byId];
+  let found = await first();
+  if (found.length === 0) found = await second();
   if (found.length === 0) found = await lookup.list({ idPrefixes: [wanted] });
   if (found.length === 0) {
     throw new ShoalError('not_found', `${lookup.kind} ${wanted} not found`);
