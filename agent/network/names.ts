@@ -39,7 +39,7 @@ export const resolverPort = 10053;
 
 /**
  * DNS queries per second and container; the kernel drops more before the daemon sees them. Enough
- * for a crawler, and a tenth of what one thread answers.
+ * for a crawler, and a small part of what one thread answers.
  */
 export const queriesPerSecondMax = 5_000;
 

@@ -3,6 +3,7 @@
  * send queries to, and finds the container behind each client address.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -162,7 +163,10 @@ export class NodeResolver {
           : clientOfTask(task, node);
       const networkIds = [...client.networkIds, ...connectedTo(all, containerId)];
       const localNames = networking?.localNames;
-      return [[address.v4, { ...client, networkIds, ...(localNames && { localNames }) }] as const];
+      const now: DnsClient = { ...client, networkIds, ...(localNames && { localNames }) };
+      // The resolver's cached answers belong to the object.
+      const before = this.#clients.get(address.v4);
+      return [[address.v4, before && isDeepStrictEqual(before, now) ? before : now] as const];
     });
     this.#clients = new Map(entries);
     this.#indexedAtMs = clock.monotonic();

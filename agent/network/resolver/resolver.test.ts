@@ -25,6 +25,9 @@ const outside = new Resolver(
     tables: makeTables(makeTable({ subnets: [], endpoints: [], internal: true })),
   },
 );
+const client = makeClient({ upstreams: ['127.0.0.1'] });
+const table = makeTable({ endpoints: tasks, services: makeTable().services.slice(0, 1) });
+let currentTable = table;
 let resolver: Resolver;
 
 function questionBytes(name: string, type: RecordType = 'A'): Buffer {
@@ -63,11 +66,8 @@ before(async () => {
     { address, port: 0, upstreamPort: outside.port },
     {
       ...deps,
-      lookupContainer: (from) =>
-        from === address ? makeClient({ upstreams: ['127.0.0.1'] }) : undefined,
-      tables: makeTables(
-        makeTable({ endpoints: tasks, services: makeTable().services.slice(0, 1) }),
-      ),
+      lookupContainer: (from) => (from === address ? client : undefined),
+      tables: { table: () => currentTable },
     },
   );
   await resolver.start();
@@ -83,6 +83,20 @@ describe('Resolver', { timeout: 20_000 }, () => {
     const packet = await askUdp(questionBytes('Web'));
     assert.deepEqual(dataOf(packet), ['10.0.1.2']);
     assert.equal(packet.id, 99);
+  });
+
+  test('repeated query → follows the table, and several addresses change their order', async (t) => {
+    t.after(() => {
+      currentTable = table;
+    });
+    const ask = async (name: string) => dataOf(await askUdp(questionBytes(name)));
+    assert.deepEqual([await ask('web'), await ask('web')], [['10.0.1.2'], ['10.0.1.2']]);
+    const services = table.services.map((each) => ({ ...each, virtualIps: ['10.0.1.3'] }));
+    currentTable = { ...table, services, endpoints: tasks.slice(0, 8) };
+    assert.deepEqual(await ask('web'), ['10.0.1.3']);
+    const orders = new Set<string>();
+    for (let count = 0; count < 4; count++) orders.add((await ask('tasks.web')).join());
+    assert.ok(orders.size > 1);
   });
 
   test('more addresses than fit → truncated on UDP, complete on TCP', async () => {

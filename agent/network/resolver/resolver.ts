@@ -9,6 +9,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { resolverPort } from '../names.ts';
 import { resolve as resolveName } from './answer.ts';
+import { AnswerCache } from './answer-cache.ts';
 import { makeExchange } from './exchange.ts';
 import { Forwarder } from './forwarder.ts';
 import { receiveBufferBytes } from './limits.ts';
@@ -44,6 +45,7 @@ export class Resolver {
   readonly #port: number;
   readonly #deps: ResolverDeps;
   readonly #forwarder: Forwarder;
+  readonly #cache: AnswerCache;
   readonly #counters = newCounters();
   #stopping = new AbortController();
   #udp: Socket | undefined;
@@ -53,6 +55,7 @@ export class Resolver {
     this.#address = options.address ?? resolverAddress;
     this.#port = options.port ?? resolverPort;
     this.#deps = deps;
+    this.#cache = new AnswerCache(deps.tables);
     const exchange = makeExchange(deps.clock);
     this.#forwarder = new Forwarder(options.upstreamPort ?? dnsPort, { ...deps, exchange });
   }
@@ -70,8 +73,9 @@ export class Resolver {
     this.#stopping = new AbortController();
     const { udp, tcp } = await (this.#deps.open ?? openHere)(this.#address, this.#port);
     udp.setRecvBufferSize(receiveBufferBytes);
-    const respond = (message: Buffer, from: string) => this.#respond(message, from, 'tcp');
-    udp.on('message', (message, remote) => void this.#serve(udp, message, remote));
+    const respond = (message: Buffer, from: string): Promise<Buffer | undefined> =>
+      this.#respond(message, this.#deps.lookupContainer(from), 'tcp');
+    udp.on('message', (message, remote) => this.#serve(udp, message, remote));
     udp.on('error', (error) => this.#failed(error));
     this.#udp = udp;
     this.#tcp = new TcpListener(tcp, respond, this.#deps);
@@ -94,22 +98,34 @@ export class Resolver {
     ]);
   }
 
-  async #serve(socket: Socket, message: Buffer, remote: RemoteInfo): Promise<void> {
+  #serve(socket: Socket, message: Buffer, remote: RemoteInfo): void {
     // Port 0 cannot be answered. Containers can send it, because they may create raw packets.
     if (remote.port === 0) {
       this.#counters.malformed++;
       return;
     }
-    const answer = await this.#respond(message, remote.address, 'udp');
-    if (answer === undefined || this.#udp !== socket) return;
-    socket.send(answer, remote.port, remote.address, (error) => {
-      if (error !== null) this.#failed(error);
+    const client = this.#deps.lookupContainer(remote.address);
+    const known = client && this.#cache.find(client, message);
+    if (known !== undefined) {
+      this.#counters.answered++;
+      // A callback would cost a fifth more. The client repeats a query whose answer is lost.
+      socket.send(known, remote.port, remote.address);
+      return;
+    }
+    void this.#respond(message, client, 'udp').then((answer) => {
+      if (answer === undefined || this.#udp !== socket) return;
+      socket.send(answer, remote.port, remote.address, (error) => {
+        if (error !== null) this.#failed(error);
+      });
     });
   }
 
   /** Resolves to the answer; undefined for no answer. Never rejects. */
-  async #respond(message: Buffer, from: string, transport: Transport): Promise<Buffer | undefined> {
-    const client = this.#deps.lookupContainer(from);
+  async #respond(
+    message: Buffer,
+    client: DnsClient | undefined,
+    transport: Transport,
+  ): Promise<Buffer | undefined> {
     if (client === undefined) {
       this.#counters.strangers++;
       return undefined;
@@ -136,9 +152,15 @@ export class Resolver {
     const { tables, random } = this.#deps;
     const resolution = resolveName(query.question, client, tables, random);
     switch (resolution.kind) {
-      case 'answer':
+      case 'answer': {
         this.#counters.answered++;
-        return renderAnswer(query, responseCodes.success, resolution.records);
+        const { records } = resolution;
+        const answer = renderAnswer(query, responseCodes.success, records);
+        // Several records must come in a new order each time.
+        if (transport === 'udp' && records.length <= 1)
+          this.#cache.add(client, query.bytes, answer);
+        return answer;
+      }
       case 'no such name':
         this.#counters.answered++;
         return renderAnswer(query, responseCodes.noSuchName);

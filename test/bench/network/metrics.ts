@@ -6,6 +6,7 @@ import { sameRoundMetric } from '../../measure/same-round.ts';
 const tunnelCpuRatioMax = 1.2;
 const addressCpuRatioMax = 1.15;
 const portGoals = { near: ratioAtMost(1.15), far: ratioAtMost(1.3) };
+const nameGoal = ratioAtMost(1.2);
 const changeGoal = valueAtMost(10);
 
 function withGoal(metric: Metric, goal: Goal): readonly Metric[] {
@@ -30,12 +31,13 @@ function connections(id: string, what: string, goal?: Goal): readonly Metric[] {
   ];
 }
 
-function questions(id: string, what: string): readonly Metric[] {
+function questions(id: string, what: string, goal?: Goal): readonly Metric[] {
+  const cpu = { id: `${id}Cpu`, what: '  CPU of the resolver per question', unit: 'µs' };
   return [
     { id, what, unit: '/s' },
     { id: `${id}P50`, what: '  p50', unit: 'ms' },
     { id: `${id}P99`, what: '  p99', unit: 'ms' },
-    { id: `${id}Cpu`, what: '  CPU of the resolver per question', unit: 'µs' },
+    ...(goal === undefined ? [cpu] : withGoal(cpu, goal)),
   ];
 }
 
@@ -53,5 +55,5 @@ export const metrics: readonly Metric[] = [
   { id: 'reachableMax', what: '  the slowest of a round', unit: 'ms' },
   { id: 'changeCpu', what: '  CPU per node, programs included', unit: 'ms', goal: changeGoal },
   ...questions('names', 'names by 127.0.0.11'),
-  ...questions('socket', 'names at the socket | dnsmasq'),
+  ...questions('socket', 'names at the socket | dnsmasq', nameGoal),
 ];

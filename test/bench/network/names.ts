@@ -29,6 +29,7 @@ const atSocket: Target = { host: resolverAddress, port: resolverPort };
 const atPeer: Target = { host: resolverAddress, port: peerPort };
 
 async function ask(id: string, run: Run, target: Target, pid: number): Promise<Values> {
+  await run.bed.topology.liftQueryLimit('node1');
   const before = cpuMs([pid]);
   const options = { ...target, names, ms: run.ms, inFlight };
   const load: LoadResult = await run.bed.loads.direct.call('ask', options);

@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCommand } from '#agent/network/command';
+import { sandboxName } from '#agent/network/names';
 
 export const netnsDirectory = '/run/netns';
 export const underlayMtu = 1500;
@@ -65,6 +66,12 @@ export class Topology {
   async openPorts(path: string): Promise<void> {
     const script = `echo ${clientPorts} >/proc/sys/net/ipv4/ip_local_port_range`;
     await must('nsenter', [`--net=${path}`, 'sh', '-ec', script]);
+  }
+
+  /** Removes the limit of DNS queries per container, which is far below what a resolver answers. */
+  async liftQueryLimit(host: HostName): Promise<void> {
+    const path = join(netnsDirectory, sandboxName(this.agentPrefix(host)));
+    await must('nsenter', [`--net=${path}`, 'nft', 'flush', 'table', 'ip', 'questions']);
   }
 
   /**
