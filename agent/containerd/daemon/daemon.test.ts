@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import fs from 'node:fs';
 import files, { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -70,16 +71,16 @@ it('identity: checked again → reads only one file', async (context) => {
     context.skip('needs /proc');
     return;
   }
-  const read = context.mock.method(files, 'readFile');
+  const reads = [context.mock.method(files, 'readFile'), context.mock.method(fs, 'readFileSync')];
   syncBuiltinESMExports();
   try {
     assert.equal(await isAlive(own), true);
     assert.deepEqual(
-      read.mock.calls.map((call) => call.arguments[0]),
+      reads.flatMap((read) => read.mock.calls.map((call) => call.arguments[0])),
       [`/proc/${own.pid}/stat`],
     );
   } finally {
-    read.mock.restore();
+    for (const read of reads) read.mock.restore();
     syncBuiltinESMExports();
   }
 });

@@ -64,6 +64,8 @@ export class PrivateContainerd {
   #identity: ProcessIdentity | undefined;
   /** Set by `stop`: `supervise` does not restart containerd until the next `ensure`. */
   #isStopped = false;
+  /** Whether containerd runs as a child process, whose end needs no polling. */
+  #hasChild = false;
 
   constructor(options: PrivateContainerdOptions, deps: PrivateContainerdDeps) {
     this.#options = options;
@@ -117,7 +119,8 @@ export class PrivateContainerd {
     const backoff = new Backoff({ firstMs: restartFirstMs, capMs: restartMsMax }, random);
     let answeredAt = clock.monotonic();
     while (!signal.aborted) {
-      await this.#pause(healthPeriodMs, signal);
+      const untilPingMs = answeredAt + answerPeriodMs - clock.monotonic();
+      await this.#pause(Math.max(healthPeriodMs, this.#hasChild ? untilPingMs : 0), signal);
       if (signal.aborted) return;
       if (this.#isStopped) continue;
       try {
@@ -184,7 +187,11 @@ export class PrivateContainerd {
       });
       const pid = await this.#awaitSpawn(child);
       child.unref();
-      child.on('exit', () => this.#ended.signal());
+      this.#hasChild = true;
+      child.on('exit', () => {
+        this.#hasChild = false;
+        this.#ended.signal();
+      });
       this.#identity = await identify(pid);
       if (this.#identity === undefined) throw await this.#startupError('it exited immediately');
       await writeIdentity(pidFile, this.#identity);

@@ -348,6 +348,20 @@ test('tunnel prober: three unanswered probes → silent; one answer → reachabl
   assert.equal(clock.pendingCount, 0);
 });
 
+test('tunnel prober: no node to probe → no timer, until there is one again', () => {
+  const { clock, asked, probes } = prober();
+  probes.start();
+  assert.equal(clock.pendingCount, 0);
+  for (const count of [1, 2]) {
+    probes.setTargets(new Map([['b', '10.255.2.1']]));
+    clock.advance(probePeriodMs);
+    assert.equal(asked.length, count);
+    probes.setTargets(new Map());
+    clock.advance(probePeriodMs);
+    assert.equal(clock.pendingCount, 0);
+  }
+});
+
 test('tunnel prober: silent node leaves or gets another address → forgotten, socket closed', () => {
   const { clock, dead, opened, closed, probes } = prober();
   dead.add('10.255.2.1');

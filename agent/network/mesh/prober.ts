@@ -4,7 +4,7 @@
  * port. The other kernel refuses it, whether an agent runs there or not.
  */
 
-import type { Clock } from '#lib/clock';
+import type { Clock, Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
@@ -94,7 +94,9 @@ export class TunnelProber {
   /** The nodes that this round has yet to probe, and the time between its steps. */
   #due: string[] = [];
   #stepMs = probePeriodMs;
-  #cancel: () => void = () => undefined;
+  /** Undefined while there is no node to probe. */
+  #timer: Timer | undefined;
+  #isStarted = false;
   #isStopped = false;
 
   constructor(deps: ProberDeps) {
@@ -102,12 +104,13 @@ export class TunnelProber {
   }
 
   start(): void {
+    this.#isStarted = true;
     this.#scheduleStep();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#cancel();
+    this.#timer?.cancel();
     this.setTargets(new Map());
   }
 
@@ -128,6 +131,7 @@ export class TunnelProber {
       this.#targets.set(nodeId, { address, socket, hasAnswered: true, misses: 0 });
     }
     this.#updateSilent();
+    this.#scheduleStep();
   }
 
   #open(nodeId: string, address: string): ProbeSocket {
@@ -143,6 +147,7 @@ export class TunnelProber {
   }
 
   #step(): void {
+    this.#timer = undefined;
     if (this.#due.length === 0) {
       this.#due = [...this.#targets.keys()];
       this.#stepMs = probePeriodMs / Math.max(1, Math.ceil(this.#due.length / probesPerStep));
@@ -174,8 +179,7 @@ export class TunnelProber {
   }
 
   #scheduleStep(): void {
-    if (this.#isStopped) return;
-    const timer = this.#deps.clock.schedule(this.#stepMs, () => this.#step());
-    this.#cancel = () => timer.cancel();
+    if (!this.#isStarted || this.#isStopped || this.#targets.size === 0) return;
+    this.#timer ??= this.#deps.clock.schedule(this.#stepMs, () => this.#step());
   }
 }

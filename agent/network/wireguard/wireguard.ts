@@ -36,6 +36,8 @@ import { describeWireguard, newPeers, type ObservedWireguard, observeWireguard }
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
 const programPeriodMs = 2_000;
+/** Without an encrypted network there is nothing to check; the first one wakes the loop. */
+const idlePeriodMs = 60_000;
 /** Public keys to remember: more than there can be peers. The oldest are forgotten first. */
 const holdersMax = 2 * wireguardNumberMax;
 /** A handshake needs one datagram, which leaves at once. Its socket is closed after this time. */
@@ -86,6 +88,7 @@ export class NodeWireguard {
    */
   #mayRemove = false;
   #isRemoved = false;
+  #isWatching = false;
 
   constructor(nodeId: string, options: WireguardOptions, deps: NodeWireguardDeps) {
     this.#nodeId = nodeId;
@@ -222,6 +225,7 @@ export class NodeWireguard {
     await this.#deps.executor.submit('wireguard', steps);
     this.#applied = keyOf(desired);
     this.#recordHolders(desired);
+    if (!this.#isWatching) this.#watchLoop.wake();
     this.#startHandshakes(
       newPeers(isThere ? observed.device : undefined, desired, key?.publicKey ?? ''),
       desired.address,
@@ -297,7 +301,8 @@ export class NodeWireguard {
         this.#deps.log.error('encrypted networks do not work', { err: explain(error) });
       }
     }
-    return this.#deps.clock.now() + programPeriodMs;
+    this.#isWatching = this.#applied !== undefined;
+    return this.#deps.clock.now() + (this.#isWatching ? programPeriodMs : idlePeriodMs);
   }
 }
 
