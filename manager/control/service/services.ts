@@ -1,6 +1,6 @@
 /**
  * Creates, reads and removes services. A spec is stored as the client sent it; the orchestrators
- * create the tasks.
+ * create the tasks. Updates are in `update.ts`.
  */
 
 import { newId } from '#lib/ids';

@@ -1,7 +1,8 @@
 /**
  * Updates a service to a new spec, or rolls it back to the previous one. Each change gets a new
  * revision, keeps the old spec for a rollback and ends an update that is still running. It is one
- * transaction of `manager/store/store.ts`; the orchestrators react to its commit.
+ * transaction of `manager/store/store.ts`. Its commit wakes
+ * `manager/orchestrator/service-loop.ts`, which changes the tasks.
  */
 
 import { ShoalError } from '#lib/errors';

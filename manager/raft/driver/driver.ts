@@ -3,6 +3,10 @@
  * core, and then sends, writes and applies its outputs. A turn is synchronous; disk and network
  * work runs in the background and reports to the next turn. After a disk failure, the driver only
  * transfers the leadership.
+ *
+ * A proposal passes three stations. `proposals.ts` hands it to the core, which appends it. The core
+ * asks `log-writer.ts` to store it, and the followers to do the same. Once a majority has, the core
+ * hands it to `applier.ts`, which applies it to the store.
  */
 import { explain, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
