@@ -26,6 +26,7 @@ import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables } from './network-tables/network-tables.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { Raft } from './raft/types.ts';
+import { LogBroker } from './relay/engine-logs/broker.ts';
 import { Listeners } from './relay/listeners.ts';
 import type { NodeCalls } from './relay/node-calls.ts';
 import { Rebalancer } from './scheduler/rebalance/rebalancer.ts';
@@ -59,6 +60,7 @@ export class Leader {
   readonly networkTables: NetworkTables;
   readonly attachments: Attachments;
   readonly listeners: Listeners;
+  readonly logBroker: LogBroker;
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
   #members = '';
@@ -85,11 +87,13 @@ export class Leader {
     });
     this.attachments = new Attachments(as('attachments'));
     this.listeners = new Listeners(deps);
+    this.logBroker = new LogBroker(deps);
     this.#loops = [
       this.dispatcher,
       this.networkTables,
       this.attachments,
       this.listeners,
+      this.logBroker,
       new Allocator({}, as('allocator')),
       new Scheduler(as('scheduler')),
       new Orchestrator(as('orchestrator')),

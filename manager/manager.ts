@@ -26,6 +26,7 @@ import {
   HealthCheckResponse,
   HealthCheckResponseServingStatus,
   HealthService,
+  LogBrokerService,
   type Node,
   NodeCAService,
   RaftMembershipService,
@@ -50,6 +51,8 @@ import { Membership } from './membership/membership.ts';
 import { sharedTablesService } from './network-tables/fan-out/shared-encoding.ts';
 import { RaftNode } from './raft/node.ts';
 import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
+import { callEngineLogs, isDockerEngine } from './relay/engine-logs/call.ts';
+import { readEngineLogs } from './relay/engine-logs/read.ts';
 import { NodeCalls } from './relay/node-calls.ts';
 import { previewMoves } from './scheduler/rebalance/preview.ts';
 import { MemoryStore } from './store/store.ts';
@@ -60,8 +63,8 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<LeaderDeps, 'readTcpTable'> & {
-    /** Connects to the leader, to call nodes. */
-    connectRelay(address: string, nodeId: string): Client<typeof RelayService>;
+    /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
+    connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
     notifyOwnAgent(notice: CallNotice): void;
     /** The images of its own node, which need no relay. */
@@ -174,7 +177,18 @@ export class Manager {
 
   /** Calls the agent of any node; see `proto/shoal/v1/agent.proto`. */
   agentOf(nodeId: string): Client<typeof AgentService> {
-    return createClient(AgentService, this.#nodeCalls.channel(nodeId));
+    const agent = createClient(AgentService, this.#nodeCalls.channel(nodeId));
+    const node = this.store.view.node.get(nodeId);
+    if (node === undefined || !isDockerEngine(node)) return agent;
+    const deps = { clock: this.#deps.clock, leader: () => this.#connectLeader() };
+    return { ...agent, readLogs: (options) => callEngineLogs(node, deps, options) };
+  }
+
+  /** The leader calls itself, too, so that logs take the same way from every manager. */
+  #connectLeader(): Client<typeof RelayService> {
+    const { leader } = this.raft.status();
+    if (leader === undefined) throw notLeader(undefined);
+    return this.#deps.connectRelay(leader.address, leader.nodeId, 'transfer');
   }
 
   #imagesOf(nodeId: string, options = { useSession: false }): NodeImages {
@@ -224,7 +238,20 @@ export class Manager {
     server.handle(RelayService, {
       ...delegate(RelayService, () => this.#serving?.listeners.handlers, refuse),
       ...this.#nodeCalls.handlers,
+      readEngineLogs: (requests, { signal }) => {
+        if (this.#serving === undefined) throw refuse();
+        const deps = {
+          broker: this.#serving.logBroker,
+          store: this.store,
+          clock: this.#deps.clock,
+        };
+        return readEngineLogs(requests, deps, signal);
+      },
     });
+    server.handle(
+      LogBrokerService,
+      delegate(LogBrokerService, () => this.#serving?.logBroker.handlers, refuse),
+    );
   }
 
   /** Passes the request to the leader, which may be this manager. */

@@ -93,7 +93,7 @@ function noAnswer({ name }: Summoned, { address }: SummonDeps): ShoalError {
 }
 
 /** Another attempt may succeed: the leader changes, or the node is connecting to it. */
-function isTransient({ code, details }: ShoalError): boolean {
+export function isTransient({ code, details }: ShoalError): boolean {
   if (details.node === nodeIsDown.node) return false;
   return code === 'unavailable' || code === 'deadline_exceeded' || code === 'unknown';
 }

@@ -885,6 +885,17 @@ export declare function createMembersRequest(init?: Partial<MembersRequest>): Me
 export declare function readMembersRequest(reader: Reader, end: number): MembersRequest;
 export declare function writeMembersRequest(message: MembersRequest, writer: Writer): Writer;
 
+export interface ReadEngineLogsRequest {
+  /** Only in the first request. */
+  readonly nodeId: string;
+  /** In all other requests. */
+  readonly read: ReadLogsRequest | undefined;
+}
+export declare const ReadEngineLogsRequest: MessageType<ReadEngineLogsRequest>;
+export declare function createReadEngineLogsRequest(init?: Partial<ReadEngineLogsRequest>): ReadEngineLogsRequest;
+export declare function readReadEngineLogsRequest(reader: Reader, end: number): ReadEngineLogsRequest;
+export declare function writeReadEngineLogsRequest(message: ReadEngineLogsRequest, writer: Writer): Writer;
+
 export interface ListenRequest {
 }
 export declare const ListenRequest: MessageType<ListenRequest>;
@@ -1014,5 +1025,6 @@ export declare const RelayService: {
     readonly listen: Method<ListenRequest, CallNotice, false, true>;
     readonly notify: Method<NotifyRequest, NotifyResponse, false, false>;
     readonly serve: Method<CallFrame, CallFrame, true, true>;
+    readonly readEngineLogs: Method<ReadEngineLogsRequest, ReadLogsResponse, true, true>;
   };
 };

@@ -2702,6 +2702,35 @@ export function readMembersRequest(r, end) {
 }
 export const MembersRequest = messageType('shoal.v1.MembersRequest', createMembersRequest, writeMembersRequest, readMembersRequest);
 
+export function createReadEngineLogsRequest(init) {
+  return { nodeId: '', read: undefined, ...init };
+}
+export function writeReadEngineLogsRequest(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.read !== undefined) writeReadLogsRequest(m.read, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readReadEngineLogsRequest(r, end) {
+  const m = createReadEngineLogsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.read = readReadLogsRequest(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadEngineLogsRequest = messageType('shoal.v1.ReadEngineLogsRequest', createReadEngineLogsRequest, writeReadEngineLogsRequest, readReadEngineLogsRequest);
+
 export function createListenRequest(init) {
   return { ...init };
 }
@@ -3161,6 +3190,14 @@ export const RelayService = {
       requestStream: true,
       responseStream: true,
       roles: ["worker","manager"],
+    },
+    readEngineLogs: {
+      path: '/shoal.v1.Relay/ReadEngineLogs',
+      request: ReadEngineLogsRequest,
+      response: ReadLogsResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["manager"],
     },
   },
 };

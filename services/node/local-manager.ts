@@ -88,7 +88,10 @@ export class LocalManager {
         cipher: raftKeys.cipher,
         readTcpTable: readProcNet,
         connect: (target, id) => connections.client(RaftPeerService, target, id),
-        connectRelay: (target, id) => connections.client(RelayService, target, id),
+        connectRelay: (target, id, use) =>
+          use === 'transfer'
+            ? connections.transferClient(RelayService, target, id)
+            : connections.client(RelayService, target, id),
         onFatal: (error) => {
           log.error('this manager has stopped taking part', { reason: error.message });
         },

@@ -62,6 +62,7 @@ export class FakeManager {
       relay: {
         listen: (_request, options) => new FakeStream(options?.signal),
         notify: async () => createNotifyResponse(),
+        readEngineLogs: () => assert.fail('only managers read the logs of Docker Engines'),
         serve: () => assert.fail('no test calls the agent through this manager'),
       },
       close: () => {

@@ -2,30 +2,24 @@
  * Compares the versions of the nodes, so that the operator sees during an upgrade which nodes are
  * left.
  */
+import { isDockerVersion } from '#proto/model/engine/version';
 import type { NodeJson } from '../../parse/json.ts';
 import { compareNatural } from './natural.ts';
-
-/** Docker Engines that can join have this major version or a later one. shoald is far below. */
-const dockerMajorMin = 17;
 
 export function versionOf({ Description }: NodeJson): string {
   return Description.Engine?.EngineVersion ?? '';
 }
 
-function isDocker(version: string): boolean {
-  return Number.parseInt(version, 10) >= dockerMajorMin;
-}
-
 /** The newest version of shoald on any node; empty if no node has reported one. */
 export function newestVersion(nodes: readonly NodeJson[]): string {
-  const versions = nodes.map(versionOf).filter((version) => !isDocker(version));
+  const versions = nodes.map(versionOf).filter((version) => !isDockerVersion(version));
   return versions.sort(compareNatural).at(-1) ?? '';
 }
 
 /** The version, with a note if it is not the newest one or not shoald's. */
 export function markedVersion(version: string, newest: string): string {
   if (version === '' || version === newest) return version;
-  return `${version} (${isDocker(version) ? 'Docker' : 'older'})`;
+  return `${version} (${isDockerVersion(version) ? 'Docker' : 'older'})`;
 }
 
 /** A line for each version, newest first, with the names of its nodes. */

@@ -3,7 +3,7 @@
  * managers do not wait for it to report network tables.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { idOf, joinSwarm } from '../membership/swarm.ts';
@@ -35,6 +35,71 @@ async function hostsOf(service: string): Promise<string[]> {
   const lines = await docker('service', 'ps', '--format', '{{.Node}} {{.CurrentState}}', service);
   const running = lines.split('\n').filter((line) => line.includes(' Running'));
   return [...new Set(running.map((line) => line.split(' ')[0] ?? ''))].sort();
+}
+
+/** Counts on the engine until it is stopped. */
+async function createCounter(): Promise<void> {
+  const script = 'i=0; while true; do i=$((i+1)); echo tick $i; sleep 0.2; done';
+  const place = ['--constraint', 'node.hostname==w2', '--stop-grace-period', '1s'];
+  const details = ['--env', 'COLOR=red', '--log-driver', 'json-file', '--log-opt', 'env=COLOR'];
+  const create = ['service', 'create', '-d', '--no-resolve-image', '--name', 'talk'];
+  await docker(...create, ...place, ...details, 'busybox', 'sh', '-c', script);
+  await lab.awaitRunning('m1', 'talk', 1, deadlineMs);
+}
+
+/** The numbers in the whole lines of `service logs`, for each task. */
+function ticksOf(output: string): number[][] {
+  const tasks = new Map<string, number[]>();
+  for (const [, task = '', tick] of output.matchAll(/^(talk\S+)@w2 +\| tick (\d+)\n/gm)) {
+    tasks.set(task, [...(tasks.get(task) ?? []), Number(tick)]);
+  }
+  return [...tasks.values()];
+}
+
+function assertComplete(tasks: readonly (readonly number[])[]): void {
+  for (const ticks of tasks) {
+    const all = ticks.map((_, index) => index + 1);
+    assert.deepEqual(ticks, all, 'each line once, in order');
+  }
+}
+
+async function checkLogOptions(host: string): Promise<void> {
+  const logs = (...args: readonly string[]): Promise<string> =>
+    lab.mustDocker(host, 'service', 'logs', ...args);
+  await waitFor('three lines', deadlineMs, async () => (await logs('talk')).includes('tick 3'));
+  assertComplete(ticksOf(await logs('talk')));
+  const [task] = await lab.tasks(host, 'talk');
+  const last = await logs('--tail', '1', '--timestamps', '--details', task?.ID ?? '');
+  const [, time = '', tick] = /^(\S+\.\d{9}Z) .*COLOR=red tick (\d+)\n?$/.exec(last) ?? [];
+  assert.ok(tick !== undefined, last);
+  assert.match(await logs('--raw', '--since', time, 'talk'), new RegExp(`^tick ${tick}\\b`));
+}
+
+/** Follows at w1 while a task is added and w1 becomes the leader, until the service is removed. */
+async function checkFollowing(signal: AbortSignal): Promise<void> {
+  const args = ['-H', `unix://${lab.socket('w1')}`, 'service', 'logs', '--follow', 'talk'];
+  const follower = spawn('docker', args);
+  signal.addEventListener('abort', () => follower.kill());
+  let output = '';
+  follower.stdout.on('data', (chunk: Buffer) => {
+    output += chunk.toString();
+  });
+  await waitFor('lines of one task', deadlineMs, async () => ticksOf(output).length === 1);
+  await docker('service', 'scale', '-d', 'talk=2');
+  await waitFor('lines of the new task', deadlineMs, async () => ticksOf(output).length === 2);
+  await docker('node', 'demote', 'm1');
+  await waitFor('w1 leads', deadlineMs, async () => (await lab.leader('w1')) === 'w1');
+  const counts = ticksOf(output).map(({ length }) => length);
+  await waitFor('lines through the new leader', deadlineMs, async () =>
+    ticksOf(output).every(({ length }, task) => length > (counts[task] ?? 0) + 5),
+  );
+  await lab.mustDocker('w1', 'service', 'update', '-d', '--force', 'talk');
+  await waitFor('lines of a third task', deadlineMs, async () => ticksOf(output).length > 2);
+  const stored = ticksOf(await lab.mustDocker('w1', 'service', 'logs', 'talk'));
+  assert.ok(stored.length > 2, 'a task that has ended keeps its log');
+  await lab.mustDocker('w1', 'service', 'rm', 'talk');
+  await waitFor('the end of the stream', deadlineMs, async () => follower.exitCode === 0);
+  assertComplete(ticksOf(output));
 }
 
 describe('a Docker Engine as a worker', { skip }, () => {
@@ -138,5 +203,13 @@ describe('a Docker Engine as a worker', { skip }, () => {
       return left.every((containers) => containers.length === 0);
     });
     await docker('network', 'rm', 'backend');
+  });
+
+  test('service logs: tasks on the engine → from leader and follower, each line once across a change of leaders', async (t) => {
+    await docker('node', 'promote', 'w1');
+    await createCounter();
+    await waitFor('w1 is a manager', deadlineMs, async () => (await lab.leader('w1')) === 'm1');
+    for (const host of ['m1', 'w1']) await checkLogOptions(host);
+    await checkFollowing(t.signal);
   });
 });
