@@ -15,9 +15,14 @@ import type { ContainerUsage } from './usage.ts';
 
 export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
 
+interface OwnContainer {
+  /** The settings that its client has sent. */
+  readonly shown?: { readonly config: Readonly<Record<string, unknown>> } | undefined;
+}
+
 /** The containers of `docker run`, which have a life of their own on this node. */
 export interface OwnContainers {
-  find(id: string): object | undefined;
+  find(id: string): OwnContainer | undefined;
   attach(id: string, options: AttachOptions): Promise<ProcessStreams>;
   rename(id: string, name: string): Promise<void>;
   wait(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number>;
@@ -42,27 +47,33 @@ export class NodeContainers {
     this.files = new ContainerFiles(deps);
   }
 
+  /** Whether `docker run` or `docker create` made the container. */
+  isStandalone(id: string): boolean {
+    return this.#deps.own.find(id) !== undefined;
+  }
+
+  /** Whether the process reads the end of its input when the client that attached first leaves. */
+  endsInput(id: string): boolean {
+    return this.#deps.own.find(id)?.shown?.config.StdinOnce === true;
+  }
+
   /** The streams of the container's main process, or those of its next run. */
   attach(id: string, options: AttachOptions): Promise<ProcessStreams> {
     const { own, runtime } = this.#deps;
-    return own.find(id) === undefined
-      ? runtime.containers.attach(id, options)
-      : own.attach(id, options);
+    return this.isStandalone(id) ? own.attach(id, options) : runtime.containers.attach(id, options);
   }
 
   /** Waits for what happens from now on. Resolves to the exit code. */
   async wait(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number> {
     const { own, runtime } = this.#deps;
-    if (own.find(id) !== undefined) return own.wait(id, condition, signal);
+    if (this.isStandalone(id)) return own.wait(id, condition, signal);
     // The container of a task runs only once, and is removed with the task.
     return (await runtime.containers.wait(id, signal)).code;
   }
 
   kill(id: string, signal: string): Promise<void> {
     const { own } = this.#deps;
-    return own.find(id) === undefined
-      ? killContainer(this.#deps, id, signal)
-      : own.kill(id, signal);
+    return this.isStandalone(id) ? own.kill(id, signal) : killContainer(this.#deps, id, signal);
   }
 
   /**
@@ -75,7 +86,7 @@ export class NodeContainers {
     taskGraceMs: number,
   ): Promise<boolean> {
     const { own, runtime } = this.#deps;
-    if (own.find(id) !== undefined) return own.stopContainer(id, graceMs);
+    if (this.isStandalone(id)) return own.stopContainer(id, graceMs);
     if (state !== 'running' && state !== 'paused') return false;
     await runtime.containers.stop(id, graceMs ?? taskGraceMs);
     return true;
@@ -105,7 +116,7 @@ export class NodeContainers {
   }
 
   async rename(id: string, name: string): Promise<void> {
-    if (this.#deps.own.find(id) !== undefined) return this.#deps.own.rename(id, name);
+    if (this.isStandalone(id)) return this.#deps.own.rename(id, name);
     const message = 'containers of services are named after their tasks and cannot be renamed';
     throw new ShoalError('unimplemented', message);
   }

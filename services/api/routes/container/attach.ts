@@ -16,11 +16,6 @@ import { sizeParams } from './exec.ts';
 import { requireContainer, requireRunning } from './find.ts';
 import { connectionAnswer, connectStreams, streamType } from './streams.ts';
 
-/** Whether the process reads the end of its input when the client that attached first leaves. */
-function endsInput({ backend }: RouteDeps, id: string): boolean {
-  return backend.standalone.find(id)?.shown?.config.StdinOnce === true;
-}
-
 /** A container that does not run yet is attached at its next start, as `docker run` needs it. */
 async function attach(deps: RouteDeps, request: ApiRequest, isWebSocket = false): Promise<Answer> {
   const { backend } = deps;
@@ -62,7 +57,7 @@ async function attach(deps: RouteDeps, request: ApiRequest, isWebSocket = false)
   emit(deps, 'attach', container);
   const type = streamType(request, streams.hasTerminal);
   const isMixed = streams.hasTerminal || isWebSocket;
-  const options = { wanted, detachKeys, endsInput: endsInput(deps, id), isMixed };
+  const options = { wanted, detachKeys, endsInput: backend.containers.endsInput(id), isMixed };
   return connectionAnswer(type, (connection) =>
     connectStreams({ ...streams, input }, connection, options),
   );

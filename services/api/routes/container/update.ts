@@ -18,7 +18,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const body = await requiredJson(request);
   const container = await requireContainer(backend, request.param('id'));
   const service = container.labels['com.docker.swarm.service.name'];
-  if (service !== undefined && backend.standalone.find(container.id) === undefined) {
+  if (service !== undefined && !backend.containers.isStandalone(container.id)) {
     throw new ShoalError(
       'unimplemented',
       `container ${container.name} belongs to service ${service}: change the limits of all its ` +

@@ -56,8 +56,7 @@ export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Prom
   const body = new Body(inputOf(await requiredJson(request), ''));
   const endpoint = endpointOf(body.raw('EndpointConfig'), 'EndpointConfig');
   const container = await containerOf(backend, body);
-  const { standalone } = backend;
-  const isStandalone = standalone.find(container.id) !== undefined;
+  const isStandalone = backend.containers.isStandalone(container.id);
   if (isPredefinedName(target) && !(isStandalone && target === 'bridge')) {
     const why = isStandalone ? 'choose it when you create the container' : 'only its service can';
     const message = `container cannot be connected to ${target} network: ${why}`;
@@ -68,7 +67,7 @@ export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Prom
     if (target === 'bridge') checkPredefinedEndpoint(endpoint, 'EndpointConfig');
     else if (!isLocal) requireAttachments(backend, target);
     const hardware = configuredHardware(backend, container.id, target);
-    await standalone.connect(container.id, { target, ...hardware, ...endpoint });
+    await backend.standalone.connect(container.id, { target, ...hardware, ...endpoint });
     emit(deps, 'connect', target, container);
     return empty(200);
   }
@@ -134,9 +133,8 @@ export async function disconnectNetwork(deps: RouteDeps, request: ApiRequest): P
   const wanted = localNameOf(backend, request.param('id'));
   const body = new Body(inputOf(await requiredJson(request), ''));
   const container = await containerOf(backend, body);
-  const { standalone } = backend;
-  if (standalone.find(container.id) !== undefined) {
-    await standalone.disconnect(container.id, wanted);
+  if (backend.containers.isStandalone(container.id)) {
+    await backend.standalone.disconnect(container.id, wanted);
     emit(deps, 'disconnect', wanted, container);
     return empty(200);
   }
