@@ -32,6 +32,12 @@ export function isRoutine({ Action, by = '', Actor: { Attributes = {} } }: Clust
   );
 }
 
+/** A node that joins has no name until it first reports, so its first events carry only the ID. */
+export function objectName(cluster: Cluster, { Type, Actor }: ClusterEvent): string {
+  const name = Actor.Attributes?.name || Actor.ID;
+  return (Type === 'node' && name === Actor.ID && cluster.rows.node.get(name)?.Name) || name;
+}
+
 /** For example `starting → running, on w1`. */
 export function eventText(
   cluster: Cluster,

@@ -4,10 +4,10 @@ import { frame } from '#services/api/http/frames';
 import type { ServiceRow, TaskRow } from '../overview.ts';
 import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
-import { eventText } from './events.ts';
+import { eventText, objectName } from './events.ts';
 import { serviceHealth } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
-import { isPresent } from './tasks.ts';
+import { isPresent, moveText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
 import { type UsageReport, usagePoint } from './usage.ts';
 
@@ -126,6 +126,26 @@ describe('dashboard: figures and texts', () => {
     ]);
     assert.deepEqual([0, 1536, 2 ** 30].map(bytesText), ['0 B', '1.5 KiB', '1 GiB']);
     assert.deepEqual([-5, 61_000].map(ageText), ['just now', '1 min ago']);
+  });
+
+  it('an event without a name → the name that its node has now, or else the ID', () => {
+    const cluster = new Cluster();
+    cluster.apply({ Rows: { node: byId([nodeRow('n1', { Name: 'w1' })]) } });
+    const nameOf = (ID: string, name = ''): string =>
+      objectName(cluster, {
+        Type: 'node',
+        Action: 'create',
+        time: 0,
+        Actor: { ID, Attributes: { name } },
+      });
+    assert.deepEqual([nameOf('n1'), nameOf('n1', 'old'), nameOf('gone')], ['w1', 'old', 'gone']);
+  });
+
+  it('a lost task → moved only once its successor has another node', () => {
+    const lost = { NodeID: 'down', DesiredState: 'shutdown' };
+    const textWith = (NodeID: string): string | undefined =>
+      moveText(clusterOf({}, [lost, { NodeID }]), taskRow('t0', lost));
+    assert.deepEqual(['up', '', 'down'].map(textWith), ['moved to up', undefined, undefined]);
   });
 
   it('an event of a task → its change, node and error', () => {

@@ -45,6 +45,13 @@ export function successorOf(cluster: Cluster, task: TaskRow): TaskRow | undefine
   return cluster.tasksBySlot.get(slotOf(task)).find((other) => other !== task && isWanted(other));
 }
 
+/** For example `moved to w1`, if the task was lost and its successor is on another node. */
+export function moveText(cluster: Cluster, task: TaskRow): string | undefined {
+  const target = phaseOf(cluster, task) === 'lost' && successorOf(cluster, task)?.NodeID;
+  if (!target || target === task.NodeID) return undefined;
+  return `moved to ${cluster.nameOf('node', target)}`;
+}
+
 /** False for history. The last failure of a slot counts until another task has made up for it. */
 export function isPresent(cluster: Cluster, task: TaskRow): boolean {
   const phase = phaseOf(cluster, task);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, it } from 'node:test';
@@ -13,6 +14,38 @@ import { waitFor } from '../support/wait.ts';
 const cli = join(import.meta.dirname, '../../../dist/services/cli/main.js');
 const deadlineMs = 60_000;
 const markup = '<img src=x> größe';
+const menuFits = `(({ scrollWidth, clientWidth }) => scrollWidth <= clientWidth)(
+  document.querySelector('aside nav'))`;
+const stackFile = `
+version: "3.8"
+services:
+  web:
+    image: whoami:1
+    stop_signal: KILL
+    secrets: [key]
+    configs: [site]
+    deploy: { restart_policy: { delay: 1ms } }
+secrets: { key: { file: shop.txt } }
+configs: { site: { file: shop.txt } }
+`;
+
+function setAvailability(node: string, availability: string): Promise<string> {
+  return lab.mustDocker('m1', 'node', 'update', '--availability', availability, node);
+}
+
+/** The stack's only task starts on the worker, and may move to the manager. */
+async function deployShop(): Promise<void> {
+  const file = join(lab.directory, 'shop.yml');
+  writeFileSync(file, stackFile);
+  writeFileSync(join(lab.directory, 'shop.txt'), 'data');
+  await setAvailability('m1', 'pause');
+  try {
+    await lab.mustDocker('m1', 'stack', 'deploy', '--resolve-image', 'never', '-c', file, 'shop');
+    await lab.awaitRunning('m1', 'shop_web', 1);
+  } finally {
+    await setAvailability('m1', 'active');
+  }
+}
 
 export function dashboardTests(): void {
   let command: ChildProcessWithoutNullStreams;
@@ -24,6 +57,7 @@ export function dashboardTests(): void {
     page.locator(within).getByText(text).first().waitFor();
   const button = (name: string): Locator => page.getByRole('button', { name, exact: true });
   const tab = (name: string): Promise<void> => page.locator('.tabs').getByText(name).click();
+  const section = (name: string): Promise<void> => page.locator('aside').getByText(name).click();
   async function confirm(): Promise<void> {
     await page.locator('dialog [type=submit]').click();
     await page.locator('dialog').waitFor({ state: 'detached' });
@@ -59,6 +93,7 @@ export function dashboardTests(): void {
     command.kill();
     await browser?.close();
     await lab.docker('m1', 'service', 'rm', 'seen');
+    await lab.docker('m1', 'stack', 'rm', 'shop');
     await lab.docker('m1', 'node', 'update', '--availability', 'active', 'w1');
   });
 
@@ -118,6 +153,36 @@ export function dashboardTests(): void {
     await see(/Scaled.*Rolled back to revision 1.*Updated.*Created/);
   });
 
+  it('a stack → its secret and config name their user, and its network verifies', async () => {
+    await deployShop();
+    await section('Stacks');
+    await page.getByRole('link', { name: 'shop', exact: true }).click();
+    await see(/shop_web.*shop_default.*shop_key.*shop_site/, 'body');
+    for (const [title, name] of Object.entries({ Secrets: 'shop_key', Configs: 'shop_site' })) {
+      await section(title);
+      await see(title, 'h1');
+      await see('shop_web', `tr:has-text("${name}")`);
+    }
+    await section('Networks');
+    await page.locator('tr', { hasText: 'shop_default' }).getByText('Verify').click();
+    await see('Passed', 'dialog tr:has-text("w1")');
+    await button('Close').click();
+  });
+
+  it('a worker is lost → its task is shown as moved, until the worker returns', async () => {
+    await section('Cluster');
+    await lab.lab('kill', 'w1');
+    try {
+      await see('moved to m1', '[aria-label=w1] .lost');
+      await see('from w1', '[aria-label=m1] .running');
+      await goTo('shop_web');
+      await see('lost, moved to m1');
+    } finally {
+      await lab.lab('start', 'w1');
+    }
+    await page.getByText('moved to m1').waitFor({ state: 'detached' });
+  });
+
   it('the only fitting node is drained → the service says why it is down', async () => {
     await goTo('w1');
     await button('Drain').click();
@@ -129,15 +194,16 @@ export function dashboardTests(): void {
 
   it('a phone → no page is wider than the screen', async () => {
     await page.setViewportSize({ width: 360, height: 740 });
-    for (const [section, text] of Object.entries({
+    for (const [title, text] of Object.entries({
       Events: 'active → drain',
       Networks: 'ingress',
       Services: 'whoami:1',
       Cluster: 'No node yet',
     })) {
-      await page.locator('aside').getByText(section).click();
+      await section(title);
       await see(text);
-      assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360, section);
+      assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360, title);
+      assert.ok(await page.evaluate(menuFits), 'the menu is cut off');
     }
   });
 

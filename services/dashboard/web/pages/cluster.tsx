@@ -57,7 +57,7 @@ function Totals(): VNode {
         of={nodes.length}
       />
       <Total
-        title="Managers reachable"
+        title="Managers up"
         count={Leader === '' ? undefined : managers - Unreachable.length}
         of={managers}
       />

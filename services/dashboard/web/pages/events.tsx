@@ -1,7 +1,7 @@
 /** What has happened lately, and who did it. */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { type ClusterEvent, eventText, isRoutine } from '../../model/events.ts';
+import { type ClusterEvent, eventText, isRoutine, objectName } from '../../model/events.ts';
 import { matches, messageOf } from '../../model/text.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
@@ -43,7 +43,7 @@ export function EventsPage(): VNode {
     .map((event, at) => ({
       ...event,
       ID: event.cursor ?? String(at),
-      name: event.Actor.Attributes?.name || event.Actor.ID,
+      name: objectName(cluster, event),
       text: eventText(cluster, event),
     }))
     .filter(({ Type, name, text, by = '' }) => matches(query, Type, name, text, by))
@@ -62,11 +62,10 @@ export function EventsPage(): VNode {
         empty={<Empty>No events to show.</Empty>}
         columns={{
           Object: ({ Type, name }) => (
-            <span>
+            <span class="kind-and-name">
               <span class="muted">{Type}</span> <b>{name}</b>
             </span>
           ),
-
           By: ({ by }) => by,
           When: ({ time }) => <Age ms={time * 1000} />,
           Change: ({ text }) => text,

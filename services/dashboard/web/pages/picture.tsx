@@ -6,11 +6,11 @@ import { nodeHealth } from '../../model/health.ts';
 import {
   isPresent,
   isUp,
+  moveText,
   type Phase,
   phaseOf,
   sortTasks,
   stateText,
-  successorOf,
   taskName,
 } from '../../model/tasks.ts';
 import { counted, matches, numberText, shortImage } from '../../model/text.ts';
@@ -45,10 +45,7 @@ function noteOf(cluster: Cluster, task: TaskRow, phase: Phase): string {
       .find((other) => phaseOf(cluster, other) === 'lost' && other.Outdated === task.Outdated);
     return lost ? `from ${cluster.nameOf('node', lost.NodeID)}` : shortImage(task.Image);
   }
-  const target = phase === 'lost' ? successorOf(cluster, task)?.NodeID : '';
-  return target && target !== task.NodeID
-    ? `moved to ${cluster.nameOf('node', target)}`
-    : stateText(task, phase);
+  return moveText(cluster, task) ?? stateText(task, phase);
 }
 
 function taskMark(cluster: Cluster, task: TaskRow, isSquare: boolean): VNode {

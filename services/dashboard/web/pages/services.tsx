@@ -86,7 +86,7 @@ export function ServicesPage(): VNode {
   return (
     <>
       <PageHead title="Services" note={counted(all.length, 'service')}>
-        <Filter label="Filter by name, image or state" value={query} onChange={setQuery} />
+        <Filter label="Filter services" value={query} onChange={setQuery} />
       </PageHead>
       <ServiceTable
         services={all.filter((each) =>

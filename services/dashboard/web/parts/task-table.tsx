@@ -1,7 +1,15 @@
 /** The tasks of a service or a node. */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { isPresent, isUp, phaseOf, sortTasks, stateText, taskName } from '../../model/tasks.ts';
+import {
+  isPresent,
+  isUp,
+  moveText,
+  phaseOf,
+  sortTasks,
+  stateText,
+  taskName,
+} from '../../model/tasks.ts';
 import { matches } from '../../model/text.ts';
 import type { TaskRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
@@ -17,7 +25,8 @@ export function TaskTable({ tasks }: { readonly tasks: readonly TaskRow[] }): VN
     () => tasks.length > 0 && !tasks.some((task) => isPresent(cluster, task)),
   );
   const sorted = useMemo(() => sortTasks(cluster, tasks), [cluster, tasks]);
-  const state = (task: TaskRow): string => stateText(task, phaseOf(cluster, task));
+  const state = (task: TaskRow): string =>
+    [stateText(task, phaseOf(cluster, task)), moveText(cluster, task)].filter(Boolean).join(', ');
   const node = (task: TaskRow): string => cluster.nameOf('node', task.NodeID);
   const link = (task: TaskRow, ...more: readonly string[]): string =>
     href('services', cluster.nameOf('service', task.ServiceID), ...more);

@@ -29,7 +29,8 @@ function optionsOf(
   return {
     width: 0,
     height: heightPixels,
-    padding: [12, 4, 0, 0],
+    // Half of the last time label can lie right of the plot.
+    padding: [12, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false } },
     scales: {
@@ -37,7 +38,7 @@ function optionsOf(
       y: { range: (_, _min, max) => [0, Math.max(isBytes ? 1024 : 1, max * 1.2)] },
     },
     axes: [
-      { ...axis, size: 24, space: 70, values: '{HH}:{mm}:{ss}' },
+      { ...axis, size: 24, space: 60, values: '{HH}:{mm}:{ss}' },
       {
         ...axis,
         size: 62,

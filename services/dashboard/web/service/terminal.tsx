@@ -49,7 +49,7 @@ export function TerminalTab(props: OfTask): VNode {
         <TaskSelect {...props} tab="terminal" />
         <input
           aria-label="Command"
-          placeholder="Command (default: shell)"
+          placeholder="Command (optional)"
           autocapitalize="off"
           disabled={isOpen}
           value={command}
@@ -59,11 +59,6 @@ export function TerminalTab(props: OfTask): VNode {
           {isOpen ? 'Disconnect' : 'Connect'}
         </button>
         {state && state.tone !== 'bad' && <Badge {...state} />}
-        {isOpen && (
-          <span class="detail wide">
-            <kbd>Ctrl</kbd> <kbd>.</kbd> leaves the terminal
-          </span>
-        )}
       </form>
       {state?.tone === 'bad' && <Notice>{state.label}</Notice>}
       <div class="screen terminal-screen">
@@ -72,6 +67,9 @@ export function TerminalTab(props: OfTask): VNode {
         )}
         <div ref={screen} />
       </div>
+      <p class="detail wide">
+        <kbd>Ctrl</kbd> + <kbd>.</kbd> moves the focus out of the terminal.
+      </p>
     </>
   );
 }
