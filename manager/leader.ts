@@ -4,6 +4,7 @@
  */
 
 import type { Clock } from '#lib/clock';
+import type { ReadTcpTable } from '#lib/ip/tcp-table';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
@@ -19,7 +20,6 @@ import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
-import type { ReadTcpTable } from './dispatcher/tcp-table.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';

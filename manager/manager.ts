@@ -133,6 +133,7 @@ export class Manager {
       store: this.store,
       nodeId: options.nodeId,
       address: options.address,
+      readTcpTable: deps.readTcpTable,
       notifyOwnAgent: (notice) => deps.notifyOwnAgent(notice),
       notify: (request, callOptions) => this.#notifyNode(request, callOptions),
     });

@@ -6,6 +6,7 @@ import { assert } from '#lib/assert';
 import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
+import { type ReadTcpTable, readAcknowledging } from '#lib/ip/tcp-table';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { CallContext, Handlers } from '#lib/rpc/types';
@@ -50,7 +51,6 @@ import {
 import { Registrations } from './registrations.ts';
 import { fingerprint, Session, sessionMessage } from './session.ts';
 import { StatusBatch } from './status-batch.ts';
-import { type ReadTcpTable, readAcknowledging } from './tcp-table.ts';
 
 export interface DispatcherOptions {
   /** This manager's node id. */

@@ -14,7 +14,19 @@ export const listenDeadlineMs = 5_000;
 export const noticePeriodMs = 1_000;
 /** Pause after the leader could not notify the node: an election takes about a second. */
 export const retryPeriodMs = 200;
-/** A node that is said to be down must show within this time that its connection works. */
+/** A call is pinged when its node has sent nothing for this long. */
+export const pingPeriodMinMs = 1_000;
+/** The period grows by this with each call, so that pings cost no more than heartbeats do. */
+export const pingSpacingMs = 4;
+/** With the period, this makes the 3 s after which the leader gives up a silent node, too. */
 export const pingDeadlineMs = 2_000;
+/** How often open calls are checked for silence. */
+export const silenceTickMs = 250;
+/** A call that begins this soon after its node was lost continues one that broke, as logs do. */
+export const reopenWithinMs = 1_000;
+/** How long such a call waits if the connection was closed: enough for a daemon to restart. */
+export const restartDeadlineMs = 3_000;
+/** How long it waits if the node was silent, which has kept the client waiting for 3 s already. */
+export const returnDeadlineMs = 250;
 /** The leader answers from memory. */
 export const notifyDeadlineMs = 3_000;

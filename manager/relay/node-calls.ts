@@ -13,11 +13,18 @@ import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store } from '#manager/store/types';
 import type { CallFrame, RelayService } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { callsMax, callsPerNodeMax, pingDeadlineMs } from './limits.ts';
+import {
+  callsMax,
+  callsPerNodeMax,
+  reopenWithinMs,
+  restartDeadlineMs,
+  returnDeadlineMs,
+} from './limits.ts';
 import { nameOfNode } from './node-name.ts';
+import { type SilenceDeps, SilenceWatch } from './silence.ts';
 import { type SummonDeps, summon } from './summon.ts';
 
-export interface NodeCallsDeps extends SummonDeps {
+export interface NodeCallsDeps extends SummonDeps, SilenceDeps {
   readonly random: Random;
   readonly store: Store;
 }
@@ -30,13 +37,24 @@ interface OpenCall {
   readonly settled: AbortController;
 }
 
+/** Why a call to a node broke, and how long the next calls wait for that node. */
+interface Loss {
+  readonly atMs: number;
+  readonly reason: ShoalError;
+  readonly waitMs: number;
+}
+
 export class NodeCalls {
   readonly #deps: NodeCallsDeps;
   readonly #calls = new Map<string, OpenCall>();
+  /** By node id, until the node opens a stream again or is removed. */
+  readonly #losses = new Map<string, Loss>();
+  readonly #silence: SilenceWatch;
   readonly #unwatch: () => void;
 
   constructor(deps: NodeCallsDeps) {
     this.#deps = deps;
+    this.#silence = new SilenceWatch(deps);
     this.#unwatch = deps.store.watch((commit) => this.#follow(commit));
   }
 
@@ -65,16 +83,10 @@ export class NodeCalls {
     for (const { tunnel } of [...this.#calls.values()]) tunnel.fail(reason);
   }
 
-  /**
-   * Ends calls to nodes that are gone. A machine that lost its power does not close connections,
-   * and the managers notice its end earlier than the connection does.
-   */
   #follow({ changes }: Commit): void {
-    if (this.#calls.size === 0) return;
+    if (this.#calls.size === 0 && this.#losses.size === 0) return;
     for (const { table, kind, object } of changes) {
-      if (table !== 'node') continue;
-      if (kind === 'remove') this.#nodeRemoved(object);
-      else if (object.status?.state === NodeStatusState.DOWN) this.#nodeDown(object);
+      if (table === 'node' && kind === 'remove') this.#nodeRemoved(object);
     }
   }
 
@@ -83,19 +95,9 @@ export class NodeCalls {
   }
 
   #nodeRemoved(node: Node): void {
+    this.#losses.delete(node.id);
     const reason = new ShoalError('not_found', `${nameOfNode(node)} was removed from the swarm`);
     for (const { tunnel } of this.#callsTo(node.id)) tunnel.fail(reason);
-  }
-
-  /** The node may only have lost the leader: ends the calls whose connection is silent. */
-  #nodeDown(node: Node): void {
-    const calls = this.#callsTo(node.id).map(({ tunnel }) => ({ tunnel, at: tunnel.received }));
-    if (calls.length === 0) return;
-    for (const { tunnel } of calls) tunnel.ping();
-    this.#deps.clock.schedule(pingDeadlineMs, () => {
-      const reason = new ShoalError('unavailable', `${nameOfNode(node)} went down during the call`);
-      for (const { tunnel, at } of calls) if (tunnel.received === at) tunnel.fail(reason);
-    });
   }
 
   #nameOf(nodeId: string): string {
@@ -141,6 +143,13 @@ export class NodeCalls {
 
   async #summon({ id, nodeId, tunnel, settled }: OpenCall, useSession: boolean): Promise<void> {
     const node = { callId: id, nodeId, name: this.#nameOf(nodeId), useSession };
+    const { clock } = this.#deps;
+    const loss = this.#losses.get(nodeId);
+    if (loss !== undefined && clock.monotonic() - loss.atMs < reopenWithinMs) {
+      // Otherwise a follower of logs would learn of the loss only after the whole deadline.
+      const timer = clock.schedule(loss.waitMs, () => tunnel.fail(loss.reason));
+      settled.signal.addEventListener('abort', () => timer.cancel());
+    }
     const problem = await summon(node, this.#deps, settled.signal);
     if (problem !== undefined) tunnel.fail(problem);
   }
@@ -170,12 +179,40 @@ export class NodeCalls {
       throw new ShoalError('already_exists', 'another stream serves the call');
     }
     call.settled.abort();
-    const rest = { [Symbol.asyncIterator]: () => iterator };
-    yield* call.tunnel.carry(rest, signal, () => this.#lost(call.nodeId));
+    const { nodeId, tunnel } = call;
+    this.#losses.delete(nodeId);
+    const unwatch = this.#silence.watch({
+      tunnel,
+      address: peer.address,
+      isNodeDown: () =>
+        this.#deps.store.view.node.get(nodeId)?.status?.state === NodeStatusState.DOWN,
+      onLost: () => tunnel.fail(this.#silent(call)),
+    });
+    try {
+      const rest = { [Symbol.asyncIterator]: () => iterator };
+      yield* tunnel.carry(rest, signal, () => this.#closed(call));
+    } finally {
+      unwatch();
+    }
   }
 
-  #lost(nodeId: string): ShoalError {
-    const message = `the connection with ${this.#nameOf(nodeId)} was lost during the call`;
-    return new ShoalError('unavailable', message);
+  #silent(call: OpenCall): ShoalError {
+    const message =
+      `${this.#nameOf(call.nodeId)} stopped answering during the call: ` +
+      'check that it runs and can reach this manager';
+    return this.#noteLoss(call, message, returnDeadlineMs);
+  }
+
+  #closed(call: OpenCall): ShoalError {
+    const message = `the connection with ${this.#nameOf(call.nodeId)} was lost during the call`;
+    return this.#noteLoss(call, message, restartDeadlineMs);
+  }
+
+  #noteLoss({ id, nodeId }: OpenCall, message: string, waitMs: number): ShoalError {
+    const reason = new ShoalError('unavailable', message);
+    const atMs = this.#deps.clock.monotonic();
+    // The stream of a call that this end has cancelled breaks, too.
+    if (this.#calls.has(id)) this.#losses.set(nodeId, { atMs, reason, waitMs });
+    return reason;
   }
 }

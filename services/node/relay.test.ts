@@ -233,7 +233,47 @@ suite('calls to nodes that cannot answer', () => {
       world.nodes.get('n1')?.links.get('m2')?.silence();
       await world.setState('n1', NodeStatusState.DOWN);
       const { message } = await errorOf(world, readAll(call.responses));
-      assert.match(message, /host-n1 \(n1\) went down during the call/);
+      assert.match(message, /host-n1 \(n1\) stopped answering during the call/);
+    }));
+
+  test('the machine is lost and no leader says so → the call and its repetition fail in 4 s', () =>
+    withNode(async (world) => {
+      const errors: string[] = [];
+      const follow = () =>
+        readAll(world.client('m2', 'n1').chat().responses).catch((error: ShoalError) => {
+          errors.push(error.message);
+        });
+      void follow().then(follow);
+      await world.clock.advanceAsync(10_000);
+      world.nodes.get('n1')?.links.get('m2')?.silence();
+      world.areMachinesSilent = true;
+      await world.elect();
+      await world.clock.advanceAsync(4_000);
+      assert.equal(errors.length, 2);
+      for (const error of errors) assert.match(error, /host-n1 \(n1\) stopped answering/);
+    }));
+
+  test('the node is too busy to answer, but its machine acknowledges → the call goes on', () =>
+    withNode(async (world) => {
+      await world.client('m2', 'n1').chat().send({ text: 'a' });
+      await settle();
+      world.nodes.get('n1')?.links.get('m2')?.silence();
+      await world.clock.advanceAsync(14_000);
+      assert.equal(world.calls('m2').size, 1);
+    }));
+
+  test('the connection breaks and the node stays away → the next call fails in 4 s', () =>
+    withNode(async (world) => {
+      await world.client('m2', 'n1').chat().send({ text: 'a' });
+      await settle();
+      world.unreachable.add('m2');
+      world.nodes.get('n1')?.links.get('m2')?.break();
+      await settle();
+      const next = world.client('m2', 'n1').unary({ text: 'a' });
+      const failed = assert.rejects(next, /connection with node host-n1 \(n1\) was lost/);
+      await world.clock.advanceAsync(4_000);
+      assert.equal(world.calls('m2').size, 0);
+      await failed;
     }));
 
   test('the managers lose the node, but the call works → it goes on', () =>

@@ -37,6 +37,8 @@ export class RelayWorld {
   readonly unreachable = new Set<string>();
   /** Whether the leader is of a version without the relay. */
   isLeaderOld = false;
+  /** Whether the kernel has resent packets to the nodes that they have not acknowledged. */
+  areMachinesSilent = false;
   #leader: { readonly id: string; readonly listeners: Listeners } | undefined;
 
   #makeCalls(id: string): NodeCalls {
@@ -46,6 +48,10 @@ export class RelayWorld {
       store: this.store,
       nodeId: id,
       address: id,
+      readTcpTable: async () => {
+        const count = this.areMachinesSilent ? '00000003' : '00000000';
+        return `0: 0100007F:0949 0100007F:C350 01 ${count}:00000000 01:00000014 ${count}`;
+      },
       notifyOwnAgent: (notice) => this.nodes.get(id)?.relay.serve(notice),
       notify: async (request) => {
         if (this.isLeaderOld) throw new ShoalError('unimplemented', 'unknown service');

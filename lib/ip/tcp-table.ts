@@ -3,7 +3,7 @@
  * that even if its processes are stuck, so this tells a busy node from a dead one.
  */
 import { endianness } from 'node:os';
-import { parseIp } from '#lib/ip/ip-block';
+import { parseIp } from './ip-block.ts';
 
 /** Returns the text of `/proc/net/tcp` or `/proc/net/tcp6`; undefined if the kernel lacks it. */
 export type ReadTcpTable = (name: 'tcp' | 'tcp6') => Promise<string | undefined>;
@@ -50,12 +50,25 @@ function readPeers(table = ''): Map<string, boolean> {
   return new Map([...peers].map(([address, answers]) => [parseTableAddress(address), answers]));
 }
 
-/** Returns a function that tells whether the machine at an address acknowledges our packets. */
-export async function readAcknowledging(read: ReadTcpTable): Promise<(address: string) => boolean> {
+async function readAllPeers(read: ReadTcpTable): Promise<Map<string, boolean>> {
   const tables = await Promise.all([read('tcp'), read('tcp6')]);
   const peers = readPeers(tables[0]);
   for (const [key, answers] of readPeers(tables[1])) {
     peers.set(key, (peers.get(key) ?? true) && answers);
   }
+  return peers;
+}
+
+/** Returns a function that tells whether the machine at an address acknowledges our packets. */
+export async function readAcknowledging(read: ReadTcpTable): Promise<(address: string) => boolean> {
+  const peers = await readAllPeers(read);
   return (address) => peers.get(canonicalAddress(address) ?? '') === true;
+}
+
+/** The opposite of `readAcknowledging`, except that both are false for an unknown address. */
+export async function readUnacknowledging(
+  read: ReadTcpTable,
+): Promise<(address: string) => boolean> {
+  const peers = await readAllPeers(read);
+  return (address) => peers.get(canonicalAddress(address) ?? '') === false;
 }
