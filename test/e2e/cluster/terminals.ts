@@ -6,7 +6,9 @@ import { lab } from '../support/large-lab.ts';
 import { keys, Terminal } from '../support/terminal.ts';
 
 const cli = 'node dist/services/cli/main.js';
+const label = 'terminals';
 const programs = [
+  ['docker run -it', `docker run -it --label ${label} busybox`],
   ['docker exec -it', 'docker exec -it shell'],
   ['shoal exec -it', `${cli} exec -it shell`],
   ['shoal service exec -it', `${cli} service exec -it inner --`],
@@ -22,7 +24,8 @@ export function terminals(): void {
     await lab.mustDocker('m1', 'service', 'create', '-q', '--name', 'inner', ...elsewhere);
   });
   after(async () => {
-    await docker('rm', '-f', 'shell', 'again');
+    const { stdout } = await docker('ps', '-aq', '--filter', `label=${label}`);
+    await docker('rm', '-f', 'shell', 'again', ...stdout.split('\n').slice(0, -1));
     await docker('service', 'rm', 'inner');
   });
 
