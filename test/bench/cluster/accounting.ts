@@ -1,5 +1,5 @@
 /** CPU time and memory of the processes on a lab's hosts. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseStartTicks } from '#lib/process-identity';
 
@@ -45,21 +45,34 @@ export function ageMs(pid: number): number {
   return uptimeMs - parseStartTicks(readFileSync(`/proc/${pid}/stat`, 'utf8')) * msPerTick;
 }
 
-function residentBytes(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0) * bytesPerKib;
+/** `VmRSS` is the resident memory, `VmHWM` its peak. */
+function statusBytes(pids: readonly number[], field: 'VmRSS' | 'VmHWM'): number {
+  const pattern = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm');
+  const kibs = pids.map((pid) => pattern.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
+  return kibs.reduce((sum, kib) => sum + Number(kib ?? 0), 0) * bytesPerKib;
 }
 
-/**
- * Resident memory of the daemon and its containerd. Shims do not count, they belong to containers.
- */
-export function daemonBytes(daemonPid: number): number {
+/** The daemon and its containerd. Shims do not count, they belong to containers. */
+function daemonPids(daemonPid: number): number[] {
   const { mount, path } = cpuCgroupOf(daemonPid);
   const pids = readFileSync(join(mount, path, 'cgroup.procs'), 'utf8')
     .trim()
     .split('\n');
-  const containerds = pids.map(Number).filter((pid) => commandOf(pid) === 'containerd');
-  return [daemonPid, ...containerds].reduce((sum, pid) => sum + residentBytes(pid), 0);
+  return [daemonPid, ...pids.map(Number).filter((pid) => commandOf(pid) === 'containerd')];
+}
+
+/** Resident memory of the daemon and its containerd. */
+export function daemonBytes(daemonPid: number): number {
+  return statusBytes(daemonPids(daemonPid), 'VmRSS');
+}
+
+/** Returns a function that tells by how much `daemonBytes` has grown since now, at its peak. */
+export function watchDaemonBytes(daemonPid: number): () => number {
+  const pids = daemonPids(daemonPid);
+  // Resets the peak. The kernel sees short peaks that samples would miss.
+  for (const pid of pids) writeFileSync(`/proc/${pid}/clear_refs`, '5');
+  const before = statusBytes(pids, 'VmHWM');
+  return () => statusBytes(pids, 'VmHWM') - before;
 }
 
 /** The command name; empty if the process has ended. */

@@ -37,6 +37,8 @@ export interface Cluster {
   systemCpuMs(host: string): number;
   /** Resident memory of the host's daemon and its containerd. */
   memoryBytes(host: string): Promise<number>;
+  /** Returns a function that tells by how much that memory has grown since now, at its peak. */
+  watchMemory(host: string): Promise<() => number>;
 }
 
 export function hostsOf(cluster: Cluster): readonly string[] {

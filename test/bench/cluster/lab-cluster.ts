@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mustRun } from '../../e2e/support/command.ts';
-import { ageMs, cpuMsOf, daemonBytes, labCpuFolder } from './accounting.ts';
+import { ageMs, cpuMsOf, daemonBytes, labCpuFolder, watchDaemonBytes } from './accounting.ts';
 import { type Cluster, hostsOf } from './cluster.ts';
 import { archives } from './images.ts';
 
@@ -120,6 +120,10 @@ export class LabCluster implements Cluster {
 
   async memoryBytes(host: string): Promise<number> {
     return daemonBytes(await this.#pid(host));
+  }
+
+  async watchMemory(host: string): Promise<() => number> {
+    return watchDaemonBytes(await this.#pid(host));
   }
 
   async #lab(timeoutMs: number, ...args: readonly string[]): Promise<void> {

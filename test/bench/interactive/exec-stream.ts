@@ -2,15 +2,18 @@
 import { connect, type Socket } from 'node:net';
 import type { HttpClient } from '../http.ts';
 
-const execMs = 60_000;
+const execMs = 120_000;
+const blockBytes = 64 * 1024;
+/** The stream, three unused bytes, and the length. */
+const frameHeadBytes = 8;
 
 export interface ExecRun {
   /** From the request to create the command, in milliseconds. */
   readonly firstByteMs: number;
   /** From the request to start the command to the end of the connection. */
   readonly totalMs: number;
-  /** The output with its frames. */
-  readonly receivedBytes: number;
+  /** Both outputs. They are taken out of their frames after the time has been measured. */
+  readonly output: readonly Buffer[];
 }
 
 function startRequest(id: string): string {
@@ -28,12 +31,12 @@ function startRequest(id: string): string {
 }
 
 /** Ends early if the connection breaks. */
-async function send(socket: Socket, block: Uint8Array, count: number): Promise<void> {
+async function send(socket: Socket, input: Uint8Array): Promise<void> {
   let resume: () => void = () => undefined;
   socket.on('drain', () => resume());
   socket.on('close', () => resume());
-  for (let sent = 0; sent < count && !socket.destroyed; sent++) {
-    if (socket.write(block)) continue;
+  for (let sent = 0; sent < input.length && !socket.destroyed; sent += blockBytes) {
+    if (socket.write(input.subarray(sent, sent + blockBytes))) continue;
     await new Promise<void>((resolve) => {
       resume = resolve;
     });
@@ -41,21 +44,31 @@ async function send(socket: Socket, block: Uint8Array, count: number): Promise<v
   socket.end();
 }
 
-/** Resolves with the time of the first output byte, and the number of all, when both have ended. */
+function unframe(stream: Buffer): Buffer[] {
+  const payloads: Buffer[] = [];
+  for (let at = 0; at < stream.length; ) {
+    const start = at + frameHeadBytes;
+    at = start + stream.readUInt32BE(at + 4);
+    payloads.push(stream.subarray(start, at));
+  }
+  return payloads;
+}
+
+/** Resolves with the output and the time of its first byte, when both directions have ended. */
 function talk(
   socketPath: string,
   id: string,
-  input: { readonly block: Uint8Array; readonly count: number },
-): Promise<{ readonly firstAt: number; readonly receivedBytes: number }> {
+  input: Uint8Array,
+): Promise<{ readonly firstAt: number; readonly received: readonly Buffer[] }> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path: socketPath, allowHalfOpen: true });
     const timer = setTimeout(() => socket.destroy(new Error('exec takes too long')), execMs);
     let head: Buffer | undefined = Buffer.alloc(0);
-    let receivedBytes = 0;
+    const received: Buffer[] = [];
     let firstAt = 0;
     const receive = (data: Buffer): void => {
-      if (receivedBytes === 0 && data.length > 0) firstAt = performance.now();
-      receivedBytes += data.length;
+      if (firstAt === 0 && data.length > 0) firstAt = performance.now();
+      received.push(data);
     };
     socket.on('data', (data) => {
       if (head === undefined) return receive(data);
@@ -67,41 +80,35 @@ function talk(
       const rest = head.subarray(end + 4);
       head = undefined;
       receive(rest);
-      send(socket, input.block, input.count).catch(reject);
+      send(socket, input).catch(reject);
     });
     socket.on('error', reject);
     socket.on('end', () => socket.end());
     socket.on('close', () => {
       clearTimeout(timer);
-      resolve({ firstAt, receivedBytes });
+      resolve({ firstAt, received });
     });
     socket.write(startRequest(id));
   });
 }
 
-/** Creates a command with `path`, writes `count` times `block` to it, and reads all its output. */
+/** Creates a command with `path`, writes `input` to it, and reads all its output. */
 export async function runExec(
   client: HttpClient,
   socketPath: string,
   path: string,
   command: readonly string[],
-  input: { readonly block: Uint8Array; readonly count: number } = {
-    block: new Uint8Array(),
-    count: 0,
-  },
+  input: Uint8Array = new Uint8Array(),
 ): Promise<ExecRun> {
   const began = performance.now();
   const { Id } = await client.must<{ readonly Id: string }>('POST', path, {
     Cmd: command,
-    AttachStdin: input.count > 0,
+    AttachStdin: input.length > 0,
     AttachStdout: true,
     AttachStderr: true,
   });
   const startedAt = performance.now();
-  const { firstAt, receivedBytes } = await talk(socketPath, Id, input);
-  return {
-    firstByteMs: firstAt - began,
-    totalMs: performance.now() - startedAt,
-    receivedBytes,
-  };
+  const { firstAt, received } = await talk(socketPath, Id, input);
+  const totalMs = performance.now() - startedAt;
+  return { firstByteMs: firstAt - began, totalMs, output: unframe(Buffer.concat(received)) };
 }
