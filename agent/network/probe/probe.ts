@@ -127,7 +127,7 @@ echo 'no such module' >&2
 exit 1
 `,
   feature: 'SCTP (module sctp)',
-  consequence: 'containers on this node cannot serve sctp ports; such packets do pass it',
+  consequence: 'containers on this node cannot serve SCTP ports, but the node forwards them to others',
 };
 
 /** Repeats every probe. */
