@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
 import { systemClock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -391,20 +392,41 @@ suite('rpc', () => {
   test('a client never completes the handshake → disconnected by the timeout or when the server stops', {
     timeout: 60_000,
   }, async () => {
-    for (const handshakeMs of [1, 60_000]) {
-      const listener = new TlsListener(authority.serverTls(), nullLogger, () => {}, handshakeMs);
+    const cases = [1, 60_000].flatMap((handshakeTimeout) =>
+      [0, 1].map((fastMax) => ({ handshakeTimeout, fastMax })),
+    );
+    for (const limits of cases) {
+      const listener = new TlsListener(authority.serverTls(), nullLogger, () => {}, limits);
       const port = await listener.listen({ host: '127.0.0.1', port: 0 });
       const mute = connect(port, '127.0.0.1').on('error', () => undefined);
       const isCutOff = once(mute, 'close').then(() => true);
       await once(mute, 'connect');
       const closed = listener.close();
       // The server may not have accepted the connection yet.
-      while (handshakeMs > 1 && !(await Promise.race([isCutOff, nextTurn(false)]))) {
+      while (limits.handshakeTimeout > 1 && !(await Promise.race([isCutOff, nextTurn(false)]))) {
         listener.destroyConnections();
       }
       await closed;
       await isCutOff;
     }
+  });
+
+  test('a connection that saves memory → secured, and carries more than its buffers hold', async (t) => {
+    const echo = (socket: Socket): Socket => socket.pipe(socket);
+    const listener = new TlsListener(authority.serverTls(), nullLogger, echo, { fastMax: 0 });
+    const port = await listener.listen({ host: '127.0.0.1', port: 0 });
+    t.after(() => listener.close());
+    // Clients that leave without a byte must not hold up the others, or `close`.
+    connect(port, '127.0.0.1').end().resume();
+    const client = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false });
+    const sent = Buffer.from(systemRandom.bytes(50_000));
+    client.write(sent);
+    const received: Buffer[] = [];
+    for await (const chunk of client) {
+      received.push(chunk);
+      if (Buffer.concat(received).length >= sent.length) break;
+    }
+    assert.deepEqual(Buffer.concat(received), sent);
   });
 
   test('stop: grpc-js reports every session as closed, as on Node.js 24 → calls still finish', async (t) => {

@@ -4,7 +4,12 @@
  * material applies to new connections.
  */
 import { constants } from 'node:crypto';
-import type { AddressInfo, Socket } from 'node:net';
+import {
+  type AddressInfo,
+  createServer as createTcpServer,
+  type Socket,
+  type Server as TcpServer,
+} from 'node:net';
 import { createServer, type DetailedPeerCertificate, type Server, type TLSSocket } from 'node:tls';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -34,6 +39,8 @@ const connectionsMax = 20_000;
  * timeout, and a busy server would shake hands only with clients that have left.
  */
 const backlog = 64;
+/** Up to this many connections, speed matters more than the 48 KiB that each of them could save. */
+const fastConnectionsMax = 128;
 /** AEAD with forward secrecy only. The TLS 1.3 suites are always enabled. */
 export const cipherSuites =
   'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:' +
@@ -41,6 +48,8 @@ export const cipherSuites =
   'ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384';
 
 export class TlsListener {
+  readonly #tcp: TcpServer = createTcpServer();
+  /** Does not listen: it gets the connections of `#tcp`. */
   readonly #server: Server;
   readonly #sockets = new Set<TLSSocket>();
   /** All connections, including those in the TLS handshake. */
@@ -51,7 +60,7 @@ export class TlsListener {
     tls: ServerTls,
     log: Logger,
     onConnection: (socket: TLSSocket) => void,
-    handshakeTimeout = handshakeTimeoutMs,
+    { handshakeTimeout = handshakeTimeoutMs, fastMax = fastConnectionsMax } = {},
   ) {
     this.#rootsPem = tls.rootsPem;
     this.#server = createServer({
@@ -61,10 +70,13 @@ export class TlsListener {
       ALPNProtocols: ['h2'],
       handshakeTimeout,
     });
-    this.#server.maxConnections = connectionsMax;
-    this.#server.on('connection', (connection: Socket) => {
+    this.#tcp.maxConnections = connectionsMax;
+    this.#tcp.on('connection', (connection: Socket) => {
       this.#connections.add(connection);
       connection.on('close', () => this.#connections.delete(connection));
+      const secure = (): boolean => this.#server.emit('connection', connection);
+      if (this.#connections.size <= fastMax) secure();
+      else afterFirstBytes(connection, handshakeTimeout, secure);
     });
     this.#server.on('tlsClientError', (error, socket) => {
       log.debug('TLS handshake failed', { peer: socket.remoteAddress, err: error });
@@ -91,10 +103,10 @@ export class TlsListener {
           new ShoalError('unavailable', `cannot listen on ${at}: ${cause.message}`, { cause }),
         );
       };
-      this.#server.once('error', onError);
-      this.#server.listen({ host: options.host, port: options.port, backlog }, () => {
-        this.#server.off('error', onError);
-        resolve((this.#server.address() as AddressInfo).port);
+      this.#tcp.once('error', onError);
+      this.#tcp.listen({ host: options.host, port: options.port, backlog }, () => {
+        this.#tcp.off('error', onError);
+        resolve((this.#tcp.address() as AddressInfo).port);
       });
     });
   }
@@ -112,12 +124,27 @@ export class TlsListener {
 
   /** Accepts no more connections. Resolves once the last one has closed. */
   close(): Promise<void> {
-    return new Promise((resolve) => this.#server.close(() => resolve()));
+    return new Promise((resolve) => this.#tcp.close(() => resolve()));
   }
 
   destroyConnections(): void {
     for (const connection of this.#connections) connection.destroy();
   }
+}
+
+/**
+ * A TLS socket of Node.js keeps its first input buffer for good. That has 64 KiB, unless the socket
+ * begins with bytes that were read before: then it has 1 KiB, and later ones have 16 KiB.
+ */
+function afterFirstBytes(connection: Socket, timeoutMs: number, proceed: () => void): void {
+  const close = (): Socket => connection.destroy();
+  connection.setTimeout(timeoutMs, close);
+  connection.on('error', close);
+  connection.once('readable', () => {
+    connection.setTimeout(0, close);
+    if (connection.readableLength === 0) close();
+    else proceed();
+  });
 }
 
 /** Returns the peer's certificates as PEM, leaf first; empty for a peer without a certificate. */
