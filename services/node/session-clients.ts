@@ -1,24 +1,25 @@
 /**
  * The agent's clients of the leader. They share the connection of the session, because each
- * connection costs the leader a TLS handshake, memory, and a ping every two seconds.
+ * connection costs the leader a TLS handshake and memory.
  */
 import { ReportStream } from '#agent/tables/report-stream';
 import type { AgentDeps } from '#agent/types';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import type { Channel } from '#lib/rpc/channel';
+import type { Channel, ChannelOptions } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
 import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
 import { DispatcherService } from '#proto/gen/swarm';
 
 export function sessionClients(
-  open: (address: string) => Channel,
+  open: (address: string, options: Partial<ChannelOptions>) => Channel,
   clock: Clock,
 ): Pick<AgentDeps, 'connect' | 'connectTables'> {
   const channels = new Map<string, Channel>();
   return {
     connect: (address) => {
-      const channel = open(address);
+      // Heartbeats detect a dead leader. Pings would cost it more than they do in a large cluster.
+      const channel = open(address, { keepalive: false });
       channels.set(address, channel);
       return {
         ...createClient(DispatcherService, channel),

@@ -340,7 +340,10 @@ export class SwarmNode {
       ...this.#deps,
       standalone: standalone.presence,
       sealing: nodeSealing(() => this.material.keyPem, this.#deps.random),
-      ...sessionClients((address) => this.#connections.open(address), this.#deps.clock),
+      ...sessionClients(
+        (address, options) => this.#connections.open(address, '', options),
+        this.#deps.clock,
+      ),
       copier: new ImageCopier({
         ...this.#deps,
         images: this.#deps.runtime.images,

@@ -53,7 +53,10 @@ export class SimulatedAgent {
 
   constructor(hostname: string, address: string, material: Material) {
     const connections = new Connections(() => material, systemClock);
-    const { connect, connectTables } = sessionClients(() => connections.open(address), systemClock);
+    const { connect, connectTables } = sessionClients(
+      (_, options) => connections.open(address, '', options),
+      systemClock,
+    );
     this.#network = new SimulatedNetwork(() => connectTables(session.state.manager ?? ''));
     this.#reporter = new Reporter({
       ...deps,
