@@ -8,11 +8,22 @@ import { setFlagsFromString } from 'node:v8';
 const growthPercent = 200;
 
 /** V8 itself lets a busy heap grow to four times its live size. */
-const tightGrowthPercent = 25;
+const tightGrowthPercent = 30;
 
 /** A small buffer keeps its whole pool alive, and each connection and log entry has some. */
 const tightPoolBytes = 512;
 const defaultPoolBytes = Buffer.poolSize;
+
+/** Defaults of V8 that lengthen the pauses of a process with a large heap. */
+const unsuitedFlags = [
+  // The young generation is so small that waiting for helper threads takes longer than the work.
+  'parallel-scavenge',
+  // These tasks follow each other for hundreds of milliseconds, and timers and sockets wait
+  // meanwhile. Without them, V8 marks in its helper threads and a little with each allocation.
+  'incremental-marking-task',
+  // After one long list, V8 would allocate the objects of all later answers in the old generation.
+  'allocation-site-pretenuring',
+];
 
 let streams = 0;
 let isTight = false;
@@ -27,10 +38,7 @@ export function keepHeapTight(isWanted: boolean): void {
   if (isTight === isWanted) return;
   isTight = isWanted;
   Buffer.poolSize = isTight ? tightPoolBytes : defaultPoolBytes;
-  // The young generation is so small that waiting for helper threads takes longer than the work.
-  setFlagsFromString(isTight ? '--no-parallel-scavenge' : '--parallel-scavenge');
-  // Otherwise V8 rarely compacts, and a third of the old generation is holes.
-  setFlagsFromString(isTight ? '--optimize-for-size' : '--no-optimize-for-size');
+  for (const flag of unsuitedFlags) setFlagsFromString(isTight ? `--no-${flag}` : `--${flag}`);
   applyGrowth();
 }
 

@@ -35,7 +35,8 @@ export function redactService(service: Service): Service {
 }
 
 export function redactTask(task: Task): Task {
-  return { ...task, spec: withoutAuth(task.spec) };
+  const spec = withoutAuth(task.spec);
+  return spec === task.spec ? task : { ...task, spec };
 }
 
 export function redactSecret(secret: Secret): Secret {

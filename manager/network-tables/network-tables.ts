@@ -276,7 +276,14 @@ export class NetworkTables {
     requests: AsyncIterable<ReportTablesRequest>,
     context: CallContext,
   ): AsyncGenerator<ReportTablesResponse> {
-    for await (const request of requests) yield await this.#report(request, context);
+    const iterator = requests[Symbol.asyncIterator]();
+    // `for await` would keep each report until the next one, long enough to age into the old heap.
+    const reportNext = async (): Promise<boolean> => {
+      const { done, value } = await iterator.next();
+      if (!done) await this.#report(value, context);
+      return !done;
+    };
+    while (await reportNext()) yield ReportTablesResponse.create();
   }
 
   async #report(request: ReportTablesRequest, context: CallContext): Promise<ReportTablesResponse> {

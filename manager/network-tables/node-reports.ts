@@ -5,6 +5,7 @@
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import type { ReportTablesRequest, WatchTablesRequest } from '#proto/gen/shoal';
+import { deepEqual } from '#proto/model/equal';
 import { textLengthMax } from './limits.ts';
 
 export interface NodeReport {
@@ -75,11 +76,17 @@ export class NodeReports {
     reportedAtMs: number,
   ): { readonly moved: readonly string[]; readonly health: readonly string[] } {
     const before = this.of(nodeId);
+    // Most reports only confirm a version. They must leave no objects that outlive the young heap.
+    if (before !== noReport && changesOnlyVersions(before, request)) {
+      Object.assign(before.applied, request.applied);
+      Object.assign(before, { reportedAtMs });
+      return { moved: [], health: [] };
+    }
     const gatewayAddresses = trustedAddresses(view, nodeId, request.gatewayAddresses, before);
     const unhealthyTasks = new Set(request.unhealthyTasks);
     this.#nodes.set(nodeId, {
       ...before,
-      applied: request.applied,
+      applied: { ...request.applied },
       gatewayAddresses,
       unhealthyTasks,
       silentNodes: request.silentNodes,
@@ -100,6 +107,16 @@ export class NodeReports {
     this.#keyHolders.delete(this.of(nodeId).wireguardKey);
     this.#nodes.delete(nodeId);
   }
+}
+
+function changesOnlyVersions(before: NodeReport, request: ReportTablesRequest): boolean {
+  return (
+    Object.keys(before.applied).every((id) => Object.hasOwn(request.applied, id)) &&
+    deepEqual(before.gatewayAddresses, request.gatewayAddresses) &&
+    deepEqual([...before.unhealthyTasks], request.unhealthyTasks) &&
+    deepEqual(before.silentNodes, request.silentNodes) &&
+    deepEqual(before.verifications, request.verifications)
+  );
 }
 
 /** The ids that only one of the sets has. */

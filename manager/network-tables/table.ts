@@ -103,7 +103,7 @@ export class Table {
   /** The changes since a version, or undefined if that version is unknown or too old. */
   changesSince(version: number): readonly TableChange[] | undefined {
     if (version === this.#version) return [];
-    const at = this.#changes.findIndex(({ fromVersion }) => fromVersion === version);
+    const at = this.#changes.findLastIndex(({ fromVersion }) => fromVersion === version);
     return at < 0 ? undefined : this.#changes.slice(at);
   }
 

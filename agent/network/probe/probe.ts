@@ -127,7 +127,8 @@ echo 'no such module' >&2
 exit 1
 `,
   feature: 'SCTP (module sctp)',
-  consequence: 'containers on this node cannot serve SCTP ports, but the node forwards them to others',
+  consequence:
+    'containers on this node cannot serve SCTP ports, but the node forwards them to others',
 };
 
 /** Repeats every probe. */
