@@ -58,6 +58,12 @@ const disabledPlugins = [
 /** The OOM killer must choose containers before containerd. -1000 would exempt it altogether. */
 const oomScore = -999;
 
+/**
+ * The share of time for containerd's garbage collector. Its timer runs at that rate even when there
+ * is no garbage: with the default of 0.02, about fifty times a second.
+ */
+const collectorShare = 0.002;
+
 /** For every character in a path, TOML's basic strings have the same escapes as JSON. */
 const quote = (text: string): string => JSON.stringify(text);
 
@@ -76,5 +82,8 @@ ${disabledPlugins.map((plugin) => `  ${quote(plugin)},`).join('\n')}
 
 [debug]
   level = ${quote(logLevel)}
+
+[plugins."io.containerd.gc.v1.scheduler"]
+  pause_threshold = ${collectorShare}
 `;
 }
