@@ -7,7 +7,7 @@ import type { RelayService } from '#proto/gen/shoal';
 import type { AssignmentsMessage, DispatcherService, EncryptionKey, Node } from '#proto/gen/swarm';
 import type { ManagerAddress } from './remotes.ts';
 
-export interface DispatcherClient extends Client<typeof DispatcherService> {
+export interface DispatcherClient extends Omit<Client<typeof DispatcherService>, 'heartbeats'> {
   /** A client for the same connection. */
   readonly relay: Client<typeof RelayService>;
   /** Closes the connection; running calls fail. */

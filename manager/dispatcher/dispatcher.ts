@@ -9,6 +9,7 @@ import { newId } from '#lib/ids';
 import { type ReadTcpTable, readAcknowledging } from '#lib/ip/tcp-table';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { answerEach } from '#lib/rpc/protocol/repeated-call';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import {
@@ -26,7 +27,7 @@ import {
   UpdateTaskStatusResponse,
   type WeightedPeer,
 } from '#proto/gen/swarm';
-import { restartMsMax } from '#proto/model/limits';
+import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import {
   heartbeatPeriodMs,
@@ -92,6 +93,8 @@ export class Dispatcher {
   readonly handlers: Handlers<typeof DispatcherService> = {
     session: (request, context) => this.#session(request, context),
     heartbeat: (request, context) => this.#heartbeat(request, context),
+    heartbeats: (requests, context) =>
+      answerEach(requests, (each) => this.#heartbeat(each, context), heartbeatsPerStream),
     assignments: (request, context) => this.#assignments(request, context),
     updateTaskStatus: (request, context) => this.#updateTaskStatus(request, context),
   };

@@ -8,6 +8,7 @@ import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { answerEach } from '#lib/rpc/protocol/repeated-call';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store } from '#manager/store/types';
 import {
@@ -82,7 +83,7 @@ export class NetworkTables {
   readonly handlers: Handlers<typeof NetworkTablesService> = {
     watch: (request, context) => this.#watch(request, context),
     report: (request, context) => this.#report(request, context),
-    reports: (requests, context) => this.#reportEach(requests, context),
+    reports: (requests, context) => answerEach(requests, (each) => this.#report(each, context)),
     verifications: (request, context) => this.#verify(request, context),
   };
 
@@ -270,20 +271,6 @@ export class NetworkTables {
     if (this.#deps.store.view.node.get(peer.nodeId) !== undefined) return peer.nodeId;
     const message = `node ${peer.nodeId} is not part of this swarm: it was removed`;
     throw new ShoalError('not_found', message);
-  }
-
-  async *#reportEach(
-    requests: AsyncIterable<ReportTablesRequest>,
-    context: CallContext,
-  ): AsyncGenerator<ReportTablesResponse> {
-    const iterator = requests[Symbol.asyncIterator]();
-    // `for await` would keep each report until the next one, long enough to age into the old heap.
-    const reportNext = async (): Promise<boolean> => {
-      const { done, value } = await iterator.next();
-      if (!done) await this.#report(value, context);
-      return !done;
-    };
-    while (await reportNext()) yield ReportTablesResponse.create();
   }
 
   async #report(request: ReportTablesRequest, context: CallContext): Promise<ReportTablesResponse> {

@@ -4064,6 +4064,7 @@ export declare const DispatcherService: {
   readonly methods: {
     readonly session: Method<SessionRequest, SessionMessage, false, true>;
     readonly heartbeat: Method<HeartbeatRequest, HeartbeatResponse, false, false>;
+    readonly heartbeats: Method<HeartbeatRequest, HeartbeatResponse, true, true>;
     readonly updateTaskStatus: Method<UpdateTaskStatusRequest, UpdateTaskStatusResponse, false, false>;
     readonly updateVolumeStatus: Method<UpdateVolumeStatusRequest, UpdateVolumeStatusResponse, false, false>;
     readonly tasks: Method<TasksRequest, TasksMessage, false, true>;

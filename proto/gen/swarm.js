@@ -11950,6 +11950,14 @@ export const DispatcherService = {
       responseStream: false,
       roles: ["worker","manager"],
     },
+    heartbeats: {
+      path: '/docker.swarmkit.v1.Dispatcher/Heartbeats',
+      request: HeartbeatRequest,
+      response: HeartbeatResponse,
+      requestStream: true,
+      responseStream: true,
+      roles: ["worker","manager"],
+    },
     updateTaskStatus: {
       path: '/docker.swarmkit.v1.Dispatcher/UpdateTaskStatus',
       request: UpdateTaskStatusRequest,

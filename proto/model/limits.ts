@@ -91,3 +91,9 @@ export function tasksThatFit(tasks: readonly Task[]): readonly Task[] {
   });
   return end === -1 ? tasks : tasks.slice(0, end);
 }
+
+/**
+ * Part of the protocol. A node opens a new stream after this many heartbeats, so that the leader
+ * checks its certificate again.
+ */
+export const heartbeatsPerStream = 16;

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { TablesClient } from '#agent/tables/tables';
 import { ShoalError } from '#lib/errors';
+import { answerEach } from '#lib/rpc/protocol/repeated-call';
 import type { RpcServer } from '#lib/rpc/server';
 import { channelTo, startServer, TestAuthority, until } from '#lib/rpc/testing/echo';
+import type { Handlers } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { sharedTablesService } from '#manager/network-tables/fan-out/shared-encoding';
 import {
@@ -12,6 +14,14 @@ import {
   TablesMessage,
   WatchTablesRequest,
 } from '#proto/gen/shoal';
+import {
+  DispatcherService,
+  HeartbeatRequest,
+  type HeartbeatResponse,
+  PlannedStop,
+} from '#proto/gen/swarm';
+import { heartbeatsPerStream } from '#proto/model/limits';
+import { durationOfMs } from '#proto/model/time';
 import { sessionClients } from './session-clients.ts';
 
 const clock = new FakeClock();
@@ -33,6 +43,53 @@ async function connect(t: TestContext, setUp: (server: RpcServer) => void): Prom
   });
   return tables;
 }
+
+describe('heartbeats on the connection of the session', () => {
+  const beat = (sessionId: string): HeartbeatRequest => HeartbeatRequest.create({ sessionId });
+  const answer = async ({ sessionId }: HeartbeatRequest): Promise<HeartbeatResponse> => {
+    if (sessionId === 'unknown') throw new ShoalError('not_found', 'register first');
+    return { period: durationOfMs(Number(sessionId)) };
+  };
+
+  async function connectSession(t: TestContext, handlers: Handlers<typeof DispatcherService>) {
+    const authority = new TestAuthority();
+    const { server, address } = await startServer(authority, (each) =>
+      each.handle(DispatcherService, handlers),
+    );
+    const open = () => channelTo(address, authority, authority.issue());
+    const session = sessionClients(open, clock).connect(address);
+    t.after(() => {
+      session.close();
+      return server.stop(0);
+    });
+    return session;
+  }
+
+  it('many → each gets its answer, on streams that end after a fixed number', async (t) => {
+    const heartbeats = t.mock.fn((requests: AsyncIterable<HeartbeatRequest>) =>
+      answerEach(requests, answer, heartbeatsPerStream),
+    );
+    const session = await connectSession(t, { heartbeats });
+    for (let count = 1; count <= 2 * heartbeatsPerStream + 1; count++) {
+      assert.deepEqual(await session.heartbeat(beat(`${count}`)), { period: durationOfMs(count) });
+    }
+    assert.equal(heartbeats.mock.callCount(), 3);
+    await assert.rejects(session.heartbeat(beat('unknown')), /register first/);
+  });
+
+  it('a planned stop, or a leader without the stream → a call of its own', async (t) => {
+    const heartbeat = t.mock.fn(answer);
+    const heartbeats = t.mock.fn((): never => {
+      throw new ShoalError('unimplemented', 'not served here');
+    });
+    const session = await connectSession(t, { heartbeat, heartbeats });
+    await session.heartbeat({ ...beat('1'), stop: PlannedStop.create() });
+    assert.equal(heartbeats.mock.callCount(), 0);
+    await session.heartbeat(beat('2'));
+    await session.heartbeat(beat('3'));
+    assert.deepEqual([heartbeat.mock.callCount(), heartbeats.mock.callCount()], [3, 1]);
+  });
+});
 
 describe('network tables on the connection of the session', () => {
   it('large and small messages → arrive whole and in order', async (t) => {

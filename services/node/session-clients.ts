@@ -2,14 +2,16 @@
  * The agent's clients of the leader. They share the connection of the session, because each
  * connection costs the leader a TLS handshake and memory.
  */
-import { ReportStream } from '#agent/tables/report-stream';
+
 import type { AgentDeps } from '#agent/types';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Channel, ChannelOptions } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
+import { RepeatedCall } from '#lib/rpc/protocol/repeated-call';
 import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
 import { DispatcherService } from '#proto/gen/swarm';
+import { heartbeatsPerStream } from '#proto/model/limits';
 
 export function sessionClients(
   open: (address: string, options: Partial<ChannelOptions>) => Channel,
@@ -21,11 +23,27 @@ export function sessionClients(
       // Heartbeats detect a dead leader. Pings would cost it more than they do in a large cluster.
       const channel = open(address, { keepalive: false });
       channels.set(address, channel);
+      const { heartbeats: stream, ...client } = createClient(DispatcherService, channel);
+      const heartbeats = new RepeatedCall(
+        {
+          what: 'a heartbeat',
+          stream,
+          unary: client.heartbeat,
+          callsPerStream: heartbeatsPerStream,
+        },
+        clock,
+      );
       return {
-        ...createClient(DispatcherService, channel),
+        ...client,
+        // A planned stop may be announced while another heartbeat waits for its answer.
+        heartbeat: (request, options) =>
+          request.stop === undefined
+            ? heartbeats.call(request, options)
+            : client.heartbeat(request, options),
         relay: createClient(RelayService, channel),
         close: () => {
           if (channels.get(address) === channel) channels.delete(address);
+          heartbeats.close();
           channel.close();
         },
       };
@@ -36,10 +54,13 @@ export function sessionClients(
         throw new ShoalError('unavailable', `the session with ${address} has ended`);
       }
       const client = createClient(NetworkTablesService, channel);
-      const reports = new ReportStream(client, clock);
+      const reports = new RepeatedCall(
+        { what: 'a report about the networks', stream: client.reports, unary: client.report },
+        clock,
+      );
       return {
         ...client,
-        report: (request, options) => reports.report(request, options),
+        report: (request, options) => reports.call(request, options),
         close: () => reports.close(),
       };
     },

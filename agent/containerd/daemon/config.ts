@@ -59,8 +59,8 @@ const disabledPlugins = [
 const oomScore = -999;
 
 /**
- * The share of time for containerd's garbage collector. Its timer runs at that rate even when there
- * is no garbage: with the default of 0.02, about fifty times a second.
+ * The share of time for containerd's garbage collector. Its timer keeps that rate even without
+ * garbage: with the default of 0.02, it wakes an idle containerd many times a second.
  */
 const collectorShare = 0.002;
 
