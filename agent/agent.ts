@@ -6,7 +6,6 @@
 import { mkdir } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
-import { writeDurable } from '#lib/durable-file';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable, deferred } from '#lib/signal';
@@ -25,7 +24,7 @@ import { imageCalls } from './images/image-calls.ts';
 import { type ContainerStatus, networkStatus } from './local/container-status.ts';
 import { loadLocalBlock } from './local/saved-block.ts';
 import { logCalls } from './logs/log-calls.ts';
-import { loadClusterBlock } from './network/addresses/cluster-block.ts';
+import { loadClusterBlock, saveClusterBlock } from './network/addresses/cluster-block.ts';
 import { ContainerNetworks } from './network/container-networks.ts';
 import { openProbe } from './network/mesh/probe-socket.ts';
 import type { NodeNetwork } from './network/network.ts';
@@ -104,6 +103,7 @@ export class Agent {
   readonly #started = deferred<void>();
   /** This node as the managers last described it. */
   #node: Node | undefined;
+  #blockSaved: Promise<void> = Promise.resolve();
   #reporting: Promise<void> | undefined;
   #stopWatching: () => void = () => undefined;
   /** Whether the endpoints that an earlier run left behind were cleaned up. */
@@ -231,7 +231,7 @@ export class Agent {
     await this.#parts?.worker.stop();
     await this.#parts?.names.stop();
     await this.#parts?.networks.stop();
-    await this.#tables.stop();
+    await Promise.all([this.#tables.stop(), this.#blockSaved]);
   }
 
   get session(): SessionState {
@@ -375,10 +375,7 @@ export class Agent {
     const isNew = node.gatewaySubnet !== '' && node.gatewaySubnet !== network?.block;
     if (isNew && network !== undefined) {
       this.#setBlock(network, node.gatewaySubnet);
-      // Containers may have to start after a power failure, before any manager is reachable.
-      writeDurable(this.#blockPath(), `${node.gatewaySubnet}\n`).catch((error: unknown) => {
-        this.#deps.log.error('the address block was not saved', { err: explain(error) });
-      });
+      this.#blockSaved = saveClusterBlock(this.#blockPath(), node.gatewaySubnet, this.#deps.log);
     }
   }
 
