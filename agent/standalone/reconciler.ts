@@ -31,6 +31,10 @@ import type { Records } from './records.ts';
 import { needsSwarm, type StandaloneRecord } from './types.ts';
 import { Waits } from './waits.ts';
 
+/** Steps may be answered from memory, so a container that goes in circles must pause. */
+const stepsPerRoundMax = 100;
+const roundPauseMs = 100;
+
 export interface ContainerReconcilerDeps {
   readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
@@ -79,8 +83,8 @@ export class ContainerReconciler {
   }
 
   async reconcile(id: string): Promise<number> {
-    for (;;) {
-      const { clock, runtime } = this.#deps;
+    const { clock, runtime } = this.#deps;
+    for (let steps = 0; steps < stepsPerRoundMax; steps++) {
       const record = this.records.get(id);
       if (record === undefined) return clock.now() + idlePeriodMs;
       const info = await runtime.containers.inspect(id);
@@ -100,6 +104,7 @@ export class ContainerReconciler {
       if (step.kind === 'wait') return step.untilMs;
       await this.#act(id, record, info, step);
     }
+    return clock.now() + roundPauseMs;
   }
 
   async #act(

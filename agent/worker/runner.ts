@@ -58,6 +58,12 @@ export interface RunnerDeps {
   onForgotten(taskId: string): void;
 }
 
+/**
+ * A task needs about twenty steps. Steps may be answered from memory, so a task that goes in
+ * circles must pause, or it would block the whole daemon.
+ */
+const stepsPerPause = 100;
+
 interface Operation {
   readonly kind: StepKind;
   readonly abort: AbortController;
@@ -154,13 +160,16 @@ export class Runner {
 
   /** Resolves when the task is forgotten or the runner stopped. Rejects only because of a bug. */
   async run(): Promise<void> {
-    while (!this.#stopped.signal.aborted) {
-      const step = this.#nextStep();
+    for (let steps = 1; !this.#stopped.signal.aborted; steps++) {
+      const isDue = steps === stepsPerPause;
+      const untilMs = this.#deps.clock.monotonic() + retryFirstMs;
+      const step: Step = isDue ? { kind: 'wait', untilMs } : this.#nextStep();
       if (step.kind === 'forget') {
         this.#deps.tables.setHealthy(this.#task.id, true);
         this.#deps.onForgotten(this.#task.id);
         return;
       }
+      if (step.kind === 'wait' || step.kind === 'rest') steps = 0;
       await this.#perform(step);
     }
   }

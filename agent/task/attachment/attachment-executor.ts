@@ -61,8 +61,12 @@ export class AttachmentExecutor implements TaskExecutor {
    * have its network yet.
    */
   async inspect(task: Task, observed: TaskState, shouldRun: boolean): Promise<ContainerView> {
-    // Remove a connection that an earlier run may have left, instead of taking it over.
-    if (!shouldRun && !this.holdsNetwork(task)) await this.#disconnect(task);
+    if (!shouldRun && !this.holdsNetwork(task)) {
+      // Remove a connection that an earlier run may have left, instead of taking it over.
+      await this.#disconnect(task);
+      // The container may stay after its end, but nothing of it belongs to this task.
+      return { kind: this.#prepared.has(task.id) ? 'created' : 'absent' };
+    }
     const info = await this.#find(task);
     if (info === undefined) return { kind: 'absent' };
     if (!this.#canConnect(info)) return { kind: 'exited', code: 0, oomKilled: false };

@@ -87,6 +87,15 @@ test('attachment: the container ends → COMPLETE, and the network is released',
     assert.equal(node.stateOf('a'), TaskState.FAILED);
   }));
 
+test('attachment: no longer assigned, its container has ended but stays → forgotten', () =>
+  onNode(async (node) => {
+    await node.runtime.end(container, 1);
+    await node.until('complete', () => node.stateOf('x') === TaskState.COMPLETE);
+    await node.change([], [attachmentOf('x')]);
+    await node.until('forgotten', () => node.stateOf('x') === undefined);
+    assert.deepEqual(await node.runtime.ids(), [container]);
+  }));
+
 test('attachment: the agent crashes → taken over as it is, and can still be disconnected', () =>
   onNode(async (node) => {
     await node.crash();
