@@ -37,7 +37,7 @@ interface OpenCall {
   readonly settled: AbortController;
 }
 
-/** Why a call to a node broke, and how long the next calls wait for that node. */
+/** After a call to a node broke: how long the next calls wait for that node, and their error. */
 interface Loss {
   readonly atMs: number;
   readonly reason: ShoalError;
@@ -209,10 +209,14 @@ export class NodeCalls {
   }
 
   #noteLoss({ id, nodeId }: OpenCall, message: string, waitMs: number): ShoalError {
-    const reason = new ShoalError('unavailable', message);
+    const advice = 'check that it runs and can reach this manager';
+    const reason = new ShoalError(
+      'unavailable',
+      `${this.#nameOf(nodeId)} stopped answering: ${advice}`,
+    );
     const atMs = this.#deps.clock.monotonic();
     // The stream of a call that this end has cancelled breaks, too.
     if (this.#calls.has(id)) this.#losses.set(nodeId, { atMs, reason, waitMs });
-    return reason;
+    return new ShoalError('unavailable', message);
   }
 }

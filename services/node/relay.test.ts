@@ -270,7 +270,7 @@ suite('calls to nodes that cannot answer', () => {
       world.nodes.get('n1')?.links.get('m2')?.break();
       await settle();
       const next = world.client('m2', 'n1').unary({ text: 'a' });
-      const failed = assert.rejects(next, /connection with node host-n1 \(n1\) was lost/);
+      const failed = assert.rejects(next, /node host-n1 \(n1\) stopped answering: check/);
       await world.clock.advanceAsync(4_000);
       assert.equal(world.calls('m2').size, 0);
       await failed;
