@@ -15,6 +15,7 @@ import type { StateMachine } from '../types.ts';
 import { WalFailure } from '../wal/failure.ts';
 import type { SegmentStart, Wal } from '../wal/wal.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
+import { spareFrom } from './spare-log.ts';
 
 /** Log payload after which a snapshot is made, however few entries it consists of. */
 const snapshotLogBytes = 32 * 1024 * 1024;
@@ -27,8 +28,6 @@ const longLogBytes = 16 * 1024 * 1024;
 const pauseMs = 5_000;
 /** The pause after a snapshot is at least this many times as long as the snapshot took. */
 const pauseFactor = 10;
-/** Most log payload that is kept in memory although no reachable follower needs it. */
-const spareLogBytesMax = 4 * 1024 * 1024;
 /** Most log payload that is kept in memory for followers that lag behind. */
 const keptLogBytesMax = 128 * 1024 * 1024;
 
@@ -209,26 +208,12 @@ export class Snapshotter {
     const { memoryStorage, snapshots, wal } = this.#deps;
     const { index, bytes } = state;
     this.#marks.push({ index, bytes });
-    const wanted = Math.min(this.#spareFrom(index), state.neededFrom);
+    const spare = spareFrom(memoryStorage, index, this.#options.keepEntries);
+    const wanted = Math.min(spare, state.neededFrom);
     memoryStorage.compact(Math.max(wanted, this.#memoryLimitIndex(bytes)));
     this.#marks = this.#marks.filter((mark) => mark.index >= memoryStorage.firstIndex());
     const [oldest, second] = snapshots.positions;
     if (oldest !== undefined && second !== undefined) await wal.compact(oldest.index);
-  }
-
-  /** The entries after the result, up to `index`, are kept for followers that return soon. */
-  #spareFrom(index: number): number {
-    const { memoryStorage } = this.#deps;
-    const from = Math.max(index - this.#options.keepEntries, memoryStorage.firstIndex() - 1);
-    if (from >= index) return from;
-    const entries = memoryStorage.entries(from + 1, index + 1, Number.POSITIVE_INFINITY);
-    if (!Array.isArray(entries)) return from;
-    let bytesLeft = spareLogBytesMax;
-    const tooOld = entries.findLast(({ data }) => {
-      bytesLeft -= data.length;
-      return bytesLeft < 0;
-    });
-    return tooOld?.index ?? from;
   }
 
   /**
