@@ -31,7 +31,7 @@ import type { Records } from './records.ts';
 import { needsSwarm, type StandaloneRecord } from './types.ts';
 import { Waits } from './waits.ts';
 
-/** Steps may be answered from memory, so a container that goes in circles must pause. */
+/** Steps may be answered from memory, so an endless loop would block the daemon. */
 const stepsPerRoundMax = 100;
 const roundPauseMs = 100;
 

@@ -59,8 +59,8 @@ export interface RunnerDeps {
 }
 
 /**
- * A task needs about twenty steps. Steps may be answered from memory, so a task that goes in
- * circles must pause, or it would block the whole daemon.
+ * A task needs about twenty steps. Steps may be answered from memory, so without a pause an
+ * endless loop would block the whole daemon.
  */
 const stepsPerPause = 100;
 

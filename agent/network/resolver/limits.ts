@@ -52,6 +52,6 @@ export const idleConnectionMs = 10_000;
 /** Holds a burst of some thousand queries while the daemon is busy. */
 export const receiveBufferBytes = 1_048_576;
 
-/** Remembered answers of the whole node. The cache begins again when it is full: at most 2 MiB. */
+/** Remembered answers of the whole node. The cache is cleared when it is full, at 2 MiB. */
 export const cachedAnswersMax = 4_096;
 export const cachedMessageBytesMax = 256;

@@ -164,7 +164,7 @@ export class NodeResolver {
       const networkIds = [...client.networkIds, ...connectedTo(all, containerId)];
       const localNames = networking?.localNames;
       const now: DnsClient = { ...client, networkIds, ...(localNames && { localNames }) };
-      // The resolver's cached answers belong to the object.
+      // Keep the same object if possible: it is the key of the cached answers.
       const before = this.#clients.get(address.v4);
       return [[address.v4, before && isDeepStrictEqual(before, now) ? before : now] as const];
     });

@@ -108,7 +108,7 @@ export class Resolver {
     const known = client && this.#cache.find(client, message);
     if (known !== undefined) {
       this.#counters.answered++;
-      // A callback would cost a fifth more. The client repeats a query whose answer is lost.
+      // No callback, to keep this path cheap. The client repeats a query whose answer is lost.
       socket.send(known, remote.port, remote.address);
       return;
     }
