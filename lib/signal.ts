@@ -16,15 +16,15 @@ export class Wakeup {
   }
 
   /** Resolves immediately if signalled since the last wait, else at the next signal or abort. */
-  async wait(abort: AbortSignal): Promise<void> {
-    if (!this.#signalled && !abort.aborted) {
+  async wait(abort?: AbortSignal): Promise<void> {
+    if (!this.#signalled && abort?.aborted !== true) {
       await new Promise<void>((resolve) => {
         const done = (): void => {
-          abort.removeEventListener('abort', done);
+          abort?.removeEventListener('abort', done);
           resolve();
         };
         this.#waiter = done;
-        abort.addEventListener('abort', done, { once: true });
+        abort?.addEventListener('abort', done, { once: true });
       });
     }
     this.#signalled = false;

@@ -49,8 +49,10 @@ function unary(target: Target) {
   return async (request: unknown, context: unknown): Promise<unknown> => target()(request, context);
 }
 
+/** Hands out the handler's own iterator: a generator around it would slow down every message. */
 function streaming(target: Target) {
-  return async function* (request: unknown, context: unknown): AsyncGenerator<unknown> {
-    yield* target()(request, context) as AsyncIterable<unknown>;
-  };
+  return (request: unknown, context: unknown): AsyncIterable<unknown> => ({
+    [Symbol.asyncIterator]: () =>
+      (target()(request, context) as AsyncIterable<unknown>)[Symbol.asyncIterator](),
+  });
 }

@@ -21,6 +21,7 @@ import { createReportTablesRequest } from '#proto/gen/shoal';
 import type { Tables } from './apply.ts';
 import { applyMessage, replay } from './apply.ts';
 import { TablesJournal } from './journal.ts';
+import { ReportSender } from './report-sender.ts';
 import { loadTables, saveTables } from './table-file.ts';
 import type { NetworkTablesView } from './types.ts';
 import { UnhealthyTasks } from './unhealthy-tasks.ts';
@@ -81,10 +82,9 @@ export class NodeTables implements NetworkTablesView {
   /** As the managers sent them. */
   #tables: Tables = new Map();
   readonly #unhealthy = new UnhealthyTasks();
-  /** The connection of the open stream, set once its first message has arrived. */
-  #client: TablesClient | undefined;
+  /** Belongs to the open stream, and is set once its first message has arrived. */
+  #reports: ReportSender | undefined;
   #endStream = new AbortController();
-  #lastReport = '';
   /** The last `TablesMessage.verify` that was carried out. */
   #verified = 0;
   #saved: Tables | undefined;
@@ -137,7 +137,7 @@ export class NodeTables implements NetworkTablesView {
 
   /** Whether this node receives tables from the leader. */
   get isConnected(): boolean {
-    return this.#client !== undefined;
+    return this.#reports !== undefined;
   }
 
   table(networkId: string): NetworkTable | undefined {
@@ -188,9 +188,8 @@ export class NodeTables implements NetworkTablesView {
       for await (const message of client.watch(request, { signal })) {
         await this.#writeJournal(message);
         this.#apply(message);
-        if (this.#client === client) continue;
-        this.#client = client;
-        this.#lastReport = '';
+        if (this.#reports !== undefined) continue;
+        this.#reports = new ReportSender(client);
         this.#reporting.wake();
       }
       throw new ShoalError('unavailable', 'the manager ended the stream of network tables');
@@ -198,7 +197,7 @@ export class NodeTables implements NetworkTablesView {
       if (!signal.aborted) throw error;
       return this.#deps.clock.now();
     } finally {
-      this.#client = undefined;
+      this.#reports = undefined;
       client.close();
     }
   }
@@ -246,8 +245,7 @@ export class NodeTables implements NetworkTablesView {
   async #report(signal: AbortSignal): Promise<number> {
     const { clock } = this.#deps;
     await pause(clock, reportDelayMs, signal);
-    const client = this.#client;
-    if (client === undefined || signal.aborted) return clock.now() + idlePeriodMs;
+    if (this.#reports === undefined || signal.aborted) return clock.now() + idlePeriodMs;
     const { applied, gatewayAddresses, silentNodes, verifications } = this.#deps.report();
     const request = createReportTablesRequest({
       applied: Object.fromEntries(applied),
@@ -257,11 +255,7 @@ export class NodeTables implements NetworkTablesView {
       verified: this.#verified,
       unhealthyTasks: this.#unhealthy.ids,
     });
-    const text = JSON.stringify(request);
-    if (text !== this.#lastReport) {
-      await client.report(request, { signal, deadlineMs: reportDeadlineMs });
-      if (this.#client === client) this.#lastReport = text;
-    }
+    await this.#reports.send(request, { signal, deadlineMs: reportDeadlineMs });
     return clock.now() + idlePeriodMs;
   }
 

@@ -28,7 +28,7 @@ export class Pacer {
   }
 
   /** Resolves when the next run may start: after the pause, or early after `hurry` or an abort. */
-  async turn(signal: AbortSignal): Promise<void> {
+  async turn(signal?: AbortSignal): Promise<void> {
     const { share, burstMs, pauseMsMax } = this.#options;
     const pauseMs = Math.min(pauseMsMax, (this.#recentMs() - burstMs) / share);
     const start = (): void => this.#go.signal();

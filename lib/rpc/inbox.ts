@@ -27,6 +27,7 @@ export class Inbox<T> implements AsyncIterableIterator<T> {
   #isClosed = false;
   #failure: { readonly error: unknown } | undefined;
   #isFull = false;
+  #onReady: (() => void) | undefined;
 
   constructor(events: InboxEvents) {
     this.#events = events;
@@ -42,8 +43,10 @@ export class Inbox<T> implements AsyncIterableIterator<T> {
       return true;
     }
     this.#items.push(item);
-    this.#isFull = this.#items.length >= itemsMax;
-    return !this.#isFull;
+    const isFull = this.#items.length >= itemsMax;
+    this.#isFull = isFull;
+    this.#announce();
+    return !isFull;
   }
 
   /** Ends the consumer's loop after the buffered items, with `failure.error` if given. */
@@ -51,11 +54,24 @@ export class Inbox<T> implements AsyncIterableIterator<T> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#failure = failure;
+    this.#announce();
     const waiter = this.#waiter;
     this.#waiter = undefined;
     if (waiter === undefined) return;
     if (failure === undefined) waiter.resolve({ done: true, value: undefined });
     else waiter.reject(failure.error);
+  }
+
+  /** See `AnnouncingIterator`. */
+  whenReady(callback: () => void): void {
+    this.#onReady = callback;
+    if (this.#items.length > 0 || this.#isClosed) this.#announce();
+  }
+
+  #announce(): void {
+    const onReady = this.#onReady;
+    this.#onReady = undefined;
+    onReady?.();
   }
 
   next(): Promise<IteratorResult<T>> {

@@ -27,7 +27,7 @@ const inFlightBytesMax = 256 * 1024;
 export class Outbox {
   readonly #options: OutboxOptions;
   readonly #write: Write;
-  readonly #inFlight = new Set<Message>();
+  #inFlight: Message[] = [];
   #queue: Message[] = [];
   #inFlightBytes = 0;
   #failure: { readonly error: unknown } | undefined;
@@ -63,7 +63,7 @@ export class Outbox {
 
   /** Calls `callback` as soon as nothing is left to send, and never if the call fails. */
   whenDrained(callback: () => void): void {
-    if (this.#inFlight.size + this.#queue.length === 0) callback();
+    if (this.#inFlight.length + this.#queue.length === 0) callback();
     else this.#onDrained = callback;
   }
 
@@ -72,7 +72,7 @@ export class Outbox {
     if (this.#failure !== undefined) return;
     this.#failure = { error };
     const lost = [...this.#inFlight, ...this.#queue];
-    this.#inFlight.clear();
+    this.#inFlight = [];
     this.#queue = [];
     this.#onDrained = undefined;
     for (const message of lost) message.settle?.reject(error);
@@ -81,7 +81,7 @@ export class Outbox {
 
   get #isWritable(): boolean {
     return (
-      this.#inFlight.size < this.#options.inFlightMax && this.#inFlightBytes < inFlightBytesMax
+      this.#inFlight.length < this.#options.inFlightMax && this.#inFlightBytes < inFlightBytesMax
     );
   }
 
@@ -91,13 +91,15 @@ export class Outbox {
   }
 
   #dispatch(message: Message): void {
-    this.#inFlight.add(message);
+    this.#inFlight.push(message);
     this.#inFlightBytes += message.bytes.length;
     this.#write(message.bytes, () => this.#sent(message));
   }
 
   #sent(message: Message): void {
-    if (!this.#inFlight.delete(message)) return;
+    const at = this.#inFlight.indexOf(message);
+    if (at < 0) return;
+    this.#inFlight.splice(at, 1);
     this.#inFlightBytes -= message.bytes.length;
     message.settle?.resolve();
     while (this.#isWritable) {
@@ -106,7 +108,7 @@ export class Outbox {
       this.#dispatch(next);
     }
     if (this.#isWritable) this.#wake();
-    if (this.#inFlight.size > 0) return;
+    if (this.#inFlight.length > 0) return;
     const onDrained = this.#onDrained;
     this.#onDrained = undefined;
     onDrained?.();

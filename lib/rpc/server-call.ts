@@ -14,7 +14,7 @@ import { actorHeader, trustedActor } from './protocol/actor.ts';
 import { protocolHeader, protocolRefusal } from './protocol/protocol.ts';
 import type { Method } from './service.ts';
 import { statusOf } from './status.ts';
-import type { CallContext, Peer } from './types.ts';
+import type { AnnouncingIterator, CallContext, Peer } from './types.ts';
 
 /** A handler of any kind; the method description says which. */
 export type AnyHandler = (input: unknown, context: CallContext) => unknown;
@@ -133,7 +133,12 @@ export class ServerCall {
   }
 
   /** Takes messages from the handler one by one, only as fast as the peer reads them. */
-  #pump(responses: AsyncIterator<unknown>): void {
+  #pump(responses: AnnouncingIterator<unknown>): void {
+    if (responses.whenReady === undefined) this.#pumpNow(responses);
+    else responses.whenReady(() => this.#pumpNow(responses));
+  }
+
+  #pumpNow(responses: AsyncIterator<unknown>): void {
     if (this.#isEnded) {
       this.#leave(responses);
       return;

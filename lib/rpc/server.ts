@@ -13,6 +13,7 @@ import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { type RoleProof, type Rules, refusalOf } from './authorize.ts';
 import { anonymousPeer, type Caller, callerOf } from './caller.ts';
+import { releaseLastMessage } from './protocol/last-message.ts';
 import { writeInPieces } from './protocol/small-writes.ts';
 import { type AnyHandler, ServerCall } from './server-call.ts';
 import type { Method, Service } from './service.ts';
@@ -204,6 +205,7 @@ export class RpcServer {
     const serverCall = new ServerCall(route.method, call, this.#deps, (ended) => {
       this.#calls.delete(ended);
     });
+    if (serverCall.isStream) releaseLastMessage(call);
     this.#calls.add(serverCall);
     serverCall.start(caller.peer, route.handler);
   }

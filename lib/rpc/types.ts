@@ -16,6 +16,15 @@ export interface Peer {
   readonly address: string;
 }
 
+/**
+ * An iterator that can announce its next item. A promise that waits for seconds moves to the old
+ * heap and takes its value along, so quiet streams wait with a callback instead.
+ */
+export interface AnnouncingIterator<T> extends AsyncIterator<T> {
+  /** Calls `callback` once, when `next` no longer has to wait for the peer. */
+  whenReady?(callback: () => void): void;
+}
+
 export interface CallContext {
   readonly peer: Peer;
   /** The user in whose name a manager calls. */

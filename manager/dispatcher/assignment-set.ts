@@ -81,6 +81,8 @@ export class AssignmentSet {
       return true;
     }
     if (sent !== undefined && !this.#changed.has(id) && !concernsAgent(sent, task)) {
+      // Share the store's version, so that the older one can be freed.
+      this.#sent.set(id, task);
       return needsOthers;
     }
     this.#changed.set(id, task);

@@ -168,21 +168,21 @@ export class Dispatcher {
       if (table === 'task') {
         const session = this.#sessions.get(object.nodeId);
         const task = kind === 'remove' ? undefined : object;
-        if (session?.assignments.update(object.id, task)) session.assignmentsWakeup.signal();
+        if (session?.assignments.update(object.id, task)) session.assignmentsStream.wake();
       } else if (table === 'node') {
         if (kind === 'remove') this.#removeNode(object.id);
-        this.#sessions.get(object.id)?.messageWakeup.signal();
+        this.#sessions.get(object.id)?.messageStream.wake();
         if (object.managerStatus !== undefined) concernsAll = true;
       } else if (table === 'cluster') {
         concernsAll = true;
       }
     }
-    if (concernsAll) for (const session of this.#sessions.values()) session.messageWakeup.signal();
+    if (concernsAll) for (const session of this.#sessions.values()) session.messageStream.wake();
   }
 
   /** Makes every session send its list of managers again if that changed. */
   managersChanged(): void {
-    for (const session of this.#sessions.values()) session.messageWakeup.signal();
+    for (const session of this.#sessions.values()) session.messageStream.wake();
   }
 
   #removeNode(nodeId: string): void {
@@ -216,7 +216,7 @@ export class Dispatcher {
   /** A stopped daemon has no session, so it does not matter that its machine still answers. */
   #machineAnswers(nodeId: string): boolean {
     const session = this.#sessions.get(nodeId);
-    if (session === undefined || session.ended.aborted) return false;
+    if (session === undefined || session.isEnded) return false;
     return this.#acknowledges(session.address);
   }
 
@@ -267,22 +267,23 @@ export class Dispatcher {
 
   async *#session(request: SessionRequest, context: CallContext): AsyncGenerator<SessionMessage> {
     const session = await this.#register(request, context);
-    const superseded = session.messageStream.replace();
-    const signal = AbortSignal.any([context.signal, session.ended, superseded]);
+    // The session may have ended while its registration was returned.
+    const stream = this.#sessionOf(session.id, context).messageStream.open(context.signal);
     let sent = '';
     try {
-      while (!signal.aborted) {
+      while (!stream.isEnded) {
         const message = this.#message(session);
         // Any message serves as a probe, because the node's machine acknowledges it.
         if (fingerprint(message) !== sent || session.takeProbe()) {
           sent = fingerprint(message);
           yield message;
         }
-        await session.messageWakeup.wait(signal);
+        await stream.wait();
       }
-      session.ended.throwIfAborted();
+      stream.throwIfFailed();
     } finally {
-      if (!superseded.aborted) this.#disconnected(session);
+      stream.end();
+      if (session.messageStream.isCurrent(stream)) this.#disconnected(session);
     }
   }
 
@@ -298,7 +299,7 @@ export class Dispatcher {
     this.#checkLeading();
     const before = this.#sessions.get(nodeId);
     // The node only sent a new description, so its other streams go on.
-    if (before?.id === request.sessionId && !before.ended.aborted) return before;
+    if (before?.id === request.sessionId && !before.isEnded) return before;
     const reason = new ShoalError('aborted', `node ${nodeId} opened another session`);
     before?.end(reason);
     const session = new Session(newId(random), nodeId, peer.address);
@@ -348,7 +349,7 @@ export class Dispatcher {
   #sessionOf(sessionId: string, { peer }: CallContext): Session {
     this.#checkLeading();
     const session = this.#sessions.get(peer.nodeId);
-    if (session === undefined || session.ended.aborted) {
+    if (session === undefined || session.isEnded) {
       throw new ShoalError('not_found', `node ${peer.nodeId} has no session here: register first`);
     }
     if (session.id !== sessionId) {
@@ -395,15 +396,18 @@ export class Dispatcher {
     context: CallContext,
   ): AsyncGenerator<AssignmentsMessage> {
     const session = this.#sessionOf(request.sessionId, context);
-    const superseded = session.assignmentsStream.replace();
-    const signal = AbortSignal.any([context.signal, session.ended, superseded]);
+    const stream = session.assignmentsStream.open(context.signal);
     const { store } = this.#deps;
-    yield session.assignments.complete(store.view.task.where('node', session.nodeId), store.view);
-    while (!signal.aborted) {
-      while (session.assignments.hasChanges) yield* session.assignments.incremental(store.view);
-      await session.assignmentsWakeup.wait(signal);
+    try {
+      yield session.assignments.complete(store.view.task.where('node', session.nodeId), store.view);
+      while (!stream.isEnded) {
+        if (session.assignments.hasChanges) yield* session.assignments.incremental(store.view);
+        else await stream.wait();
+      }
+      stream.throwIfFailed();
+    } finally {
+      stream.end();
     }
-    session.ended.throwIfAborted();
   }
 
   async #updateTaskStatus(

@@ -2,20 +2,31 @@
  * An agent's registration with the leader. Sessions exist only in the leader's memory: after a
  * leader change agents register again, and old session ids are invalid.
  */
-import { Wakeup } from '#lib/signal';
+import { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
 import type { Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
 import { AssignmentSet } from './assignment-set.ts';
 
-/** Allows one stream at a time, because a wakeup reaches only one waiter. */
+/** One of a session's streams. A node may open it again, which ends the previous one. */
 class ActiveStream {
-  #current = new AbortController();
+  #current: StreamWaiter | undefined;
 
-  /** Ends the previous stream. The signal aborts when the next stream starts. */
-  replace(): AbortSignal {
-    this.#current.abort();
-    this.#current = new AbortController();
-    return this.#current.signal;
+  open(call: AbortSignal): StreamWaiter {
+    this.#current?.end();
+    this.#current = new StreamWaiter(call);
+    return this.#current;
+  }
+
+  isCurrent(stream: StreamWaiter): boolean {
+    return this.#current === stream;
+  }
+
+  wake(): void {
+    this.#current?.wake();
+  }
+
+  end(reason: Error): void {
+    this.#current?.end(reason);
   }
 }
 
@@ -25,14 +36,10 @@ export class Session {
   /** The IP address of the node, taken from its connection. */
   readonly address: string;
   readonly assignments: AssignmentSet;
-  /** Wakes the session stream, because its message may have changed. */
-  readonly messageWakeup = new Wakeup();
-  /** Wakes the assignments stream. */
-  readonly assignmentsWakeup = new Wakeup();
   /** The stream that sends session messages, and the one that sends assignments. */
   readonly messageStream = new ActiveStream();
   readonly assignmentsStream = new ActiveStream();
-  readonly #ended = new AbortController();
+  #isEnded = false;
   #isProbed = false;
 
   constructor(id: string, nodeId: string, address: string) {
@@ -42,19 +49,21 @@ export class Session {
     this.assignments = new AssignmentSet(nodeId);
   }
 
-  /** Aborts with the reason when the session ends. */
-  get ended(): AbortSignal {
-    return this.#ended.signal;
+  get isEnded(): boolean {
+    return this.#isEnded;
   }
 
+  /** Both streams fail with the reason. */
   end(reason: Error): void {
-    this.#ended.abort(reason);
+    this.#isEnded = true;
+    this.messageStream.end(reason);
+    this.assignmentsStream.end(reason);
   }
 
   /** Sends the session message again even if it has not changed. */
   probe(): void {
     this.#isProbed = true;
-    this.messageWakeup.signal();
+    this.messageStream.wake();
   }
 
   /** Returns whether a probe was requested since the last call. */

@@ -16,17 +16,13 @@ import type { NodeReports } from './node-reports.ts';
 
 export type Head = Omit<NetworkTable, 'version' | 'nodes' | 'endpoints' | 'services'>;
 
-/** `nodes` are the network's nodes. The smallest MTU of their links determines the network's. */
-export function headOf(
-  view: ReadTx,
-  network: Network,
-  nodes: Iterable<TableNode>,
-  reports: NodeReports,
-): Head {
+/** `tunnelMtu` is the result of `tunnelMtuOf` for the network's nodes. */
+export function headOf(view: ReadTx, network: Network, tunnelMtu: number): Head {
   const requestedMtu = requestedMtuOf(network.spec);
   const lan = isLan(network);
+  const overhead = isEncrypted(network.spec) ? overheadEncrypted : 0;
   // On a LAN, each node uses the MTU of its own interface.
-  const mtu = lan ? 0 : mtuOf([...nodes], isEncrypted(network.spec), reports);
+  const mtu = lan ? 0 : Math.max(tableMtuMin, tunnelMtu - overhead);
   return {
     networkId: network.id,
     name: networkName(network),
@@ -47,9 +43,10 @@ function canonicalSubnet(subnet: string): string {
   return block === undefined ? subnet : formatIpBlock(block);
 }
 
-function mtuOf(nodes: readonly TableNode[], encrypted: boolean, reports: NodeReports): number {
+/** The largest packet that fits through an unencrypted tunnel between any two of the nodes. */
+export function tunnelMtuOf(nodes: readonly TableNode[], reports: NodeReports): number {
   const widths = nodes.map(({ nodeId }) => reports.of(nodeId).underlayMtu || defaultUnderlayMtu);
   const underlay = widths.length === 0 ? defaultUnderlayMtu : Math.min(...widths);
   const outer = nodes.some(({ address }) => address.includes(':')) ? overheadIpv6 : overheadIpv4;
-  return Math.max(tableMtuMin, underlay - outer - (encrypted ? overheadEncrypted : 0));
+  return underlay - outer;
 }

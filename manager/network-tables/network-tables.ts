@@ -9,6 +9,7 @@ import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { answerEach } from '#lib/rpc/protocol/repeated-call';
+import { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store } from '#manager/store/types';
 import {
@@ -38,6 +39,8 @@ import { rowsOfMessage, Watcher } from './watcher.ts';
 
 /** The loop is woken when there is work; this only limits the effect of a lost wake-up. */
 const idleMs = 60_000;
+
+const reportResponse = ReportTablesResponse.create({ acceptsVersionsOnly: true });
 
 export interface NetworkTablesDeps {
   readonly store: Store;
@@ -98,7 +101,7 @@ export class NetworkTables {
   async stop(): Promise<void> {
     this.#unwatch();
     const reason = new ShoalError('unavailable', 'this manager no longer leads: find the leader');
-    for (const watcher of this.#watchers.values()) watcher.end(reason);
+    for (const watcher of this.#watchers.values()) watcher.stream.end(reason);
     this.#watchers.clear();
     this.#abort.abort(reason);
     await this.#loop.stop();
@@ -111,7 +114,7 @@ export class NetworkTables {
       const { id } = change.object;
       this.#reports.forget(id);
       const reason = new ShoalError('not_found', `node ${id} was removed from the swarm`);
-      this.#watchers.get(id)?.end(reason);
+      this.#watchers.get(id)?.stream.end(reason);
       this.#watchers.delete(id);
     }
     this.#loop.wake();
@@ -152,14 +155,15 @@ export class NetworkTables {
     return this.#deps.clock.now() + Math.min(delayMs, joinsDueMs - nowMs, idleMs);
   }
 
-  #announce(networkId: string, nodeIds: ReadonlySet<string>): void {
+  #announce(networkId: string, nodeIds: readonly string[]): void {
     const table = this.#tables.get(networkId);
     if (table?.isGateway && table.hasOnlyJoins && this.#isPaced) {
       this.#unannouncedId = networkId;
       return;
     }
     const told = table?.isGateway ? [...this.#watchers.keys()] : nodeIds;
-    for (const id of told) this.#watchers.get(id)?.markChanged([networkId]);
+    const networkIds = [networkId];
+    for (const id of told) this.#watchers.get(id)?.markChanged(networkIds);
     // Users expect that a service answers once its task is shown as running.
     if (this.#servesMore(networkId)) this.#hurry(told);
   }
@@ -206,18 +210,21 @@ export class NetworkTables {
 
   async *#watch(request: WatchTablesRequest, context: CallContext): AsyncGenerator<TablesMessage> {
     const watcher = this.#open(request, context);
-    const signal = AbortSignal.any([context.signal, watcher.ended]);
+    const { stream } = watcher;
     try {
       let isFirst = true;
-      while (!signal.aborted) {
-        if (this.#isPaced) await this.#sendQueue.turn(watcher, signal);
-        if (signal.aborted) break;
-        yield* this.#nextMessages(watcher, isFirst);
+      while (!stream.isEnded) {
+        if (this.#isPaced) await this.#sendQueue.turn(watcher);
+        if (stream.isEnded) break;
+        const messages = this.#nextMessages(watcher, isFirst);
+        // Empty the array, because it stays reachable until the next turn.
+        for (let next = messages.shift(); next !== undefined; next = messages.shift()) yield next;
         isFirst = false;
-        await watcher.wait(signal);
+        await watcher.wait();
       }
-      watcher.ended.throwIfAborted();
+      stream.throwIfFailed();
     } finally {
+      stream.end();
       if (this.#watchers.get(watcher.nodeId) === watcher) {
         this.#watchers.delete(watcher.nodeId);
       }
@@ -236,8 +243,12 @@ export class NetworkTables {
   #open(request: WatchTablesRequest, context: CallContext): Watcher {
     const nodeId = this.#callerOf(context);
     const reason = new ShoalError('aborted', `node ${nodeId} opened another stream of tables`);
-    this.#watchers.get(nodeId)?.end(reason);
-    const watcher = new Watcher(nodeId, request.known, this.#deps.clock);
+    this.#watchers.get(nodeId)?.stream.end(reason);
+    const stream = new StreamWaiter(context.signal, () => {
+      watcher.hurry();
+      this.#sendQueue.leave(watcher);
+    });
+    const watcher: Watcher = new Watcher(nodeId, request.known, stream, this.#deps.clock);
     this.#watchers.set(nodeId, watcher);
     const holder = this.#reports.connect(nodeId, request);
     if (holder !== undefined) {
@@ -287,7 +298,7 @@ export class NetworkTables {
     this.#tables.markGatewayTasks(moved);
     this.#tables.markTasks(health);
     this.#loop.wake();
-    return ReportTablesResponse.create();
+    return reportResponse;
   }
 
   async #verify(

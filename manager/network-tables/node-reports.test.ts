@@ -24,3 +24,15 @@ test('node reports: whatever differs from the previous one → the newest counts
   }
   assert.deepEqual(reports.of('n2').applied, {});
 });
+
+test('node reports: versions only → the rest stays, and no table is added', () => {
+  const { view } = createTestStore();
+  const reports = new NodeReports();
+  const whole = ReportTablesRequest.create({ applied: { a: 1, b: 1 }, silentNodes: ['n3'] });
+  const short = ReportTablesRequest.create({ applied: { b: 2, c: 1 }, versionsOnly: true });
+  reports.report(view, 'n1', whole, 1);
+  for (const nodeId of ['n1', 'n2']) reports.report(view, nodeId, short, 2);
+  const { applied, silentNodes, reportedAtMs } = reports.of('n1');
+  assert.deepEqual([applied, silentNodes, reportedAtMs], [{ a: 1, b: 2 }, ['n3'], 2]);
+  assert.deepEqual([reports.of('n2').applied, reports.of('n2').reportedAtMs], [{}, 0]);
+});

@@ -5,7 +5,6 @@
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
 import type { ReportTablesRequest, WatchTablesRequest } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
 import { textLengthMax } from './limits.ts';
 
 export interface NodeReport {
@@ -76,10 +75,12 @@ export class NodeReports {
     reportedAtMs: number,
   ): { readonly moved: readonly string[]; readonly health: readonly string[] } {
     const before = this.of(nodeId);
-    // Most reports only confirm a version. They must leave no objects that outlive the young heap.
-    if (before !== noReport && changesOnlyVersions(before, request)) {
-      Object.assign(before.applied, request.applied);
-      Object.assign(before, { reportedAtMs });
+    if (request.versionsOnly) {
+      // Changed in place: these reports are frequent, and copies would move to the old heap.
+      for (const [id, version] of Object.entries(request.applied)) {
+        if (Object.hasOwn(before.applied, id)) Object.assign(before.applied, { [id]: version });
+      }
+      if (before !== noReport) Object.assign(before, { reportedAtMs });
       return { moved: [], health: [] };
     }
     const gatewayAddresses = trustedAddresses(view, nodeId, request.gatewayAddresses, before);
@@ -107,16 +108,6 @@ export class NodeReports {
     this.#keyHolders.delete(this.of(nodeId).wireguardKey);
     this.#nodes.delete(nodeId);
   }
-}
-
-function changesOnlyVersions(before: NodeReport, request: ReportTablesRequest): boolean {
-  return (
-    Object.keys(before.applied).every((id) => Object.hasOwn(request.applied, id)) &&
-    deepEqual(before.gatewayAddresses, request.gatewayAddresses) &&
-    deepEqual([...before.unhealthyTasks], request.unhealthyTasks) &&
-    deepEqual(before.silentNodes, request.silentNodes) &&
-    deepEqual(before.verifications, request.verifications)
-  );
 }
 
 /** The ids that only one of the sets has. */

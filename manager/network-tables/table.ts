@@ -14,7 +14,7 @@ import {
 import type { Network } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { endpointOf, isGateway, isMesh, nodeOf, serviceOf } from './entries.ts';
-import { type Head, headOf } from './head.ts';
+import { type Head, headOf, tunnelMtuOf } from './head.ts';
 import { changesKeptMax } from './limits.ts';
 import type { NodeReports } from './node-reports.ts';
 
@@ -61,6 +61,7 @@ export class Table {
   hasOnlyJoins = false;
   #network: Network;
   #head: Head;
+  #tunnelMtu: number;
   #version: number;
   #changes: TableChange[] = [];
   #message: NetworkTable | undefined;
@@ -69,7 +70,8 @@ export class Table {
   constructor(view: ReadTx, network: Network, version: number, reports: NodeReports) {
     this.#network = network;
     this.#version = version;
-    this.#head = headOf(view, network, [], reports);
+    this.#tunnelMtu = tunnelMtuOf([], reports);
+    this.#head = headOf(view, network, this.#tunnelMtu);
   }
 
   get version(): number {
@@ -107,20 +109,23 @@ export class Table {
     return at < 0 ? undefined : this.#changes.slice(at);
   }
 
-  /** Updates the stale rows. Returns whether anything changed and the table has a new version. */
+  /** Updates the stale rows. If anything changed, returns the step to the table's new version. */
   refresh(
     view: ReadTx,
     network: Network,
     stale: StaleRows,
     reports: NodeReports,
     nextVersion: () => number,
-  ): boolean {
+  ): TableChange | undefined {
     this.#network = network;
     const step = this.#refreshRows(view, stale, reports);
-    const head = headOf(view, network, this.nodes.values(), reports);
+    if (stale.nodes.size + step.setNodes.length + step.removedNodes.length > 0) {
+      this.#tunnelMtu = tunnelMtuOf([...this.nodes.values()], reports);
+    }
+    const head = headOf(view, network, this.#tunnelMtu);
     const hasNewHead = !deepEqual(head, this.#head);
     const changedRows = Object.values(step).flat().length;
-    if (!hasNewHead && changedRows === 0) return false;
+    if (!hasNewHead && changedRows === 0) return undefined;
     this.hasOnlyJoins = !hasNewHead && changedRows === step.setNodes.length;
     const fromVersion = this.#version;
     this.#version = nextVersion();
@@ -137,7 +142,7 @@ export class Table {
     else this.#changes.push(change);
     this.#dropOldChanges();
     this.#head = head;
-    return true;
+    return change;
   }
 
   /** Keeps several changes only if they have no more rows than the whole table. */

@@ -30,7 +30,7 @@ export interface DrainChange {
 
 export interface RefreshResult {
   /** Networks with a new version and removed networks, with the nodes that have to be told. */
-  readonly changed: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly changed: ReadonlyMap<string, readonly string[]>;
   readonly drains: readonly DrainChange[];
   /** Nodes that have a new endpoint. */
   readonly hosts: ReadonlySet<string>;
@@ -110,7 +110,7 @@ export class Tables {
   refresh(): RefreshResult {
     const stale = this.#stale;
     this.#stale = new Map();
-    const changed = new Map<string, Set<string>>();
+    const changed = new Map<string, string[]>();
     const drains: DrainChange[] = [];
     const hosts = new Set<string>();
     for (const [id, rows] of stale) {
@@ -126,7 +126,7 @@ export class Tables {
     rows: StaleRows,
     drains: DrainChange[],
     hosts: Set<string>,
-  ): Set<string> | undefined {
+  ): string[] | undefined {
     const network = this.#view.network.get(id);
     const before = this.#tables.get(id);
     if (network === undefined || !hasTable(network)) {
@@ -135,15 +135,14 @@ export class Tables {
       for (const { taskId, nodeId } of before.endpoints.values()) {
         drains.push({ taskId, nodeId, networkId: id, version: undefined });
       }
-      return new Set(before.nodes.keys());
+      return [...before.nodes.keys()];
     }
     const nextVersion = (): number => ++this.#version;
     const table = before ?? new Table(this.#view, network, nextVersion(), this.#reports);
     this.#tables.set(id, table);
     const was = new Map([...rows.tasks].map((taskId) => [taskId, table.endpoints.get(taskId)]));
-    const nodes = new Set(table.nodes.keys());
-    const hasChanged = table.refresh(this.#view, network, rows, this.#reports, nextVersion);
-    if (!hasChanged && before !== undefined) return undefined;
+    const change = table.refresh(this.#view, network, rows, this.#reports, nextVersion);
+    if (change === undefined && before !== undefined) return undefined;
     for (const [taskId, old] of was) {
       const now = table.endpoints.get(taskId);
       const nodeId = (now ?? old)?.nodeId ?? '';
@@ -154,8 +153,7 @@ export class Tables {
       const isOver = old !== undefined && (now === undefined || !isDraining(now));
       if (isOver) drains.push({ taskId, nodeId, networkId: id, version: undefined });
     }
-    for (const nodeId of table.nodes.keys()) nodes.add(nodeId);
-    return nodes;
+    return [...table.nodes.keys(), ...(change?.removedNodes ?? [])];
   }
 
   #markChange(change: Change, gatewayId: string | undefined): void {

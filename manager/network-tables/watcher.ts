@@ -4,54 +4,45 @@
  */
 import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pace/pacer';
-import { Wakeup } from '#lib/signal';
+import type { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
 import { type NetworkTable, type TableChange, TablesMessage } from '#proto/gen/shoal';
 import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
 import { rowsOfChange, type Table } from './table.ts';
 
 export class Watcher {
   readonly nodeId: string;
-  readonly #wakeup = new Wakeup();
+  readonly stream: StreamWaiter;
   readonly #pacer: Pacer;
-  readonly #ended = new AbortController();
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, number>();
   /** Networks of which the node still has tables from an earlier stream, in unknown versions. */
   readonly #known: Set<string>;
   readonly #drainedSent = new Set<string>();
 
-  constructor(nodeId: string, known: readonly string[], clock: Clock) {
+  constructor(nodeId: string, known: readonly string[], stream: StreamWaiter, clock: Clock) {
     this.nodeId = nodeId;
+    this.stream = stream;
     this.#pacer = new Pacer(messagePace, clock);
     this.#known = new Set(known);
     this.markChanged(known);
   }
 
-  /** Aborts with the reason when the stream ends. */
-  get ended(): AbortSignal {
-    return this.#ended.signal;
-  }
-
-  end(reason: Error): void {
-    this.#ended.abort(reason);
-  }
-
   markChanged(networkIds: Iterable<string>): void {
     for (const id of networkIds) this.#changed.add(id);
-    this.#wakeup.signal();
+    this.stream.wake();
   }
 
   /** Makes the stream send without a pause. */
   hurry(): void {
     this.#pacer.hurry();
-    this.#wakeup.signal();
+    this.stream.wake();
   }
 
   /** Resolves when it is time to send the next messages. */
-  async wait(signal: AbortSignal): Promise<void> {
+  async wait(): Promise<void> {
     this.#pacer.spend(messageCostMs);
-    await this.#wakeup.wait(signal);
-    await this.#pacer.turn(signal);
+    await this.stream.wait();
+    await this.#pacer.turn();
   }
 
   /** The messages that the node needs now. Empty if it is up to date. */
@@ -91,7 +82,7 @@ export class Watcher {
 
   #newlyDrained(drained: readonly string[]): string[] {
     const unsent = drained.filter((id) => !this.#drainedSent.has(id));
-    this.#drainedSent.clear();
+    if (this.#drainedSent.size > 0) this.#drainedSent.clear();
     for (const id of drained) this.#drainedSent.add(id);
     return unsent;
   }

@@ -4,8 +4,8 @@
  */
 import { BoundedQueue } from '#lib/bounded-queue';
 import { ShoalError } from '#lib/errors';
+import { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
-import { Wakeup } from '#lib/signal';
 import type { Store } from '#manager/store/types';
 import {
   CallNotice,
@@ -22,9 +22,8 @@ export const nodeIsDown = { node: 'down' } as const;
 
 interface Listener {
   readonly notices: BoundedQueue<CallNotice>;
-  readonly wakeup: Wakeup;
-  /** Aborts when another stream replaces this one, or when the node was removed. */
-  readonly ended: AbortController;
+  /** Fails when another stream replaces this one, or when the node was removed. */
+  readonly stream: StreamWaiter;
 }
 
 export interface ListenersDeps {
@@ -51,7 +50,7 @@ export class Listeners {
     this.#unwatch = this.#store.watch(({ changes }) => {
       for (const { table, kind, object } of changes) {
         if (table !== 'node' || kind !== 'remove') continue;
-        this.#listeners.get(object.id)?.ended.abort(notPartOf(object.id));
+        this.#listeners.get(object.id)?.stream.end(notPartOf(object.id));
       }
     });
   }
@@ -60,31 +59,28 @@ export class Listeners {
     this.#unwatch();
     const reason = new ShoalError('unavailable', 'this manager no longer leads: find the leader');
     this.#stopped.abort(reason);
-    for (const { ended } of this.#listeners.values()) ended.abort(reason);
+    for (const { stream } of this.#listeners.values()) stream.end(reason);
   }
 
   async *#listen({ peer: { nodeId }, signal }: CallContext): AsyncGenerator<CallNotice> {
     this.#stopped.signal.throwIfAborted();
     if (this.#store.view.node.get(nodeId) === undefined) throw notPartOf(nodeId);
-    const replaced = new ShoalError('aborted', `node ${nodeId} has opened another stream`);
-    this.#listeners.get(nodeId)?.ended.abort(replaced);
-    const listener: Listener = {
-      notices: new BoundedQueue(noticesPerNodeMax),
-      wakeup: new Wakeup(),
-      ended: new AbortController(),
-    };
-    const ended = listener.ended.signal;
-    const either = AbortSignal.any([signal, ended]);
+    this.#listeners
+      .get(nodeId)
+      ?.stream.end(new ShoalError('aborted', `node ${nodeId} has opened another stream`));
+    const stream = new StreamWaiter(signal);
+    const listener: Listener = { notices: new BoundedQueue(noticesPerNodeMax), stream };
     this.#listeners.set(nodeId, listener);
     try {
       yield CallNotice.create();
-      while (!either.aborted) {
+      while (!stream.isEnded) {
         const notice = listener.notices.take();
-        if (notice === undefined) await listener.wakeup.wait(either);
+        if (notice === undefined) await stream.wait();
         else yield notice;
       }
-      ended.throwIfAborted();
+      stream.throwIfFailed();
     } finally {
+      stream.end();
       if (this.#listeners.get(nodeId) === listener) this.#listeners.delete(nodeId);
     }
   }
@@ -116,7 +112,7 @@ export class Listeners {
       const message = `${name} has not read its last ${noticesPerNodeMax} calls: try again later`;
       throw new ShoalError('resource_exhausted', message);
     }
-    listener.wakeup.signal();
+    listener.stream.wake();
     return NotifyResponse.create();
   }
 }

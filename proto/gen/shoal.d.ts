@@ -665,6 +665,8 @@ export interface ReportTablesRequest {
   readonly verified: number;
   /** Tasks whose managers know them as RUNNING, but whose containers started again after a reboot of the node and are not healthy yet. They get no new connections. */
   readonly unhealthyTasks: readonly string[];
+  /** `applied` has the new versions of some tables. All else is as in the previous report. */
+  readonly versionsOnly: boolean;
 }
 export declare const ReportTablesRequest: MessageType<ReportTablesRequest>;
 export declare function createReportTablesRequest(init?: Partial<ReportTablesRequest>): ReportTablesRequest;
@@ -672,6 +674,8 @@ export declare function readReportTablesRequest(reader: Reader, end: number): Re
 export declare function writeReportTablesRequest(message: ReportTablesRequest, writer: Writer): Writer;
 
 export interface ReportTablesResponse {
+  /** The next report may set `versions_only`. Leaders of version 0.1.0 do not know that field. */
+  readonly acceptsVersionsOnly: boolean;
 }
 export declare const ReportTablesResponse: MessageType<ReportTablesResponse>;
 export declare function createReportTablesResponse(init?: Partial<ReportTablesResponse>): ReportTablesResponse;

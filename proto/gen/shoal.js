@@ -1971,7 +1971,7 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: {}, gatewayAddresses: {}, silentNodes: [], verifications: {}, verified: 0, unhealthyTasks: [], ...init };
+  return { applied: {}, gatewayAddresses: {}, silentNodes: [], verifications: {}, verified: 0, unhealthyTasks: [], versionsOnly: false, ...init };
 }
 export function writeReportTablesRequest(m, w) {
   for (const k of globalThis.Object.keys(m.applied)) {
@@ -1992,6 +1992,7 @@ export function writeReportTablesRequest(m, w) {
   }
   if (m.verified !== 0) writeUint64(w.uint32(40), m.verified);
   for (const v of m.unhealthyTasks) w.uint32(50).string(v);
+  if (m.versionsOnly !== false) w.uint32(56).bool(m.versionsOnly);
   return w;
 }
 export function readReportTablesRequest(r, end) {
@@ -2050,6 +2051,10 @@ export function readReportTablesRequest(r, end) {
         m.unhealthyTasks.push(r.string());
         break;
       }
+      case 7: {
+        m.versionsOnly = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2059,9 +2064,10 @@ export function readReportTablesRequest(r, end) {
 export const ReportTablesRequest = messageType('shoal.v1.ReportTablesRequest', createReportTablesRequest, writeReportTablesRequest, readReportTablesRequest);
 
 export function createReportTablesResponse(init) {
-  return { ...init };
+  return { acceptsVersionsOnly: false, ...init };
 }
 export function writeReportTablesResponse(m, w) {
+  if (m.acceptsVersionsOnly !== false) w.uint32(8).bool(m.acceptsVersionsOnly);
   return w;
 }
 export function readReportTablesResponse(r, end) {
@@ -2069,6 +2075,10 @@ export function readReportTablesResponse(r, end) {
   while (r.pos < end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
+      case 1: {
+        m.acceptsVersionsOnly = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }

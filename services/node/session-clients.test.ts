@@ -11,6 +11,7 @@ import { sharedTablesService } from '#manager/network-tables/fan-out/shared-enco
 import {
   NetworkTable,
   ReportTablesRequest,
+  type ReportTablesResponse,
   TablesMessage,
   WatchTablesRequest,
 } from '#proto/gen/shoal';
@@ -110,13 +111,15 @@ describe('network tables on the connection of the session', () => {
 
   it('reports → share a stream; after a refusal or without an answer, a new one', async (t) => {
     const streams: number[][] = [];
-    async function* reports(requests: AsyncIterable<ReportTablesRequest>): AsyncGenerator<object> {
+    async function* reports(
+      requests: AsyncIterable<ReportTablesRequest>,
+    ): AsyncGenerator<ReportTablesResponse> {
       const numbers: number[] = [];
       streams.push(numbers);
       for await (const { verified } of requests) {
         numbers.push(verified);
         if (verified === 2) throw new ShoalError('invalid_argument', 'refused');
-        if (verified !== 3) yield {};
+        if (verified !== 3) yield { acceptsVersionsOnly: true };
       }
     }
     const client = await connect(t, (server) => server.handle(sharedTablesService, { reports }));
@@ -135,7 +138,7 @@ describe('network tables on the connection of the session', () => {
       name: sharedTablesService.name,
       methods: { report: sharedTablesService.methods.report },
     };
-    const report = t.mock.fn(async () => ({}));
+    const report = t.mock.fn(async () => ({ acceptsVersionsOnly: false }));
     const client = await connect(t, (server) => server.handle(older, { report }));
     await client.report(numbered(1));
     await client.report(numbered(2));

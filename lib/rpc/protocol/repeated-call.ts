@@ -5,7 +5,7 @@
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
-import type { CallOptions, Sender } from '../types.ts';
+import type { AnnouncingIterator, CallOptions, Sender } from '../types.ts';
 
 type Duplex<Req, Res> = Sender<Req> & { readonly responses: AsyncIterable<Res> };
 
@@ -87,20 +87,23 @@ export class RepeatedCall<Req, Res> {
  * The server's side. A caller is authorized once per stream, so `callsPerStream` limits how long an
  * expired certificate keeps working.
  */
-export async function* answerEach<Req, Res>(
+export function answerEach<Req, Res>(
   requests: AsyncIterable<Req>,
   answer: (request: Req) => Promise<Res>,
   callsPerStream = Number.POSITIVE_INFINITY,
-): AsyncGenerator<Res> {
-  const iterator = requests[Symbol.asyncIterator]();
-  // `for await` would keep each request until the next one, long enough to age into the old heap.
-  const answerNext = async (): Promise<Res | undefined> => {
-    const { done, value } = await iterator.next();
-    return done ? undefined : answer(value);
+): AsyncIterable<Res> {
+  const source: AnnouncingIterator<Req> = requests[Symbol.asyncIterator]();
+  let callsLeft = callsPerStream;
+  const answers: AnnouncingIterator<Res> = {
+    whenReady: (callback) => {
+      if (callsLeft > 0 && source.whenReady !== undefined) source.whenReady(callback);
+      else callback();
+    },
+    next: async () => {
+      const request = callsLeft-- > 0 ? await source.next() : undefined;
+      if (request === undefined || request.done) return { done: true, value: undefined };
+      return { done: false, value: await answer(request.value) };
+    },
   };
-  for (let calls = 0; calls < callsPerStream; calls++) {
-    const response = await answerNext();
-    if (response === undefined) return;
-    yield response;
-  }
+  return { [Symbol.asyncIterator]: () => answers };
 }

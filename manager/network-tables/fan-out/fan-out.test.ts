@@ -106,10 +106,10 @@ describe('network tables of a large cluster', () => {
     const queue = new SendQueue<object>(clock);
     const order: string[] = [];
     for (const name of 'abcdXYZ') {
-      const stream = new AbortController();
-      void queue.turn(stream, stream.signal).then(() => order.push(name));
+      const stream = {};
+      void queue.turn(stream).then(() => order.push(name));
       if (name < 'a') queue.prefer(stream);
-      if (name === 'c') stream.abort();
+      if (name === 'c') queue.leave(stream);
     }
     await settle();
     await clock.advanceAsync(3 * sendTickMs);

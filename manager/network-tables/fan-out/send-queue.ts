@@ -21,22 +21,21 @@ export class SendQueue<Stream extends object> {
     this.#clock = clock;
   }
 
-  /** Resolves when the stream may send, or when the signal aborts. */
-  turn(stream: Stream, signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return Promise.resolve();
+  /** Resolves when the stream may send, or when it leaves the queue. */
+  turn(stream: Stream): Promise<void> {
     return new Promise((resolve) => {
-      const leave = (): void => {
-        signal.removeEventListener('abort', leave);
-        this.#waiting.delete(stream);
-        this.#overtaking.delete(stream);
-        this.#preferred.delete(stream);
-        resolve();
-      };
-      signal.addEventListener('abort', leave);
-      this.#waiting.set(stream, leave);
+      this.#waiting.set(stream, resolve);
       if (this.#preferred.has(stream)) this.#overtaking.add(stream);
       if (this.#tick === undefined) this.#admit();
     });
+  }
+
+  /** Ends the stream's wait, if it waits. */
+  leave(stream: Stream): void {
+    this.#waiting.get(stream)?.();
+    this.#waiting.delete(stream);
+    this.#overtaking.delete(stream);
+    this.#preferred.delete(stream);
   }
 
   /** Moves the stream forward in its current wait, or else in its next one. */
@@ -58,7 +57,7 @@ export class SendQueue<Stream extends object> {
       // Every second turn is for the longest wait, so that no stream starves.
       const mayOvertake = turn % 2 === 0 && this.#overtaking.size > 0;
       const [stream] = (mayOvertake ? this.#overtaking : this.#waiting).keys();
-      if (stream !== undefined) this.#waiting.get(stream)?.();
+      if (stream !== undefined) this.leave(stream);
     }
     this.#tick = this.#clock.schedule(sendTickMs, () => this.#admit());
   }

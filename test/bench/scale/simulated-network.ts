@@ -3,6 +3,7 @@
  * It keeps no rows: the tables of a thousand nodes would not fit into one process.
  */
 
+import { ReportSender } from '#agent/tables/report-sender';
 import type { TablesClient } from '#agent/tables/tables';
 import { systemClock, within } from '#lib/clock';
 import { nullLogger } from '#lib/log';
@@ -37,10 +38,9 @@ export class SimulatedNetwork {
   readonly #addresses = new Map<string, string>();
   readonly #drained = new Map<string, Deferred<void>>();
   #session: AbortController | undefined;
-  #client: TablesClient | undefined;
+  #reports: ReportSender | undefined;
   #block = '';
   #lastHost = 1;
-  #lastReport = '';
   readonly #watching = startLoop(() => this.#watch());
   readonly #reporting = startLoop(() => this.#report());
 
@@ -49,7 +49,7 @@ export class SimulatedNetwork {
   }
 
   get isConnected(): boolean {
-    return this.#client !== undefined;
+    return this.#reports !== undefined;
   }
 
   sessionChanged(isConnected: boolean): void {
@@ -87,16 +87,15 @@ export class SimulatedNetwork {
       underlayMtu: 1_500,
       known: [...this.#applied.keys()],
     });
-    this.#lastReport = '';
     try {
       for await (const message of client.watch(request, { signal })) {
-        this.#client = client;
+        this.#reports ??= new ReportSender(client);
         this.#apply(message);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
-      this.#client = undefined;
+      this.#reports = undefined;
       client.close();
     }
   }
@@ -115,9 +114,6 @@ export class SimulatedNetwork {
       applied: Object.fromEntries(this.#applied),
       gatewayAddresses: Object.fromEntries(this.#addresses),
     });
-    const text = JSON.stringify(request);
-    if (this.#client === undefined || text === this.#lastReport) return;
-    await this.#client.report(request, { deadlineMs: reportDeadlineMs });
-    this.#lastReport = text;
+    await this.#reports?.send(request, { deadlineMs: reportDeadlineMs });
   }
 }

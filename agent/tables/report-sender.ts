@@ -1,0 +1,41 @@
+/**
+ * Sends the reports that belong to one stream of tables. Most only confirm a new version, and every
+ * node sends one after each change of a published service, so they leave out the rest.
+ */
+import type { CallOptions, Client } from '#lib/rpc/types';
+import { type NetworkTablesService, ReportTablesRequest } from '#proto/gen/shoal';
+import { deepEqual } from '#proto/model/equal';
+
+type Reporting = Pick<Client<typeof NetworkTablesService>, 'report'>;
+
+/** Returns `now` itself if more than versions have changed. */
+function shortened(before: ReportTablesRequest, now: ReportTablesRequest): ReportTablesRequest {
+  const rest = ({ applied, ...others }: ReportTablesRequest): object => ({
+    ...others,
+    tables: Object.keys(applied).sort(),
+  });
+  if (!deepEqual(rest(before), rest(now))) return now;
+  const changed = Object.entries(now.applied).filter(([id, at]) => before.applied[id] !== at);
+  return ReportTablesRequest.create({ applied: Object.fromEntries(changed), versionsOnly: true });
+}
+
+export class ReportSender {
+  readonly #client: Reporting;
+  /** What the leader has. Unknown after a failure, because the report may have arrived. */
+  #confirmed: ReportTablesRequest | undefined;
+  #mayShorten = false;
+
+  constructor(client: Reporting) {
+    this.#client = client;
+  }
+
+  /** Sends nothing if the leader has this report. Calls must not overlap. */
+  async send(report: ReportTablesRequest, options: CallOptions): Promise<void> {
+    const before = this.#confirmed;
+    if (deepEqual(before, report)) return;
+    this.#confirmed = undefined;
+    const request = before !== undefined && this.#mayShorten ? shortened(before, report) : report;
+    this.#mayShorten = (await this.#client.report(request, options)).acceptsVersionsOnly;
+    this.#confirmed = report;
+  }
+}
