@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 const growthPercent = 200;
 
 /** V8 itself lets a busy heap grow to four times its live size. */
-const tightGrowthPercent = 30;
+const tightGrowthPercent = 40;
 
 /** A small buffer keeps its whole pool alive, and each connection and log entry has some. */
 const tightPoolBytes = 512;
@@ -21,6 +21,8 @@ const unsuitedFlags = [
   // These tasks follow each other for hundreds of milliseconds, and timers and sockets wait
   // meanwhile. Without them, V8 marks in its helper threads and a little with each allocation.
   'incremental-marking-task',
+  // The next collection waits for the helper thread, for 100 ms if that has no processor.
+  'concurrent-array-buffer-sweeping',
   // After one long list, V8 would allocate the objects of all later answers in the old generation.
   'allocation-site-pretenuring',
 ];

@@ -3,9 +3,10 @@
  * until no work is left. Transactions that exceed a log entry are made smaller, and failed ones are
  * planned again, with growing delays.
  */
-import { type Clock, sleep } from '#lib/clock';
+import type { Clock } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { nextTurn } from '#lib/pace/slices';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 
@@ -15,8 +16,8 @@ export const changesPerTransactionMax = 200;
 export const fullReconcilePeriodMs = 60_000;
 /** Checking an object counts as this many changes, so that a check of all comes in parts too. */
 export const checkCost = 4;
-/** After planning for this long, the loop lets heartbeats and Raft run. */
-const busyMsMax = 4;
+/** After planning for this long, the loop lets heartbeats, Raft and the other loops run. */
+const busyMsMax = 1;
 
 export interface LeaderLoopDeps {
   readonly store: Store;
@@ -51,6 +52,8 @@ export class LeaderLoop {
   readonly #loop: ReconcileLoop;
   #changesMax = changesPerTransactionMax;
   #fullAtMs = 0;
+  /** Since the loop last waited for its turn. One commit wakes several loops, so rounds add up. */
+  #busyMs = 0;
   #unwatch: () => void = () => {};
 
   constructor(planner: Planner, deps: LeaderLoopDeps) {
@@ -79,16 +82,16 @@ export class LeaderLoop {
     if (isFull) this.#fullAtMs = nowMs + fullReconcilePeriodMs;
     this.#planner.collect(nowMs, isFull);
     const { clock } = this.#deps;
-    let busyMs = 0;
     while (!signal.aborted && this.#planner.hasWork) {
       // A transaction without changes resolves at once, so nothing else would run between them.
-      if (busyMs >= busyMsMax) {
-        busyMs = 0;
-        await sleep(clock, 0, signal);
+      if (this.#busyMs >= busyMsMax) {
+        this.#busyMs = 0;
+        await nextTurn();
+        continue;
       }
       const startMs = clock.monotonic();
       const written = this.#write();
-      busyMs += clock.monotonic() - startMs;
+      this.#busyMs += clock.monotonic() - startMs;
       await written;
     }
     return Math.min(this.#fullAtMs, this.#planner.dueAtMs ?? Number.POSITIVE_INFINITY);

@@ -1,7 +1,7 @@
 /** Limits of the orchestrators: the work per round, and timeouts. */
 
-/** Tasks to check before other work gets its turn: about 5 ms, while 20 ms of lag are allowed. */
-export const tasksPerRoundMax = 500;
+/** Tasks to check before other work gets its turn: about 3 ms, while 20 ms of lag are allowed. */
+export const tasksPerRoundMax = 150;
 
 /**
  * A replacement waits at most this long until its predecessor has stopped, so that a container

@@ -19,6 +19,7 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { applyStep } from './apply.ts';
+import { tasksPerRoundMax } from './limits.ts';
 import { ServiceLoop } from './service-loop.ts';
 
 interface Setup {
@@ -97,7 +98,7 @@ test('service loop: many tasks to check → other work runs in between', async (
   const clock = new FakeClock();
   const store = createTestStore(clock);
   await store.update((tx) => {
-    for (let index = 0; index < 400; index++) {
+    for (let index = 0; index < 0.8 * tasksPerRoundMax; index++) {
       const service = tx.create('service', serviceOf(1, `web${index}`));
       tx.create('task', Task.create({ id: service.id, serviceId: service.id, slot: 1 }));
     }

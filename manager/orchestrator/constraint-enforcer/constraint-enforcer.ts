@@ -47,16 +47,17 @@ export class ConstraintEnforcer implements Planner {
     let room = changesMax;
     for (const nodeId of this.#nodes) {
       if (room <= 0) return;
-      const violations = this.#violations(tx, nodeId);
+      const tasks = tx.task.where('node', nodeId);
+      const violations = this.#violations(tx, nodeId, tasks);
       for (const violation of violations.slice(0, room)) this.#reject(tx, violation);
       room -= violations.length;
       if (room >= 0) this.#nodes.delete(nodeId);
-      room -= checkCost;
+      room -= checkCost + tasks.length;
     }
   }
 
   /** Skips nodes that are down, paused or drained: the orchestrators handle those. */
-  #violations(tx: WriteTx, nodeId: string): Violation[] {
+  #violations(tx: WriteTx, nodeId: string, tasks: readonly Task[]): Violation[] {
     const node = tx.node.get(nodeId);
     if (node === undefined || isLost(node)) return [];
     if (node.spec?.availability !== NodeSpecAvailability.ACTIVE) return [];
@@ -65,7 +66,7 @@ export class ConstraintEnforcer implements Planner {
       if (service === undefined || awaitsUpdate(task, service)) return task.spec?.placement;
       return (service.spec?.task ?? task.spec)?.placement;
     };
-    return planEviction(node, tx.task.where('node', nodeId), placementOf);
+    return planEviction(node, tasks, placementOf);
   }
 
   #reject(tx: WriteTx, { task, reason }: Violation): void {

@@ -3,7 +3,13 @@
  * completes the removal of services. It checks what a commit changed, and periodically everything.
  */
 import type { Planner } from '#manager/loop/leader-loop';
-import { type Change, type Commit, slotKey, type WriteTx } from '#manager/store/types';
+import {
+  type Change,
+  type Commit,
+  slotKey,
+  type TableView,
+  type WriteTx,
+} from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
@@ -46,25 +52,27 @@ export class TaskReaper implements Planner {
 
   #noteChange(change: Change): void {
     const { view } = this.#deps.store;
-    if (change.table === 'task' && change.kind !== 'remove') this.#noteTask(change.object);
+    if (change.table === 'task' && change.kind !== 'remove')
+      this.#noteTask(change.object, view.service);
     if (change.table === 'service') {
       const { object: service, kind } = change;
       if (kind === 'remove' || service.pendingDelete) this.#services.add(service.id);
     }
     if (change.table === 'node' && change.kind === 'remove') {
-      for (const task of view.task.where('node', change.object.id)) this.#noteTask(task);
+      for (const task of view.task.where('node', change.object.id))
+        this.#noteTask(task, view.service);
     }
     if (change.table === 'cluster' && change.kind === 'update') this.#noteAll();
   }
 
-  #noteTask(task: Task): void {
+  #noteTask(task: Task, services: Pick<TableView<'service'>, 'get'>): void {
     const { serviceId, slot } = task;
     if (serviceId === '') {
       this.#withoutService.add(task.id);
       return;
     }
     // An active task is not part of the history, unless its service was deleted.
-    const service = this.#deps.store.view.service.get(serviceId);
+    const service = services.get(serviceId);
     if (task.desiredState <= TaskState.COMPLETE && service !== undefined) return;
     // Numbers start at 0 in replicated jobs, so the number alone does not tell them from nodes.
     const isNumbered = slot !== 0 || serviceModeOf(service?.spec) === 'replicated-job';
@@ -74,8 +82,9 @@ export class TaskReaper implements Planner {
 
   #noteAll(): void {
     const { view } = this.#deps.store;
-    for (const task of view.task.all()) this.#noteTask(task);
-    for (const service of view.service.all()) {
+    const services = new Map(view.service.all().map((service) => [service.id, service]));
+    for (const task of view.task.all()) this.#noteTask(task, services);
+    for (const service of services.values()) {
       if (service.pendingDelete) this.#services.add(service.id);
     }
   }

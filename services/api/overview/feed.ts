@@ -2,9 +2,9 @@
  * The stream of the overview for one client. It reads this manager's copy of the state, so it
  * continues through elections, and says so while the copy may be outdated.
  */
-import { setImmediate as otherWork } from 'node:timers/promises';
 import { type Clock, sleep, within } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
+import { nextTurn } from '#lib/pace/slices';
 import { ignoreRejection, Wakeup } from '#lib/signal';
 import {
   ListNodesRequest,
@@ -18,7 +18,7 @@ import { Backlog } from './backlog.ts';
 import type { StackFilter } from './rows.ts';
 
 /** Keeps the work for one message at a few milliseconds. */
-export const rowsPerMessageMax = 100;
+export const rowsPerMessageMax = 50;
 /** Changes within this time share a message. */
 export const coalesceMs = 100;
 /** Leadership and reachability are not in the store, so the feed asks for them at this interval. */
@@ -102,7 +102,7 @@ export async function* overviewFeed(
   }
 
   async function* nextMessages(): AsyncGenerator<OverviewMessage> {
-    await otherWork();
+    await nextTurn();
     const Managers = status;
     status = undefined;
     if (Managers !== undefined) yield { Managers, Now: clock.now() };
