@@ -2,7 +2,7 @@
 
 import type { HealthReport } from '../container/health/health.ts';
 import type { ContainerNetwork } from '../network/attachment/container-networking.ts';
-import type { TaskAttachment } from '../network/container-networks.ts';
+import type { TaskAttachment } from '../network/attachment/task-attachment.ts';
 import { hostAddress } from '../network/names.ts';
 import type { PublishedPort } from '../network/types.ts';
 

@@ -12,6 +12,7 @@ import type { ContainerNetwork, ContainerNetworking } from './attachment/contain
 import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
 import { waitForDrain } from './attachment/draining.ts';
 import { TablePace } from './attachment/table-pace.ts';
+import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
 import type { RunCommand, StartDetached, WatchCommand } from './command.ts';
 import { NetworkExecutor } from './executor.ts';
 import type { PortRequest } from './host-ports.ts';
@@ -26,6 +27,7 @@ import { type Attachment, NodeNetwork, type NodeNetworkOptions } from './network
 import type { ContainerLink } from './overlay/overlays.ts';
 import { Overlays } from './overlay/overlays.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
+import { describeVerification } from './sandbox/reconciler.ts';
 import type { AddressPair, PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';
@@ -34,10 +36,6 @@ import { NodeWireguard } from './wireguard/wireguard.ts';
 
 /** The loop also wakes on changes; only processes that use published ports need this period. */
 const reconcilePeriodMs = 30_000;
-
-export interface TaskAttachment extends Attachment {
-  readonly networking: ContainerNetworking;
-}
 
 export interface ContainerNetworksOptions extends NodeNetworkOptions {
   readonly tunnelPort: number;
@@ -127,7 +125,7 @@ export class ContainerNetworks {
           ...this.#mesh.warnings,
           ...this.#probes.pathWarnings,
           ...(await this.#gateway.findings(checkNow)),
-          await this.#mesh.verify(),
+          describeVerification(await this.#mesh.reconciler.verify()),
         ],
       },
       {
@@ -145,7 +143,7 @@ export class ContainerNetworks {
     this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
     // The mesh goes first, or the node's rules would omit the published ports for a moment.
     const steps = [
-      () => this.#mesh.change(),
+      () => this.#mesh.reconciler.change(),
       () => this.#wireguard.change(),
       () => this.#overlays.start(),
     ];
@@ -446,7 +444,8 @@ export class ContainerNetworks {
     this.#overlays.changed(networkIds);
     for (const id of networkIds) this.#pace.changed(id, this.#deps.tables.table(id));
     const gateway = this.#mesh.table;
-    if (gateway !== undefined && networkIds.includes(gateway.networkId)) this.#mesh.isDirty = true;
+    if (gateway !== undefined && networkIds.includes(gateway.networkId))
+      this.#mesh.reconciler.isDirty = true;
     this.#probes.setTables(this.#deps.tables.tables());
     this.#reconcileLoop.wake();
   }
@@ -460,7 +459,7 @@ export class ContainerNetworks {
     const nodes = [...this.#probes.silent];
     this.#deps.log.warn('nodes that do not answer through the tunnel', { nodes });
     this.#overlays.changed('all');
-    this.#mesh.isDirty = true;
+    this.#mesh.reconciler.isDirty = true;
     this.#pace.hurry();
     this.#reconcileLoop.wake();
     this.#deps.tables.reportChanged();
@@ -476,9 +475,12 @@ export class ContainerNetworks {
   }
 
   async #writeChanges(): Promise<void> {
-    const isMeshDue = this.#mesh.isDirty || (await this.#mesh.hasOtherListeners());
+    const isMeshDue = this.#mesh.reconciler.isDirty || (await this.#mesh.hasOtherListeners());
     // Wait for both even if one fails.
-    const work = [this.#reconcileOverlays(), ...(isMeshDue ? [this.#mesh.change()] : [])];
+    const work = [
+      this.#reconcileOverlays(),
+      ...(isMeshDue ? [this.#mesh.reconciler.change()] : []),
+    ];
     await Promise.allSettled(work);
     await Promise.all(work);
   }
@@ -492,9 +494,4 @@ export class ContainerNetworks {
     await this.#overlays.applyChanges();
     await (isNeeded ? before : this.#wireguard.change());
   }
-}
-
-function bareAttachment(containerId: string, kind: 'host' | 'none', netnsPath: string): Attachment {
-  const v4 = kind === 'none' ? '127.0.0.1' : '';
-  return { containerId, netnsPath, address: { v4 }, ports: [] };
 }

@@ -8,7 +8,6 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { deepEqual } from '#proto/model/equal';
 import {
   type AddressSource,
   type ChooseLocalBlock,
@@ -17,19 +16,11 @@ import {
   type TakeAddress,
 } from './addresses/node-addresses.ts';
 import type { RunCommand } from './command.ts';
-import { NetworkExecutor } from './executor.ts';
-import type { ObservedEndpoint } from './gateway/plan.ts';
-import { planAttach, planDetach, wholeEndpoint } from './gateway/plan.ts';
-import { Reconciler } from './gateway/reconciler.ts';
+import { Gateway, type GatewayOptions } from './gateway/gateway.ts';
+import { findEndpoints } from './gateway/recover.ts';
 import { areSatisfied, HostPorts, type PortRequest } from './host-ports.ts';
 import { listListeners, type ReadProcNet } from './listeners.ts';
-import {
-  addressPair,
-  containerInterface,
-  containerNamespace,
-  sandboxName,
-  shortId,
-} from './names.ts';
+import { addressPair, containerNamespace, sandboxName, shortId } from './names.ts';
 import { observeNamespace } from './observe.ts';
 import { GatewaySockets } from './resolver/sockets/gateway-sockets.ts';
 import type {
@@ -38,29 +29,20 @@ import type {
   Endpoint,
   EndpointOptions,
   GatewayMesh,
-  NetworkSettings,
-  NetworkStep,
-  PlanContainer,
   PublishedPort,
   Reach,
 } from './types.ts';
 import { checkPeriodMs, firstCheckMs } from './verify/change-monitor.ts';
 import { NextCheck } from './verify/next-check.ts';
 
-export interface NodeNetworkOptions extends NetworkSettings {
+export interface NodeNetworkOptions extends GatewayOptions {
   readonly nodeId: string;
-  /** Whether the node's kernel supports IPv6 (see the probe). */
-  readonly hasIpv6: boolean;
-  /** Where `ip netns` keeps its names: `/run/netns`. */
-  readonly netnsDirectory: string;
   /** Whether the program `conntrack` is installed (see the probe). */
   readonly hasConntrack: boolean;
   /** The managers' address block as an earlier run saved it: running containers use it. */
   readonly clusterBlock?: string | undefined;
   /** Chooses the block for standalone containers. Without it, they get addresses as tasks do. */
   readonly chooseLocalBlock?: ChooseLocalBlock | undefined;
-  /** Further steps for each container's namespace, once its interface `device` exists. */
-  readonly planContainer?: PlanContainer;
 }
 
 export interface NodeNetworkDeps extends Pick<NodeAddressesDeps, 'announced'> {
@@ -86,15 +68,10 @@ export interface Attachment {
 export class NodeNetwork {
   readonly #options: NodeNetworkOptions;
   readonly #deps: NodeNetworkDeps;
-  readonly #executor: NetworkExecutor;
-  /** Deleting a link waits in the kernel, which must not delay new containers. */
-  readonly #remover: NetworkExecutor;
-  readonly #reconciler: Reconciler;
+  readonly #gateway: Gateway;
   readonly #hostPorts = new HostPorts();
   /** Endpoints that are attached, or being attached or detached, by short container id. */
   readonly #endpoints = new Map<string, Endpoint>();
-  /** Short ids of endpoints that a plan is changing right now. The reconciler leaves them alone. */
-  readonly #busy = new Set<string>();
   /** Endpoints of an earlier run whose containers have not been attached again yet. */
   readonly #leftovers = new Map<string, Endpoint>();
   /** Operations on one container run one after the other. */
@@ -117,23 +94,21 @@ export class NodeNetwork {
       inUse: () => this.#desiredEndpoints().map(({ address }) => address.v4),
       onChange: () => this.#blocksChanged(),
     });
-    this.#executor = new NetworkExecutor(options, deps);
-    this.#remover = new NetworkExecutor(options, deps);
     const sandbox = sandboxName(options.namespacePrefix);
     this.resolverSockets = new GatewaySockets(`${options.netnsDirectory}/${sandbox}`);
-    const work = {
-      executor: this.#executor,
-      state: () => ({ desired: this.#desired(), busy: this.#busy }),
+    this.#gateway = new Gateway(options, {
+      ...deps,
+      desired: () => this.#desired(),
+      exclusive: (id, work) => this.#mutex.run(id, work),
       onSandboxRemoved: () => this.resolverSockets.namespaceRemoved(),
-    };
-    this.#reconciler = new Reconciler(options, { ...deps, ...work });
+    });
     this.#nextCheck = new NextCheck(deps.clock);
     this.#repairLoop = new ReconcileLoop({ ...deps, round: () => this.#repairRound() });
   }
 
   /** Finds what an earlier run left. Call it once, before `start`. */
   async recover(): Promise<void> {
-    for (const endpoint of await this.#reconciler.findEndpoints()) {
+    for (const endpoint of await findEndpoints(this.#options, this.#deps.run)) {
       const { containerId, ports } = endpoint;
       this.#leftovers.set(containerId, endpoint);
       // Pass no listeners: these ports are in use by our own rules, not by processes.
@@ -172,17 +147,14 @@ export class NodeNetwork {
   }
 
   #blocksChanged(): void {
-    this.#reconciler.invalidateSandbox();
+    this.#gateway.invalidateSandbox();
     this.#repairLoop.wake();
   }
 
   /** Sets what the managers say about the other nodes. Resolves when the node's rules match it. */
   async setMesh(mesh: GatewayMesh): Promise<void> {
-    const before = this.#mesh;
     this.#mesh = mesh;
-    if (!deepEqual(before?.subnets, mesh.subnets)) this.#reconciler.invalidateSandbox();
-    await this.#reconciler.ensureSandbox();
-    await this.#reconciler.writeTables();
+    await this.#gateway.change();
   }
 
   /**
@@ -221,7 +193,7 @@ export class NodeNetwork {
       if (endpoint === undefined) return;
       if (endpoint.isInternal === isInternal && endpoint.isBridged === isBridged) return;
       this.#endpoints.set(id, { ...endpoint, isInternal, isBridged });
-      await this.#reconciler.writeTables();
+      await this.#gateway.change();
     });
   }
 
@@ -265,7 +237,7 @@ export class NodeNetwork {
     await this.#mutex.settled();
     if (this.#desiredEndpoints().length > 0) return;
     try {
-      await this.#reconciler.remove();
+      await this.#gateway.remove();
     } catch (error) {
       if (!isShoalError(error)) throw error;
       const reason = explain(error);
@@ -278,7 +250,7 @@ export class NodeNetwork {
     // Two rounds at once would repair the same thing twice.
     return this.#mutex.run('reconcile', async () => {
       if (!this.#hasBlock) return [];
-      const repaired = await this.#reconciler.round();
+      const repaired = await this.#gateway.round();
       for (const description of repaired) this.#repaired.add(description);
       return repaired;
     });
@@ -311,61 +283,27 @@ export class NodeNetwork {
       ...own,
       pid: undefined,
     };
-    this.#busy.add(id);
     try {
-      await this.#reconciler.ensureSandbox();
-      if (leftover === undefined) await this.#executor.submit(id, this.#planAttach(endpoint));
-      else await this.#takeOver(endpoint);
+      await this.#gateway.attach(endpoint, leftover !== undefined);
       this.#endpoints.set(id, endpoint);
       this.#leftovers.delete(id);
       if (isInSandboxSet(endpoint) || (leftover !== undefined && isInSandboxSet(leftover))) {
-        await this.#reconciler.writeTables();
+        await this.#gateway.change();
       }
     } catch (error) {
       this.#endpoints.delete(id);
       if (leftover === undefined) await this.#removePartial(endpoint);
       else this.#leftovers.set(id, leftover);
       throw error;
-    } finally {
-      this.#busy.delete(id);
     }
     return this.#attachmentOf(endpoint);
-  }
-
-  /** Reads the kernel only if the endpoint of an earlier run turns out to be incomplete. */
-  async #takeOver(endpoint: Endpoint): Promise<void> {
-    const id = shortId(endpoint.containerId);
-    try {
-      await this.#executor.submit(id, this.#planAttach(endpoint, wholeEndpoint));
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      const observed = await this.#reconciler.observeEndpoint(id);
-      await this.#executor.submit(id, this.#planAttach(endpoint, observed));
-    }
-  }
-
-  /** Links get the tunnel's MTU, so that containers send no packet that is too large for it. */
-  #linkSettings(): NetworkSettings {
-    const { namespacePrefix, mtuBytes } = this.#options;
-    return { namespacePrefix, mtuBytes: this.#mesh?.mtuBytes ?? mtuBytes };
-  }
-
-  #planAttach(endpoint: Endpoint, observed?: ObservedEndpoint): NetworkStep[] {
-    const { namespacePrefix, planContainer } = this.#options;
-    const namespace = containerNamespace(namespacePrefix, endpoint.containerId);
-    return [
-      ...planAttach(endpoint, this.#linkSettings(), observed),
-      ...(planContainer?.(namespace, containerInterface) ?? []),
-    ];
   }
 
   /** Removes what a failed attach left, so that the next attempt starts clean. */
   async #removePartial({ containerId, address }: Endpoint): Promise<void> {
     this.#addresses.release(address.v4);
     try {
-      const observed = await this.#reconciler.observeEndpoint(containerId);
-      const steps = planDetach(shortId(containerId), undefined, this.#options, observed);
-      await this.#executor.submit(shortId(containerId), steps);
+      await this.#gateway.removePartial(shortId(containerId));
     } catch (error) {
       this.#deps.log.warn('an endpoint could not be removed and is left until the next repair', {
         container: containerId,
@@ -397,7 +335,7 @@ export class NodeNetwork {
     );
     this.#endpoints.set(id, { ...endpoint, ports });
     try {
-      await this.#reconciler.writeTables();
+      await this.#gateway.change();
     } catch (error) {
       this.#hostPorts.release(id);
       this.#endpoints.set(id, { ...endpoint, ports: [] });
@@ -427,22 +365,16 @@ export class NodeNetwork {
     if (endpoint === undefined) return;
     const { address } = endpoint;
     const hadPorts = endpoint.ports.length > 0 || isInSandboxSet(endpoint);
-    this.#busy.add(id);
-    try {
-      if (hadPorts) {
-        this.#endpoints.set(id, { ...endpoint, ports: [], isInternal: false, isBridged: false });
-        this.#leftovers.delete(id);
-        await this.#reconciler.writeTables();
-      }
-      this.#hostPorts.release(id);
-      const staleFlows = hadPorts && this.#options.hasConntrack ? address : undefined;
-      await this.#remover.submit(id, planDetach(id, staleFlows, this.#options, wholeEndpoint));
-      this.#endpoints.delete(id);
+    if (hadPorts) {
+      this.#endpoints.set(id, { ...endpoint, ports: [], isInternal: false, isBridged: false });
       this.#leftovers.delete(id);
-      this.#addresses.release(address.v4);
-    } finally {
-      this.#busy.delete(id);
+      await this.#gateway.change();
     }
+    this.#hostPorts.release(id);
+    await this.#gateway.detach(id, hadPorts && this.#options.hasConntrack ? address : undefined);
+    this.#endpoints.delete(id);
+    this.#leftovers.delete(id);
+    this.#addresses.release(address.v4);
   }
 
   #desired(): DesiredGateway {
@@ -476,7 +408,7 @@ export class NodeNetwork {
     const periodMs = this.#deps.checkPeriodMs?.() ?? checkPeriodMs;
     if (!this.#hasBlock) return clock.now() + periodMs;
     if (!this.#nextCheck.isDue) {
-      await this.#reconciler.ensureSandbox();
+      await this.#gateway.ensureSandbox();
       return this.#nextCheck.dueAtMs;
     }
     this.#nextCheck.postpone(periodMs);

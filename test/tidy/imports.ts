@@ -210,6 +210,7 @@ const publicFiles = new Set([
   'agent/containerd/spec/user.ts',
   'agent/network/addresses/local-block.ts',
   'agent/network/attachment/container-networking.ts',
+  'agent/network/attachment/task-attachment.ts',
   'agent/network/resolver/resolv-conf.ts',
   'agent/network/resolver/types.ts',
   'agent/standalone/networks/on-bridges.ts',

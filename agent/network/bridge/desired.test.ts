@@ -5,7 +5,7 @@ import { bridgeSpec, fakeBridges, requestOf } from '../../bridge/testing/fake-br
 import type { BridgeNetwork } from '../../bridge/types.ts';
 import { difference } from '../sandbox/difference.ts';
 import { emptyState } from '../sandbox/state.ts';
-import { desiredBridge, neighboursTable, planInterface } from './desired.ts';
+import { bridgePart, neighboursTable, planInterface } from './desired.ts';
 
 async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
   const network = await fakeBridges().create(bridgeSpec('n'));
@@ -19,7 +19,7 @@ async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
 }
 
 test('bridge: without traffic between containers → their ports are isolated before they are up', async () => {
-  const { state } = desiredBridge(await networkOfTwo('false'), 'shoal-');
+  const state = { ...emptyState, ...bridgePart(await networkOfTwo('false'), 'shoal-') };
   const { add } = difference(emptyState, state, 'sandbox');
   assert.deepEqual(
     add.filter((line) => /^link set (node|v-a)/.test(line)),
@@ -34,7 +34,7 @@ test('bridge: without traffic between containers → their ports are isolated be
 });
 
 test('bridge: a port has left the bridge → only that is repaired', async () => {
-  const { state } = desiredBridge(await networkOfTwo('true'), 'shoal-');
+  const state = { ...emptyState, ...bridgePart(await networkOfTwo('true'), 'shoal-') };
   const links = new Map(state.links).set('v-b', { mtu: 1_500, isUp: true });
   assert.deepEqual(difference({ ...state, links }, state, '').add, ['link set v-b master switch']);
 });

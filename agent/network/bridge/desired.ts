@@ -7,9 +7,9 @@ import { withPrefixes } from '../../bridge/endpoints.ts';
 import { requestedSysctls, settingsOf } from '../../bridge/options.ts';
 import type { BridgeEndpoint, BridgeNetwork, InterfaceSettings } from '../../bridge/types.ts';
 import * as names from '../names.ts';
+import type { Part } from '../sandbox/desired.ts';
 import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
-import type { DesiredSandbox } from '../sandbox/reconciler.ts';
-import { emptyState, type LinkState } from '../sandbox/state.ts';
+import type { LinkState } from '../sandbox/state.ts';
 import type { NetworkStep } from '../types.ts';
 
 const bridgeLink = 'switch';
@@ -19,7 +19,7 @@ export function isBridgeDevice(name: string): boolean {
   return name === bridgeLink || name === nodeLink || names.shortIdOfLink(name) !== undefined;
 }
 
-export function desiredBridge(network: BridgeNetwork, namespacePrefix: string): DesiredSandbox {
+export function bridgePart(network: BridgeNetwork, namespacePrefix: string): Part {
   const { mtuBytes: mtu, nodeDevice, isIsolating } = settingsOf(network);
   const port = { mtu, isUp: true, master: bridgeLink };
   const links = new Map<string, LinkState>([
@@ -31,7 +31,13 @@ export function desiredBridge(network: BridgeNetwork, namespacePrefix: string): 
     const veth = { namespace, device, hardware };
     links.set(names.linkName(containerId), { ...port, veth, isIsolated: isIsolating });
   }
-  return { state: { ...emptyState, links }, tables: [] };
+  const namespace = names.bridgeNamespace(namespacePrefix, network.id);
+  const steps: NetworkStep[] = [
+    // The namespace only switches frames.
+    { kind: 'sysctl', namespace, settings: { 'net.ipv4.ip_forward': '0' } },
+    { kind: 'ip', namespace, lines: ['link set lo up'] },
+  ];
+  return { namespace, creation: { steps }, links, ownsAll: true };
 }
 
 function addressLine(address: string, device: string): string {

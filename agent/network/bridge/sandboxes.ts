@@ -1,5 +1,4 @@
-/** Brings the namespaces of bridge networks to their desired state, with the sandbox reconciler. */
-import { isShoalError } from '#lib/errors';
+/** Manages the namespaces of bridge networks, and the other ends of their links. */
 import type { BridgeNetwork, InterfaceSettings, Sandboxes } from '../../bridge/types.ts';
 import {
   bridgeNamespace,
@@ -9,13 +8,18 @@ import {
   sandboxName,
 } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
-import { keepNoLink } from '../sandbox/difference.ts';
 import { MergedWork } from '../sandbox/merged-work.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
-import { SandboxReconciler, type SandboxReconcilerDeps } from '../sandbox/reconciler.ts';
+import {
+  type KernelDeps,
+  Reconciler,
+  type ReconcilerOptions,
+  removeOnce,
+  type WriteResult,
+} from '../sandbox/reconciler.ts';
 import type { NetworkStep } from '../types.ts';
 import {
-  desiredBridge,
+  bridgePart,
   isBridgeDevice,
   neighboursTable,
   planContainerSide,
@@ -29,16 +33,13 @@ export interface SandboxesOptions {
   readonly netnsDirectory: string;
 }
 
-export interface SandboxesDeps extends SandboxReconcilerDeps {
+export interface SandboxesDeps extends KernelDeps {
   /** Read again for every change. */
   networks(): readonly BridgeNetwork[];
 }
 
 interface Sandbox {
-  readonly reconciler: SandboxReconciler;
-  readonly work: MergedWork;
-  /** Whether the kernel may differ from what was last written. */
-  isInDoubt: boolean;
+  readonly reconciler: Reconciler;
   /** Ids of the containers whose end of the link has been configured. */
   readonly configured: Set<string>;
   /** Why the end of a container could not be configured, by its id. */
@@ -58,25 +59,22 @@ export class BridgeSandboxes implements Sandboxes {
   }
 
   doubt(networkId: string): void {
-    this.#sandboxOf(networkId).isInDoubt = true;
+    this.#sandboxOf(networkId).reconciler.doubt();
   }
 
   async apply(networkId: string, containerId = ''): Promise<void> {
-    const { work, failures } = this.#sandboxOf(networkId);
-    // Another program may have changed the namespace. The second attempt reads the kernel.
-    const written = work.request().catch((error: unknown) => {
-      if (!isShoalError(error)) throw error;
-      return work.request();
-    });
-    await Promise.all([written, this.#neighbours.request()]);
+    const { reconciler, failures } = this.#sandboxOf(networkId);
+    await Promise.all([reconciler.change(), this.#neighbours.request()]);
     if (failures.has(containerId)) throw failures.get(containerId);
   }
 
   async remove(networkId: string): Promise<void> {
-    const { work, reconciler } = this.#sandboxOf(networkId);
+    const { reconciler } = this.#sandboxOf(networkId);
     this.#sandboxes.delete(networkId);
-    await work.settled();
-    await reconciler.remove();
+    await reconciler.settled();
+    const options = this.#reconcilerOptions(networkId);
+    const removal = { namespace: options.name, removesLink: () => true, removesNamespace: true };
+    await removeOnce(options, this.#deps, [removal]);
   }
 
   async removeLeftovers(): Promise<void> {
@@ -107,45 +105,37 @@ export class BridgeSandboxes implements Sandboxes {
     if (steps.length > 0) await this.#deps.executor.submit(namespace, steps);
   }
 
-  #sandboxOf(networkId: string): Sandbox {
+  #reconcilerOptions(networkId: string) {
     const { namespacePrefix, netnsDirectory } = this.#options;
-    const options = {
-      sandbox: bridgeNamespace(namespacePrefix, networkId),
-      netnsDirectory,
-      ownership: { ownsDevice: isBridgeDevice, ownsLoopback: false },
-      // The namespace only switches frames.
-      initialSysctls: { 'net.ipv4.ip_forward': '0' },
+    const ownership = { ownsDevice: isBridgeDevice, ownsLoopback: false };
+    return { name: bridgeNamespace(namespacePrefix, networkId), netnsDirectory, ownership };
+  }
+
+  #sandboxOf(networkId: string): Sandbox {
+    const known = this.#sandboxes.get(networkId);
+    if (known !== undefined) return known;
+    let network: BridgeNetwork | undefined;
+    const options: ReconcilerOptions = {
+      ...this.#reconcilerOptions(networkId),
+      desired: async () => {
+        network = this.#presentIn(await this.#namespaces()).find(({ id }) => id === networkId);
+        return network === undefined ? [] : [bridgePart(network, this.#options.namespacePrefix)];
+      },
+      written: (result) => network && this.#written(network, sandbox, result),
     };
-    const sandbox: Sandbox = this.#sandboxes.get(networkId) ?? {
-      reconciler: new SandboxReconciler(options, this.#deps),
-      work: new MergedWork(() => this.#write(networkId, sandbox)),
-      isInDoubt: true,
-      configured: new Set(),
-      failures: new Map(),
-    };
+    const reconciler = new Reconciler(options, this.#deps);
+    const sandbox: Sandbox = { reconciler, configured: new Set(), failures: new Map() };
     this.#sandboxes.set(networkId, sandbox);
     return sandbox;
   }
 
-  async #write(networkId: string, sandbox: Sandbox): Promise<void> {
-    const network = this.#presentIn(await this.#namespaces()).find(({ id }) => id === networkId);
-    if (network === undefined) return;
-    const { reconciler, isInDoubt } = sandbox;
-    sandbox.isInDoubt = false;
-    if (isInDoubt) reconciler.forget();
-    const desired = desiredBridge(network, this.#options.namespacePrefix);
-    try {
-      const steps = isInDoubt ? planNodeSide(network) : [];
-      const newLinks = await reconciler.apply(desired, keepNoLink, steps);
-      for (const id of sandbox.configured) {
-        const link = linkName(id);
-        if (newLinks.includes(link) || !desired.state.links.has(link))
-          sandbox.configured.delete(id);
-      }
-    } catch (error) {
-      sandbox.isInDoubt = true;
-      sandbox.configured.clear();
-      throw error;
+  /** Configures the other ends of the bridge's links. */
+  async #written(network: BridgeNetwork, sandbox: Sandbox, result: WriteResult): Promise<void> {
+    const { configured } = sandbox;
+    if (result.wasRead) await this.#deps.executor.submit(network.id, planNodeSide(network));
+    const present = new Set(network.endpoints.map(({ containerId }) => containerId));
+    for (const id of configured) {
+      if (!present.has(id) || result.newLinks.includes(linkName(id))) configured.delete(id);
     }
     await this.#configureContainers(network, sandbox);
   }

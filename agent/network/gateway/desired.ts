@@ -1,22 +1,69 @@
-/**
- * Says which links, addresses and routes the gateway network needs: on the node, in the sandbox, and
- * at both ends of each container's link. Pure.
- */
+/** Says what the gateway network needs on the node and in the sandbox, apart from endpoints. Pure. */
 import { ipBlockHas, parseIp, requireIpv4Block } from '#lib/ip/ip-block';
 import { gatewayAddress6Of, gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
-import { hardwareAddress } from '#proto/model/network';
 import { ownAddress } from '../addresses/address-pool.ts';
 import * as names from '../names.ts';
-import type { Part } from '../sandbox/part.ts';
+import type { Part, Removal } from '../sandbox/desired.ts';
+import type { Ownership } from '../sandbox/observe.ts';
 import type { LinkState } from '../sandbox/state.ts';
-import type { AddressPair, DesiredGateway, Endpoint, NetworkSettings } from '../types.ts';
+import type { DesiredGateway, NetworkSettings, NetworkStep } from '../types.ts';
+import { hostTables, sandboxTables } from './rules.ts';
+
+const devices = ['lo', names.hostLink, names.uplink, names.containerInterface];
+
+/** The same on the node, in the sandbox and in a container. */
+export const ownership: Ownership = {
+  ownsDevice: (name) => devices.includes(name) || names.shortIdOfLink(name) !== undefined,
+  ownsLoopback: true,
+  rules: 'none',
+};
 
 const up: LinkState = { isUp: true };
 const toSandbox = `via ${names.uplinkAddress} dev ${names.hostLink}`;
 const toSandbox6 = `via ${names.uplinkAddress6} dev ${names.hostLink}`;
 
+/** The sandbox goes first, because it creates the link to the node. */
+export function gatewayParts(
+  desired: DesiredGateway,
+  settings: NetworkSettings,
+  release: () => Promise<void>,
+): readonly [sandbox: Part, node: Part] {
+  const sandbox = sandboxPart(desired, settings);
+  const sysctls = { ...sandboxSysctls, ...(desired.hasIpv6 && sandboxSysctls6) };
+  const forward: NetworkStep = { kind: 'forward-ipv6', namespace: undefined };
+  return [
+    {
+      ...sandbox,
+      creation: { release },
+      before: [{ kind: 'sysctl', namespace: sandbox.namespace, settings: sysctls }],
+      tables: sandboxTables(desired),
+      isReformatted: true,
+    },
+    {
+      ...nodePart(desired),
+      tables: hostTables(desired),
+      isReformatted: true,
+      after: [
+        { kind: 'sysctl', namespace: undefined, settings: hostSysctls },
+        ...(desired.hasIpv6 ? [forward] : []),
+      ],
+    },
+  ];
+}
+
+/** The node's side, and the sandbox with everything in it. Kernel settings stay. */
+export function gatewayRemoval(options: NetworkSettings & { hasIpv6: boolean }): Removal[] {
+  const families = options.hasIpv6 ? ['ip', 'ip6'] : ['ip'];
+  const removesTables = families.map((family) => ({ family, name: names.hostTable }));
+  const removesLink = (name: string): boolean => name === names.hostLink;
+  return [
+    { namespace: undefined, removesLink, removesTables },
+    { namespace: names.sandboxName(options.namespacePrefix), removesLink, removesNamespace: true },
+  ];
+}
+
 /** The node's end of the link to the sandbox. */
-export function nodePart(desired: DesiredGateway): Part {
+function nodePart(desired: DesiredGateway): Part {
   const { hostLink } = names;
   const addresses = [
     `${names.hostAddress}/${names.uplinkPrefixLength}`,
@@ -43,7 +90,7 @@ export function nodePart(desired: DesiredGateway): Part {
 }
 
 /** The sandbox without containers and without the tunnel, which mesh/desired.ts describes. */
-export function sandboxPart(desired: DesiredGateway, settings: NetworkSettings): Part {
+function sandboxPart(desired: DesiredGateway, settings: NetworkSettings): Part {
   const { uplink } = names;
   const toNode = `via ${names.hostAddress} dev ${uplink}`;
   const addresses = new Set([
@@ -57,7 +104,8 @@ export function sandboxPart(desired: DesiredGateway, settings: NetworkSettings):
   }
   // Without these routes, packets to an unused address would bounce between node and sandbox.
   for (const block of unreachableBlocks(desired)) routes.set(block, 'unreachable');
-  const link = { ...up, mtu: settings.mtuBytes, keepsMtu: true, nodeDevice: names.hostLink };
+  const nodeEnd = { nodeDevice: names.hostLink, replacesNodeDevice: true };
+  const link = { ...up, ...nodeEnd, mtu: settings.mtuBytes, keepsMtu: true };
   const links = new Map([
     ['lo', up],
     [uplink, link],
@@ -65,57 +113,11 @@ export function sandboxPart(desired: DesiredGateway, settings: NetworkSettings):
   return { namespace: names.sandboxName(settings.namespacePrefix), links, addresses, routes };
 }
 
-/** The sandbox's end of a container's link. */
-export function endpointPart(endpoint: Endpoint, settings: NetworkSettings): Part {
-  const link = names.linkName(endpoint.containerId);
-  const hardware = hardwareOf(endpoint);
-  const namespace = names.containerNamespace(settings.namespacePrefix, endpoint.containerId);
-  const veth = { namespace, device: names.containerInterface, hardware };
-  const own = addressesOf(endpoint.address);
-  const addresses = new Set([`${link} ${names.gatewayAddress}/32`]);
-  if (endpoint.address.v6 !== undefined) addresses.add(`${link} ${names.gatewayAddress6}/64`);
-  return {
-    namespace: names.sandboxName(settings.namespacePrefix),
-    links: new Map([[link, { ...up, mtu: settings.mtuBytes, keepsMtu: true, veth }]]),
-    addresses,
-    routes: new Map(own.map((address) => [address, `dev ${link}`])),
-    neighbours: new Map(own.map((address) => [`${address} dev ${link}`, hardware])),
-  };
-}
-
-/** The container's end of its link. Without `hardware`, it may have any MAC address. */
-export function containerPart(
-  { containerId, address: { v4, v6 } }: Endpoint,
-  { namespacePrefix }: NetworkSettings,
-  hardware?: string,
-): Part {
-  const device = names.containerInterface;
-  const addresses = new Set([`${device} ${v4}/32`]);
-  const routes = new Map([
-    [names.gatewayAddress, `dev ${device}`],
-    ['default', `via ${names.gatewayAddress} dev ${device}`],
-  ]);
-  if (v6 !== undefined) {
-    addresses.add(`${device} ${v6}/128`);
-    routes.set('::/0', `via ${names.gatewayAddress6} dev ${device} onlink`);
-  }
-  const links = new Map([
-    ['lo', up],
-    [device, { ...up, hardware }],
-  ]);
-  const namespace = names.containerNamespace(namespacePrefix, containerId);
-  return { namespace, links, addresses, routes };
-}
-
-export function hardwareOf({ hardware, address }: Endpoint): string {
-  return hardware ?? hardwareAddress(address.v4);
-}
-
 /**
  * The sandbox forwards packets of all containers. Strict reverse-path filtering on their links
  * prevents spoofed source addresses.
  */
-export const sandboxSysctls = {
+const sandboxSysctls = {
   'net.ipv4.ip_forward': '1',
   'net.ipv4.conf.all.rp_filter': '0',
   'net.ipv4.conf.default.rp_filter': '1',
@@ -128,12 +130,12 @@ export const sandboxSysctls = {
   'net.ipv4.icmp_ratemask': '0',
 } as const;
 
-export const sandboxSysctls6 = {
+const sandboxSysctls6 = {
   'net.ipv6.conf.all.forwarding': '1',
   'net.ipv6.icmp.ratelimit': '0',
 } as const;
 
-export const hostSysctls = {
+const hostSysctls = {
   'net.ipv4.ip_forward': '1',
   // Replies to connections from localhost arrive on this link.
   [`net.ipv4.conf.${names.hostLink}.route_localnet`]: '1',
@@ -172,9 +174,4 @@ function blocksOf({ block, localBlock, mesh }: DesiredGateway): string[] {
 function unreachableBlocks(desired: DesiredGateway): string[] {
   const blocks = blocksOf(desired);
   return desired.hasIpv6 ? [...blocks, ...blocks.map(gatewaySubnet6Of)] : blocks;
-}
-
-/** One address per family. */
-export function addressesOf({ v4, v6 }: AddressPair): string[] {
-  return v6 === undefined ? [v4] : [v4, v6];
 }

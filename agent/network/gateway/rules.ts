@@ -80,13 +80,6 @@ export function hostTables(desired: DesiredGateway): NftTable[] {
   return familiesOf(desired).map((family) => hostTableOf(desired, family));
 }
 
-/** Removes the tables. `table` creates a missing one first, so the text can be run repeatedly. */
-export function renderHostTableRemoval(hasIpv6: boolean): string {
-  return familiesOf({ hasIpv6 })
-    .map(({ name }) => `table ${name} ${hostTable}\ndelete table ${name} ${hostTable}\n`)
-    .join('');
-}
-
 function familiesOf({ hasIpv6 }: Pick<DesiredGateway, 'hasIpv6'>): readonly Family[] {
   return hasIpv6 ? [ipv4, ipv6] : [ipv4];
 }

@@ -13,7 +13,7 @@ import {
   hostAddress,
   shortId,
 } from '../names.ts';
-import type { Part } from '../sandbox/part.ts';
+import type { Part, Removal } from '../sandbox/desired.ts';
 import { canonicalIp, type LinkState } from '../sandbox/state.ts';
 import type { AddressPair } from '../types.ts';
 
@@ -48,7 +48,16 @@ export interface LanContainer {
 type Route = readonly [destination: string, nextHop: string];
 
 /** What the container needs for one of its links. The first one has the routes for answers. */
-export function lanPart(container: LanContainer, link: LanLink, hasIpv6: boolean): Part {
+export function lanPart(container: LanContainer, link: LanLink): Part {
+  const adapt: Part['adapt'] = ({ hasIpv6 }) => partFor(container, link, hasIpv6);
+  return { ...partFor(container, link, true), label: link.networkId, adapt };
+}
+
+export function lanRemoval(namespace: string): Removal {
+  return { namespace, removesLink: (_, { macvlan }) => macvlan !== undefined };
+}
+
+function partFor(container: LanContainer, link: LanLink, hasIpv6: boolean): Part {
   const { containerId, namespace, links, address } = container;
   const { device, parent, mode } = link;
   const state: LinkState = {

@@ -1,20 +1,15 @@
-/**
- * Manages the macvlan links of this node's containers on its LANs. The kernel's state is read
- * before each change, so attaching again after a restart changes nothing.
- */
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+/** Manages the macvlan links of this node's containers on its LANs, with a reconciler for each. */
+import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
-import type { RunCommand } from '../command.ts';
-import type { NetworkExecutor } from '../executor.ts';
 import { containerNamespace, shortId, shortIdOfNamespace } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
-import { type Ownership, observeSandbox } from '../sandbox/observe.ts';
-import type { LanContainer } from './desired.ts';
-import type { Parents } from './parents.ts';
+import type { Part } from '../sandbox/desired.ts';
+import { missingNamespace } from '../sandbox/kernel-reader.ts';
+import type { Ownership } from '../sandbox/observe.ts';
+import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
+import { type LanContainer, lanPart, lanRemoval } from './desired.ts';
 import { checkLink, describeParentProblem, readParents } from './parents.ts';
-import type { LanPlan } from './plan.ts';
-import { planLans, planRemoval } from './plan.ts';
 
 const ownership: Ownership = { ownsDevice: () => true, ownsLoopback: false, rules: 'sources' };
 
@@ -23,20 +18,23 @@ export interface ContainerLansOptions {
   readonly netnsDirectory: string;
 }
 
-export interface ContainerLansDeps {
-  readonly run: RunCommand;
-  readonly executor: NetworkExecutor;
+export interface ContainerLansDeps extends KernelDeps {
   readonly log: Logger;
   /** The node's hostname, for errors. */
   nodeName(): string;
+}
+
+interface Attached {
+  readonly container: LanContainer;
+  readonly reconciler: Reconciler;
 }
 
 export class ContainerLans {
   readonly #options: ContainerLansOptions;
   readonly #deps: ContainerLansDeps;
   /** By short container id. */
-  readonly #containers = new Map<string, LanContainer>();
-  /** Reading and changing a container is one operation; those on one container run one by one. */
+  readonly #containers = new Map<string, Attached>();
+  /** Operations on one container run one after the other. */
   readonly #mutex = new KeyedMutex();
 
   constructor(options: ContainerLansOptions, deps: ContainerLansDeps) {
@@ -49,26 +47,22 @@ export class ContainerLans {
    * this node lacks the parent interface, `unavailable` when the container has no namespace.
    */
   attach(container: LanContainer): Promise<void> {
-    const { containerId } = container;
-    return this.#mutex.run(shortId(containerId), async () => {
-      const plan = await this.#plan(container);
-      if (plan === undefined) {
-        const message = `container ${shortId(containerId)} has no namespace yet`;
-        throw new ShoalError('unavailable', message);
-      }
-      await this.#apply(container, plan);
-      this.#containers.set(shortId(containerId), container);
+    const id = shortId(container.containerId);
+    return this.#mutex.run(id, async () => {
+      const desired = (): Part[] => this.#partsOf(container);
+      const reconciler = new Reconciler({ ...this.#reconcilerOptions(id), desired }, this.#deps);
+      await reconciler.change();
+      this.#containers.set(id, { container, reconciler });
     });
   }
 
   /** Removes all LAN links of the container, also those of an earlier run. Idempotent. */
   detach(containerId: string): Promise<void> {
-    return this.#mutex.run(shortId(containerId), async () => {
-      this.#containers.delete(shortId(containerId));
+    const id = shortId(containerId);
+    return this.#mutex.run(id, () => {
+      this.#containers.delete(id);
       const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-      const observed = await observeSandbox(this.#deps.run, namespace, ownership);
-      const steps = observed === undefined ? [] : planRemoval(namespace, observed);
-      if (steps.length > 0) await this.#deps.executor.submit(shortId(containerId), steps);
+      return removeOnce(this.#reconcilerOptions(id), this.#deps, [lanRemoval(namespace)]);
     });
   }
 
@@ -86,52 +80,47 @@ export class ContainerLans {
 
   /** Checks and repairs all links. Resolves to what was wrong, by network id. */
   async verify(): Promise<ReadonlyMap<string, string>> {
-    const containers = [...this.#containers.values()];
-    if (containers.length === 0) return new Map();
+    const attached = [...this.#containers];
+    if (attached.length === 0) return new Map();
     const parents = await readParents(this.#deps.run);
     const faults = new Map<string, Set<string>>();
-    const add = (networkId: string, texts: readonly string[]): void => {
+    const add = (networkId: string, text: string): void => {
       const known = faults.get(networkId) ?? new Set();
-      faults.set(networkId, known);
-      for (const text of texts) if (text !== '') known.add(text);
+      faults.set(networkId, text === '' ? known : known.add(text));
     };
-    for (const { containerId, links } of containers) {
-      for (const link of links) add(link.networkId, [describeParentProblem(link, parents)]);
-      const found = await this.#mutex.run(shortId(containerId), () => this.#repair(containerId));
-      for (const [networkId, texts] of found) add(networkId, texts);
+    for (const [id, { container }] of attached) {
+      for (const link of container.links) add(link.networkId, describeParentProblem(link, parents));
+      for (const fault of await this.#mutex.run(id, () => this.#verify(id))) add(...fault);
     }
     return new Map([...faults].map(([networkId, texts]) => [networkId, [...texts].join('\n')]));
   }
 
-  /** Repairs one container. Resolves to what was wrong, and why it still is, by network id. */
-  async #repair(containerId: string): Promise<ReadonlyMap<string, readonly string[]>> {
+  /** Repairs one container. Resolves to what was wrong, and why it still is. */
+  async #verify(id: string): Promise<(readonly [networkId: string, text: string])[]> {
     // The container may have been detached while others were checked.
-    const container = this.#containers.get(shortId(containerId));
-    const plan = container === undefined ? undefined : await this.#plan(container);
+    const attached = this.#containers.get(id);
+    if (attached === undefined) return [];
+    const { container, reconciler } = attached;
+    const { faults, failure } = await reconciler.verify();
     // The gateway network restores and reports a missing namespace.
-    if (container === undefined || plan === undefined || plan.steps.length === 0) return new Map();
-    try {
-      await this.#apply(container, plan);
-      return plan.differences;
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      const reason = explain(error);
-      this.#deps.log.error('links on a LAN could not be repaired', { containerId, err: reason });
-      return new Map([...plan.differences].map(([id, texts]) => [id, [...texts, reason]]));
-    }
+    if (faults.some(({ text }) => text === missingNamespace)) return [];
+    const found = faults.map(({ label, text }) => [label, `container ${id}: ${text}`] as const);
+    if (failure === undefined) return found;
+    const { containerId, links } = container;
+    const err = explain(failure);
+    this.#deps.log.error('links on a LAN could not be repaired', { containerId, err });
+    return [...found, ...links.map(({ networkId }) => [networkId, err] as const)];
   }
 
-  /** Undefined when the container has no namespace. */
-  async #plan(container: LanContainer): Promise<LanPlan | undefined> {
-    const observed = await observeSandbox(this.#deps.run, container.namespace, ownership);
-    return observed === undefined ? undefined : planLans(container, observed);
+  #reconcilerOptions(name: string) {
+    return { name, netnsDirectory: this.#options.netnsDirectory, ownership };
   }
 
-  async #apply({ containerId }: LanContainer, { newLinks, steps }: LanPlan): Promise<void> {
-    if (newLinks.length > 0) {
-      const parents: Parents = await readParents(this.#deps.run);
-      for (const link of newLinks) checkLink(link, parents, this.#deps.nodeName());
-    }
-    if (steps.length > 0) await this.#deps.executor.submit(shortId(containerId), steps);
+  #partsOf(container: LanContainer): Part[] {
+    const { run, nodeName } = this.#deps;
+    return container.links.map((link) => ({
+      ...lanPart(container, link),
+      checkNewLinks: async () => checkLink(link, await readParents(run), nodeName()),
+    }));
   }
 }

@@ -16,6 +16,7 @@ import { ownAddress } from '../addresses/address-pool.ts';
 import { hostAddress, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
 import { peersOf, readyByService, tunnelLink, tunnelState } from '../overlay/desired.ts';
 import { balanceRules, chainOf } from '../sandbox/balancer.ts';
+import type { DesiredSandbox } from '../sandbox/desired.ts';
 import type { NftTable } from '../sandbox/nft-table.ts';
 import {
   markMask,
@@ -25,7 +26,6 @@ import {
   tunnelAddress6,
   tunnelHardware,
 } from '../sandbox/numbers.ts';
-import type { DesiredSandbox } from '../sandbox/reconciler.ts';
 import type { MeshPort, TransportProtocol } from '../types.ts';
 import { ByNodes } from './by-nodes.ts';
 

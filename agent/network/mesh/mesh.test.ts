@@ -12,8 +12,8 @@ import {
 } from '#proto/gen/shoal';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { nodeMark, nodeNumberMax, tunnelAddress, tunnelHardware } from '../sandbox/numbers.ts';
-import { planChanges } from '../sandbox/reconciler.ts';
 import { emptyState } from '../sandbox/state.ts';
+import { planChanges } from '../sandbox/testing/plans.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import { desiredMesh, meshPorts } from './desired.ts';
 import {

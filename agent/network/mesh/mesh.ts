@@ -4,7 +4,7 @@
  */
 import { isIPv6 } from 'node:net';
 import type { Clock } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import type { NetworkTablesView } from '../../tables/types.ts';
@@ -15,17 +15,18 @@ import { sandboxName } from '../names.ts';
 import type { NodeNetwork } from '../network.ts';
 import { ownNode } from '../overlay/desired.ts';
 import { backendsOf } from '../overlay/overlay.ts';
-import { keepNoLink } from '../sandbox/difference.ts';
-import { MergedWork } from '../sandbox/merged-work.ts';
-import type { DesiredSandbox, SandboxReconcilerDeps } from '../sandbox/reconciler.ts';
-import { describeDifference, SandboxReconciler } from '../sandbox/reconciler.ts';
-import { emptyState } from '../sandbox/state.ts';
-import type { MeshPort, NetworkStep } from '../types.ts';
+import { type Desired, wholePart } from '../sandbox/desired.ts';
+import type { Ownership } from '../sandbox/observe.ts';
+import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
+import type { MeshPort } from '../types.ts';
 import type { MeshOptions } from './desired.ts';
 import { desiredMesh, meshPorts, meshTable } from './desired.ts';
 
 /** Listing the node's sockets costs more than a change of an overlay, so not each change does it. */
 const listenersPeriodMs = 10_000;
+
+/** The other links of the sandbox belong to the gateway network, which works without a tunnel. */
+const ownership: Ownership = { ownsDevice: (name) => /^vx\d+$/.test(name), ownsLoopback: false };
 
 export interface NodeMeshOptions extends MeshOptions {
   readonly nodeId: string;
@@ -34,7 +35,7 @@ export interface NodeMeshOptions extends MeshOptions {
   readonly hasConntrack: boolean;
 }
 
-export interface NodeMeshDeps extends SandboxReconcilerDeps {
+export interface NodeMeshDeps extends KernelDeps {
   readonly network: Pick<NodeNetwork, 'setMesh' | 'setBlock'>;
   readonly tables: NetworkTablesView;
   readonly readProcNet: ReadProcNet;
@@ -46,25 +47,27 @@ export interface NodeMeshDeps extends SandboxReconcilerDeps {
 export class NodeMesh {
   readonly #options: NodeMeshOptions;
   readonly #deps: NodeMeshDeps;
-  readonly #reconciler: SandboxReconciler;
-  readonly #work = new MergedWork(() => this.#apply());
-  #backends: ReadonlySet<string> = new Set();
+  readonly reconciler: Reconciler;
   #portsInUse: readonly string[] = [];
   #unreachable: readonly string[] = [];
   #nextLookMs = 0;
-  isDirty = true;
+  /** The table of the running write. */
+  #writing: NetworkTable | undefined;
   /** The table that the kernel has. */
   applied: NetworkTable | undefined;
 
   constructor(options: NodeMeshOptions, deps: NodeMeshDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#reconciler = new SandboxReconciler(
+    this.reconciler = new Reconciler(
       {
-        sandbox: sandboxName(options.namespacePrefix),
-        netnsDirectory: options.netnsDirectory,
-        ownership: { ownsDevice: (name) => /^vx\d+$/.test(name), ownsLoopback: false },
-        initialSysctls: undefined,
+        ...options,
+        name: 'mesh',
+        ownership,
+        desired: () => this.#desired(),
+        written: () => {
+          this.applied = this.#writing ?? this.applied;
+        },
       },
       deps,
     );
@@ -93,11 +96,6 @@ export class NodeMesh {
     );
   }
 
-  change(): Promise<void> {
-    this.isDirty = true;
-    return this.#work.request();
-  }
-
   /**
    * Whether processes of the node began or ceased to use published ports since the last change.
    * False for a while after each look.
@@ -112,70 +110,28 @@ export class NodeMesh {
     return taken.join('\n') !== this.#portsInUse.join('\n');
   }
 
-  /** Compares with the kernel and repairs it. Resolves to what was wrong; empty if nothing was. */
-  async verify(): Promise<string> {
-    try {
-      return await this.#verify();
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      return explain(error);
-    }
-  }
-
-  async #verify(): Promise<string> {
-    // Finish pending changes first: what they have not written yet is not a fault.
-    await (this.isDirty ? this.change() : this.#work.settled());
-    const table = this.table;
-    const own = table === undefined ? undefined : ownNode(table, this.#options.nodeId);
-    if (table === undefined || own === undefined) return '';
-    const desired = this.#desired(table, own);
-    const { requests } = this.#work;
-    const observed = await this.#reconciler.observe(desired);
-    if (this.isDirty || this.#work.requests !== requests) return '';
-    const found =
-      observed === undefined
-        ? 'missing namespace'
-        : describeDifference(observed, desired, keepNoLink).join('\n');
-    if (found !== '') this.#reconciler.forget();
-    // This also checks again on which ports processes of the node listen.
-    await this.change();
-    return found;
-  }
-
   /** The node leaves its cluster: removes the tunnel and the published ports from the sandbox. */
   async clear(): Promise<void> {
-    await this.#work.settled();
+    await this.reconciler.settled();
     if (this.applied === undefined) return;
-    const namespace = sandboxName(this.#options.namespacePrefix);
+    this.reconciler.doubt();
     const families = this.#options.hasEgressHook ? ['ip', 'ip6', 'netdev'] : ['ip', 'ip6'];
-    const text = families
-      .map((family) => `table ${family} ${meshTable}\ndelete table ${family} ${meshTable}\n`)
-      .join('');
-    const nothing = { state: emptyState, tables: [] };
-    this.#reconciler.forget();
-    if ((await this.#reconciler.observe(nothing)) === undefined) return;
-    await this.#reconciler.apply(nothing, keepNoLink, [{ kind: 'nft', namespace, text }]);
+    await removeOnce({ ...this.#options, name: 'mesh', ownership }, this.#deps, [
+      {
+        namespace: sandboxName(this.#options.namespacePrefix),
+        removesLink: () => true,
+        removesRules: true,
+        removesTables: families.map((family) => ({ family, name: meshTable })),
+      },
+    ]);
     this.applied = undefined;
   }
 
-  #desired(table: NetworkTable, own: TableNode): DesiredSandbox {
-    return desiredMesh(table, own, this.#deps.silentNodes(), this.#options);
-  }
-
-  async #apply(): Promise<void> {
-    this.isDirty = false;
-    try {
-      await this.#applyTable();
-    } catch (error) {
-      this.isDirty = true;
-      this.#reconciler.forget();
-      throw error;
-    }
-  }
-
-  async #applyTable(): Promise<void> {
-    const table = this.table;
-    if (table === undefined) return;
+  /** Gives the gateway network its share of the table first, which also creates the sandbox. */
+  async #desired(): Promise<Desired> {
+    const { table } = this;
+    this.#writing = table;
+    if (table === undefined) return [];
     const own = ownNode(table, this.#options.nodeId);
     if (own === undefined) {
       throw new ShoalError(
@@ -199,10 +155,11 @@ export class NodeMesh {
       tunnelPort: table.tunnelPort || this.#options.tunnelPort,
       mtuBytes: table.mtu,
     });
-    const backends = backendsOf(table, this.#deps.silentNodes());
-    await this.#reconciler.apply(this.#desired(table, own), keepNoLink, this.#flowSteps(backends));
-    this.#backends = backends;
-    this.applied = table;
+    const silentNodes = this.#deps.silentNodes();
+    const sandbox = desiredMesh(table, own, silentNodes, this.#options);
+    const part = wholePart(sandboxName(this.#options.namespacePrefix), sandbox);
+    if (!this.#options.hasConntrack) return [part];
+    return [{ ...part, backends: backendsOf(table, silentNodes) }];
   }
 
   /** Leaves used ports to their processes. Taking the port of sshd would lock people out. */
@@ -213,13 +170,6 @@ export class NodeMesh {
     }
     this.#portsInUse = taken;
     return free;
-  }
-
-  #flowSteps(backends: ReadonlySet<string>): NetworkStep[] {
-    if (!this.#options.hasConntrack) return [];
-    const namespace = sandboxName(this.#options.namespacePrefix);
-    const addresses = [...this.#backends].filter((address) => !backends.has(address));
-    return addresses.length === 0 ? [] : [{ kind: 'delete-flows', namespace, addresses }];
   }
 }
 

@@ -9,12 +9,12 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
+import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { parseTable, renderTable } from '../sandbox/nft-table.ts';
-import type { DesiredSandbox } from '../sandbox/reconciler.ts';
-import { describeDifference, planChanges } from '../sandbox/reconciler.ts';
 import { emptyState } from '../sandbox/state.ts';
 import { ModelKernel } from '../sandbox/testing/model-kernel.ts';
+import { describeDifference, planChanges } from '../sandbox/testing/plans.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import type { OverlayEndpoint } from './desired.ts';
 import { desiredOverlay } from './desired.ts';

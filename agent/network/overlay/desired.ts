@@ -12,6 +12,7 @@ import { hardwareAddress } from '#proto/model/network';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
 import { balanceRules, chainOf } from '../sandbox/balancer.ts';
+import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { isSameList, type NftMap, type NftTable } from '../sandbox/nft-table.ts';
 import {
   nodeNumberMax,
@@ -19,7 +20,6 @@ import {
   tunnelAddress6,
   tunnelHardware,
 } from '../sandbox/numbers.ts';
-import type { DesiredSandbox } from '../sandbox/reconciler.ts';
 import { sourceTable6 } from '../sandbox/source-check.ts';
 import type { LinkState, SandboxState } from '../sandbox/state.ts';
 import { wireguardAddress, wireguardNumberMax } from '../wireguard/numbers.ts';

@@ -1,17 +1,18 @@
 /**
- * Manages one overlay network on this node: its containers here, and the kernel's state after the
- * newest table. Changes that arrive during an update are merged into the next one.
+ * Manages one overlay network on this node: its containers here, and the state that they and the
+ * newest table need from the kernel.
  */
+import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import type { NetworkExecutor } from '../executor.ts';
 import { linkName, shortId } from '../names.ts';
+import { type Desired, type Removal, wholePart } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
-import { MergedWork } from '../sandbox/merged-work.ts';
-import type { SandboxReconcilerDeps } from '../sandbox/reconciler.ts';
-import { describeDifference, SandboxReconciler } from '../sandbox/reconciler.ts';
+import type { Ownership } from '../sandbox/observe.ts';
+import { type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
 import type { NetworkStep } from '../types.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { desiredOverlay } from './desired.ts';
@@ -30,6 +31,11 @@ const sandboxSysctls = {
   'net.ipv4.icmp_ratelimit': '0',
   'net.ipv4.icmp_ratemask': '0',
 } as const;
+
+export const ownership: Ownership = {
+  ownsDevice: (name) => name.startsWith('v-') || /^vx\d+$/.test(name),
+  ownsLoopback: true,
+};
 
 export interface OverlayNetworkOptions extends OverlayOptions {
   readonly networkId: string;
@@ -51,35 +57,34 @@ export class OverlayNetwork {
   readonly #options: OverlayNetworkOptions;
   readonly #inputs: OverlayInputs;
   readonly #executor: NetworkExecutor;
-  readonly #reconciler: SandboxReconciler;
+  readonly reconciler: Reconciler;
   /** By short container id. */
   readonly #endpoints = new Map<string, OverlayEndpoint>();
   /** Short ids of the containers whose end has been configured. */
   readonly #joined = new Set<string>();
-  readonly #work = new MergedWork(() => this.#apply());
-  #backends: ReadonlySet<string> = new Set();
+  /** The table of the running write, and whether the namespace exists after it. */
+  #writing: { readonly version: number | undefined; readonly hasSandbox: boolean } | undefined;
   /** The table version that the kernel has. */
   appliedVersion: number | undefined;
-  /** Whether the last change failed or an input has changed since. */
-  isDirty = true;
   hasSandbox: boolean;
 
   constructor(
     options: OverlayNetworkOptions,
     inputs: OverlayInputs,
     hasSandbox: boolean,
-    deps: SandboxReconcilerDeps,
+    deps: KernelDeps,
   ) {
     this.#options = options;
     this.#inputs = inputs;
     this.#executor = deps.executor;
     this.hasSandbox = hasSandbox;
-    this.#reconciler = new SandboxReconciler(
+    this.reconciler = new Reconciler(
       {
-        sandbox: options.sandbox,
+        name: options.sandbox,
         netnsDirectory: options.netnsDirectory,
-        ownership: { ownsDevice: isOverlayDevice, ownsLoopback: true },
-        initialSysctls: sandboxSysctls,
+        ownership,
+        desired: () => this.#desired(),
+        written: ({ newLinks }) => this.#written(newLinks),
       },
       deps,
     );
@@ -98,7 +103,7 @@ export class OverlayNetwork {
     const id = shortId(endpoint.containerId);
     if (this.#joined.has(id) && deepEqual(this.#endpoints.get(id), endpoint)) return;
     this.#endpoints.set(id, endpoint);
-    await this.change();
+    await this.reconciler.change();
     await this.#configureContainer(endpoint);
     this.#joined.add(id);
   }
@@ -106,7 +111,7 @@ export class OverlayNetwork {
   async detach(containerId: string): Promise<void> {
     const id = shortId(containerId);
     this.#joined.delete(id);
-    if (this.#endpoints.delete(id)) await this.change();
+    if (this.#endpoints.delete(id)) await this.reconciler.change();
   }
 
   async #configureContainer(endpoint: OverlayEndpoint): Promise<void> {
@@ -117,97 +122,53 @@ export class OverlayNetwork {
     );
   }
 
-  /** Resolves when the kernel has the desired state of this moment or a later one. */
-  change(): Promise<void> {
-    this.isDirty = true;
-    return this.#work.request();
-  }
-
-  /** Compares with the kernel and repairs it. Resolves to what was wrong; empty if nothing was. */
-  async verify(): Promise<string> {
-    // Finish pending changes first: what they have not written yet is not a fault.
-    await (this.isDirty ? this.change() : this.#work.settled());
-    const found = await this.#compare();
-    if (found !== '') {
-      this.#reconciler.forget();
-      await this.change();
-    }
-    return found;
-  }
-
-  async #compare(): Promise<string> {
-    const desired = this.#desired();
-    if (!this.#isNeeded() || desired === undefined) return '';
-    const { requests } = this.#work;
-    const observed = await this.#reconciler.observe(desired);
-    // Changes during the comparison make its result worthless.
-    if (this.isDirty || this.#work.requests !== requests) return '';
-    if (observed === undefined) return 'missing namespace';
-    return describeDifference(observed, desired, this.#inputs.keepLink).join('\n');
-  }
-
-  #isNeeded(): boolean {
-    return this.#endpoints.size > 0 || (this.hasSandbox && this.#inputs.awaitsContainers());
-  }
-
-  #desired() {
+  #desired(): Desired {
+    const { sandbox, hasConntrack, networkId } = this.#options;
     const table = this.#inputs.table();
-    if (table === undefined) return undefined;
-    return desiredOverlay(
-      table,
-      [...this.#endpoints.values()],
-      this.#inputs.silentNodes(),
-      this.#options,
-    );
-  }
-
-  async #apply(): Promise<void> {
-    const table = this.#inputs.table();
-    this.isDirty = false;
-    try {
-      if (this.#isNeeded()) await this.#applyDesired(table);
-      else if (this.hasSandbox) {
-        await this.#reconciler.remove();
-        this.hasSandbox = false;
-      }
-    } catch (error) {
-      this.isDirty = true;
-      this.#reconciler.forget();
-      throw error;
-    }
-    this.appliedVersion = table?.version;
-  }
-
-  async #applyDesired(table: NetworkTable | undefined): Promise<void> {
-    const desired = this.#desired();
+    const endpoints = [...this.#endpoints.values()];
+    const isNeeded = endpoints.length > 0 || (this.hasSandbox && this.#inputs.awaitsContainers());
+    this.#writing = { version: table?.version, hasSandbox: isNeeded };
+    if (!isNeeded) return this.hasSandbox ? [overlayRemoval(sandbox)] : [];
+    const silentNodes = this.#inputs.silentNodes();
+    const desired = table && desiredOverlay(table, endpoints, silentNodes, this.#options);
     if (table === undefined || desired === undefined) {
       // Keep what the kernel has; new containers must wait.
-      if (this.#endpoints.size === 0) return;
+      if (endpoints.length === 0) return [];
       throw new ShoalError(
         'unavailable',
-        `network ${table?.name ?? this.#options.networkId} is not known on this node yet: ` +
+        `network ${table?.name ?? networkId} is not known on this node yet: ` +
           'no manager has sent its table',
       );
     }
-    const backends = backendsOf(table, this.#inputs.silentNodes());
-    const steps = this.#flowSteps(backends);
-    const made = new Set(await this.#reconciler.apply(desired, this.#inputs.keepLink, steps));
-    this.hasSandbox = true;
-    this.#backends = backends;
+    const steps: NetworkStep[] = [
+      { kind: 'sysctl', namespace: sandbox, settings: sandboxSysctls },
+      { kind: 'ip', namespace: sandbox, lines: ['link set lo up'] },
+    ];
+    return [
+      {
+        ...wholePart(sandbox, desired),
+        creation: { steps },
+        keepLink: this.#inputs.keepLink,
+        ...(hasConntrack && { backends: backendsOf(table, silentNodes) }),
+      },
+    ];
+  }
+
+  async #written(newLinks: readonly string[]): Promise<void> {
+    const { version, hasSandbox } = must(this.#writing, 'a write has begun');
+    this.hasSandbox = hasSandbox;
     // When the kernel lost a veth pair, the container's end needs its configuration again.
+    const made = new Set(newLinks);
     const lost = [...this.#endpoints].filter(
       ([id, { containerId }]) => this.#joined.has(id) && made.has(linkName(containerId)),
     );
     await Promise.all(lost.map(([, port]) => this.#configureContainer(port)));
+    this.appliedVersion = version;
   }
+}
 
-  /** Connections to removed backends would hang, or reach the next owner of the address. */
-  #flowSteps(backends: ReadonlySet<string>): NetworkStep[] {
-    if (!this.#options.hasConntrack) return [];
-    const addresses = [...this.#backends].filter((address) => !backends.has(address));
-    const namespace = this.#options.sandbox;
-    return addresses.length === 0 ? [] : [{ kind: 'delete-flows', namespace, addresses }];
-  }
+export function overlayRemoval(sandbox: string): Removal {
+  return { namespace: sandbox, removesLink: () => true, removesNamespace: true };
 }
 
 /**
@@ -226,8 +187,4 @@ export function backendsOf(
     for (const address of addresses) backends.add(address);
   }
   return backends;
-}
-
-function isOverlayDevice(name: string): boolean {
-  return name.startsWith('v-') || /^vx\d+$/.test(name);
 }

@@ -1,17 +1,16 @@
 /** Manages all overlay networks of this node. Each network applies its changed tables by itself. */
 import type { Clock } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { NetworkTablesView } from '../../tables/types.ts';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
-import type { SandboxReconcilerDeps } from '../sandbox/reconciler.ts';
-import { SandboxReconciler } from '../sandbox/reconciler.ts';
+import { describeVerification, type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { ownNode } from './desired.ts';
-import { OverlayNetwork } from './overlay.ts';
+import { OverlayNetwork, overlayRemoval, ownership } from './overlay.ts';
 
 /** A table arrives with the task's assignment or just after it, unless the managers are down. */
 const tableWaitMs = 5_000;
@@ -22,7 +21,7 @@ export interface OverlaysOptions extends OverlayOptions {
   readonly hasConntrack: boolean;
 }
 
-export interface OverlaysDeps extends SandboxReconcilerDeps {
+export interface OverlaysDeps extends KernelDeps {
   readonly tables: NetworkTablesView;
   readonly clock: Clock;
   readonly log: Logger;
@@ -162,7 +161,7 @@ export class Overlays {
     const concerned = networks.filter((network) => isAwaited || network.has(containerId));
     await Promise.all(
       concerned.map((network) =>
-        network.has(containerId) ? network.detach(containerId) : network.change(),
+        network.has(containerId) ? network.detach(containerId) : network.reconciler.change(),
       ),
     );
     for (const link of links) await this.linkSettled(link);
@@ -182,14 +181,14 @@ export class Overlays {
   /** Marks networks as changed, for the next `applyChanges`. */
   changed(networkIds: readonly string[] | 'all'): void {
     for (const [id, network] of this.#networks) {
-      if (networkIds === 'all' || networkIds.includes(id)) network.isDirty = true;
+      if (networkIds === 'all' || networkIds.includes(id)) network.reconciler.isDirty = true;
     }
   }
 
   /** Updates all changed networks in the kernel. Rejects when one of them failed. */
   async applyChanges(): Promise<void> {
-    const dirty = [...this.#networks.values()].filter(({ isDirty }) => isDirty);
-    const results = await Promise.allSettled(dirty.map((network) => network.change()));
+    const dirty = [...this.#networks.values()].filter(({ reconciler }) => reconciler.isDirty);
+    const results = await Promise.allSettled(dirty.map(({ reconciler }) => reconciler.change()));
     this.#dropIdle();
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
@@ -199,16 +198,11 @@ export class Overlays {
   async verify(): Promise<ReadonlyMap<string, string>> {
     const found = new Map<string, string>();
     for (const [id, network] of [...this.#networks]) {
-      try {
-        found.set(id, await network.verify());
-      } catch (error) {
-        if (!isShoalError(error)) throw error;
-        found.set(id, explain(error));
-        this.#deps.log.error('a network could not be repaired', {
-          network: id,
-          err: explain(error),
-        });
-      }
+      const result = await network.reconciler.verify();
+      found.set(id, describeVerification(result));
+      if (result.failure === undefined) continue;
+      const err = explain(result.failure);
+      this.#deps.log.error('a network could not be repaired', { network: id, err });
     }
     return found;
   }
@@ -252,16 +246,14 @@ export class Overlays {
 
   #dropIdle(): void {
     for (const [id, network] of this.#networks) {
-      const isIdle = network.endpointCount === 0 && !network.hasSandbox && !network.isDirty;
+      const isIdle =
+        network.endpointCount === 0 && !network.hasSandbox && !network.reconciler.isDirty;
       if (isIdle) this.#networks.delete(id);
     }
   }
 
-  async #removeNamespace(sandbox: string): Promise<void> {
-    const ownership = { ownsDevice: (name: string) => name !== 'lo', ownsLoopback: false };
-    const { netnsDirectory } = this.#options;
-    const options = { sandbox, netnsDirectory, ownership, initialSysctls: undefined };
-    await new SandboxReconciler(options, this.#deps).remove();
+  #removeNamespace(name: string): Promise<void> {
+    return removeOnce({ ...this.#options, name, ownership }, this.#deps, [overlayRemoval(name)]);
   }
 
   async #waitForTable({ networkId, networkName }: OverlayRequest): Promise<NetworkTable> {

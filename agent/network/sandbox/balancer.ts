@@ -3,7 +3,7 @@
  * or by the client's address for services with session affinity.
  */
 import { isIPv6 } from 'node:net';
-import { targetPrefix } from './reconciler.ts';
+import { targetPrefix } from './nft-table.ts';
 
 export interface Balanced {
   /** Unique in the table; becomes part of the chain's name. */

@@ -42,7 +42,8 @@ export function difference(
   keepLink: KeepLink = keepNoLink,
 ): StateDifference {
   // The mesh keeps its state, with thousands of routes, while only its rules change.
-  if (from === to && to !== emptyState) return difference(emptyState, emptyState, sandbox);
+  if (isSameState(from, to) && to !== emptyState)
+    return difference(emptyState, emptyState, sandbox);
   const changed = [...to.links].filter(([name, link]) => mustReplace(from.links.get(name), link));
   const extra = [...from.links.keys()].filter((name) => !to.links.has(name));
   const keptLinks = new Set(extra.filter((name) => name.startsWith('v-') && keepLink(name)));
@@ -103,6 +104,13 @@ export function difference(
   };
 }
 
+/** Whether both consist of the same objects. */
+function isSameState(one: SandboxState, other: SandboxState): boolean {
+  return (Object.keys(emptyState) as (keyof SandboxState)[]).every(
+    (key) => one[key] === other[key],
+  );
+}
+
 function describe(what: string, missing: readonly string[], extra: readonly string[]): string[] {
   return [
     ...missing.map((text) => `missing ${what} ${text}`),
@@ -141,10 +149,13 @@ function tunnelLine(name: string, { tunnel, mtu }: LinkState, sandbox: string): 
   ];
 }
 
-function nodeLine(name: string, { nodeDevice, mtu }: LinkState, sandbox: string): string[] {
+function nodeLine(name: string, link: LinkState, sandbox: string): string[] {
+  const { nodeDevice, replacesNodeDevice, mtu } = link;
   if (nodeDevice === undefined) return [];
   const peer = `peer name ${name} mtu ${mtu} netns ${sandbox}`;
-  return [`link add name ${nodeDevice} mtu ${mtu} type veth ${peer}`];
+  // The node's end may be left from a namespace that has lost its name.
+  const leftover = replacesNodeDevice ? [`link delete ${nodeDevice}`] : [];
+  return [...leftover, `link add name ${nodeDevice} mtu ${mtu} type veth ${peer}`];
 }
 
 function creationLine(name: string, { veth, mtu, isBridge }: LinkState): string[] {

@@ -7,7 +7,6 @@ export class MergedWork {
   readonly #work: () => Promise<void>;
   #running: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
-  #requests = 0;
 
   constructor(work: () => Promise<void>) {
     this.#work = work;
@@ -15,7 +14,6 @@ export class MergedWork {
 
   /** Resolves when a run that began after this call has ended; rejects when that run failed. */
   request(): Promise<void> {
-    this.#requests++;
     if (this.#next !== undefined) return this.#next;
     const next = this.#running.then(() => {
       this.#next = undefined;
@@ -25,16 +23,6 @@ export class MergedWork {
     // A failure must not stop later runs; the callers get it from `next`.
     this.#running = next.catch(() => undefined);
     return next;
-  }
-
-  /** Number of requests so far. If it is the same later, no run was requested in between. */
-  get requests(): number {
-    return this.#requests;
-  }
-
-  /** Whether a requested run has not begun yet. */
-  get isWaiting(): boolean {
-    return this.#next !== undefined;
   }
 
   /** Resolves when all requested runs have ended, successfully or not. */

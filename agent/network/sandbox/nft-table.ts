@@ -4,6 +4,9 @@
  */
 import { entriesWhere } from './state.ts';
 
+/** Prefix of the chains that map elements jump to. */
+export const targetPrefix = 'svc_';
+
 export interface NftMap {
   readonly kind: 'map' | 'set';
   /** For example `ipv4_addr : verdict`. */

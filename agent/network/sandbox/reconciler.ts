@@ -1,203 +1,201 @@
 /**
- * Keeps one routing namespace in its desired state. It remembers what it has written and sends only
- * the difference. After a failure, or when asked to, it reads the state from the kernel.
+ * The engine of all networks: keeps the kernel in the state that a network asks for. It remembers
+ * what it has written and sends only the difference. After a failure, and to verify, it reads the
+ * kernel. Changes that arrive during a write are merged into the next one.
  */
+import { explain, isShoalError, type ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import type { RunCommand } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
-import { listTable } from '../observe.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
-import type { KeepLink, StateDifference } from './difference.ts';
-import { difference } from './difference.ts';
-import type { NftTable } from './nft-table.ts';
-import { describeChange, parseTable, renderChange } from './nft-table.ts';
-import type { Ownership } from './observe.ts';
-import { observeSandbox } from './observe.ts';
-import type { SandboxState } from './state.ts';
-import { emptyState } from './state.ts';
+import { type Desired, isDevice, isPart, isRemoval, type Part } from './desired.ts';
+import { KernelReader, type KernelReaderOptions } from './kernel-reader.ts';
+import { MergedWork } from './merged-work.ts';
+import { PrintedTables } from './printed-tables.ts';
+import { type Known, Write } from './write.ts';
 
-/** Prefix of the chains that map elements jump to. */
-export const targetPrefix = 'svc_';
-
-export interface DesiredSandbox {
-  readonly state: SandboxState;
-  readonly tables: readonly NftTable[];
+export interface ReconcilerOptions extends KernelReaderOptions {
+  /** The owner of the transactions in the executor. */
+  readonly name: string;
+  /** Called before each write. An empty list leaves the kernel as it is. */
+  desired(): Desired | Promise<Desired>;
+  /** Called after each write, before the next one. If it throws, the write has failed. */
+  written?(result: WriteResult): void | Promise<void>;
+  /** What the kernel probably has, which saves the first write from reading it. */
+  readonly assumed?: Known | undefined;
 }
 
-/** The observed state. `tables` has the order of the desired ones, undefined for missing ones. */
-export interface ObservedSandbox {
-  readonly state: SandboxState;
-  readonly tables: readonly (NftTable | undefined)[];
+export interface WriteResult {
+  /** Including those of failed writes before this one. */
+  readonly newLinks: readonly string[];
+  /** Parts of which a whole table was written. */
+  readonly replaced: readonly Part[];
+  /** Whether the kernel was read, because its state was unknown. */
+  readonly wasRead: boolean;
 }
 
-export interface SandboxReconcilerOptions {
-  readonly sandbox: string;
-  readonly netnsDirectory: string;
-  readonly ownership: Ownership;
-  /** Sysctls for a new namespace. If undefined, another module creates the namespace. */
-  readonly initialSysctls: Readonly<Record<string, string>> | undefined;
-}
-
-export interface SandboxReconcilerDeps {
+export interface KernelDeps {
   readonly run: RunCommand;
   readonly executor: NetworkExecutor;
 }
 
-/** Plans the steps from the observed to the desired state. */
-export function planChanges(
-  observed: ObservedSandbox,
-  desired: DesiredSandbox,
-  sandbox: string,
-  keepLink: KeepLink,
-): NetworkStep[] {
-  const change = difference(observed.state, desired.state, sandbox, keepLink);
-  return stepsOf(change, sandbox, rulesOf(observed, desired, change));
+export interface Verification {
+  /** What was wrong, with the label of its part. */
+  readonly faults: readonly { readonly label: string; readonly text: string }[];
+  /** Why the kernel could not be read or repaired. */
+  readonly failure: ShoalError | undefined;
 }
 
-function rulesOf(
-  observed: ObservedSandbox,
-  desired: DesiredSandbox,
-  change: StateDifference,
-): string {
-  return desired.tables
-    .map((table, index) =>
-      renderChange(remainingTable(observed.tables[index], change.deleteReplaced), table),
-    )
-    .join('');
-}
+export class Reconciler {
+  readonly #options: ReconcilerOptions;
+  readonly #deps: KernelDeps;
+  /** A write during a comparison would look like a fault. */
+  readonly #turns = new Limiter(1);
+  readonly #work = new MergedWork(() => this.#turns.run(() => this.#reconcile()));
+  readonly #printed = new PrintedTables();
+  /** Of the last write; empty if that failed. */
+  #desired: Desired = [];
+  #known: Known | undefined;
+  #isInDoubt = false;
+  readonly #newLinks = new Set<string>();
+  #backends: ReadonlyMap<NamespaceName, ReadonlySet<string>> = new Map();
+  /** Whether the desired state has changed since the last write began, or that write failed. */
+  isDirty = true;
 
-/** New routes are added before the nftables `rules` that use them, and old ones removed after. */
-export function stepsOf(
-  change: StateDifference,
-  sandbox: NamespaceName,
-  rules = '',
-): NetworkStep[] {
-  const filters = change.newTunnelLinks.map((name) => [`net.ipv4.conf.${name}.rp_filter`, '0']);
-  const steps: NetworkStep[] = [
-    { kind: 'ip', namespace: sandbox, lines: change.deleteReplaced },
-    { kind: 'ip', namespace: undefined, lines: change.createFromNode },
-    { kind: 'sysctl', namespace: sandbox, settings: change.sysctls },
-    { kind: 'ip', namespace: sandbox, lines: change.add },
-    { kind: 'ip', namespace: sandbox, lines: change.addRules6, family: 6 },
-    { kind: 'bridge', namespace: sandbox, lines: change.addTunnels },
-    { kind: 'sysctl', namespace: sandbox, settings: Object.fromEntries(filters) },
-    { kind: 'nft', namespace: sandbox, text: rules },
-    { kind: 'ip', namespace: sandbox, lines: change.remove },
-    { kind: 'ip', namespace: sandbox, lines: change.removeRules6, family: 6 },
-    { kind: 'bridge', namespace: sandbox, lines: change.removeTunnels },
-  ];
-  return steps.filter(hasContent);
-}
-
-/** Describes the difference between both states; empty when there is none. */
-export function describeDifference(
-  observed: ObservedSandbox,
-  desired: DesiredSandbox,
-  keepLink: KeepLink,
-): string[] {
-  return [
-    ...difference(observed.state, desired.state, '', keepLink).descriptions,
-    ...desired.tables.flatMap((table, index) => describeChange(observed.tables[index], table)),
-  ];
-}
-
-export class SandboxReconciler {
-  readonly #options: SandboxReconcilerOptions;
-  readonly #deps: SandboxReconcilerDeps;
-  #observed: ObservedSandbox | undefined;
-
-  constructor(options: SandboxReconcilerOptions, deps: SandboxReconcilerDeps) {
+  constructor(options: ReconcilerOptions, deps: KernelDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#known = options.assumed;
   }
 
-  /** Makes the next `apply` read the state from the kernel. */
-  forget(): void {
-    this.#observed = undefined;
+  /** Resolves when the kernel has the desired state of this moment or a later one. */
+  change(): Promise<void> {
+    this.isDirty = true;
+    return this.#work.request();
   }
 
-  /**
-   * Changes the namespace to the desired state, then runs `finalSteps`. Resolves to the names of
-   * new links. Calls must not overlap.
-   */
-  async apply(
-    desired: DesiredSandbox,
-    keepLink: KeepLink,
-    finalSteps: readonly NetworkStep[] = [],
-  ): Promise<readonly string[]> {
-    const { sandbox } = this.#options;
-    const observed =
-      this.#observed ?? (await this.observe(desired)) ?? (await this.#createNamespace());
-    this.#observed = undefined;
-    const change = difference(observed.state, desired.state, sandbox, keepLink);
-    const steps = [...stepsOf(change, sandbox, rulesOf(observed, desired, change)), ...finalSteps];
-    if (steps.length > 0) await this.#deps.executor.submit(sandbox, steps);
-    // Kept links are not in the desired state, so read the state again next time.
-    if (change.keptLinks.size === 0) this.#observed = desired;
-    return change.newLinks;
+  /** Makes the next write read the kernel. */
+  doubt(): void {
+    this.#isInDoubt = true;
   }
 
-  /** Undefined when the namespace does not exist. */
-  async observe(desired: DesiredSandbox): Promise<ObservedSandbox | undefined> {
-    const { sandbox, ownership, netnsDirectory } = this.#options;
-    const state = await observeSandbox(this.#deps.run, sandbox, ownership);
-    if (state === undefined) return undefined;
-    const tables = await Promise.all(
-      desired.tables.map(async ({ family, name }) => {
-        const text = await listTable(this.#deps.run, `${netnsDirectory}/${sandbox}`, family, name);
-        return parseTable(text, targetPrefix);
+  /** Resolves when all requested writes have ended, successfully or not. */
+  settled(): Promise<void> {
+    return this.#work.settled();
+  }
+
+  /** Compares the kernel with the last write, and repairs it. */
+  async verify(): Promise<Verification> {
+    let faults: Verification['faults'] = [];
+    try {
+      if (this.isDirty) await this.change();
+      faults = await this.#turns.run(() => this.#compare());
+      await this.change();
+      return { faults, failure: undefined };
+    } catch (failure) {
+      if (!isShoalError(failure)) throw failure;
+      return { faults, failure };
+    }
+  }
+
+  async #compare(): Promise<Verification['faults']> {
+    const reader = this.#newReader();
+    const faults: Verification['faults'][number][] = [];
+    for (const item of this.#desired) {
+      if (isRemoval(item)) continue;
+      const texts = isDevice(item) ? await item.faults() : await this.#faultsOf(item, reader);
+      const label = isDevice(item) ? '' : (item.label ?? '');
+      faults.push(...texts.map((text) => ({ label, text })));
+    }
+    if (faults.length > 0) this.doubt();
+    return faults;
+  }
+
+  async #faultsOf(part: Part, reader: KernelReader): Promise<string[]> {
+    const faults = await reader.faults(part);
+    if (!part.isReformatted || (await reader.state(part.namespace)) === undefined) return faults;
+    return [...faults, ...this.#printed.faults(part, await reader.tableTexts(part))];
+  }
+
+  async #reconcile(): Promise<void> {
+    this.isDirty = false;
+    try {
+      const desired = await this.#options.desired();
+      const known = this.#isInDoubt ? undefined : knownOf(desired, this.#known);
+      this.#isInDoubt = false;
+      const result = await this.#write(desired, known).catch((error: unknown) => {
+        // Another program may have removed what the change refers to.
+        if (known === undefined || !isShoalError(error)) throw error;
+        return this.#write(desired, undefined);
+      });
+      this.#desired = desired;
+      await this.#options.written?.(result);
+      this.#newLinks.clear();
+    } catch (error) {
+      this.isDirty = true;
+      this.#desired = [];
+      this.#known = undefined;
+      throw error;
+    }
+  }
+
+  async #write(desired: Desired, known: Known | undefined): Promise<WriteResult> {
+    const write = new Write(known, {
+      newReader: () => this.#newReader(),
+      submit: (steps) => this.#deps.executor.submit(this.#options.name, steps),
+    });
+    const parts = desired.filter(isPart);
+    try {
+      this.#known = await write.run(desired, this.#flowSteps(parts));
+    } finally {
+      for (const name of write.newLinks) this.#newLinks.add(name);
+    }
+    this.#backends = new Map(
+      parts.flatMap(({ namespace, backends }) => (backends ? [[namespace, backends]] : [])),
+    );
+    const { replaced } = write;
+    const reformatted = replaced.filter(({ isReformatted }) => isReformatted);
+    await Promise.all(
+      reformatted.map(async (part) => {
+        this.#printed.record(part, await this.#newReader().tableTexts(part));
       }),
     );
-    return { state, tables };
+    return { newLinks: [...this.#newLinks], replaced, wasRead: known === undefined };
   }
 
-  /** Deletes the links before the namespace, because the kernel destroys a namespace only later. */
-  async remove(): Promise<void> {
-    const { sandbox } = this.#options;
-    this.#observed = undefined;
-    const state = await observeSandbox(this.#deps.run, sandbox, this.#options.ownership);
-    const links = [...(state?.links.keys() ?? [])].map((name) => `link delete ${name}`);
-    const steps: NetworkStep[] = [
-      { kind: 'ip', namespace: sandbox, lines: links },
-      { kind: 'ip', namespace: undefined, lines: [`netns delete ${sandbox}`] },
-    ];
-    await this.#deps.executor.submit(sandbox, steps.filter(hasContent));
+  /** Connections to removed backends would hang, or reach the next owner of the address. */
+  #flowSteps(parts: readonly Part[]): NetworkStep[] {
+    return parts.flatMap(({ namespace, backends }): NetworkStep[] => {
+      if (backends === undefined) return [];
+      const before = this.#backends.get(namespace) ?? [];
+      const addresses = [...before].filter((address) => !backends.has(address));
+      return addresses.length === 0 ? [] : [{ kind: 'delete-flows', namespace, addresses }];
+    });
   }
 
-  async #createNamespace(): Promise<ObservedSandbox> {
-    const { sandbox, initialSysctls } = this.#options;
-    if (initialSysctls !== undefined) {
-      await this.#deps.executor.submit(sandbox, [
-        // The name may still exist without a namespace behind it.
-        { kind: 'ip', namespace: undefined, lines: [`netns delete ${sandbox}`] },
-        { kind: 'ip', namespace: undefined, lines: [`netns add ${sandbox}`] },
-        { kind: 'sysctl', namespace: sandbox, settings: initialSysctls },
-        { kind: 'ip', namespace: sandbox, lines: ['link set lo up'] },
-      ]);
-    }
-    return { state: emptyState, tables: [] };
+  #newReader(): KernelReader {
+    return new KernelReader(this.#options, this.#deps.run);
   }
 }
 
-/** The table after its links were deleted: the kernel deletes a netdev chain with its device. */
-function remainingTable(
-  table: NftTable | undefined,
-  deletedLinks: readonly string[],
-): NftTable | undefined {
-  return table?.family === 'netdev' && deletedLinks.length > 0 ? undefined : table;
+/** What is known about other items says nothing about these. */
+function knownOf(desired: Desired, known: Known | undefined): Known | undefined {
+  const kindOf = (item: Desired[number]): string =>
+    isDevice(item) ? 'device' : `${isPart(item)} ${item.namespace}`;
+  const fits = desired.every((item, index) => kindOf(item) === kindOf(known?.[index] ?? item));
+  return known?.length === desired.length && fits ? known : undefined;
 }
 
-function hasContent(step: NetworkStep): boolean {
-  switch (step.kind) {
-    case 'ip':
-    case 'bridge':
-      return step.lines.length > 0;
-    case 'nft':
-      return step.text !== '';
-    case 'sysctl':
-      return Object.keys(step.settings).length > 0;
-    case 'delete-flows':
-      return step.addresses.length > 0;
-    case 'forward-ipv6':
-      return true;
-  }
+/** One line per fault, then the reason why the repair failed. Empty if nothing was wrong. */
+export function describeVerification({ faults, failure }: Verification): string {
+  return [...faults.map(({ text }) => text), ...(failure ? [explain(failure)] : [])].join('\n');
+}
+
+/** Removes something once, without keeping a reconciler for it. */
+export function removeOnce(
+  options: Omit<ReconcilerOptions, 'desired'>,
+  deps: KernelDeps,
+  removals: Desired,
+): Promise<void> {
+  return new Reconciler({ ...options, desired: () => removals }, deps).change();
 }

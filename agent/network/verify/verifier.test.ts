@@ -86,14 +86,14 @@ test('verifier: request of a manager → checks everything at once', () =>
   }));
 
 test('verifier: repaired just before a request → reported once', async () => {
-  let words = ['repaired: packet rules'];
+  let words = ['repaired: missing link'];
   const gateway = async () => words;
   await withVerifier({ gateway }, async ({ verifier, clock }) => {
     words = ['missing route'];
-    assert.equal((await verifier.request()).get('gw'), 'repaired: packet rules\nmissing route');
+    assert.equal((await verifier.request()).get('gw'), 'repaired: missing link\nmissing route');
     words = [];
     assert.equal((await verifier.request()).get('gw'), '');
-    words = ['repaired: sandbox'];
+    words = ['repaired: extra route'];
     await clock.advanceAsync(periodMs);
     words = [];
     await clock.advanceAsync(2 * periodMs);
@@ -139,7 +139,7 @@ test('verifier: WireGuard check fails → fault of all encrypted networks; LAN c
       lans: async () => {
         throw new ShoalError('unavailable', 'ip is gone');
       },
-      gateway: async () => ['', 'repaired: packet rules', 'missing route'],
+      gateway: async () => ['', 'repaired: missing link', 'missing route'],
     },
     async ({ verifier }) => {
       assert.deepEqual(
@@ -147,7 +147,7 @@ test('verifier: WireGuard check fails → fault of all encrypted networks; LAN c
         [
           ['open', ''],
           ['secret', 'wg is gone\nroute missing'],
-          ['gw', 'repaired: packet rules\nmissing route'],
+          ['gw', 'repaired: missing link\nmissing route'],
         ],
       );
     },

@@ -6,8 +6,8 @@ import { createNetworkTable, createTableNode } from '#proto/gen/shoal';
 import { desiredOverlay } from '../overlay/desired.ts';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
-import { planChanges } from '../sandbox/reconciler.ts';
 import { emptyState } from '../sandbox/state.ts';
+import { planChanges } from '../sandbox/testing/plans.ts';
 import { desiredWireguard, renderConfig, wireguardRules } from './desired.ts';
 import { wireguardNumberMax } from './numbers.ts';
 

@@ -9,8 +9,8 @@ import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import { encryptedTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import { isWireguardKey } from '#proto/model/wireguard';
 import { ownNode } from '../overlay/desired.ts';
+import type { Part } from '../sandbox/desired.ts';
 import type { NftTable } from '../sandbox/nft-table.ts';
-import type { Part } from '../sandbox/part.ts';
 import { deviceOf } from '../sandbox/state.ts';
 import {
   wireguardAddress,

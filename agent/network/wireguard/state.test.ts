@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { comparePart } from '../sandbox/part.ts';
+import { must } from '#lib/assert';
+import { describePart, planPart } from '../sandbox/plan.ts';
 import { emptyState, type SandboxState } from '../sandbox/state.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
-import { wireguardPart, wireguardRules } from './desired.ts';
-import { describeWireguard, type ObservedWireguard, parseDump } from './state.ts';
+import { wireguardPart } from './desired.ts';
+import { describeDevice, parseDump } from './state.ts';
 
 const link = 'shoal-wg';
 const desired = {
@@ -33,14 +34,8 @@ function stateOf(isUp: boolean, addresses: string[], routes: string[]): SandboxS
   };
 }
 
-const whole: ObservedWireguard = {
-  state: stateOf(true, ['169.254.2.1/32'], ['169.254.2.2', '169.254.2.3']),
-  device: parseDump(dump),
-  rules: wireguardRules(link),
-};
-
-function differences(observed: Partial<ObservedWireguard>): string[] {
-  return describeWireguard({ ...whole, ...observed }, desired, 'KA', link);
+function differences(text: string): string[] {
+  return describeDevice(must(parseDump(text), 'it has a line'), desired, 'KA', link);
 }
 
 test('wireguard state: output of wg → without the private key', () => {
@@ -58,16 +53,12 @@ test('wireguard state: output of wg → without the private key', () => {
 });
 
 test('wireguard state: complete, one peer at another address → no differences', () => {
-  assert.deepEqual(differences({}), []);
+  assert.deepEqual(differences(dump), []);
 });
 
 test('wireguard state: parts missing or wrong → named', () => {
-  assert.deepEqual(differences({ state: emptyState }), ['missing WireGuard interface shoal-wg']);
-  assert.deepEqual(differences({ device: undefined }), [
-    'no program answers for WireGuard interface shoal-wg',
-  ]);
-  assert.deepEqual(differences({ rules: undefined }), ['missing nft table inet shoal_wg']);
-  assert.deepEqual(differences({ state: stateOf(false, [], ['169.254.2.2', '10.0.0.1']) }), [
+  const observed = stateOf(false, [], ['169.254.2.2', '10.0.0.1']);
+  assert.deepEqual(describePart(wireguardPart(desired, link), observed), [
     'link shoal-wg is down',
     'missing address shoal-wg 169.254.2.1/32',
     'missing route 169.254.2.3 dev shoal-wg',
@@ -77,7 +68,7 @@ test('wireguard state: parts missing or wrong → named', () => {
     .replace('KA\t51821', 'KX\t0')
     .replace('KB\t', 'KD\t')
     .replace('169.254.2.3/32', '169.254.2.3/32,0.0.0.0/0');
-  assert.deepEqual(differences({ device: parseDump(text) }), [
+  assert.deepEqual(differences(text), [
     'wrong WireGuard key of shoal-wg',
     'wrong WireGuard port 0',
     'missing WireGuard peer w1',
@@ -89,7 +80,7 @@ test('wireguard state: parts missing or wrong → named', () => {
 test('wireguard state: lines for ip → add missing parts, delete others', () => {
   const observed = stateOf(true, ['169.254.2.7/32'], ['169.254.2.2', '169.254.2.9']);
   assert.equal(
-    renderSteps(comparePart(wireguardPart(desired, link), observed).steps),
+    renderSteps(planPart(wireguardPart(desired, link), observed).steps),
     `[node] ip
 address replace 169.254.2.1/32 dev shoal-wg
 route replace 169.254.2.3 dev shoal-wg

@@ -1,22 +1,10 @@
 /**
- * Reads the state of the WireGuard mesh on this node, and describes the faults of its keys and
- * peers, which `wg syncconf` repairs. Links, addresses, routes and rules are compared in sandbox/.
+ * Reads the WireGuard interface with `wg`, and describes the faults of its keys and peers, which
+ * `wg syncconf` repairs.
  */
 import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
 import type { RunCommand } from '../command.ts';
-import type { NftTable } from '../sandbox/nft-table.ts';
-import { describeChange, parseTable } from '../sandbox/nft-table.ts';
-import { observeNodeLink } from '../sandbox/observe.ts';
-import { comparePart } from '../sandbox/part.ts';
-import { targetPrefix } from '../sandbox/reconciler.ts';
-import type { SandboxState } from '../sandbox/state.ts';
-import {
-  type DesiredWireguard,
-  type WireguardPeer,
-  wireguardPart,
-  wireguardRules,
-} from './desired.ts';
-import { wireguardTable } from './numbers.ts';
+import type { DesiredWireguard, WireguardPeer } from './desired.ts';
 
 /** The interface as `wg` shows it, without the private key. */
 export interface WireguardDevice {
@@ -26,24 +14,13 @@ export interface WireguardDevice {
   readonly peers: ReadonlyMap<string, { readonly hasEndpoint: boolean; readonly allowed: string }>;
 }
 
-export interface ObservedWireguard {
-  readonly state: SandboxState;
-  /** Undefined when neither kernel nor `wireguard-go` answers for the interface. */
-  readonly device: WireguardDevice | undefined;
-  readonly rules: NftTable | undefined;
-}
-
-export async function observeWireguard(run: RunCommand, link: string): Promise<ObservedWireguard> {
-  const [state, device, rules] = await Promise.all([
-    observeNodeLink(run, link),
-    run('wg', ['show', link, 'dump'], ''),
-    run('nft', ['list', 'table', 'inet', wireguardTable], ''),
-  ]);
-  return {
-    state,
-    device: device.code === 0 ? parseDump(device.stdout) : undefined,
-    rules: rules.code === 0 ? parseTable(rules.stdout, targetPrefix) : undefined,
-  };
+/** Undefined when neither kernel nor `wireguard-go` answers for the interface. */
+export async function observeDevice(
+  run: RunCommand,
+  link: string,
+): Promise<WireguardDevice | undefined> {
+  const { code, stdout } = await run('wg', ['show', link, 'dump'], '');
+  return code === 0 ? parseDump(stdout) : undefined;
 }
 
 /** Lines with tabs: first the interface, starting with its private key, then the peers. */
@@ -67,19 +44,15 @@ export function parseDump(text: string): WireguardDevice | undefined {
 }
 
 /** Describes the difference from the desired state; empty when there is none. */
-export function describeWireguard(
-  observed: ObservedWireguard,
+export function describeDevice(
+  device: WireguardDevice,
   desired: DesiredWireguard,
   publicKey: string,
   link: string,
 ): string[] {
-  const found = [...describeChange(observed.rules, wireguardRules(link))];
-  if (!observed.state.links.has(link)) return [...found, `missing WireGuard interface ${link}`];
-  const { device } = observed;
-  if (device === undefined) return [...found, `no program answers for WireGuard interface ${link}`];
+  const found: string[] = [];
   if (device.publicKey !== publicKey) found.push(`wrong WireGuard key of ${link}`);
   if (device.port !== wireguardPort) found.push(`wrong WireGuard port ${device.port}`);
-  found.push(...comparePart(wireguardPart(desired, link), observed.state).faults);
   for (const { hostname, publicKey: key, address } of desired.peers) {
     const peer = device.peers.get(key);
     // The endpoint may differ: WireGuard follows a peer to its current address.

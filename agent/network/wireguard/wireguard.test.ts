@@ -148,7 +148,7 @@ test('wireguard: changed by hand → reported and repaired; new handshakes where
   assert.equal(await wireguard.verify(), 'missing WireGuard peer host-b');
   assert.equal(state.handshakes.length, 2);
   node.loseLink();
-  assert.equal(await wireguard.verify(), `missing WireGuard interface ${link}`);
+  assert.equal(await wireguard.verify(), `missing link ${link}`);
   assert.equal(await wireguard.verify(), '');
   assert.equal(state.handshakes.length, 3);
 });

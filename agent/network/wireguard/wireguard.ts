@@ -1,8 +1,6 @@
 /**
  * Manages the node's part of the WireGuard mesh, which carries the tunnels of encrypted networks.
  * It exists while a table names an encrypted network for this node, and is repaired when it breaks.
- * Its rules are created first and removed last, so that packets of these networks are never sent
- * without encryption.
  */
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
@@ -15,10 +13,9 @@ import type { RunCommand, StartDetached } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import { ownNode } from '../overlay/desired.ts';
-import { MergedWork } from '../sandbox/merged-work.ts';
-import { renderChange } from '../sandbox/nft-table.ts';
-import { comparePart } from '../sandbox/part.ts';
-import { emptyState } from '../sandbox/state.ts';
+import type { Desired, Device } from '../sandbox/desired.ts';
+import { observeNodeLink } from '../sandbox/observe.ts';
+import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
 import type { NetworkStep } from '../types.ts';
 import {
   type DesiredWireguard,
@@ -32,7 +29,7 @@ import type { WireguardKey } from './key.ts';
 import { wireguardNumberMax, wireguardTable } from './numbers.ts';
 import type { WireguardMode } from './probe.ts';
 import { WireguardProgram } from './program.ts';
-import { describeWireguard, newPeers, type ObservedWireguard, observeWireguard } from './state.ts';
+import { describeDevice, newPeers, observeDevice } from './state.ts';
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
 const programPeriodMs = 2_000;
@@ -76,10 +73,13 @@ export class NodeWireguard {
   readonly #nodeId: string;
   readonly #deps: NodeWireguardDeps;
   readonly #program: WireguardProgram;
-  readonly #work = new MergedWork(() => this.#apply());
+  readonly #reconciler: Reconciler;
   readonly #watchLoop: ReconcileLoop;
-  /** The desired state that the kernel has, as `keyOf` renders it. */
-  #applied: string | undefined;
+  /** The desired state of the running write. */
+  #writing: DesiredWireguard | undefined;
+  /** Peers that need a handshake once their routes exist. */
+  readonly #newPeers: WireguardPeer[] = [];
+  #isUp = false;
   /** From a public key to its first holder's mesh address; undefined until read from the kernel. */
   #holders: Map<string, string> | undefined;
   /**
@@ -87,7 +87,7 @@ export class NodeWireguard {
    * may need it although their tables were lost.
    */
   #mayRemove = false;
-  #isRemoved = false;
+  #isCleared = false;
   #isWatching = false;
 
   constructor(nodeId: string, options: WireguardOptions, deps: NodeWireguardDeps) {
@@ -95,6 +95,18 @@ export class NodeWireguard {
     this.#options = options;
     this.#deps = deps;
     this.#program = new WireguardProgram(options, deps);
+    const ownsDevice = (name: string): boolean => name === options.link;
+    this.#reconciler = new Reconciler(
+      {
+        name: 'wireguard',
+        // All of it is in the node's own namespace.
+        netnsDirectory: '',
+        ownership: { ownsDevice, ownsLoopback: false, rules: 'none' },
+        desired: () => this.#items(),
+        written: () => this.#written(),
+      },
+      deps,
+    );
     this.#watchLoop = new ReconcileLoop({ ...deps, round: () => this.#watchRound() });
   }
 
@@ -105,7 +117,7 @@ export class NodeWireguard {
 
   async stop(): Promise<void> {
     if (this.#options.mode.kind === 'program') await this.#watchLoop.stop();
-    await this.#work.settled();
+    await this.#reconciler.settled();
   }
 
   /** Whether the node is on an encrypted network. */
@@ -126,8 +138,10 @@ export class NodeWireguard {
 
   /** Removes the interface because the node leaves its cluster. */
   async clear(): Promise<void> {
-    await this.#work.settled();
-    await this.#remove();
+    this.#isCleared = true;
+    await this.change().finally(() => {
+      this.#isCleared = false;
+    });
   }
 
   /** Resolves when the mesh can carry the network. Throws `failed_precondition` if it never can. */
@@ -150,24 +164,12 @@ export class NodeWireguard {
 
   /** Resolves when the node has the desired state of this moment or a later one. */
   change(): Promise<void> {
-    return this.#work.request();
+    return this.#reconciler.change();
   }
 
   /** Compares with the kernel and repairs it. Resolves to what was wrong; empty if nothing was. */
   async verify(): Promise<string> {
-    await this.#work.settled();
-    const desired = this.#desired();
-    if (desired === undefined) return '';
-    const { key, link } = this.#options;
-    const observed = await this.#observe();
-    // Changes during the comparison make its result worthless.
-    if (this.#work.isWaiting || keyOf(this.#desired()) !== keyOf(desired)) return '';
-    const faults = describeWireguard(observed, desired, key?.publicKey ?? '', link);
-    if (faults.length > 0) {
-      this.#applied = undefined;
-      await this.change();
-    }
-    return faults.join('\n');
+    return describeVerification(await this.#reconciler.verify());
   }
 
   #desired(): DesiredWireguard | undefined {
@@ -177,14 +179,10 @@ export class NodeWireguard {
     return desiredWireguard(this.#deps.tables.tables(), this.#nodeId, underlayMtuBytes, keys);
   }
 
-  #observe(): Promise<ObservedWireguard> {
-    return observeWireguard(this.#deps.run, this.#options.link);
-  }
-
   /** Reads the key holders from the interface, which outlives the agent. */
   async #loadHolders(): Promise<void> {
     if (this.#holders !== undefined || !this.isNeeded) return;
-    const { device } = await this.#observe();
+    const device = await observeDevice(this.#deps.run, this.#options.link);
     const peers = [...(device?.peers ?? [])];
     this.#holders = new Map(peers.map(([key, { allowed }]) => [key, allowed.replace('/32', '')]));
   }
@@ -200,36 +198,54 @@ export class NodeWireguard {
     }
   }
 
-  async #apply(): Promise<void> {
+  /** The rules come first and go last, so that nothing is ever sent without encryption. */
+  async #items(): Promise<Desired> {
     await this.#loadHolders();
-    const desired = this.#desired();
-    if (desired === undefined) {
-      if (this.#mayRemove) await this.#remove();
-      return;
+    const { link } = this.#options;
+    const desired = this.#isCleared ? undefined : this.#desired();
+    this.#writing = desired;
+    if (desired !== undefined) {
+      const rules = { namespace: undefined, tables: [wireguardRules(link)] };
+      return [rules, this.#device(desired), wireguardPart(desired, link)];
     }
-    if (this.#applied === keyOf(desired)) return;
-    this.#applied = undefined;
-    this.#isRemoved = false;
+    if (!this.#mayRemove && !this.#isCleared) return [];
+    const removesTables = [{ family: 'inet', name: wireguardTable }];
+    return [
+      { key: 'stopped', faults: async () => [], apply: () => this.#program.stop() },
+      { namespace: undefined, removesLink: () => true, removesTables },
+    ];
+  }
+
+  #device(desired: DesiredWireguard): Device {
     const { link, key } = this.#options;
-    const observed = await this.#observe();
-    await this.#submit({
-      kind: 'nft',
-      namespace: undefined,
-      text: renderChange(observed.rules, wireguardRules(link)),
-    });
-    const isThere = observed.device !== undefined && (await this.#isOurs());
-    if (!isThere) await this.#makeLink();
-    await this.#configure(desired);
-    const fresh = { ...emptyState, links: new Map([[link, { isUp: false }]]) };
-    const { steps } = comparePart(wireguardPart(desired, link), isThere ? observed.state : fresh);
-    await this.#deps.executor.submit('wireguard', steps);
-    this.#applied = keyOf(desired);
+    const { run } = this.#deps;
+    const publicKey = key?.publicKey ?? '';
+    return {
+      key: JSON.stringify(desired),
+      faults: async () => {
+        const device = await observeDevice(run, link);
+        if (device !== undefined) return describeDevice(device, desired, publicKey, link);
+        const exists = (await observeNodeLink(run, link)).links.has(link);
+        return exists ? [`no program answers for WireGuard interface ${link}`] : [];
+      },
+      apply: async () => {
+        const found = await observeDevice(run, link);
+        const device = found !== undefined && (await this.#isOurs()) ? found : undefined;
+        if (device === undefined) await this.#makeLink();
+        await this.#configure(desired);
+        this.#newPeers.push(...newPeers(device, desired, publicKey));
+      },
+    };
+  }
+
+  #written(): void {
+    const desired = this.#writing;
+    const peers = this.#newPeers.splice(0);
+    this.#isUp = desired !== undefined;
+    if (desired === undefined) return;
     this.#recordHolders(desired);
     if (!this.#isWatching) this.#watchLoop.wake();
-    this.#startHandshakes(
-      newPeers(isThere ? observed.device : undefined, desired, key?.publicKey ?? ''),
-      desired.address,
-    );
+    this.#startHandshakes(peers, desired.address);
   }
 
   /** Whether this agent can manage the process behind the interface. An unknown one is replaced. */
@@ -269,31 +285,21 @@ export class NodeWireguard {
   }
 
   #startHandshake(address: string): void {
-    if (this.#applied === undefined) return;
+    if (!this.#isUp) return;
     const probe = this.#deps.openProbe(address, () => undefined);
     probe.ask();
     this.#deps.clock.schedule(handshakeMs, () => probe.close());
   }
 
-  async #remove(): Promise<void> {
-    if (this.#isRemoved) return;
-    this.#applied = undefined;
-    await this.#program.stop();
-    await this.#submit(deletion(this.#options.link));
-    const table = `table inet ${wireguardTable}`;
-    await this.#submit({ kind: 'nft', namespace: undefined, text: `${table}\ndelete ${table}\n` });
-    this.#isRemoved = true;
-  }
-
-  async #submit(step: NetworkStep): Promise<void> {
-    if (step.kind === 'nft' && step.text === '') return;
-    await this.#deps.executor.submit('wireguard', [step]);
+  #submit(step: NetworkStep): Promise<void> {
+    return this.#deps.executor.submit('wireguard', [step]);
   }
 
   async #watchRound(): Promise<number> {
-    if (this.#applied !== undefined && !(await this.#program.isRunning())) {
+    if (this.#isUp && !(await this.#program.isRunning())) {
       this.#deps.log.warn('wireguard-go has ended; starting it again');
-      this.#applied = undefined;
+      this.#isUp = false;
+      this.#reconciler.doubt();
       try {
         await this.change();
       } catch (error) {
@@ -301,13 +307,9 @@ export class NodeWireguard {
         this.#deps.log.error('encrypted networks do not work', { err: explain(error) });
       }
     }
-    this.#isWatching = this.#applied !== undefined;
+    this.#isWatching = this.#isUp;
     return this.#deps.clock.now() + (this.#isWatching ? programPeriodMs : idlePeriodMs);
   }
-}
-
-function keyOf(desired: DesiredWireguard | undefined): string {
-  return JSON.stringify(desired) ?? '';
 }
 
 function deletion(link: string): NetworkStep {

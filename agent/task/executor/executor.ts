@@ -36,8 +36,9 @@ import type {
   MountRequest,
   Runtime,
 } from '../../containerd/types.ts';
+import type { TaskAttachment } from '../../network/attachment/task-attachment.ts';
 import type { RunCommand } from '../../network/command.ts';
-import type { ContainerNetworks, TaskAttachment } from '../../network/container-networks.ts';
+import type { ContainerNetworks } from '../../network/container-networks.ts';
 import {
   parseResolvConf,
   renderHostResolvConf,

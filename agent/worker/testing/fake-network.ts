@@ -4,7 +4,7 @@ import type {
   ContainerNetwork,
   ContainerNetworking,
 } from '../../network/attachment/container-networking.ts';
-import type { TaskAttachment } from '../../network/container-networks.ts';
+import type { TaskAttachment } from '../../network/attachment/task-attachment.ts';
 import type { Reach } from '../../network/types.ts';
 import type { AttachmentNetwork } from '../../task/attachment/attachment-executor.ts';
 import type { TaskNetwork } from '../../task/executor/executor.ts';

@@ -301,7 +301,7 @@ export function encryptedNetworks(): void {
     await on('w2', `wg set ${link} peer ${peer} remove; ip address flush dev ${link}`);
     const expected = [
       ['m1', /^missing nft table inet shoal_wg$/],
-      ['w2', /^missing address shoal-wg 169\.254\.2\.\d\/32\n.*missing WireGuard peer m1$/s],
+      ['w2', /^missing WireGuard peer m1\nmissing address shoal-wg 169\.254\.2\.\d\/32/],
     ] as const;
     const seen = await differences('secret');
     for (const [host, words] of expected) assert.match(seen.get(host) ?? '', words);

@@ -59,10 +59,10 @@ export function networkVerify(): void {
    * What is broken, the script that breaks it on w1, the network that reports it, and the report.
    */
   const damages: readonly (readonly [string, string, 'ingress' | 'backend', RegExp])[] = [
-    ['published ports', 'nft flush map ip shoal tcp_ports', 'ingress', /published ports/],
-    ['ports of the mesh', 'nft flush set ip shoal mesh_ports', 'ingress', /published ports/],
-    ['the node’s rules', 'nft delete table ip shoal', 'ingress', /packet rules/],
-    ['the way to the sandbox', 'ip link delete up0', 'ingress', /sandbox/],
+    ['published ports', 'nft flush map ip shoal tcp_ports', 'ingress', /element .* tcp_ports/],
+    ['ports of the mesh', 'nft flush set ip shoal mesh_ports', 'ingress', /element .* mesh_ports/],
+    ['the node’s rules', 'nft delete table ip shoal', 'ingress', /missing nft table ip shoal/],
+    ['the way to the sandbox', 'ip link delete up0', 'ingress', /missing link upl/],
     [
       'a container’s cable',
       `ip -n ${sandbox} link delete $(ip -n ${sandbox} -o link | grep -o '${linkPrefix}[^@:]*' | head -n 1)`,

@@ -3,8 +3,10 @@ import { encode } from 'dns-packet';
 import { parseIptables } from '#agent/network/firewall/parse-iptables';
 import { parseNftRuleset } from '#agent/network/firewall/parse-nft';
 import { readQuery } from '#agent/network/resolver/packet';
+import { describePart } from '#agent/network/sandbox/plan';
 import { emptyState } from '#agent/network/sandbox/state';
-import { describeWireguard } from '#agent/network/wireguard/state';
+import { wireguardPart } from '#agent/network/wireguard/desired';
+import { describeDevice } from '#agent/network/wireguard/state';
 import { applyMessage, type Tables } from '#agent/tables/apply';
 import { parseTables, renderTables } from '#agent/tables/table-file';
 import {
@@ -82,7 +84,10 @@ function wireguardPeers(size: number): Parse {
     routes: new Map(numbers.map((number) => [`10.2.${number}`, 'dev wg0'])),
   };
   const device = { publicKey: 'own', port: 0, peers: new Map() };
-  return () => describeWireguard({ state, device, rules: undefined }, desired, 'own', 'wg0');
+  return () => [
+    describeDevice(device, desired, 'own', 'wg0'),
+    describePart(wireguardPart(desired, 'wg0'), state),
+  ];
 }
 
 export const networkRows: readonly ParserRow[] = [

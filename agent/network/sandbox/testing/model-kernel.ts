@@ -5,9 +5,9 @@
 import { must } from '#lib/assert';
 import type { NetworkStep } from '../../types.ts';
 import type { NftTable } from '../nft-table.ts';
-import type { ObservedSandbox } from '../reconciler.ts';
 import type { LinkState, SandboxState } from '../state.ts';
 import { withoutLinks } from '../state.ts';
+import type { ObservedSandbox } from './plans.ts';
 
 interface Table {
   readonly hooks: Map<string, string[]>;

@@ -1,36 +1,41 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { translateLines } from '../netlink/ip-lines.ts';
-import { comparePart, type Part } from '../sandbox/part.ts';
+import type { Part } from '../sandbox/desired.ts';
+import { describePart, planCreation, planPart, planRemoval } from '../sandbox/plan.ts';
 import { emptyState, type SandboxState } from '../sandbox/state.ts';
 import { renderSteps as render } from '../sandbox/testing/render-steps.ts';
-import type { DesiredGateway, NetworkStep } from '../types.ts';
-import { containerPart, endpointPart, nodePart, sandboxPart } from './desired.ts';
-import {
-  compareContainer,
-  type ObservedGateway,
-  planAttach,
-  planDetach,
-  planRemoval,
-  planSandbox,
-  wholeEndpoint,
-} from './plan.ts';
+import type { DesiredGateway, Endpoint, NetworkStep } from '../types.ts';
+import { gatewayParts, gatewayRemoval } from './desired.ts';
+import { assumedEndpoint, endpointParts, planDetach } from './endpoint.ts';
 import { both, desired, desired6, endpoint, settings, twin } from './testing/gateway.ts';
 
-const stateOf = (part: Part): SandboxState => ({ ...emptyState, ...part });
-const bare: ObservedGateway = { namespaces: new Set(), host: emptyState, sandbox: undefined };
-const whole: ObservedGateway = {
-  namespaces: new Set(['shoal-gw']),
-  host: stateOf(nodePart(desired)),
-  sandbox: stateOf(sandboxPart(desired, settings)),
-};
+const stateOf = (part: object | undefined): SandboxState => ({ ...emptyState, ...part });
+
+/** Without the tables, which rules.test.ts covers. */
+function partsOf(wanted: DesiredGateway, own = settings): Part[] {
+  return gatewayParts(wanted, own, async () => {}).map((part) => ({ ...part, tables: [] }));
+}
+
+const bare: readonly Part[] = [];
+const whole = partsOf(desired);
+
+function plan(parts: readonly Part[], observed: readonly (object | undefined)[]): NetworkStep[] {
+  return parts.flatMap((part, index) => planPart(part, stateOf(observed[index])).steps);
+}
+
+function planSandbox(wanted: DesiredGateway, observed: readonly Part[], own = settings) {
+  return plan(partsOf(wanted, own), observed);
+}
+
+function planAttach(wanted: Endpoint, isLeftover: boolean): NetworkStep[] {
+  return plan(endpointParts(wanted, settings, true), assumedEndpoint(wanted, settings, isLeftover));
+}
 
 test('plan: new node with IPv6 → sandbox, uplink, addresses, routes and settings', () => {
   assert.equal(
     render(planSandbox(desired6, bare, settings)),
-    `[node] ip
-netns add shoal-gw
-[shoal-gw] sh
+    `[shoal-gw] sh
 echo 1 >/proc/sys/net/ipv4/ip_forward
 echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter
 echo 1 >/proc/sys/net/ipv4/conf/default/rp_filter
@@ -41,6 +46,7 @@ echo 0 >/proc/sys/net/ipv4/icmp_ratemask
 echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
 echo 0 >/proc/sys/net/ipv6/icmp/ratelimit
 [node] ip
+link delete up0
 link add name up0 mtu 1500 type veth peer name upl mtu 1500 netns shoal-gw
 [shoal-gw] ip
 link set lo up
@@ -67,13 +73,11 @@ echo 0 >/proc/sys/net/ipv4/conf/up0/rp_filter
   );
 });
 
-test('plan: new container → namespace, link and routes in three steps', () => {
+test('plan: new container → link and routes in two steps', () => {
   const peer = 'peer name eth0 mtu 1500 address 02:67:0a:f0:04:07 netns shoal-c-0123456789ab';
   assert.equal(
-    render(planAttach(endpoint, settings)),
-    `[node] ip
-netns add shoal-c-0123456789ab
-[shoal-gw] ip
+    render(planAttach(endpoint, false)),
+    `[shoal-gw] ip
 link add v-0123456789ab mtu 1500 type veth ${peer}
 link set v-0123456789ab up
 address replace 169.254.1.1/32 dev v-0123456789ab
@@ -89,23 +93,22 @@ route replace default via 169.254.1.1 dev eth0`,
 });
 
 test('plan: existing link → only lines that can be repeated', () => {
-  const text = render(planAttach(endpoint, settings, { hasNamespace: true, hasLink: true }));
+  const text = render(planAttach(endpoint, true));
   assert.ok(!text.includes('link add'), text);
-  assert.ok(!text.includes('netns add'), text);
   assert.ok(text.includes('route replace 10.240.4.7 '), text);
 });
 
 test('plan: namespace of a running container lost its name → gets it back', () => {
   const running = { ...endpoint, pid: 4711 };
-  const steps = planAttach(running, settings, { hasNamespace: false, hasLink: true });
-  assert.ok(render(steps).startsWith('[node] ip\nnetns attach shoal-c-0123456789ab 4711\n'));
+  const [, inside] = endpointParts(running, settings, false);
+  assert.equal(
+    render(planCreation(inside, false)),
+    '[node] ip\nnetns attach shoal-c-0123456789ab 4711',
+  );
 });
 
 test('plan: detach → deletes link, namespace, then conntrack entries', () => {
-  const steps = planDetach('0123456789ab', { v4: '10.240.4.7' }, settings, {
-    hasNamespace: true,
-    hasLink: true,
-  });
+  const steps = planDetach('0123456789ab', { v4: '10.240.4.7' }, settings);
   assert.equal(
     render(steps),
     `[shoal-gw] ip
@@ -137,34 +140,30 @@ test('plan: block for standalone containers → routed with and without the mana
   }
 });
 
-test('plan: one end of the uplink missing → deletes the other before creating it', () => {
-  const half = { ...whole, sandbox: emptyState };
-  const text = render(planSandbox(desired, half, settings));
-  assert.match(text, /link delete up0\n.*link add name up0.*route replace \S+ via \S+ dev up0/s);
-});
-
-test('removal: sandbox and uplink exist → deleted; nothing exists → only rules deleted', () => {
-  const { host } = whole;
+test('removal: sandbox and uplink exist → deleted; nothing exists → no link is deleted', () => {
   const rules = (...families: readonly string[]): NetworkStep => ({
     kind: 'nft',
     namespace: undefined,
     text: families.map((each) => `table ${each} shoal\ndelete table ${each} shoal\n`).join(''),
   });
-  const namespaces = new Set(['shoal-gw']);
-  assert.deepEqual(planRemoval({ hasIpv6: true }, settings, { namespaces, host }), [
-    rules('ip', 'ip6'),
+  const removal = (hasIpv6: boolean, observed: readonly (SandboxState | undefined)[]) =>
+    gatewayRemoval({ ...settings, hasIpv6 }).flatMap((each, at) => planRemoval(each, observed[at]));
+  const namespace = { kind: 'ip', namespace: undefined, lines: ['netns delete shoal-gw'] };
+  assert.deepEqual(removal(true, whole.map(stateOf).reverse()), [
     { kind: 'ip', namespace: undefined, lines: ['link delete up0'] },
-    { kind: 'ip', namespace: undefined, lines: ['netns delete shoal-gw'] },
+    rules('ip', 'ip6'),
+    namespace,
   ]);
-  const nothing = { namespaces: new Set<string>(), host: { ...host, links: new Map() } };
-  assert.deepEqual(planRemoval({ hasIpv6: false }, settings, nothing), [rules('ip')]);
+  assert.deepEqual(removal(false, [emptyState, undefined]), [rules('ip'), namespace]);
 });
 
 test('plan: everything exists, with another MTU → no steps', () => {
   const narrow = { ...settings, mtuBytes: 1400 };
   assert.deepEqual(planSandbox(desired, whole, narrow), []);
-  const observed = stateOf(endpointPart(both, settings));
-  assert.deepEqual(comparePart(endpointPart(both, narrow), observed).steps, []);
+  assert.deepEqual(
+    plan(endpointParts(both, narrow, false), endpointParts(both, settings, false)),
+    [],
+  );
 });
 
 test('plan: node without IPv6 → nothing of IPv6', () => {
@@ -179,10 +178,13 @@ test('plan: no address block known yet → routes stay', () => {
 });
 
 test('plan: container lacks its IPv6 address → restored, unless it has disabled IPv6', () => {
-  const off = stateOf(containerPart(endpoint, settings));
+  const off = stateOf(endpointParts(endpoint, settings, false)[1]);
+  const [, inside] = endpointParts(both, settings, false);
+  const faults = (state: SandboxState): string[] =>
+    describePart(inside.adapt?.({ ...state, hasIpv6: true }) ?? inside, state);
   const on = { ...off, addresses: new Set([...off.addresses, 'lo ::1/128']) };
-  assert.deepEqual(compareContainer(both, settings, off).faults, []);
-  assert.deepEqual(compareContainer(both, settings, on).faults, [
+  assert.deepEqual(faults(off), []);
+  assert.deepEqual(faults(on), [
     `missing address eth0 ${twin}/128`,
     'missing route ::/0 via fe80::1 dev eth0 onlink',
   ]);
@@ -190,9 +192,10 @@ test('plan: container lacks its IPv6 address → restored, unless it has disable
 
 test('plan: attach, take over and detach → no line needs the program ip', () => {
   const lines = [
-    ...planAttach(both, settings),
-    ...planAttach(both, settings, wholeEndpoint),
-    ...planDetach('0123456789ab', both.address, settings, wholeEndpoint),
+    ...planCreation(endpointParts(both, settings, true)[1], false),
+    ...planAttach(both, false),
+    ...planAttach(both, true),
+    ...planDetach('0123456789ab', both.address, settings),
   ].flatMap((step) => (step.kind === 'ip' ? step.lines : []));
   assert.deepEqual(lines.slice(translateLines(lines, '/ns').length), []);
 });

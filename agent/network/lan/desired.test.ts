@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { Part } from '../sandbox/desired.ts';
 import type { ObservedState } from '../sandbox/observe.ts';
+import { describePart, planPart, planRemoval } from '../sandbox/plan.ts';
 import { emptyState } from '../sandbox/state.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
-import type { LanContainer, LanLink } from './desired.ts';
-import { planLans, planRemoval } from './plan.ts';
+import { type LanContainer, type LanLink, lanPart, lanRemoval } from './desired.ts';
 
 const namespace = 'shoal-c-c0ffeec0ffee';
 
@@ -51,15 +52,16 @@ const whole: ObservedState = {
   hasIpv6: true,
 };
 
-function stepsOf(wanted: LanContainer, observed: ObservedState): string {
-  return renderSteps(planLans(wanted, observed).steps);
+function partsOf(wanted: LanContainer, observed: ObservedState): Part[] {
+  return wanted.links.flatMap((each) => lanPart(wanted, each).adapt?.(observed) ?? []);
 }
 
-function differencesOf(
-  wanted: LanContainer,
-  observed: ObservedState,
-): Record<string, readonly string[]> {
-  return Object.fromEntries(planLans(wanted, observed).differences);
+function stepsOf(wanted: LanContainer, observed: ObservedState): string {
+  return renderSteps(partsOf(wanted, observed).flatMap((part) => planPart(part, observed).steps));
+}
+
+function differencesOf(wanted: LanContainer, observed: ObservedState): string[] {
+  return partsOf(wanted, observed).flatMap((part) => describePart(part, observed));
 }
 
 describe('LAN plan', () => {
@@ -153,12 +155,11 @@ rule add from fd73::2 lookup 7600 pref 7600`,
   });
 
   test('everything exists, and additions of the user → no steps, no differences', () => {
-    const plan = planLans(container(link('eth1')), whole);
-    assert.deepEqual([plan.steps, plan.newLinks, plan.differences.size], [[], [], 0]);
+    assert.equal(stepsOf(container(link('eth1')), whole), '');
+    assert.deepEqual(differencesOf(container(link('eth1')), whole), []);
   });
 
   test('one part missing or wrong → reported and repaired alone', () => {
-    const prefix = 'container c0ffeec0ffee: ';
     const cases: readonly [Partial<ObservedState>, string, string][] = [
       [
         { addresses: new Set(['eth1 192.168.7.77/24']) },
@@ -183,9 +184,7 @@ rule add from fd73::2 lookup 7600 pref 7600`,
     ];
     for (const [init, difference, line] of cases) {
       const observed = { ...whole, ...init };
-      assert.deepEqual(differencesOf(container(link('eth1')), observed), {
-        'id-eth1': [prefix + difference],
-      });
+      assert.deepEqual(differencesOf(container(link('eth1')), observed), [difference]);
       assert.equal(stepsOf(container(link('eth1')), observed), `[${namespace}] ip\n${line}`);
     }
   });
@@ -205,19 +204,14 @@ link set eth1 type macvlan mode bridge
 link set eth1 address 02:67:c0:a8:07:09
 link set eth1 mtu 1500`,
     );
-    assert.equal(
-      differencesOf(container(link('eth1', { mtuBytes: 1500 })), observed)['id-eth1']?.length,
-      3,
-    );
+    assert.equal(differencesOf(container(link('eth1', { mtuBytes: 1500 })), observed).length, 3);
   });
 
   test('link missing or down → one report; its address and routes are restored', () => {
     const links = new Map<string, never>();
     const routes = new Map([...whole.routes].filter(([, way]) => !way.includes('eth1')));
     const gone = { ...whole, links, routes, addresses: new Set<string>() };
-    assert.deepEqual(differencesOf(container(link('eth1')), gone), {
-      'id-eth1': ['container c0ffeec0ffee: missing link eth1'],
-    });
+    assert.deepEqual(differencesOf(container(link('eth1')), gone), ['missing link eth1']);
     assert.match(stepsOf(container(link('eth1')), gone), /route replace 128\.0\.0\.0\/1/);
     const found = {
       macvlan: { mode: 'bridge' },
@@ -226,13 +220,14 @@ link set eth1 mtu 1500`,
       isUp: false,
     };
     const down = { ...whole, links: new Map([['eth1', found]]) };
-    assert.deepEqual(differencesOf(container(link('eth1')), down), {
-      'id-eth1': ['container c0ffeec0ffee: link eth1 is down'],
-    });
+    assert.deepEqual(differencesOf(container(link('eth1')), down), ['link eth1 is down']);
   });
 
   test('removal → deletes all macvlan links', () => {
-    assert.equal(renderSteps(planRemoval(namespace, whole)), `[${namespace}] ip\nlink delete eth1`);
-    assert.deepEqual(planRemoval(namespace, nothing), []);
+    assert.equal(
+      renderSteps(planRemoval(lanRemoval(namespace), whole)),
+      `[${namespace}] ip\nlink delete eth1`,
+    );
+    assert.deepEqual(planRemoval(lanRemoval(namespace), nothing), []);
   });
 });

@@ -1,31 +1,33 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { endpointPart } from '../gateway/desired.ts';
+import { endpointParts } from '../gateway/endpoint.ts';
 import { endpoint, settings } from '../gateway/testing/gateway.ts';
 import { addressPair } from '../names.ts';
-import { comparePart } from './part.ts';
+import { describePart, planPart } from './plan.ts';
 import { ModelKernel } from './testing/model-kernel.ts';
 
-const [own, other] = ['1', '2'].map((id) =>
-  endpointPart(
-    { ...endpoint, containerId: id, address: addressPair(`10.0.0.${id}`, true) },
-    settings,
-  ),
+const [own, other] = ['1', '2'].map(
+  (id) =>
+    endpointParts(
+      { ...endpoint, containerId: id, address: addressPair(`10.0.0.${id}`, true) },
+      settings,
+      true,
+    )[0],
 );
 
 test('part: written only in part → one repair completes it and leaves other parts alone', () => {
   assert.ok(own !== undefined && other !== undefined);
   const whole = new ModelKernel();
-  whole.run(comparePart(other, whole.state).steps);
-  const { steps } = comparePart(own, whole.state);
+  whole.run(planPart(other, whole.state).steps);
+  const { steps } = planPart(own, whole.state);
   whole.run(steps);
   const [creation = '', ...rest] = steps.flatMap((step) => (step.kind === 'ip' ? step.lines : []));
   const property = fc.property(fc.subarray(rest), (written) => {
     const kernel = new ModelKernel();
-    kernel.run(comparePart(other, kernel.state).steps);
+    kernel.run(planPart(other, kernel.state).steps);
     kernel.run([{ kind: 'ip', namespace: own.namespace, lines: [creation, ...written] }]);
-    const repair = comparePart(own, kernel.state).steps;
+    const repair = planPart(own, kernel.state).steps;
     const lines = repair.flatMap((step) => (step.kind === 'ip' ? step.lines : []));
     assert.deepEqual(
       lines,
@@ -33,7 +35,8 @@ test('part: written only in part → one repair completes it and leaves other pa
     );
     kernel.run(repair);
     assert.deepEqual(kernel.state, whole.state);
-    assert.deepEqual(comparePart(own, kernel.state), { steps: [], faults: [] });
+    assert.deepEqual(planPart(own, kernel.state).steps, []);
+    assert.deepEqual(describePart(own, kernel.state), []);
   });
   fc.assert(property, { seed: 1, numRuns: 50 });
 });

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { nullLogger } from '#lib/log';
+import type { RunCommand } from '../command.ts';
+import type { Endpoint } from '../types.ts';
+import { Gateway, type GatewayDeps } from './gateway.ts';
+import { desired, endpoint, settings } from './testing/gateway.ts';
+
+/** A node on which all commands succeed, while links and addresses are always missing. */
+function bench(netnsDirectory: string, init: Partial<GatewayDeps> = {}) {
+  const lines: string[] = [];
+  const reads: string[] = [];
+  const run: RunCommand = async (_program, args, input) => {
+    if (args.includes('-json')) reads.push(args.join(' '));
+    else lines.push(...input.split('\n'));
+    return { code: 0, stdout: args.includes('list') ? 'table ip any {\n}\n' : '', stderr: '' };
+  };
+  const gateway = new Gateway(
+    { ...settings, netnsDirectory, hasIpv6: false },
+    {
+      run,
+      log: nullLogger,
+      desired: () => desired,
+      exclusive: (_, work) => work(),
+      onSandboxRemoved: async () => {},
+      ...init,
+    },
+  );
+  return { gateway, lines, reads };
+}
+
+test('gateway: new node → limits the DNS queries of each container, once', async () => {
+  const { gateway, lines } = bench('/nowhere');
+  await gateway.change();
+  await gateway.change();
+  const rules = lines.filter((line) => line.includes('@askers'));
+  assert.equal(rules.length, 1, lines.join('\n'));
+  assert.match(
+    rules[0] ?? '',
+    /update @askers \{ ip saddr limit rate over 5000\/second burst 5000 packets \} drop$/,
+  );
+});
+
+test('gateway: a container attaches, also after a restart → the kernel is not read', async () => {
+  const { gateway, lines, reads } = bench('/nowhere');
+  await gateway.ensureSandbox();
+  reads.length = 0;
+  await gateway.attach(endpoint, false);
+  await gateway.attach(endpoint, true);
+  assert.deepEqual(reads, []);
+  assert.equal(lines.filter((line) => line === 'netns add shoal-c-0123456789ab').length, 1);
+});
+
+test('gateway: containers come and go during a round → neither repaired nor removed', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-netns-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const coming = { ...endpoint, containerId: 'c'.repeat(64) };
+  for (const letter of 'cd') await writeFile(join(folder, `shoal-c-${letter.repeat(12)}`), '');
+  let endpoints: readonly Endpoint[] = [endpoint];
+  const { gateway } = bench(folder, {
+    desired: () => ({ ...desired, endpoints }),
+    exclusive: (_, work) => {
+      endpoints = [coming];
+      return work();
+    },
+  });
+  const round = async (): Promise<string[]> =>
+    (await gateway.round()).filter((text) => /^(endpoint|leftover) /.test(text));
+  assert.deepEqual(await round(), ['leftover dddddddddddd']);
+  assert.deepEqual(await round(), ['endpoint cccccccccccc', 'leftover dddddddddddd']);
+});

@@ -1,0 +1,85 @@
+/** The terms in which a network says what it needs from the kernel. reconciler.ts does the rest. */
+import type { NamespaceName, NetworkStep } from '../types.ts';
+import type { KeepLink } from './difference.ts';
+import type { NftTable } from './nft-table.ts';
+import type { ObservedState } from './observe.ts';
+import type { LinkState, SandboxState } from './state.ts';
+
+/** Entries that must exist in one namespace. Others stay, unless the part owns them. */
+export interface Part extends Partial<SandboxState> {
+  readonly namespace: NamespaceName;
+  /** Comes back with the part's faults. */
+  readonly label?: string;
+  /** Absent if another part or another network creates the namespace. */
+  readonly creation?: Creation;
+  /** Whether the part owns all links, routes, tunnel entries and rules that the reconciler reads. */
+  readonly ownsAll?: boolean;
+  readonly ownsRoute?: (nextHop: string) => boolean;
+  readonly ownsAddress?: (address: string) => boolean;
+  readonly keepLink?: KeepLink;
+  /** Always the same tables, in the same order. */
+  readonly tables?: readonly NftTable[];
+  /** Whether `nft` prints the rules of these tables differently from how they are written. */
+  readonly isReformatted?: boolean;
+  /** Addresses that connections may lead to. The flows to one that disappears are deleted. */
+  readonly backends?: ReadonlySet<string>;
+  /** Settings that cannot be read back. They accompany every change other than one of tables. */
+  readonly before?: readonly NetworkStep[];
+  readonly after?: readonly NetworkStep[];
+  /** Throws if the part's links cannot be created. */
+  readonly checkNewLinks?: () => Promise<void>;
+  /** Returns the part as it applies to this namespace, for example to one without IPv6. */
+  readonly adapt?: (observed: ObservedState) => Part;
+}
+
+export interface Creation {
+  /** A process that still has the namespace. It then only gets its name back. */
+  readonly pid?: number | undefined;
+  /** Run once, in the new namespace. */
+  readonly steps?: readonly NetworkStep[];
+  /** Lets the users of a lost namespace release it. */
+  readonly release?: () => Promise<void>;
+}
+
+/** An interface whose state `ip` does not show, such as the keys and peers of WireGuard. */
+export interface Device {
+  /** Equal for equal desired states. */
+  readonly key: string;
+  faults(): Promise<readonly string[]>;
+  /** Creates and configures the interface. Idempotent. */
+  apply(): Promise<void>;
+}
+
+/** What must not exist. The namespace may be gone already. */
+export interface Removal {
+  readonly namespace: NamespaceName;
+  readonly removesLink: (name: string, link: LinkState) => boolean;
+  readonly removesRules?: boolean;
+  readonly removesTables?: readonly Pick<NftTable, 'family' | 'name'>[];
+  readonly removesNamespace?: boolean;
+}
+
+/** Written in this order. Namespaces are created first, because links may lead into them. */
+export type Desired = readonly (Part | Device | Removal)[];
+
+/** Everything in a namespace that belongs to one network. */
+export interface DesiredSandbox {
+  readonly state: SandboxState;
+  readonly tables: readonly NftTable[];
+}
+
+export function wholePart(namespace: string, { state, tables }: DesiredSandbox): Part {
+  return { ...state, namespace, tables, ownsAll: true };
+}
+
+export function isDevice(item: Desired[number] | undefined): item is Device {
+  return item !== undefined && 'apply' in item;
+}
+
+export function isRemoval(item: Desired[number] | undefined): item is Removal {
+  return item !== undefined && 'removesLink' in item;
+}
+
+export function isPart(item: Desired[number]): item is Part {
+  return !isDevice(item) && !isRemoval(item);
+}
