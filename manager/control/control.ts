@@ -27,39 +27,40 @@ export type { ControlDeps, GroupMember, Membership } from './types.ts';
 
 type AnyHandlers = Record<string, (request: unknown, context: CallContext) => unknown>;
 
-/** Each write gets handlers whose store names the caller, so that no handler can forget to. */
+/** Runs for each write, so it must keep no state and watch nothing. */
+type MakeHandlers<T = Partial<ControlHandlers>> = (deps: ControlDeps) => T;
+
 export function createControl(deps: ControlDeps): ControlHandlers {
-  const { methods }: Service = ControlService;
   const removedTasks = new RemovedTasks(deps.clock);
   deps.store.watch((commit) => removedTasks.follow(commit));
-  const handlers = handlersOf(deps, removedTasks) as AnyHandlers;
+  const group = <T extends Partial<ControlHandlers>>(make: MakeHandlers<T>): T =>
+    withActors(deps, make) as T;
+  return {
+    ...group(nodeHandlers),
+    ...group(serviceHandlers),
+    ...group(historyHandlers),
+    ...group((own) => ({ updateService: (request) => updateService(own, request) })),
+    ...group(rebalanceHandlers),
+    ...group(networkHandlers),
+    ...group((own) => taskHandlers(own, removedTasks)),
+    ...group(auditHandlers),
+    ...group(clusterHandlers),
+    ...group(dataHandlers),
+    ...group(userHandlers),
+    ...group(unimplementedHandlers),
+  };
+}
+
+/** Each write gets handlers whose store names the caller, so that no handler can forget to. */
+function withActors(deps: ControlDeps, make: MakeHandlers): AnyHandlers {
+  const { methods }: Service = ControlService;
+  const handlers = make(deps) as AnyHandlers;
   for (const name of Object.keys(handlers)) {
     if (methods[name]?.isReadOnly === true) continue;
     handlers[name] = (request, context) => {
       const store = actingAs(deps.store, actorOf(context, deps.store.view));
-      return (handlersOf({ ...deps, store }, removedTasks) as AnyHandlers)[name]?.(
-        request,
-        context,
-      );
+      return (make({ ...deps, store }) as AnyHandlers)[name]?.(request, context);
     };
   }
-  return handlers as ControlHandlers;
-}
-
-/** Runs for each write, so state and watchers belong in `createControl`. */
-function handlersOf(deps: ControlDeps, removedTasks: RemovedTasks): ControlHandlers {
-  return {
-    ...nodeHandlers(deps),
-    ...serviceHandlers(deps),
-    ...historyHandlers(deps),
-    updateService: (request) => updateService(deps, request),
-    ...rebalanceHandlers(deps),
-    ...networkHandlers(deps),
-    ...taskHandlers(deps, removedTasks),
-    ...auditHandlers(deps),
-    ...clusterHandlers(deps),
-    ...dataHandlers(deps),
-    ...userHandlers(deps),
-    ...unimplementedHandlers(deps),
-  };
+  return handlers;
 }
