@@ -14,6 +14,7 @@ import { openBridges } from '#agent/local/open-bridges';
 import { loadLocalBlock, savedLocalBlock } from '#agent/local/saved-block';
 import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import { hostAddress } from '#agent/network/names';
+import { mountNetnsDirectory } from '#agent/network/probe/netns-directory';
 import { bridgesOf } from '#agent/standalone/networks/on-bridges';
 import { Standalone } from '#agent/standalone/standalone';
 import { syncFileSystem } from '#agent/volumes/archive/sync';
@@ -87,6 +88,7 @@ export class Daemon {
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
+    await mountNetnsDirectory(netnsDirectory, { run: runCommand, log });
     const version = await readVersion();
     const machine = await this.#readMachine(version);
     const runtime = await ContainerdRuntime.open(

@@ -100,6 +100,10 @@ export function networkVerify(): void {
     });
   }
 
+  test('a namespace of the node → mounted once, because runc reads all mounts', async () => {
+    assert.equal(await on('w1', `grep -c '/${sandbox} ' /proc/self/mountinfo`), '1');
+  });
+
   droppingFirewalls(() => client);
 
   test('daemon stopped → reported as not answering until it is back', async () => {
