@@ -1,17 +1,33 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { slices } from './slices.ts';
+import { type TestContext, test } from 'node:test';
+import { systemClock } from '../clock.ts';
+import { slices, turnMs } from './slices.ts';
 
-test('slices: two jobs → they alternate, and the event loop turns between any two later parts', async () => {
+/** Runs two jobs whose parts take `partMs`. A bar marks each turn of the event loop. */
+async function orderOf(t: TestContext, partMs: number): Promise<string> {
+  let nowMs = 0;
+  t.mock.method(systemClock, 'monotonic', () => nowMs);
   let order = '';
   let ticker = setImmediate(function tick() {
     order += '|';
     ticker = setImmediate(tick);
   });
   const job = async (letters: string): Promise<void> => {
-    for await (const part of slices([...letters], 2)) order += part.join('');
+    for await (const part of slices([...letters], 2)) {
+      order += part.join('');
+      nowMs += partMs;
+    }
   };
   await Promise.all([job('abcde'), job('ABCDE')]);
   clearImmediate(ticker);
-  assert.equal(order, 'abAB|cd|CD|e|E');
+  await new Promise(setImmediate);
+  return order;
+}
+
+test('slices: slow parts → the jobs alternate, one in each turn', async (t) => {
+  assert.equal(await orderOf(t, turnMs), 'abAB|cd|CD|e|E');
+});
+
+test('slices: quick parts → the jobs share a turn', async (t) => {
+  assert.equal(await orderOf(t, 0), 'abAB|cdCD|eE');
 });

@@ -1,20 +1,34 @@
 /** Splits long work on the main thread, so that heartbeats and Raft messages do not wait for it. */
+import { systemClock } from '../clock.ts';
 
+/** No further job continues in a turn of the event loop once others have taken this long. */
+export const turnMs = 1;
+
+/** Each has one `serveFirst` scheduled. */
 const waiting: (() => void)[] = [];
+let turnEndMs: number | undefined;
 
 /**
- * Resolves in a later turn of the event loop. Each turn serves one caller of the whole process, so
- * the loop's lag does not grow with the number of long jobs.
+ * Resolves in a later turn of the event loop, in the order of the calls. All jobs of the process
+ * share each turn, so the loop's lag does not grow with their number.
  */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
-    if (waiting.push(resolve) === 1) setImmediate(serveFirst);
+    waiting.push(resolve);
+    setImmediate(serveFirst);
   });
 }
 
 function serveFirst(): void {
-  waiting.shift()?.();
-  if (waiting.length > 0) setImmediate(serveFirst);
+  const nowMs = systemClock.monotonic();
+  if (turnEndMs === undefined) {
+    turnEndMs = nowMs + turnMs;
+    setImmediate(() => {
+      turnEndMs = undefined;
+    });
+  }
+  if (nowMs < turnEndMs) waiting.shift()?.();
+  else setImmediate(serveFirst);
 }
 
 /** Yields the items in parts of `size`. The event loop runs between two parts. */

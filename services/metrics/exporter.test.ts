@@ -5,7 +5,8 @@ import { TaskNode } from '#agent/container/testing/task-node';
 import { newCounters } from '#agent/network/resolver/types';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
-import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { nextTurn } from '#lib/pace/slices';
+import { FakeClock } from '#lib/testing/fake-clock';
 import type { RaftStatus } from '#manager/raft/types';
 import { createTestStore } from '#manager/store/testing/test-store';
 import { NetworkTable } from '#proto/gen/shoal';
@@ -215,7 +216,7 @@ describe('metrics', () => {
     );
     for (let round = 0; round < 2; round++) {
       const scrape = world.exporter.scrape();
-      for (const _ of agentFamilies) await settle();
+      for (const _ of agentFamilies) await nextTurn();
       world.clock.advance(collectDeadlineMs);
       assert.equal(total(await scrape, 'shoal_collector_success', '"tasks"'), 0);
       assert.equal(total(await scrape, 'shoal_agent_connected'), 1);

@@ -21,6 +21,7 @@ import { systemRandom } from '#lib/random';
 import type { TablesMessage } from '#proto/gen/shoal';
 import { createNetwork, createNetworkAttachment, createTask, type Task } from '#proto/gen/swarm';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { delayOptimization } from '#services/daemon/process/compiler';
 import { serveMethods } from '../processes/methods.ts';
 import { monotonicMs } from '../processes/monotonic.ts';
 import { until } from '../until.ts';
@@ -158,6 +159,8 @@ function agent(): NodeAgent {
   return started;
 }
 
+// As in shoald.
+delayOptimization();
 serveMethods<NodeMethods>({
   start: async (place) => {
     started = new NodeAgent(place, await probeNetwork(place, runCommand));
