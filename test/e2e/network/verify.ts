@@ -101,7 +101,7 @@ export function networkVerify(): void {
   }
 
   test('a namespace of the node → mounted once, because runc reads all mounts', async () => {
-    assert.equal(await on('w1', `grep -c '/${sandbox} ' /proc/self/mountinfo`), '1');
+    assert.equal(await on('w1', `grep -c '/${sandbox} ' /proc/self/mountinfo`), '1\n');
   });
 
   droppingFirewalls(() => client);
