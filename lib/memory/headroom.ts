@@ -14,7 +14,10 @@ const tightGrowthPercent = 40;
 const tightPoolBytes = 512;
 const defaultPoolBytes = Buffer.poolSize;
 
-/** Defaults of V8 that lengthen the pauses of a process with a large heap. */
+/**
+ * Defaults of V8 that lengthen the pauses of a process with a large heap. These can change at any
+ * time; `concurrent-marking`, for one, crashes the process if it changes during a collection.
+ */
 const unsuitedFlags = [
   // The young generation is so small that waiting for helper threads takes longer than the work.
   'parallel-scavenge',
