@@ -1,6 +1,6 @@
 /**
- * Sends the reports that belong to one stream of tables. Most only confirm a new version, and every
- * node sends one after each change of a published service, so they leave out the rest.
+ * Sends the reports of one stream of tables. Every node reports after each change of a published
+ * service, so a report that only confirms new versions leaves out all other fields.
  */
 import type { CallOptions, Client } from '#lib/rpc/types';
 import { type NetworkTablesService, ReportTablesRequest } from '#proto/gen/shoal';

@@ -15,8 +15,8 @@ const tightPoolBytes = 512;
 const defaultPoolBytes = Buffer.poolSize;
 
 /**
- * Defaults of V8 that lengthen the pauses of a process with a large heap. These can change at any
- * time; `concurrent-marking`, for one, crashes the process if it changes during a collection.
+ * Defaults of V8 that lengthen the pauses of a process with a large heap. List only flags that are
+ * safe to change at run time: changing `concurrent-marking` during a collection crashes Node.js.
  */
 const unsuitedFlags = [
   // The young generation is so small that waiting for helper threads takes longer than the work.
@@ -24,7 +24,7 @@ const unsuitedFlags = [
   // These tasks follow each other for hundreds of milliseconds, and timers and sockets wait
   // meanwhile. Without them, V8 marks in its helper threads and a little with each allocation.
   'incremental-marking-task',
-  // The next collection waits for the helper thread, for 100 ms if that has no processor.
+  // The next collection waits for the helper thread, which takes 100 ms on a busy machine.
   'concurrent-array-buffer-sweeping',
   // After one long list, V8 would allocate the objects of all later answers in the old generation.
   'allocation-site-pretenuring',

@@ -1,10 +1,10 @@
 /** Splits long work on the main thread, so that heartbeats and Raft messages do not wait for it. */
 import { systemClock } from '../clock.ts';
 
-/** No further job continues in a turn of the event loop once others have taken this long. */
+/** Once jobs have run this long in one turn of the event loop, the others wait for the next. */
 export const turnMs = 1;
 
-/** Each has one `serveFirst` scheduled. */
+/** Invariant: one call of `serveFirst` is scheduled for each waiting job. */
 const waiting: (() => void)[] = [];
 let turnEndMs: number | undefined;
 

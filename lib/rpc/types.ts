@@ -18,7 +18,7 @@ export interface Peer {
 
 /**
  * An iterator that can announce its next item. A promise that waits for seconds moves to the old
- * heap and takes its value along, so quiet streams wait with a callback instead.
+ * heap and keeps its result alive until a full collection, so quiet streams use a callback.
  */
 export interface AnnouncingIterator<T> extends AsyncIterator<T> {
   /** Calls `callback` once, when `next` no longer has to wait for the peer. */

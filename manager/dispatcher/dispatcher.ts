@@ -267,7 +267,7 @@ export class Dispatcher {
 
   async *#session(request: SessionRequest, context: CallContext): AsyncGenerator<SessionMessage> {
     const session = await this.#register(request, context);
-    // The session may have ended while its registration was returned.
+    // Look the session up again, because it may have ended since `#register` returned.
     const stream = this.#sessionOf(session.id, context).messageStream.open(context.signal);
     let sent = '';
     try {

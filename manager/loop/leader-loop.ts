@@ -52,7 +52,7 @@ export class LeaderLoop {
   readonly #loop: ReconcileLoop;
   #changesMax = changesPerTransactionMax;
   #fullAtMs = 0;
-  /** Since the loop last waited for its turn. One commit wakes several loops, so rounds add up. */
+  /** Planning time since the loop last yielded. Counts across rounds, so short ones yield too. */
   #busyMs = 0;
   #unwatch: () => void = () => {};
 

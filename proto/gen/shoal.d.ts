@@ -665,7 +665,7 @@ export interface ReportTablesRequest {
   readonly verified: number;
   /** Tasks whose managers know them as RUNNING, but whose containers started again after a reboot of the node and are not healthy yet. They get no new connections. */
   readonly unhealthyTasks: readonly string[];
-  /** `applied` has the new versions of some tables. All else is as in the previous report. */
+  /** If set, `applied` lists only changed versions, and all other fields keep their previous values. */
   readonly versionsOnly: boolean;
 }
 export declare const ReportTablesRequest: MessageType<ReportTablesRequest>;

@@ -1,4 +1,4 @@
-/** What a container has of the node's networks. */
+/** A container's attachment to the gateway network, together with its other networks. */
 import type { Attachment } from '../network.ts';
 import type { ContainerNetworking } from './container-networking.ts';
 

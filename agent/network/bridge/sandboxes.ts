@@ -8,6 +8,7 @@ import {
   sandboxName,
 } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
+import { wholeRemoval } from '../sandbox/desired.ts';
 import { MergedWork } from '../sandbox/merged-work.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
 import {
@@ -73,8 +74,7 @@ export class BridgeSandboxes implements Sandboxes {
     this.#sandboxes.delete(networkId);
     await reconciler.settled();
     const options = this.#reconcilerOptions(networkId);
-    const removal = { namespace: options.name, removesLink: () => true, removesNamespace: true };
-    await removeOnce(options, this.#deps, [removal]);
+    await removeOnce(options, this.#deps, [wholeRemoval(options.name)]);
   }
 
   async removeLeftovers(): Promise<void> {

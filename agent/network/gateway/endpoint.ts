@@ -20,8 +20,8 @@ export interface EndpointSettings extends NetworkSettings {
 }
 
 /**
- * Both ends of the container's link. It gets its MAC address while it attaches, because it may have
- * had another one in an earlier run. Later it may change the address.
+ * Returns both ends of the container's link. The MAC address is set only while the container
+ * attaches: the link of an earlier run may have another one, and the container may change it later.
  */
 export function endpointParts(
   endpoint: Endpoint,
@@ -39,8 +39,8 @@ export function endpointParts(
 }
 
 /**
- * What the kernel has of a container that attaches: nothing, or after a restart its link. Writing
- * all other entries costs less than reading them.
+ * Returns the assumed state of an attaching container: nothing, or only its link after a restart.
+ * Writing all other entries costs less than reading them.
  */
 export function assumedEndpoint(
   { containerId }: Endpoint,

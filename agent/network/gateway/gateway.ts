@@ -37,7 +37,7 @@ export interface GatewayDeps {
   readonly log: Logger;
   /** The desired state at this moment. */
   desired(): DesiredGateway;
-  /** Runs work on a container, by its short id, while it is neither attached nor detached. */
+  /** Runs work on a container, by its short id, while no attach or detach of it runs. */
   exclusive<T>(id: string, work: () => Promise<T>): Promise<T>;
   /** Called when the sandbox was removed. Sockets that are open in it must be closed. */
   onSandboxRemoved(): Promise<void>;
@@ -112,7 +112,7 @@ export class Gateway {
   async round(): Promise<string[]> {
     const { faults, failure } = await this.#reconciler.verify();
     if (failure !== undefined) throw failure;
-    // Taken before the kernel is read: what we see of later endpoints is incomplete.
+    // List the endpoints before reading the kernel, so that later ones do not look broken.
     const { endpoints } = this.#deps.desired();
     const reader = new KernelReader({ ...this.#options, ownership }, this.#deps.run);
     const broken = await this.#findBroken(endpoints, reader);

@@ -127,7 +127,7 @@ export class NodeMesh {
     this.applied = undefined;
   }
 
-  /** Gives the gateway network its share of the table first, which also creates the sandbox. */
+  /** Updates the gateway network from the table first, because that creates the sandbox. */
   async #desired(): Promise<Desired> {
     const { table } = this;
     this.#writing = table;

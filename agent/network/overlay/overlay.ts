@@ -9,7 +9,7 @@ import { EndpointState } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import type { NetworkExecutor } from '../executor.ts';
 import { linkName, shortId } from '../names.ts';
-import { type Desired, type Removal, wholePart } from '../sandbox/desired.ts';
+import { type Desired, wholePart, wholeRemoval } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
 import type { Ownership } from '../sandbox/observe.ts';
 import { type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
@@ -128,7 +128,7 @@ export class OverlayNetwork {
     const endpoints = [...this.#endpoints.values()];
     const isNeeded = endpoints.length > 0 || (this.hasSandbox && this.#inputs.awaitsContainers());
     this.#writing = { version: table?.version, hasSandbox: isNeeded };
-    if (!isNeeded) return this.hasSandbox ? [overlayRemoval(sandbox)] : [];
+    if (!isNeeded) return this.hasSandbox ? [wholeRemoval(sandbox)] : [];
     const silentNodes = this.#inputs.silentNodes();
     const desired = table && desiredOverlay(table, endpoints, silentNodes, this.#options);
     if (table === undefined || desired === undefined) {
@@ -165,10 +165,6 @@ export class OverlayNetwork {
     await Promise.all(lost.map(([, port]) => this.#configureContainer(port)));
     this.appliedVersion = version;
   }
-}
-
-export function overlayRemoval(sandbox: string): Removal {
-  return { namespace: sandbox, removesLink: () => true, removesNamespace: true };
 }
 
 /**

@@ -6,11 +6,12 @@ import type { NetworkTable } from '#proto/gen/shoal';
 import type { NetworkTablesView } from '../../tables/types.ts';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
+import { wholeRemoval } from '../sandbox/desired.ts';
 import { describeVerification, type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { ownNode } from './desired.ts';
-import { OverlayNetwork, overlayRemoval, ownership } from './overlay.ts';
+import { OverlayNetwork, ownership } from './overlay.ts';
 
 /** A table arrives with the task's assignment or just after it, unless the managers are down. */
 const tableWaitMs = 5_000;
@@ -253,7 +254,7 @@ export class Overlays {
   }
 
   #removeNamespace(name: string): Promise<void> {
-    return removeOnce({ ...this.#options, name, ownership }, this.#deps, [overlayRemoval(name)]);
+    return removeOnce({ ...this.#options, name, ownership }, this.#deps, [wholeRemoval(name)]);
   }
 
   async #waitForTable({ networkId, networkName }: OverlayRequest): Promise<NetworkTable> {

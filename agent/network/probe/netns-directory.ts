@@ -8,7 +8,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { RunCommand } from '../command.ts';
 
-/** `ip netns add` takes the same lock. A mount would hide the namespaces of other programs. */
+/** Mounts only on an empty directory, so that no namespace is hidden. `ip netns` takes this lock. */
 const script = `mkdir -p "$1"
 exec 9<"$1"
 flock 9
@@ -21,11 +21,12 @@ export async function mountNetnsDirectory(
   directory: string,
   { run, log }: { readonly run: RunCommand; readonly log: Logger },
 ): Promise<void> {
+  // The script creates a missing directory and reports any other problem.
   const names = await readdir(directory).catch(() => []);
   if (names.length > 0) return;
   const reason = await run('sh', ['-ec', script, 'sh', directory], '').then(
     ({ code, stderr }) => (code === 0 ? undefined : stderr.trim()),
     explain,
   );
-  if (reason !== undefined) log.debug('no file system of its own', { directory, reason });
+  if (reason !== undefined) log.debug('cannot mount a tmpfs for namespaces', { directory, reason });
 }

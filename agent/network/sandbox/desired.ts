@@ -1,4 +1,4 @@
-/** The terms in which a network says what it needs from the kernel. reconciler.ts does the rest. */
+/** The types in which a network describes its desired state to the reconciler. */
 import type { NamespaceName, NetworkStep } from '../types.ts';
 import type { KeepLink } from './difference.ts';
 import type { NftTable } from './nft-table.ts';
@@ -8,7 +8,7 @@ import type { LinkState, SandboxState } from './state.ts';
 /** Entries that must exist in one namespace. Others stay, unless the part owns them. */
 export interface Part extends Partial<SandboxState> {
   readonly namespace: NamespaceName;
-  /** Comes back with the part's faults. */
+  /** Identifies the part in the faults of a verification. */
   readonly label?: string;
   /** Absent if another part or another network creates the namespace. */
   readonly creation?: Creation;
@@ -23,7 +23,7 @@ export interface Part extends Partial<SandboxState> {
   readonly isReformatted?: boolean;
   /** Addresses that connections may lead to. The flows to one that disappears are deleted. */
   readonly backends?: ReadonlySet<string>;
-  /** Settings that cannot be read back. They accompany every change other than one of tables. */
+  /** Settings that cannot be read back. Written with each change, unless only tables change. */
   readonly before?: readonly NetworkStep[];
   readonly after?: readonly NetworkStep[];
   /** Throws if the part's links cannot be created. */
@@ -33,11 +33,11 @@ export interface Part extends Partial<SandboxState> {
 }
 
 export interface Creation {
-  /** A process that still has the namespace. It then only gets its name back. */
+  /** A process that is still in the namespace. If set, only the name is restored. */
   readonly pid?: number | undefined;
   /** Run once, in the new namespace. */
   readonly steps?: readonly NetworkStep[];
-  /** Lets the users of a lost namespace release it. */
+  /** Called before a missing namespace is created, to close sockets in the previous one. */
   readonly release?: () => Promise<void>;
 }
 
@@ -70,6 +70,11 @@ export interface DesiredSandbox {
 
 export function wholePart(namespace: string, { state, tables }: DesiredSandbox): Part {
   return { ...state, namespace, tables, ownsAll: true };
+}
+
+/** Removes a namespace that belongs to one network, with its links. */
+export function wholeRemoval(namespace: string): Removal {
+  return { namespace, removesLink: () => true, removesNamespace: true };
 }
 
 export function isDevice(item: Desired[number] | undefined): item is Device {

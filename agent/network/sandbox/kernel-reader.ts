@@ -1,4 +1,5 @@
 /** Reads the kernel for one comparison: each namespace once, however many parts are in it. */
+import { must } from '#lib/assert';
 import type { RunCommand } from '../command.ts';
 import { listTable } from '../observe.ts';
 import type { NamespaceName } from '../types.ts';
@@ -8,7 +9,8 @@ import { type ObservedState, type Ownership, observeSandbox } from './observe.ts
 import { describePart, type ObservedPart } from './plan.ts';
 
 export interface KernelReaderOptions {
-  readonly netnsDirectory: string;
+  /** Undefined if all parts are in the node's own namespace. */
+  readonly netnsDirectory: string | undefined;
   readonly ownership: Ownership;
 }
 
@@ -32,7 +34,8 @@ export class KernelReader {
 
   /** The part's tables as `nft` prints them; an empty text for a missing one. */
   tableTexts({ namespace, tables = [] }: Part): Promise<string[]> {
-    const path = namespace && `${this.#options.netnsDirectory}/${namespace}`;
+    const { netnsDirectory } = this.#options;
+    const path = namespace && `${must(netnsDirectory, 'named namespaces have one')}/${namespace}`;
     return Promise.all(tables.map(({ family, name }) => listTable(this.#run, path, family, name)));
   }
 

@@ -26,7 +26,7 @@ export interface ReconcilerOptions extends KernelReaderOptions {
 }
 
 export interface WriteResult {
-  /** Including those of failed writes before this one. */
+  /** Includes links that failed writes have created since the last successful one. */
   readonly newLinks: readonly string[];
   /** Parts of which a whole table was written. */
   readonly replaced: readonly Part[];
@@ -53,7 +53,7 @@ export class Reconciler {
   readonly #turns = new Limiter(1);
   readonly #work = new MergedWork(() => this.#turns.run(() => this.#reconcile()));
   readonly #printed = new PrintedTables();
-  /** Of the last write; empty if that failed. */
+  /** The desired state of the last write; empty if that write failed. */
   #desired: Desired = [];
   #known: Known | undefined;
   #isInDoubt = false;
@@ -178,7 +178,7 @@ export class Reconciler {
   }
 }
 
-/** What is known about other items says nothing about these. */
+/** Returns `known` if it describes the same kinds of items, in the same order, as `desired`. */
 function knownOf(desired: Desired, known: Known | undefined): Known | undefined {
   const kindOf = (item: Desired[number]): string =>
     isDevice(item) ? 'device' : `${isPart(item)} ${item.namespace}`;

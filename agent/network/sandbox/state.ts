@@ -36,7 +36,7 @@ export interface LinkState {
   readonly veth?: VethPair;
   /** For a veth pair that leads to the node's own namespace: the name of that end. */
   readonly nodeDevice?: string;
-  /** Whether an existing link of that name is ours. A user may have chosen the name otherwise. */
+  /** Whether to delete an existing link named `nodeDevice`. Never set for a name that users chose. */
   readonly replacesNodeDevice?: boolean;
   /** Whether to create a Linux bridge. It must come before its ports. */
   readonly isBridge?: boolean;

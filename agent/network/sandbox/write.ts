@@ -35,7 +35,7 @@ export class Write {
     this.#reader = deps.newReader();
   }
 
-  /** Resolves to what the kernel has afterwards; undefined if that is more than the desired state. */
+  /** Resolves to what the kernel has afterwards; undefined if unlisted links were kept. */
   async run(desired: Desired, finalSteps: readonly NetworkStep[]): Promise<Known | undefined> {
     await this.#createNamespaces(desired);
     const written: Desired[number][] = [];

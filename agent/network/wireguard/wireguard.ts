@@ -99,8 +99,7 @@ export class NodeWireguard {
     this.#reconciler = new Reconciler(
       {
         name: 'wireguard',
-        // All of it is in the node's own namespace.
-        netnsDirectory: '',
+        netnsDirectory: undefined,
         ownership: { ownsDevice, ownsLoopback: false, rules: 'none' },
         desired: () => this.#items(),
         written: () => this.#written(),
