@@ -33,6 +33,11 @@ export const silentShareMax = 0.5;
 /** With fewer nodes than this, the share means nothing. */
 export const silentNodesMin = 4;
 /**
+ * If more than this share of the nodes is late, each of them that returns gives the others more
+ * time. Fewer nodes than that can register within their deadline.
+ */
+export const crowdShareMin = 0.1;
+/**
  * Nodes of version 0.1.0 do not announce a restart, for example for an upgrade. If such a node
  * closes its session, its machine is up, so its tasks wait this long for the daemon.
  */

@@ -199,3 +199,53 @@ test('liveness: nodes of a large cluster return slowly → only the one that sta
   }
   assert.deepEqual(down, ['dead']);
 });
+
+test('liveness: nodes fall silent at different points of their period → the common grace', () => {
+  const liveness = new Liveness(0);
+  for (const [at, id] of ['a', 'b', 'c', 'd', 'e'].entries()) {
+    liveness.tick(at * livenessTickMs);
+    liveness.beat(id, periodMs, at * livenessTickMs);
+  }
+  const dead = run(liveness, 4 * livenessTickMs, 20_000);
+  assert.deepEqual([...dead.values()], Array(5).fill(6_000));
+});
+
+describe('liveness of a large cluster', () => {
+  const periodMs = 4_000;
+  const ids = Array.from({ length: 100 }, (_, at) => `n${at}`);
+
+  /** Each node sends heartbeats, except from 10 s until the time that `backAtMs` gives for it. */
+  function downAfterSilence(backAtMs: (at: number) => number): Map<string, number> {
+    const liveness = new Liveness(0);
+    const down = new Map<string, number>();
+    for (let nowMs = 0; nowMs <= 120_000; nowMs += livenessTickMs) {
+      for (const [at, id] of ids.entries()) {
+        const isDue = (nowMs / livenessTickMs + at) % (periodMs / livenessTickMs) === 0;
+        if (isDue && (nowMs < 10_000 || nowMs >= backAtMs(at))) liveness.beat(id, periodMs, nowMs);
+      }
+      for (const id of liveness.tick(nowMs).down) down.set(id, nowMs);
+    }
+    return down;
+  }
+
+  test('property: all lose their sessions and return one by one → only a dead node is down', () => {
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 0, max: 700 }),
+        fc.integer({ min: 0, max: 15_000 }),
+        (gapMs, waitMs) => {
+          const backAtMs = (at: number): number =>
+            at === 50 ? Number.POSITIVE_INFINITY : 10_000 + waitMs + at * gapMs;
+          assert.deepEqual([...downAfterSilence(backAtMs).keys()], ['n50']);
+        },
+      ),
+      { numRuns: runs(20) },
+    );
+  });
+
+  test('a fifth of the nodes dies → they are down after three periods', () => {
+    const down = downAfterSilence((at) => (at < 20 ? Number.POSITIVE_INFINITY : 0));
+    assert.equal(down.size, 20);
+    assert.ok(Math.max(...down.values()) <= 10_000 + 3 * periodMs);
+  });
+});

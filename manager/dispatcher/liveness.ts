@@ -6,9 +6,11 @@
  * - A node whose recent heartbeats were late gets extra time.
  * - A silent node whose machine still acknowledges our packets gets up to `hungMsMax`.
  * - If most nodes fall silent together, they get `missesMax` more periods.
- * - In a large cluster, a new leader waits for its nodes as long as others of them keep arriving.
+ * - In a large cluster, many nodes cannot return at once, be it to a new leader or to one that was
+ *   stalled. The leader waits for them as long as others of them keep arriving.
  */
 import {
+  crowdShareMin,
   delayFactor,
   delayFade,
   delayMsMax,
@@ -40,13 +42,13 @@ export interface TickResult {
   readonly down: readonly string[];
   /** Silent nodes to send a message to, so that their machines can acknowledge it. */
   readonly probe: readonly string[];
-  /** Whether any node has been silent long enough to be probed. */
+  /** Whether any node has been silent long enough to be probed or to be down. */
   readonly isAnyLate: boolean;
 }
 
 export class Liveness {
   readonly #nodes = new Map<string, Entry>();
-  /** The nodes that have not registered with this leader yet, and until when they may queue. */
+  /** The nodes that queue to register, and until when they may. */
   readonly #returning = new Set<string>();
   #queueEndMs = 0;
   /** The last tick, on the monotonic clock and in running time. */
@@ -113,21 +115,19 @@ export class Liveness {
   tick(nowMs: number, answers: (nodeId: string) => boolean = () => false): TickResult {
     this.#ranMs = this.#runningMs(nowMs);
     this.#tickMs = nowMs;
-    const probes = this.#dueProbes();
-    const silent = [...this.#nodes].filter(([id, entry]) => {
-      if (entry.deadlineMs > this.#ranMs) return false;
-      // A node that has returned may lose its session in the crowd and has to queue again.
-      if (this.#ranMs < this.#queueEndMs) return false;
-      const isHung = entry.probeMs !== undefined && answers(id);
-      if (!isHung || this.#ranMs - entry.heardMs >= hungMsMax) return true;
-      entry.deadlineMs = this.#ranMs + entry.periodMs;
-      return false;
-    });
+    const late = this.#lateNodes();
+    const probes = { probe: this.#dueProbes(late), isAnyLate: late.length > 0 };
+    // These nodes have probably given up their sessions and queue for new ones.
+    if (late.length > this.#nodes.size * crowdShareMin) {
+      for (const [nodeId, { probeMs }] of late)
+        if (probeMs !== undefined) this.#returning.add(nodeId);
+    }
+    const silent = late.filter(([nodeId, entry]) => this.#isOverdue(entry, () => answers(nodeId)));
     if (silent.length === 0) {
       this.#blameUntilMs = undefined;
       return { down: [], ...probes };
     }
-    if (this.#isProbablyOurFault(silent.length, silent[0]?.[1].periodMs ?? 0)) {
+    if (this.#isProbablyOurFault(late.length, silent[0]?.[1].periodMs ?? 0)) {
       return { down: [], ...probes };
     }
     for (const [nodeId] of silent) this.forget(nodeId);
@@ -139,21 +139,41 @@ export class Liveness {
     return this.#ranMs + Math.min(nowMs - this.#tickMs, livenessTickMs + tickLateMsMax);
   }
 
-  #dueProbes(): Pick<TickResult, 'probe' | 'isAnyLate'> {
+  /** The nodes that are silent long enough for a probe, and absent nodes whose time is up. */
+  #lateNodes(): [string, Entry][] {
+    const late: [string, Entry][] = [];
+    this.#nodes.forEach((entry, nodeId) => {
+      const { heardMs, periodMs, probeMs, deadlineMs } = entry;
+      const lateMs = probeMs === undefined ? deadlineMs : heardMs + missesBeforeProbe * periodMs;
+      if (this.#ranMs >= lateMs) late.push([nodeId, entry]);
+    });
+    return late;
+  }
+
+  #dueProbes(late: readonly [string, Entry][]): string[] {
     const probe: string[] = [];
-    let isAnyLate = false;
-    for (const [nodeId, entry] of this.#nodes) {
-      if (entry.probeMs === undefined) continue;
-      if (this.#ranMs >= entry.heardMs + missesBeforeProbe * entry.periodMs) isAnyLate = true;
-      if (this.#ranMs < entry.probeMs) continue;
+    for (const [nodeId, entry] of late) {
+      if (entry.probeMs === undefined || this.#ranMs < entry.probeMs) continue;
       entry.probeMs = this.#ranMs + entry.periodMs;
       probe.push(nodeId);
     }
-    return { probe, isAnyLate };
+    return probe;
   }
 
-  #isProbablyOurFault(silent: number, periodMs: number): boolean {
-    const many = this.#nodes.size >= silentNodesMin && silent > this.#nodes.size * silentShareMax;
+  /** Moves the deadline of a node whose machine still answers. */
+  #isOverdue(entry: Entry, answers: () => boolean): boolean {
+    if (entry.deadlineMs > this.#ranMs) return false;
+    // A node that has returned may lose its session in the crowd and has to queue again.
+    if (this.#ranMs < this.#queueEndMs) return false;
+    const isHung = entry.probeMs !== undefined && answers();
+    if (!isHung || this.#ranMs - entry.heardMs >= hungMsMax) return true;
+    entry.deadlineMs = this.#ranMs + entry.periodMs;
+    return false;
+  }
+
+  /** Counts the late nodes, because the deadlines of a common silence spread over a period. */
+  #isProbablyOurFault(late: number, periodMs: number): boolean {
+    const many = this.#nodes.size >= silentNodesMin && late > this.#nodes.size * silentShareMax;
     if (!many) return false;
     this.#blameUntilMs ??= this.#ranMs + missesMax * periodMs;
     return this.#ranMs < this.#blameUntilMs;

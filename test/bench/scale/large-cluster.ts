@@ -12,7 +12,7 @@ import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
 import { memoryFlags, Worker } from '../processes/worker.ts';
-import { until } from '../until.ts';
+import { pause, until } from '../until.ts';
 import type { AgentCounts, AgentMethods } from './agents-main.ts';
 
 const lastCore = availableParallelism() - 1;
@@ -64,6 +64,13 @@ export class LargeCluster {
     await until(waiting, () => new HttpClient(this.#lagSocket).request('HEAD', '/ready'));
     for (const pid of [process.pid, this.leaderPid]) keepOffFirstCore(pid);
     execFileSync('taskset', ['-pc', '0', String(this.leaderPid)]);
+  }
+
+  /** As when its virtual machine is paused. */
+  async stallLeader(durationMs: number): Promise<void> {
+    process.kill(this.leaderPid, 'SIGSTOP');
+    await pause(durationMs);
+    process.kill(this.leaderPid, 'SIGCONT');
   }
 
   get leaderPid(): number {

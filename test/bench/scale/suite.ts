@@ -18,6 +18,8 @@ const lagGoal = valueAtMost(20);
 const answerGoal = valueAtMost(1_000);
 /** Longer than the leader waits for a silent node. */
 const restMs = 15_000;
+/** Longer than the workers wait for the answer to a heartbeat. */
+const stallMs = 15_000;
 const settleMs = 5_000;
 
 function phaseMetrics(id: string, what: string, hasGoal = false): Metric[] {
@@ -51,7 +53,8 @@ const metrics: readonly Metric[] = [
   { id: 'scrape', what: '  scrape, slowest', unit: 'ms' },
   { id: 'memory', what: 'peak memory of the leader', unit: 'MB', goal: valueAtMost(512) },
   ...phaseMetrics('return', 'leader restarted → all workers are back'),
-  { id: 'returnMemory', what: '  peak memory', unit: 'MB', goal: valueAtMost(512) },
+  ...phaseMetrics('resume', `leader stalled for ${stallMs / 1_000} s → all workers are back`),
+  { id: 'returnMemory', what: 'peak memory since the restart', unit: 'MB', goal: valueAtMost(512) },
   { id: 'replaced', what: 'replaced without need', unit: 'tasks', goal: valueAtMost(0) },
 ];
 
@@ -102,6 +105,8 @@ async function measure(
   results.add({ memory: cluster.peakMB });
   await cluster.restartLeader();
   await phase('return', allConnected);
+  await cluster.stallLeader(stallMs);
+  await phase('resume', allConnected);
   await pause(restMs);
   const replaced = (await cluster.count('assigned')) - tasks - updatedTasks;
   results.add({ returnMemory: cluster.peakMB, replaced });
