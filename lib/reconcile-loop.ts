@@ -4,7 +4,7 @@
  * round cause one more round, and a failed round is retried with exponential backoff.
  */
 import { Backoff, type BackoffOptions } from './backoff.ts';
-import type { Clock } from './clock.ts';
+import type { Clock, Timer } from './clock.ts';
 import { explain, ShoalError } from './errors.ts';
 import type { Logger } from './log.ts';
 import type { Random } from './random.ts';
@@ -36,7 +36,7 @@ export class ReconcileLoop {
   readonly #wakeup = new Wakeup();
   readonly #abort = new AbortController();
   readonly #backoff: Backoff;
-  #cancelTimer: () => void = () => {};
+  #timer: Timer | undefined;
   #running: Promise<void> = Promise.resolve();
 
   constructor(deps: ReconcileLoopDeps) {
@@ -58,6 +58,7 @@ export class ReconcileLoop {
   async stop(): Promise<void> {
     // The round may throw this reason, so it must be a ShoalError: any other error is a bug.
     this.#abort.abort(new ShoalError('cancelled', 'the loop is stopped'));
+    this.#timer?.cancel();
     await this.#running;
   }
 
@@ -74,15 +75,9 @@ export class ReconcileLoop {
   }
 
   #armTimer(delayMs: number): void {
-    this.#cancelTimer();
+    this.#timer?.cancel();
     if (this.#abort.signal.aborted) return;
-    const timer = this.#deps.clock.schedule(delayMs, () => this.#wakeup.signal());
-    const onAbort = (): void => timer.cancel();
-    this.#abort.signal.addEventListener('abort', onAbort, { once: true });
-    this.#cancelTimer = () => {
-      timer.cancel();
-      this.#abort.signal.removeEventListener('abort', onAbort);
-    };
+    this.#timer = this.#deps.clock.schedule(delayMs, () => this.#wakeup.signal());
   }
 
   /** Waits for the whole delay, even if the loop is woken meanwhile, then triggers a round. */

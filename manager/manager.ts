@@ -267,7 +267,7 @@ export class Manager {
 
   /** The role of a node in the cluster state; undefined if newer state may say otherwise. */
   standingOf(nodeId: string): Standing | undefined {
-    return standingOf(nodeId, this.store.view, this.raft.status().isLeader);
+    return standingOf(nodeId, this.store.view, this.#leader !== undefined);
   }
 
   /** Writes the first objects of a new cluster: the cluster itself and its first node. */

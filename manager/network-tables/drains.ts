@@ -40,20 +40,24 @@ export class Drains {
 
   /**
    * Finds the drains that have completed since the last call and returns the nodes of their
-   * backends. `appliedByAll` returns the version that every node of a network has applied.
+   * backends. `isAppliedByAll` tells whether every node of a network has applied a version.
    */
-  complete(appliedByAll: (networkId: string) => number, nowMs: number): Set<string> {
-    const versions = new Map<string, number>();
-    const versionOf = (networkId: string): number => {
-      const version = versions.get(networkId) ?? appliedByAll(networkId);
-      versions.set(networkId, version);
-      return version;
+  complete(
+    isAppliedByAll: (networkId: string, version: number) => boolean,
+    nowMs: number,
+  ): Set<string> {
+    // The oldest drains come first, so one answer usually holds for all others of the network.
+    const lacking = new Map<string, number>();
+    const isApplied = ([networkId, version]: [string, number]): boolean => {
+      if (version >= (lacking.get(networkId) ?? Number.POSITIVE_INFINITY)) return false;
+      if (isAppliedByAll(networkId, version)) return true;
+      lacking.set(networkId, version);
+      return false;
     };
     const nodes = new Set<string>();
     for (const drain of this.#drains.values()) {
       if (drain.isDone) continue;
-      const isSeen = [...drain.requiredVersions].every(([id, version]) => versionOf(id) >= version);
-      if (!isSeen && drain.dueAtMs > nowMs) continue;
+      if (drain.dueAtMs > nowMs && ![...drain.requiredVersions].every(isApplied)) continue;
       drain.isDone = true;
       nodes.add(drain.nodeId);
     }

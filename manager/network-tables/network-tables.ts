@@ -144,7 +144,7 @@ export class NetworkTables {
     for (const id of new Set(begun.map(({ networkId }) => networkId))) {
       this.#hurry(changed.get(id) ?? []);
     }
-    const done = this.#drains.complete((networkId) => this.#appliedByAll(networkId), nowMs);
+    const done = this.#drains.complete((id, version) => this.#isAppliedByAll(id, version), nowMs);
     this.#hurry(done);
     // On these nodes a task waits for the message, to start or to stop.
     for (const id of [...hosts, ...done]) {
@@ -192,20 +192,16 @@ export class NetworkTables {
   }
 
   /**
-   * The version that every node of the network has applied, or Infinity if it has no nodes. Nodes
-   * that are down do not count. Nodes that are disconnected, or not yet connected to this leader,
-   * do: their kernels still send connections as before.
+   * Nodes that are down do not count. Nodes that are disconnected, or not yet connected to this
+   * leader, do: their kernels still send connections as before.
    */
-  #appliedByAll(networkId: string): number {
-    const table = this.#tables.get(networkId);
-    let least = Number.POSITIVE_INFINITY;
-    for (const nodeId of table?.nodes.keys() ?? []) {
-      const applied = this.#reports.of(nodeId).applied[networkId] ?? 0;
-      if (applied >= least) continue;
+  #isAppliedByAll(networkId: string, version: number): boolean {
+    for (const nodeId of this.#tables.get(networkId)?.nodes.keys() ?? []) {
+      if ((this.#reports.of(nodeId).applied[networkId] ?? 0) >= version) continue;
       const state = this.#deps.store.view.node.get(nodeId)?.status?.state;
-      if (state !== undefined && state !== NodeStatusState.DOWN) least = applied;
+      if (state !== undefined && state !== NodeStatusState.DOWN) return false;
     }
-    return least;
+    return true;
   }
 
   async *#watch(request: WatchTablesRequest, context: CallContext): AsyncGenerator<TablesMessage> {

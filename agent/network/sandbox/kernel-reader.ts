@@ -1,5 +1,6 @@
 /** Reads the kernel for one comparison: each namespace once, however many parts are in it. */
 import { must } from '#lib/assert';
+import { nextTurn } from '#lib/pace/slices';
 import type { RunCommand } from '../command.ts';
 import { listTable } from '../observe.ts';
 import type { NamespaceName } from '../types.ts';
@@ -44,6 +45,7 @@ export class KernelReader {
     const state = await this.state(part.namespace);
     if (state === undefined || part.isReformatted) return state;
     const texts = await this.tableTexts(part);
+    await nextTurn();
     const tables: (NftTable | undefined)[] = texts.map((text) => parseTable(text, targetPrefix));
     return { ...state, tables };
   }
@@ -52,6 +54,8 @@ export class KernelReader {
   async faults(part: Part): Promise<string[]> {
     const observed = await this.part(part);
     if (observed === undefined) return [missingNamespace];
+    // With a thousand nodes, parsing and comparing take several milliseconds each.
+    await nextTurn();
     const own = part.adapt?.(observed) ?? part;
     return describePart(part.isReformatted ? { ...own, tables: [] } : own, observed);
   }
