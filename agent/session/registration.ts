@@ -24,6 +24,8 @@ export interface RegistrationDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly lastPeriodMs: number;
+  /** Extra time for the registration in a large cluster. */
+  readonly queueMs: number;
   onSessionMessage(message: SessionMessage): void;
 }
 
@@ -120,13 +122,13 @@ export class Registration {
 
   /** Registers the node, or sends its new description within the existing session. */
   async #openSession(): Promise<OpenSession> {
-    const { client, clock } = this.#deps;
+    const { client, clock, queueMs } = this.#deps;
     const own = new AbortController();
     const late = new ShoalError(
       'deadline_exceeded',
       'the manager did not register this node in time',
     );
-    const deadline = clock.schedule(registerDeadlineMs, () => own.abort(late));
+    const deadline = clock.schedule(registerDeadlineMs + queueMs, () => own.abort(late));
     const request = { description: this.#describe(), sessionId: this.#sessionId };
     const signal = AbortSignal.any([this.#end.signal, own.signal]);
     const messages = client.session(request, { signal })[Symbol.asyncIterator]();

@@ -352,3 +352,22 @@ test('session: a large cluster loses its leader → two quick retries, then rare
     await refuseFor(60_000);
     assert.ok(connections.length > 5 && connections.length < 16, `${connections.length} attempts`);
   }));
+
+test('session: a large cluster → waits long for the leader, but not for a manager chosen at random', () =>
+  withSession(['m1', 'm2'], async ({ clock, connections, last }) => {
+    last().onHeartbeat = async () => 4_000;
+    last().register();
+    await settle();
+    last().sessions[0]?.fail(new ShoalError('unavailable', 'the leader is gone'));
+    await settle();
+    await clock.advanceAsync(5_500);
+    assert.equal(connections.length, 3);
+    const details = { leader: 'm9' };
+    last().sessions[0]?.fail(new ShoalError('unavailable', 'not the leader', { details }));
+    await settle();
+    await clock.advanceAsync(19_900);
+    assert.equal(last().address, 'm9');
+    // The time in the queue counts as the spread of the next attempt.
+    await clock.advanceAsync(600);
+    assert.notEqual(last().address, 'm9');
+  }));

@@ -24,11 +24,11 @@ const retryFirstMs = 100;
 /** How often each node retries while the cluster has no leader. */
 const retryCapMs = 3_000;
 /**
- * A new leader takes about 100 nodes per second; if far more try, all their attempts time out. The
- * heartbeat period grows with the cluster, so nodes spread further retries over a multiple of its
- * growth: not at all up to 250 nodes, over 15 s with 1,000.
+ * A new leader takes 30 to 100 nodes per second, and a node that gives up waiting has cost it a
+ * handshake in vain. The heartbeat period grows with the cluster, so nodes wait longer, and spread
+ * further retries, by a multiple of its growth: not at all up to 250 nodes, by 15 s with 1,000.
  */
-const spread = { fromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
+const queue = { spreadFromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
 /** A report that takes longer is sent again, to the leader at that time. */
 const reportDeadlineMs = 5_000;
 
@@ -67,7 +67,7 @@ export class Session {
   #lastSessionId = '';
   /** Since the last registration. */
   #failures = 0;
-  #periodMs = spread.basePeriodMs;
+  #periodMs = queue.basePeriodMs;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
   #wasRefused = false;
@@ -153,19 +153,26 @@ export class Session {
     const signal = this.#stop.signal;
     while (!signal.aborted && !this.#isStopping) {
       const first = this.#remotes.choose(this.#deps.random);
+      const startMs = this.#deps.clock.monotonic();
       if (first === undefined) {
         this.#disconnected('no manager is known: join the node to a cluster again');
-      } else await callLeader([first], (address) => this.#serve(address, signal));
-      if (!signal.aborted) await this.#pause(signal);
+      } else {
+        await callLeader([first], (address) => {
+          // A manager chosen at random may be dead, so only the leader is worth a long wait.
+          const isLeader = address !== first || this.managers.length === 1;
+          return this.#serve(address, isLeader ? this.#queueMs : 0, signal);
+        });
+      }
+      if (!signal.aborted) await this.#pause(startMs, signal);
     }
   }
 
   /** Holds a session with the manager at `address` until it ends. Rejects only with a redirect. */
-  async #serve(address: string, signal: AbortSignal): Promise<void> {
+  async #serve(address: string, queueMs: number, signal: AbortSignal): Promise<void> {
     if (signal.aborted || this.#isStopping) return;
     let client: DispatcherClient;
     try {
-      client = this.#deps.connect(address);
+      client = this.#deps.connect(address, queueMs);
     } catch (error) {
       return this.#afterFailure(address, error, false);
     }
@@ -177,6 +184,7 @@ export class Session {
       clock: this.#deps.clock,
       log: this.#deps.log,
       lastPeriodMs: this.#periodMs,
+      queueMs,
       onSessionMessage: (message) => this.#handleMessage(message),
     });
     this.#registration = registration;
@@ -233,12 +241,18 @@ export class Session {
     this.#state = { manager: undefined, reason, ...causes };
   }
 
-  async #pause(signal: AbortSignal): Promise<void> {
-    const spanMs = Math.min(spread.msMax, (this.#periodMs - spread.basePeriodMs) * spread.factor);
-    const isSpread = ++this.#failures >= spread.fromFailures && spanMs > 0;
-    const spreadMs = isSpread ? spanMs * this.#deps.random.fraction() : 0;
+  get #queueMs(): number {
+    const growthMs = Math.max(0, this.#periodMs - queue.basePeriodMs);
+    return Math.min(queue.msMax, growthMs * queue.factor);
+  }
+
+  /** The spread counts from the start of the attempt, because the leader waits only so long. */
+  async #pause(startMs: number, signal: AbortSignal): Promise<void> {
+    const { clock, random } = this.#deps;
+    const isSpread = ++this.#failures >= queue.spreadFromFailures && this.#queueMs > 0;
+    const dueMs = isSpread ? startMs + this.#queueMs * random.fraction() : startMs;
     try {
-      await sleep(this.#deps.clock, this.#backoff.nextMs() + spreadMs, signal);
+      await sleep(clock, this.#backoff.nextMs() + Math.max(0, dueMs - clock.monotonic()), signal);
     } catch (error) {
       if (!signal.aborted) throw error;
     }

@@ -14,8 +14,11 @@ export interface DispatcherClient extends Omit<Client<typeof DispatcherService>,
   close(): void;
 }
 
-/** Connects to a manager. Fails at once or with the first call. */
-export type Connect = (address: string) => DispatcherClient;
+/**
+ * Connects to a manager. Fails at once or with the first call. `queueMs` is how much longer than
+ * usual the connection may take, because other nodes are connecting, too.
+ */
+export type Connect = (address: string, queueMs: number) => DispatcherClient;
 
 export interface SessionListener {
   /** The node is registered with the leader, so task statuses can be sent. */

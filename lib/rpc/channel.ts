@@ -40,7 +40,7 @@ const keepaliveTimeoutMsDefault = 3_000;
 const reconnectFirstMs = 50;
 const reconnectMaxMs = 1_000;
 /** The kernel resends a lost SYN after 1 s and 3 s; waiting for later resends takes too long. */
-const connectTimeoutMsDefault = 3_000;
+export const connectTimeoutMsDefault = 3_000;
 
 export class Channel {
   readonly address: string;

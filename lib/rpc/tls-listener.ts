@@ -35,8 +35,8 @@ const handshakeTimeoutMs = 10_000;
 /** One manager may hold the sessions of all agents. More connections are an attack or a mistake. */
 const connectionsMax = 20_000;
 /**
- * Connections that may wait to be accepted. In a longer queue they would outwait their clients'
- * timeout, and a busy server would shake hands only with clients that have left.
+ * Connections that may wait to be accepted. In a longer queue they would outwait the usual timeout
+ * of clients, and a busy server would shake hands only with clients that have left.
  */
 const backlog = 64;
 /** Up to this many connections, speed matters more than the 48 KiB that each of them could save. */

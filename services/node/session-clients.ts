@@ -6,7 +6,7 @@
 import type { AgentDeps } from '#agent/types';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import type { Channel, ChannelOptions } from '#lib/rpc/channel';
+import { type Channel, type ChannelOptions, connectTimeoutMsDefault } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
 import { RepeatedCall } from '#lib/rpc/protocol/repeated-call';
 import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
@@ -19,9 +19,10 @@ export function sessionClients(
 ): Pick<AgentDeps, 'connect' | 'connectTables'> {
   const channels = new Map<string, Channel>();
   return {
-    connect: (address) => {
+    connect: (address, queueMs) => {
+      const connectTimeoutMs = connectTimeoutMsDefault + queueMs;
       // Heartbeats detect a dead leader. Pings would cost it more than they do in a large cluster.
-      const channel = open(address, { keepalive: false });
+      const channel = open(address, { keepalive: false, connectTimeoutMs });
       channels.set(address, channel);
       const { heartbeats: stream, ...client } = createClient(DispatcherService, channel);
       const heartbeats = new RepeatedCall(
