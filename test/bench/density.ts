@@ -11,7 +11,8 @@ import { runRounds } from './skeleton/rounds.ts';
 import { pause } from './until.ts';
 
 const busyProcesses = 20;
-const singleStarts = 9;
+/** Together they take about 30 s, the period in which each shim collects its garbage. */
+const singleStarts = 31;
 /** Each poll lists all tasks, and these starts take minutes on a slow machine. */
 const patience = { periodMs: 1_000, deadlineMs: 600_000 };
 
