@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { TablesClient } from '#agent/tables/tables';
 import { ShoalError } from '#lib/errors';
+import type { ChannelOptions } from '#lib/rpc/channel';
 import { answerEach } from '#lib/rpc/protocol/repeated-call';
 import type { RpcServer } from '#lib/rpc/server';
 import { channelTo, startServer, TestAuthority, until } from '#lib/rpc/testing/echo';
@@ -32,9 +33,12 @@ const numbered = (verified: number): ReportTablesRequest =>
 async function connect(t: TestContext, setUp: (server: RpcServer) => void): Promise<TablesClient> {
   const authority = new TestAuthority();
   const { server, address } = await startServer(authority, setUp);
-  const open = t.mock.fn(() => channelTo(address, authority, authority.issue()));
+  const open = t.mock.fn((_: string, { connectTimeoutMs }: Partial<ChannelOptions>) => {
+    assert.equal(connectTimeoutMs, 18_000, 'the time in the queue comes on top');
+    return channelTo(address, authority, authority.issue());
+  });
   const clients = sessionClients(open, clock);
-  const session = clients.connect(address);
+  const session = clients.connect(address, 15_000);
   const tables = clients.connectTables(address);
   assert.equal(open.mock.callCount(), 1);
   t.after(() => {
@@ -58,7 +62,7 @@ describe('heartbeats on the connection of the session', () => {
       each.handle(DispatcherService, handlers),
     );
     const open = () => channelTo(address, authority, authority.issue());
-    const session = sessionClients(open, clock).connect(address);
+    const session = sessionClients(open, clock).connect(address, 0);
     t.after(() => {
       session.close();
       return server.stop(0);
