@@ -24,9 +24,9 @@ const retryFirstMs = 100;
 /** How often each node retries while the cluster has no leader. */
 const retryCapMs = 3_000;
 /**
- * A new leader takes 30 to 100 nodes per second, and a node that gives up waiting has cost it a
- * handshake in vain. The heartbeat period grows with the cluster, so nodes wait longer, and spread
- * further retries, by a multiple of its growth: not at all up to 250 nodes, by 15 s with 1,000.
+ * A leader registers 30 to 100 nodes per second, and each attempt that times out wastes a handshake.
+ * So the nodes of a large cluster wait longer and spread their retries. They derive the extra time
+ * from the heartbeat period, which grows with the cluster: none up to 250 nodes, 15 s with 1,000.
  */
 const queue = { spreadFromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
 /** A report that takes longer is sent again, to the leader at that time. */
@@ -246,7 +246,7 @@ export class Session {
     return Math.min(queue.msMax, growthMs * queue.factor);
   }
 
-  /** The spread counts from the start of the attempt, because the leader waits only so long. */
+  /** Counts the spread from the start of the attempt, so that the node meets the leader's deadline. */
   async #pause(startMs: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;
     const isSpread = ++this.#failures >= queue.spreadFromFailures && this.#queueMs > 0;

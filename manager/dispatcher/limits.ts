@@ -38,6 +38,11 @@ export const silentNodesMin = 4;
  */
 export const crowdShareMin = 0.1;
 /**
+ * A node that is silent this long is down even if others keep arriving. Otherwise one node that
+ * comes and goes could delay the failover of many dead ones forever.
+ */
+export const queuedMsMax = 3 * 60_000;
+/**
  * Nodes of version 0.1.0 do not announce a restart, for example for an upgrade. If such a node
  * closes its session, its machine is up, so its tasks wait this long for the daemon.
  */

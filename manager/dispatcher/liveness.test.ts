@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { runs } from '#test/support/runs';
-import { hungMsMax, livenessTickMs } from './limits.ts';
+import { hungMsMax, livenessTickMs, queuedMsMax } from './limits.ts';
 import { Liveness } from './liveness.ts';
 
 const periodMs = 1_000;
@@ -241,6 +241,19 @@ describe('liveness of a large cluster', () => {
       ),
       { numRuns: runs(20) },
     );
+  });
+
+  test('many nodes die while another comes and goes → they are down at the limit', () => {
+    const liveness = new Liveness(0);
+    for (const id of ids) liveness.beat(id, periodMs, 0);
+    const down: string[] = [];
+    for (let nowMs = 0; nowMs <= queuedMsMax; nowMs += livenessTickMs) {
+      if (nowMs % periodMs === 0)
+        for (const id of ids.slice(21)) liveness.beat(id, periodMs, nowMs);
+      if (nowMs % 10_000 === 0) liveness.beat('n20', periodMs, nowMs);
+      down.push(...liveness.tick(nowMs).down);
+    }
+    assert.deepEqual(down, ids.slice(0, 20).sort());
   });
 
   test('a fifth of the nodes dies → they are down after three periods', () => {

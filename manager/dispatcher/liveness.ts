@@ -6,8 +6,8 @@
  * - A node whose recent heartbeats were late gets extra time.
  * - A silent node whose machine still acknowledges our packets gets up to `hungMsMax`.
  * - If most nodes fall silent together, they get `missesMax` more periods.
- * - In a large cluster, many nodes cannot return at once, be it to a new leader or to one that was
- *   stalled. The leader waits for them as long as others of them keep arriving.
+ * - The nodes of a large cluster cannot all register at once. After an election or a stall, the
+ *   leader waits up to `queuedMsMax` while they keep arriving.
  */
 import {
   crowdShareMin,
@@ -19,6 +19,7 @@ import {
   livenessTickMs,
   missesBeforeProbe,
   missesMax,
+  queuedMsMax,
   returnPeriods,
   silentNodesMin,
   silentShareMax,
@@ -160,11 +161,11 @@ export class Liveness {
     return probe;
   }
 
-  /** Moves the deadline of a node whose machine still answers. */
+  /** Whether the node's time is up. Extends the deadline if its machine still answers. */
   #isOverdue(entry: Entry, answers: () => boolean): boolean {
     if (entry.deadlineMs > this.#ranMs) return false;
     // A node that has returned may lose its session in the crowd and has to queue again.
-    if (this.#ranMs < this.#queueEndMs) return false;
+    if (this.#ranMs < Math.min(this.#queueEndMs, entry.heardMs + queuedMsMax)) return false;
     const isHung = entry.probeMs !== undefined && answers();
     if (!isHung || this.#ranMs - entry.heardMs >= hungMsMax) return true;
     entry.deadlineMs = this.#ranMs + entry.periodMs;

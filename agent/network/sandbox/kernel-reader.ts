@@ -54,7 +54,7 @@ export class KernelReader {
   async faults(part: Part): Promise<string[]> {
     const observed = await this.part(part);
     if (observed === undefined) return [missingNamespace];
-    // With a thousand nodes, parsing and comparing take several milliseconds each.
+    // With a thousand nodes, parsing and comparing are slow, so each gets its own turn.
     await nextTurn();
     const own = part.adapt?.(observed) ?? part;
     return describePart(part.isReformatted ? { ...own, tables: [] } : own, observed);
