@@ -102,6 +102,15 @@ cgroup_kill_all() {
   return 1
 }
 
+# Stops every process in the cgroup. The second round gets those that were forked during the first.
+cgroup_stop_all() {
+  local pids
+  for _ in 1 2; do
+    mapfile -t pids < <(cgroup_processes "$1")
+    kill -STOP "${pids[@]}" 2>/dev/null || true
+  done
+}
+
 cgroup_try_remove() {
   local path left=0
   while read -r path _; do

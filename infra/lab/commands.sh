@@ -10,13 +10,15 @@ remove_lab() {
 
 lab_exists() { state_is_ours || [[ -n $(cgroup_processes "$LAB_CGROUP") ]]; }
 
-# Sets MANAGERS, WORKERS and BARE.
+# Sets MANAGERS, WORKERS, BARE and DISKS.
 parse_up() {
-  MANAGERS=3 WORKERS=2 BARE=0
+  local disk
+  MANAGERS=3 WORKERS=2 BARE=0 DISKS=()
   while (($# > 0)); do
     case $1 in
       --managers) MANAGERS=${2:-} ;;
       --workers) WORKERS=${2:-} ;;
+      --disk) DISKS+=("${2:-}") ;;
       --bare)
         BARE=1
         shift
@@ -28,6 +30,7 @@ parse_up() {
   done
   [[ $MANAGERS =~ ^[0-9]+$ && $WORKERS =~ ^[0-9]+$ ]] || usage
   require_host_counts "$MANAGERS" "$WORKERS"
+  for disk in "${DISKS[@]}"; do require_disk_request "$disk" "$MANAGERS" "$WORKERS"; done
 }
 
 command_up() {
@@ -45,6 +48,7 @@ command_up() {
   state_create
   cgroup_create_lab $((MANAGERS + WORKERS))
   hosts_create "$MANAGERS" "$WORKERS"
+  disks_create "${DISKS[@]}"
   switch_start
   for host in $(hosts_all); do start_host "$host"; done
   cluster_await_daemons
@@ -101,6 +105,15 @@ command_power_off() {
   require_one_host "$@"
   host_power_off "$1"
   say "$1: off"
+}
+
+command_power_cut() {
+  require_one_host "$@"
+  disk_exists "$1" ||
+    die "host $1 has no disk of its own that could lose writes: start the lab with --disk SIZE"
+  require_host_on "$1"
+  disk_cut_power "$1"
+  say "$1: off, unsynced writes are lost"
 }
 
 command_power_on() {

@@ -1,0 +1,88 @@
+# shellcheck shell=bash
+# Gives a host a disk of its own: an ext4 file system in the file HOST/disk.img, mounted at
+# HOST/data. Such a disk can fill up, and it loses unsynced writes in a power cut.
+
+# A copy is repeated while the kernel still writes to the disk, which it does in short bursts.
+DISK_COPY_SECONDS=60
+
+disk_file() { printf '%s/disk.img' "$(host_dir "$1")"; }
+disk_exists() { [[ -e $(disk_file "$1") ]]; }
+
+# require_disk_request [HOST=]SIZE MANAGERS WORKERS
+require_disk_request() {
+  [[ $1 =~ ^(([mw])([1-9][0-9]*)=)?[1-9][0-9]*[MG]$ ]] ||
+    die "--disk $1: give a size such as 256M or 2G, or w1=256M for one host"
+  local role=${BASH_REMATCH[2]} index=${BASH_REMATCH[3]:-0} count=$2
+  [[ $role != w ]] || count=$3
+  ((index <= count)) || die "--disk $1: the lab will have no host named $role$index"
+  command -v mkfs.ext4 >/dev/null || die '--disk needs mkfs.ext4: apt-get install e2fsprogs'
+}
+
+# disks_create [HOST=]SIZE ...: a size for one host replaces the size for all.
+disks_create() {
+  local host request size
+  for host in $(hosts_all); do
+    size=''
+    for request in "$@"; do
+      [[ $request == "$host="* ]] && size=${request#*=}
+      [[ $request == *=* || -n $size ]] || size=$request
+    done
+    [[ -z $size ]] || disk_create "$host" "$size"
+  done
+}
+
+# No blocks are reserved for root, so that all programs see the same free space.
+disk_create() {
+  truncate --size "$2" "$(disk_file "$1")"
+  mkfs.ext4 -q -b 4096 -i 8192 -m 0 -E lazy_itable_init=0 "$(disk_file "$1")" ||
+    die "the disk of $1 could not be made with a size of $2"
+  disk_mount "$1"
+  rmdir "$(host_dir "$1")/data/lost+found"
+}
+
+disk_mount() {
+  mount -o loop,errors=remount-ro "$(disk_file "$1")" "$(host_dir "$1")/data" ||
+    die "the disk of $1 could not be mounted: --disk needs loop devices"
+}
+
+# Hosts that booted later have a copy of the mount. Removing the directory ends those copies.
+disk_unmount() {
+  local data
+  data=$(host_dir "$1")/data
+  umount --lazy "$data"
+  rmdir "$data"
+  mkdir "$data"
+}
+
+# Prints the numbers of finished and running writes of the loop device.
+disk_writes() {
+  local device finished running
+  device=$(findmnt --noheadings --output SOURCE --mountpoint "$(host_dir "$1")/data")
+  read -r _ _ _ _ finished _ <"/sys/block/${device##*/}/stat"
+  read -r _ running <"/sys/block/${device##*/}/inflight"
+  printf '%s %s' "$finished" "$running"
+}
+
+# Copies what has reached the disk. Fails if the kernel wrote meanwhile, because the copy would then
+# show a state that the disk never had.
+disk_try_copy() {
+  local before
+  before=$(disk_writes "$1")
+  cp --sparse=always "$(disk_file "$1")" "$(disk_file "$1").cut" ||
+    die "the disk of $1 could not be copied"
+  [[ $before == *' 0' && $before == "$(disk_writes "$1")" ]]
+}
+
+# Turns the host off and leaves on its disk only what the kernel had written. The processes are
+# stopped for the copy and killed after it, because the end of a container syncs the disk.
+disk_cut_power() {
+  cgroup_stop_all "$LAB_CGROUP/$1"
+  wait_until "$DISK_COPY_SECONDS" disk_try_copy "$1" || {
+    host_power_off "$1"
+    die "$1 is off but has lost no writes: its disk was still busy after $DISK_COPY_SECONDS s"
+  }
+  host_power_off "$1"
+  disk_unmount "$1"
+  mv "$(disk_file "$1").cut" "$(disk_file "$1")"
+  disk_mount "$1"
+}
