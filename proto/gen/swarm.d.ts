@@ -1129,6 +1129,8 @@ export interface NodeDescription {
   readonly copiesImages: boolean;
   /** Whether the node gives tasks privileges, devices and host namespaces and, as a manager, enforces the cluster's policy for them. */
   readonly hostAccess: boolean;
+  /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
+  readonly conditions: readonly NodeCondition[];
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
@@ -1150,6 +1152,22 @@ export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
 export declare function readNodeVolume(reader: Reader, end: number): NodeVolume;
 export declare function writeNodeVolume(message: NodeVolume, writer: Writer): Writer;
+
+/** A problem of a node that an operator should know of. It ends when its cause does. */
+export interface NodeCondition {
+  /** For programs, such as `disk-full`. Readers accept types that they do not know. */
+  readonly type: string;
+  /** A few words for a table, such as `disk full: /var/lib/shoal`. */
+  readonly summary: string;
+  /** What is wrong, what follows from it and what to do. */
+  readonly message: string;
+  /** Whether the node takes no new tasks meanwhile. Its running tasks stay. */
+  readonly refusesTasks: boolean;
+}
+export declare const NodeCondition: MessageType<NodeCondition>;
+export declare function createNodeCondition(init?: Partial<NodeCondition>): NodeCondition;
+export declare function readNodeCondition(reader: Reader, end: number): NodeCondition;
+export declare function writeNodeCondition(message: NodeCondition, writer: Writer): Writer;
 
 /** The issuer of a node's certificate, which tells whether a root rotation has reached the node. */
 export interface NodeTLSInfo {

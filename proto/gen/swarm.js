@@ -2669,7 +2669,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, conditions: [], ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2687,6 +2687,7 @@ export function writeNodeDescription(m, w) {
   for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
   if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
   if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
+  for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -2754,6 +2755,10 @@ export function readNodeDescription(r, end) {
         m.hostAccess = r.bool();
         break;
       }
+      case 1030: {
+        m.conditions.push(readNodeCondition(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2805,6 +2810,45 @@ export function readNodeVolume(r, end) {
   return m;
 }
 export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
+
+export function createNodeCondition(init) {
+  return { type: '', summary: '', message: '', refusesTasks: false, ...init };
+}
+export function writeNodeCondition(m, w) {
+  if (m.type !== '') w.uint32(10).string(m.type);
+  if (m.summary !== '') w.uint32(18).string(m.summary);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  if (m.refusesTasks !== false) w.uint32(32).bool(m.refusesTasks);
+  return w;
+}
+export function readNodeCondition(r, end) {
+  const m = createNodeCondition();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type = r.string();
+        break;
+      }
+      case 2: {
+        m.summary = r.string();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      case 4: {
+        m.refusesTasks = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeCondition = messageType('docker.swarmkit.v1.NodeCondition', createNodeCondition, writeNodeCondition, readNodeCondition);
 
 export function createNodeTLSInfo(init) {
   return { trustRoot: emptyBytes, certIssuerSubject: emptyBytes, certIssuerPublicKey: emptyBytes, ...init };
