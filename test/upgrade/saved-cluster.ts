@@ -32,6 +32,10 @@ export interface SavedNode {
   readonly tables: readonly Plain[];
   readonly standalone: readonly Plain[];
   readonly volumes: readonly Plain[];
+  /** Since 0.2.0, like `dependencies`. */
+  readonly bridges?: readonly Plain[];
+  /** The secrets and configs of the node's tasks. */
+  readonly dependencies?: Plain;
 }
 
 export class SavedCluster {

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { BridgeNetwork } from '#agent/bridge/types';
+import { SavedDependencies } from '#agent/secrets/saved-dependencies';
 import { openRecords } from '#agent/standalone/records';
 import { replay } from '#agent/tables/apply';
 import { TablesJournal } from '#agent/tables/journal';
@@ -11,13 +13,18 @@ import { TaskFile } from '#agent/worker/task-file';
 import { must } from '#lib/assert';
 import { type Logger, nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { RecordFiles } from '#lib/records/record-files';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { listRevisions } from '#manager/history/revisions';
 import { MemoryDisk } from '#manager/raft/disk/testing/memory-disk';
 import { RaftNode } from '#manager/raft/node';
 import { MemoryStore } from '#manager/store/store';
+import type { ReadTx } from '#manager/store/types';
 import { StoreSnapshot } from '#proto/gen/swarm';
+import { userKind, userOf } from '#proto/model/access/users';
 import { parseUnlockKey } from '#proto/model/unlock-key';
 import { IdentityFiles } from '#services/node/identity/files';
+import { nodeSealing } from '#services/node/identity/node-sealing';
 import { NodeLock } from '#services/node/lock/node-lock';
 import { RaftKeys } from '#services/node/lock/raft-keys';
 import { readNodeState } from '#services/node/node-state';
@@ -69,13 +76,52 @@ function assertStoreKept(actual: Tables, saved: SavedStore): void {
   }
 }
 
+/** The tables of the store, and the users and revisions that its resources contain. */
+function tablesOf(view: ReadTx): Tables {
+  const services = view.service.all();
+  return {
+    node: view.node.all(),
+    service: services,
+    network: view.network.all(),
+    task: view.task.all(),
+    cluster: view.cluster.all(),
+    secret: view.secret.all(),
+    config: view.config.all(),
+    resource: view.resource.all(),
+    user: view.resource.where('kind', userKind).map((resource) => userOf(view, resource)),
+    history: services.map((service) => ({
+      id: service.id,
+      revisions: listRevisions(view, service),
+    })),
+  };
+}
+
+function tablesOfBackup(state: Uint8Array): Tables {
+  const snapshot = StoreSnapshot.decode(state);
+  return {
+    node: snapshot.nodes,
+    service: snapshot.services,
+    network: snapshot.networks,
+    task: snapshot.tasks,
+    cluster: snapshot.clusters,
+    secret: snapshot.secrets,
+    config: snapshot.configs,
+    resource: snapshot.resources,
+  };
+}
+
+async function openLock(saved: SavedCluster, folder: string): Promise<NodeLock> {
+  const lock = new NodeLock(pathsOf(folder, '').lock, random);
+  await lock.read();
+  if (lock.areSealed) lock.unlock(parseUnlockKey(saved.file('unlock-key').toString().trim()));
+  return lock;
+}
+
 /** Starts the manager's Raft node from its snapshot and log, and returns the store. */
 async function startedStore(saved: SavedCluster, node: string): Promise<MemoryStore> {
   const folder = join(saved.folder, node);
   const paths = pathsOf(folder, '');
-  const lock = new NodeLock(paths.lock, random);
-  await lock.read();
-  lock.unlock(parseUnlockKey(saved.file('unlock-key').toString().trim()));
+  const lock = await openLock(saved, folder);
   const disk = new MemoryDisk();
   for (const [path, content] of saved.raftFiles(node)) disk.place(path, content);
   const clock = new FakeClock();
@@ -112,7 +158,8 @@ async function startedStore(saved: SavedCluster, node: string): Promise<MemorySt
 }
 
 /** What this version reads from the files of a node, in the form of `SavedNode`. */
-async function readNode(folder: string): Promise<unknown> {
+async function readNode(saved: SavedCluster, node: string): Promise<unknown> {
+  const folder = join(saved.folder, node);
   const file = await TaskFile.open(join(folder, 'worker', 'tasks'), strictLog);
   const tasks = [...file.tasks.values()];
   await file.close();
@@ -125,18 +172,25 @@ async function readNode(folder: string): Promise<unknown> {
     { directory: join(folder, 'volumes') },
     { clock: new FakeClock() },
   );
+  const format = { kind: 'network', version: 1 };
+  const bridges = await RecordFiles.open<BridgeNetwork>(join(folder, 'bridges'), format, strictLog);
+  const identity = await new IdentityFiles(folder, await openLock(saved, folder)).load();
+  const sealing = nodeSealing(() => must(identity, 'it has an identity').keyPem, random);
   return plain({
     state: await readNodeState(pathsOf(folder, '').nodeState),
     tasks,
     tables: replayed,
     standalone: records.all(),
     volumes: await volumes.list(),
+    bridges: bridges.all(),
+    dependencies: await new SavedDependencies(folder, { sealing, log: strictLog }).read(),
   });
 }
 
 const archives = [
   { name: 'manager-0.1.0', manager: '.' },
   { name: 'cluster-0.1.0', manager: 'manager' },
+  { name: 'cluster-0.2.0', manager: 'manager' },
 ];
 
 for (const { name, manager } of archives) {
@@ -149,30 +203,20 @@ for (const { name, manager } of archives) {
 
     test('encrypted Raft snapshot and log → all objects as before', async () => {
       const { view } = await startedStore(saved, manager);
-      const tables = {
-        node: view.node.all(),
-        service: view.service.all(),
-        network: view.network.all(),
-        task: view.task.all(),
-        cluster: view.cluster.all(),
-      };
-      assertStoreKept(tables, saved.objects.store);
+      assertStoreKept(tablesOf(view), saved.objects.store);
     });
 
     test('backup → all objects as before, can be restored', async () => {
       const { state } = await openBackup(saved.file('backup'), passphrase);
-      const { nodes, services, networks, tasks, clusters } = StoreSnapshot.decode(state);
-      assertStoreKept(
-        { node: nodes, service: services, network: networks, task: tasks, cluster: clusters },
-        saved.objects.backup ?? saved.objects.store,
-      );
+      const tables = tablesOfBackup(state);
+      assertStoreKept(tables, saved.objects.backup ?? saved.objects.store);
       const restored = restoredState(state, 'new-node', new FakeClock().now(), random);
-      assert.equal(restored.material.clusterId, clusters[0]?.id);
+      assert.equal(restored.material.clusterId, tables.cluster?.[0]?.id);
     });
 
-    test('state, tasks, network tables, containers and volumes of nodes → as before', async () => {
+    test('state, tasks, secrets, networks, containers and volumes of nodes → as before', async () => {
       for (const [node, objects] of Object.entries(saved.objects.nodes)) {
-        assertKept(await readNode(join(saved.folder, node)), objects, node);
+        assertKept(await readNode(saved, node), objects, node);
       }
     });
   });
