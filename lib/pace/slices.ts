@@ -38,3 +38,25 @@ export async function* slices<T>(items: readonly T[], size: number): AsyncGenera
     yield items.slice(at, at + size);
   }
 }
+
+/** Like `flatMap`, for work of unknown cost. The event loop runs after each `turnMs` of it. */
+export async function flatMapInTurns<T, U>(
+  items: Iterable<T>,
+  map: (item: T) => readonly U[],
+): Promise<U[]> {
+  const results: U[] = [];
+  let startMs = systemClock.monotonic();
+  for (const item of items) {
+    if (systemClock.monotonic() - startMs >= turnMs) {
+      await nextTurn();
+      startMs = systemClock.monotonic();
+    }
+    for (const result of map(item)) results.push(result);
+  }
+  return results;
+}
+
+/** Like `filter`, for a test of unknown cost, such as a user's pattern. */
+export function filterInTurns<T>(items: Iterable<T>, passes: (item: T) => boolean): Promise<T[]> {
+  return flatMapInTurns(items, (item) => (passes(item) ? [item] : []));
+}

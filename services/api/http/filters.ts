@@ -2,11 +2,22 @@
  * The `filters` parameter: JSON that clients write in two forms, `{"name":{"web":true}}` and
  * `{"name":["web"]}`. An object passes if it matches one value of every key.
  */
+import { Budget } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
+import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
+import { parseNestedJson } from '#lib/text/nested-json';
+import { printable } from '#lib/text/printable';
 import { isObject } from '../convert/codec.ts';
+
+/** Each value of a filter is compared with each object. */
+export const filterValuesMax = 1_000;
+/** Clients list objects in these filters, for example all services of a cluster. */
+const listingKeys: ReadonlySet<string> = new Set(['id', 'name', 'node', 'service']);
+export const listingValuesMax = 10_000;
 
 export class Filters {
   readonly #values: ReadonlyMap<string, readonly string[]>;
+  readonly #patternBudget = new Budget(patternLimits);
 
   constructor(values: ReadonlyMap<string, readonly string[]>) {
     this.#values = values;
@@ -24,6 +35,18 @@ export class Filters {
   allows(key: string, matches: (value: string) => boolean): boolean {
     const values = this.get(key);
     return values.length === 0 || values.some(matches);
+  }
+
+  /**
+   * Reads the values of a key as regular expressions. The result is true for a text if the key was
+   * not given or one of them matches. Call it once per request, and go through the objects with
+   * `filterInTurns`. Both functions throw `invalid_argument`.
+   */
+  patterns(key: string): Matches {
+    const patterns = this.get(key).map((value) =>
+      linearPattern(value, `filter '${key}=${printable(value, 60)}'`, this.#patternBudget),
+    );
+    return (text) => patterns.length === 0 || patterns.some((matches) => matches(text));
   }
 
   /** True if all `label` filters (`key` or `key=value`) match. */
@@ -61,7 +84,7 @@ function splitPair(pair: string): { readonly name: string; readonly value: strin
 function invalidFilters(raw: string): ShoalError {
   return new ShoalError(
     'invalid_argument',
-    `invalid filters ${raw}: want JSON such as {"name":["web"]}`,
+    `invalid filters ${printable(raw, 200)}: want JSON such as {"name":["web"]}`,
   );
 }
 
@@ -77,14 +100,14 @@ function valuesOf(entry: unknown, raw: string): readonly string[] {
 
 function parseJson(raw: string): unknown {
   try {
-    return JSON.parse(raw);
+    return parseNestedJson(raw);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw invalidFilters(raw);
   }
 }
 
-/** Throws `invalid_argument` for malformed JSON and for keys that are not in `allowed`. */
+/** Throws `invalid_argument` for malformed JSON, too many values and keys not in `allowed`. */
 export function parseFilters(raw: string, allowed: readonly string[]): Filters {
   if (raw === '') return new Filters(new Map());
   const parsed = parseJson(raw);
@@ -93,9 +116,15 @@ export function parseFilters(raw: string, allowed: readonly string[]): Filters {
   const values = new Map<string, readonly string[]>();
   for (const [key, entry] of Object.entries(parsed)) {
     if (!allowed.includes(key)) {
-      throw new ShoalError('invalid_argument', `invalid filter '${key}'`);
+      throw new ShoalError('invalid_argument', `invalid filter '${printable(key, 200)}'`);
     }
-    values.set(key, valuesOf(entry, raw));
+    const given = valuesOf(entry, raw);
+    const countMax = listingKeys.has(key) ? listingValuesMax : filterValuesMax;
+    if (given.length > countMax) {
+      const message = `filter '${key}' has ${given.length} values, ${countMax} are allowed`;
+      throw new ShoalError('invalid_argument', `${message}: ask in several requests`);
+    }
+    values.set(key, given);
   }
   return new Filters(values);
 }

@@ -3,6 +3,7 @@
 import type { WaitCondition } from '#agent/container/containers';
 import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
+import { filterInTurns } from '#lib/pace/slices';
 import { ignoreRejection } from '#lib/signal';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel } from '#proto/model/task-name';
@@ -30,16 +31,15 @@ function isUp(container: ContainerInfo, backend: Backend): boolean {
  * The containers to list, newest first. As in Docker, stopped ones are included if a state or a
  * limit is given.
  */
-function selectContainers(
+async function selectContainers(
   context: FilterContext,
   request: ApiRequest,
   backend: Backend,
-): readonly ContainerInfo[] {
+): Promise<readonly ContainerInfo[]> {
   const filters = request.filters(containerFilterKeys);
   const limit = request.integer('limit') ?? 0;
   const all = request.flag('all') || limit > 0 || filters.has('status') || filters.has('exited');
-  const matching = context.containers
-    .filter(containerFilter(filters, context))
+  const matching = (await filterInTurns(context.containers, containerFilter(filters, context)))
     .filter((container) => all || isUp(container, backend))
     .sort((a, b) => b.createdAt.localeCompare(a.createdAt) || a.id.localeCompare(b.id));
   return limit > 0 ? matching.slice(0, limit) : matching;
@@ -56,7 +56,7 @@ async function list({ backend, clock }: RouteDeps, request: ApiRequest): Promise
   const context = { containers, images, agentStatusOf, localIds };
   const nowMs = clock.now();
   const listed: object[] = [];
-  for (const container of selectContainers(context, request, backend)) {
+  for (const container of await selectContainers(context, request, backend)) {
     const agentStatus = agentStatusOf(container.id);
     const image = images.get(container.imageId ?? container.image);
     const summary = containerSummaryJson(container, image, nowMs, agentStatus, localIds);

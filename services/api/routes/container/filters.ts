@@ -1,7 +1,6 @@
 /** The filters of `docker ps`. A container passes if it matches one value of every filter. */
 import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
-import { linearPattern } from '#lib/text/linear-pattern';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { AgentStatus } from '../../backend.ts';
 import { exposedPortsOf, stateOf } from '../../convert/container.ts';
@@ -20,7 +19,7 @@ const healths = 'none starting healthy unhealthy'.split(' ');
 const portMax = 65_535;
 
 type Test = (container: ContainerInfo) => boolean;
-type Port = ReturnType<typeof portsJson>[number];
+type PortTest = (port: number | undefined, type: string) => boolean;
 
 function invalidFilter(name: string, value: string, wants: string): ShoalError {
   return new ShoalError('invalid_argument', `invalid filter '${name}=${value}': want ${wants}`);
@@ -31,37 +30,27 @@ function requireWord(filters: Filters, name: string, words: readonly string[]): 
   if (bad !== undefined) throw invalidFilter(name, bad, `one of ${words.join(', ')}`);
 }
 
-/**
- * Matches names against a regular expression, with and without the slash that Docker puts first.
- */
-function nameTest(value: string): Test {
-  const matches = linearPattern(value, `filter 'name=${value}'`);
-  return ({ name }) => matches(name) || matches(`/${name}`);
-}
-
-/** The value names the container's image, by any of its names or by its id. */
-function matchesAncestor(
+/** Returns a test of whether a value names the container's image, by any of its names or its id. */
+function ancestorTest(
   { image, imageId }: ContainerInfo,
-  value: string,
   images: FilterContext['images'],
-): boolean {
-  const hex = /^(?:sha256:)?([0-9a-f]{4,64})$/.exec(value)?.[1];
-  if (hex !== undefined && imageId?.startsWith(`sha256:${hex}`)) return true;
-  const names = [value, `${value}:latest`].map(shortImageName);
-  for (const { name, configDigest } of images.values()) {
-    if (configDigest === imageId && names.includes(shortImageName(name))) return true;
-  }
-  return (
-    shortImageName(image) === shortImageName(value) ||
-    shortImageName(image).split(/[:@]/, 1)[0] === value
-  );
+): (value: string) => boolean {
+  const own = [...images.values()].filter(({ configDigest }) => configDigest === imageId);
+  const names = new Set(own.map(({ name }) => shortImageName(name)));
+  const given = shortImageName(image);
+  return (value) => {
+    const hex = /^(?:sha256:)?([0-9a-f]{4,64})$/.exec(value)?.[1];
+    return (
+      (hex !== undefined && imageId?.startsWith(`sha256:${hex}`) === true) ||
+      [value, `${value}:latest`].some((name) => names.has(shortImageName(name))) ||
+      given === shortImageName(value) ||
+      given.split(/[:@]/, 1)[0] === value
+    );
+  };
 }
 
 /** `80`, `80/udp` or `8000-8080/tcp`. */
-function portTest(
-  name: string,
-  value: string,
-): (port: number | undefined, type: string) => boolean {
+function portTest(name: string, value: string): PortTest {
   const match = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(tcp|udp|sctp))?$/.exec(value);
   const first = Number(match?.[1] ?? 0);
   const last = Number(match?.[2] ?? first);
@@ -101,52 +90,55 @@ export function containerFilter(
   requireWord(filters, 'isolation', ['default']);
   const badCode = filters.get('exited').find((value) => !/^-?\d+$/.test(value));
   if (badCode !== undefined) throw invalidFilter('exited', badCode, 'an exit code');
-  const names = filters.get('name').map(nameTest);
+  const isNamed = filters.patterns('name');
   const published = filters.get('publish').map((value) => portTest('publish', value));
   const exposed = filters.get('expose').map((value) => portTest('expose', value));
   const before = filters.get('before').map((value) => createdAt(containers, value));
   const since = filters.get('since').map((value) => createdAt(containers, value));
   const isTask = filters.flag('is-task');
-  const any = <T>(wanted: readonly T[], test: (value: T) => boolean): boolean =>
-    wanted.length === 0 || wanted.some(test);
+  // Prepares a test once per container, and only if the filter was given.
+  const allows = (key: string, prepare: () => (value: string) => boolean): boolean =>
+    !filters.has(key) || filters.allows(key, prepare());
   return (container) => {
     const { id, exit } = container;
     const agentStatus = agentStatusOf(id);
     const state = stateOf(container, agentStatus);
-    const ports = (): readonly Port[] =>
-      portsJson(
-        agentStatus.network,
-        exposedPortsOf(agentStatus, images.get(container.imageId ?? container.image)),
-      );
+    const hasPort = (tests: readonly PortTest[], side: 'PublicPort' | 'PrivatePort'): boolean => {
+      if (tests.length === 0) return true;
+      const image = images.get(container.imageId ?? container.image);
+      const ports = portsJson(agentStatus.network, exposedPortsOf(agentStatus, image));
+      return tests.some((test) => ports.some((port) => test(port[side], port.Type)));
+    };
     return (
       filters.allows('id', (value) => id.startsWith(value)) &&
-      any(names, (test) => test(container)) &&
+      // Docker puts a slash before the name.
+      (isNamed(container.name) || isNamed(`/${container.name}`)) &&
       filters.allows('health', (value) => value === (agentStatus.health?.status ?? 'none')) &&
       filters.allows('status', (value) => value === state) &&
       filters.allows('exited', (value) => state === 'exited' && exit?.code === Number(value)) &&
-      filters.allows('ancestor', (value) => matchesAncestor(container, value, images)) &&
+      allows('ancestor', () => ancestorTest(container, images)) &&
       (isTask === undefined || isTask === Object.hasOwn(container.labels, taskIdLabel)) &&
       before.every((time) => container.createdAt < time) &&
       since.every((time) => container.createdAt > time) &&
-      filters.allows('network', (value) => isOnNetwork(agentStatus, localIds, value)) &&
-      filters.allows('volume', (value) => hasMount(container, value)) &&
-      any(published, (test) => ports().some((port) => test(port.PublicPort, port.Type))) &&
-      any(exposed, (test) => ports().some((port) => test(port.PrivatePort, port.Type))) &&
+      allows('network', () => networkTest(agentStatus, localIds)) &&
+      allows('volume', () => mountTest(container)) &&
+      hasPort(published, 'PublicPort') &&
+      hasPort(exposed, 'PrivatePort') &&
       filters.allowsLabels(container.labels)
     );
   };
 }
 
 /** Matches a network by name or id prefix. */
-function isOnNetwork(agentStatus: AgentStatus, ids: LocalNetworkIds, wanted: string): boolean {
-  return Object.entries(networksJson(agentStatus, ids)).some(
-    ([name, { NetworkID }]) => name === wanted || NetworkID.startsWith(wanted),
-  );
+function networkTest(agentStatus: AgentStatus, ids: LocalNetworkIds): (value: string) => boolean {
+  const networks = Object.entries(networksJson(agentStatus, ids));
+  return (value) =>
+    networks.some(([name, { NetworkID }]) => name === value || NetworkID.startsWith(value));
 }
 
 /** Matches a mount by volume name, by source path or by path in the container. */
-function hasMount({ request }: ContainerInfo, wanted: string): boolean {
-  return mountsJson(request).some(
-    ({ Name, Source, Destination }) => (Name ?? Source) === wanted || Destination === wanted,
-  );
+function mountTest({ request }: ContainerInfo): (value: string) => boolean {
+  const mounts = mountsJson(request);
+  const names = new Set(mounts.flatMap((mount) => [mount.Name ?? mount.Source, mount.Destination]));
+  return (value) => names.has(value);
 }

@@ -1,6 +1,8 @@
 /** The filters of `docker images` and `docker image prune`. */
 import type { ImageInfo } from '#agent/containerd/types';
-import { linearPattern } from '#lib/text/linear-pattern';
+import { Budget } from '#lib/budget/budget';
+import { flatMapInTurns } from '#lib/pace/slices';
+import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import { parseRfc3339 } from '#proto/model/time';
 import type { NamedImage } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -9,35 +11,34 @@ import { parseUntil } from '../network/prune.ts';
 import { requireImage } from './find-image.ts';
 
 /** Matches a shell-like pattern, in which `*` and `?` do not match slashes. */
-function globExpression(pattern: string): (name: string) => boolean {
+function globExpression(pattern: string, budget: Budget): Matches {
   const source = pattern
     .replace(/[.+^${}()|\\[\]]/g, '\\$&')
     .replace(/\*/g, '[^/]*')
     .replace(/\?/g, '[^/]');
-  return linearPattern(`^${source}$`, 'filter reference');
+  return linearPattern(`^${source}$`, 'filter reference', budget);
 }
 
 /**
  * The images that have a name like one of the patterns, with only these names. A pattern without a
  * tag matches every tag.
  */
-export function withMatchingNames(
+export async function withMatchingNames(
   images: readonly NamedImage[],
   patterns: readonly string[],
-): readonly NamedImage[] {
+): Promise<readonly NamedImage[]> {
   if (patterns.length === 0) return images;
-  const tests = patterns.map(globExpression);
+  const budget = new Budget(patternLimits);
+  const tests = patterns.map((pattern) => globExpression(pattern, budget));
   const isWanted = (name: string): boolean => {
     const repository = name.slice(0, name.lastIndexOf(name.includes('@') ? '@' : ':'));
     return tests.some((matches) => matches(name) || matches(repository));
   };
-  return images
-    .map((image) => ({
-      ...image,
-      tags: image.tags.filter(isWanted),
-      digests: image.digests.filter(isWanted),
-    }))
-    .filter(({ tags, digests }) => tags.length + digests.length > 0);
+  return flatMapInTurns(images, (image) => {
+    const tags = image.tags.filter(isWanted);
+    const digests = image.digests.filter(isWanted);
+    return tags.length + digests.length > 0 ? [{ ...image, tags, digests }] : [];
+  });
 }
 
 function createdMs({ createdAt }: ImageInfo): number {

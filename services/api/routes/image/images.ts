@@ -1,4 +1,5 @@
 /** `/images`: the routes for the images of this node; lists, inspects and tags them. */
+import { filterInTurns } from '#lib/pace/slices';
 import { groupImages, imageSummaryJson, newTagName } from '../../convert/image.ts';
 import { historyJson, imageJson } from '../../convert/image-details.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
@@ -24,7 +25,8 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const isChosen = await imageFilter(deps, filters, filters.flag('dangling'));
   const images = groupImages(await deps.backend.runtime.images.list());
   const layers = request.flag('shared-size') ? layerUsage(images) : undefined;
-  const summaries = withMatchingNames(images.filter(isChosen), patterns).map((image) => ({
+  const chosen = await withMatchingNames(await filterInTurns(images, isChosen), patterns);
+  const summaries = chosen.map((image) => ({
     ...imageSummaryJson(image),
     SharedSize: layers?.shared(image) ?? -1,
   }));
