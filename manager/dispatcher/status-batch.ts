@@ -33,6 +33,7 @@ export function changesTask(task: Task, status: TaskStatus): boolean {
   return (
     status.message !== known.message ||
     status.err !== known.err ||
+    JSON.stringify(status.ranFor) !== JSON.stringify(known.ranFor) ||
     JSON.stringify(status.container) !== JSON.stringify(known.container) ||
     JSON.stringify(status.portStatus) !== JSON.stringify(known.portStatus)
   );

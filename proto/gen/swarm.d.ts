@@ -1255,6 +1255,8 @@ export interface TaskStatus {
   readonly appliedBy: string;
   /** When it stored the status, by its own clock. */
   readonly appliedAt: Timestamp | undefined;
+  /** Shoal only. For a task with a monitor period: how long it had been RUNNING at this report, or when it ended, measured on its node. Absent if the node does not measure it. */
+  readonly ranFor: Duration | undefined;
 }
 export declare const TaskStatus: MessageType<TaskStatus>;
 export declare function createTaskStatus(init?: Partial<TaskStatus>): TaskStatus;
@@ -2625,6 +2627,8 @@ export interface Meta {
   readonly version: Version | undefined;
   readonly createdAt: Timestamp | undefined;
   readonly updatedAt: Timestamp | undefined;
+  /** Shoal only. The version of the transaction that created the object, which orders objects whatever the clocks said. 0 if a manager of version 0.2.0 or older wrote the object. */
+  readonly createdVersion: number;
 }
 export declare const Meta: MessageType<Meta>;
 export declare function createMeta(init?: Partial<Meta>): Meta;
@@ -2756,6 +2760,8 @@ export interface Task {
   readonly volumes: readonly VolumeAttachment[];
   /** Shoal only. Set with the assignment if the spec asks for host access and the cluster's policy allows it. A node rejects such a task without it. */
   readonly hostAccessAllowed: boolean;
+  /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
+  readonly monitor: Duration | undefined;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -2951,6 +2957,8 @@ export interface UpdateStatus {
   readonly startedAt: Timestamp | undefined;
   readonly completedAt: Timestamp | undefined;
   readonly message: string;
+  /** Shoal only. The version of the transaction that completed the update or rollback; else 0. */
+  readonly completedVersion: number;
 }
 export declare const UpdateStatus: MessageType<UpdateStatus>;
 export declare function createUpdateStatus(init?: Partial<UpdateStatus>): UpdateStatus;

@@ -3040,7 +3040,7 @@ export function readPortStatus(r, end) {
 export const PortStatus = messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
 
 export function createTaskStatus(init) {
-  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ...init };
+  return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, ...init };
 }
 export function writeTaskStatus(m, w) {
   if (m.timestamp !== undefined) writeTimestamp(m.timestamp, w.uint32(10).fork()).ldelim();
@@ -3051,6 +3051,7 @@ export function writeTaskStatus(m, w) {
   if (m.portStatus !== undefined) writePortStatus(m.portStatus, w.uint32(50).fork()).ldelim();
   if (m.appliedBy !== '') w.uint32(58).string(m.appliedBy);
   if (m.appliedAt !== undefined) writeTimestamp(m.appliedAt, w.uint32(66).fork()).ldelim();
+  if (m.ranFor !== undefined) writeDuration(m.ranFor, w.uint32(8642).fork()).ldelim();
   return w;
 }
 export function readTaskStatus(r, end) {
@@ -3088,6 +3089,10 @@ export function readTaskStatus(r, end) {
       }
       case 8: {
         m.appliedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 1080: {
+        m.ranFor = readDuration(r, readEnd(r));
         break;
       }
       default:
@@ -7256,12 +7261,13 @@ export function readServiceProblemHint(r, end) {
 export const ServiceProblemHint = messageType('docker.swarmkit.v1.ServiceProblem.Hint', createServiceProblemHint, writeServiceProblemHint, readServiceProblemHint);
 
 export function createMeta(init) {
-  return { version: undefined, createdAt: undefined, updatedAt: undefined, ...init };
+  return { version: undefined, createdAt: undefined, updatedAt: undefined, createdVersion: 0, ...init };
 }
 export function writeMeta(m, w) {
   if (m.version !== undefined) writeVersion(m.version, w.uint32(10).fork()).ldelim();
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(18).fork()).ldelim();
   if (m.updatedAt !== undefined) writeTimestamp(m.updatedAt, w.uint32(26).fork()).ldelim();
+  if (m.createdVersion !== 0) writeUint64(w.uint32(8640), m.createdVersion);
   return w;
 }
 export function readMeta(r, end) {
@@ -7279,6 +7285,10 @@ export function readMeta(r, end) {
       }
       case 3: {
         m.updatedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 1080: {
+        m.createdVersion = readUint64(r);
         break;
       }
       default:
@@ -7550,7 +7560,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, monitor: undefined, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7571,6 +7581,7 @@ export function writeTask(m, w) {
   if (m.jobIteration !== undefined) writeVersion(m.jobIteration, w.uint32(130).fork()).ldelim();
   for (const v of m.volumes) writeVolumeAttachment(v, w.uint32(138).fork()).ldelim();
   if (m.hostAccessAllowed !== false) w.uint32(8080).bool(m.hostAccessAllowed);
+  if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
   return w;
 }
 export function readTask(r, end) {
@@ -7648,6 +7659,10 @@ export function readTask(r, end) {
       }
       case 1010: {
         m.hostAccessAllowed = r.bool();
+        break;
+      }
+      case 1080: {
+        m.monitor = readDuration(r, readEnd(r));
         break;
       }
       default:
@@ -8233,13 +8248,14 @@ export function readNodeStatus(r, end) {
 export const NodeStatus = messageType('docker.swarmkit.v1.NodeStatus', createNodeStatus, writeNodeStatus, readNodeStatus);
 
 export function createUpdateStatus(init) {
-  return { state: 0, startedAt: undefined, completedAt: undefined, message: '', ...init };
+  return { state: 0, startedAt: undefined, completedAt: undefined, message: '', completedVersion: 0, ...init };
 }
 export function writeUpdateStatus(m, w) {
   if (m.state !== 0) w.uint32(8).int32(m.state);
   if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(18).fork()).ldelim();
   if (m.completedAt !== undefined) writeTimestamp(m.completedAt, w.uint32(26).fork()).ldelim();
   if (m.message !== '') w.uint32(34).string(m.message);
+  if (m.completedVersion !== 0) writeUint64(w.uint32(8640), m.completedVersion);
   return w;
 }
 export function readUpdateStatus(r, end) {
@@ -8261,6 +8277,10 @@ export function readUpdateStatus(r, end) {
       }
       case 4: {
         m.message = r.string();
+        break;
+      }
+      case 1080: {
+        m.completedVersion = readUint64(r);
         break;
       }
       default:

@@ -159,7 +159,7 @@ describe('root rotation: plan', () => {
         const nodes = picked.map(({ base, isReady, awayMs: ms }, index) => {
           const updatedAt = { seconds: (nowMs - ms) / 1_000, nanos: 0 };
           const state = isReady ? NodeStatusState.READY : NodeStatusState.DOWN;
-          const meta = { version: undefined, createdAt: undefined, updatedAt };
+          const meta = { version: undefined, createdAt: undefined, updatedAt, createdVersion: 0 };
           return { ...base, id: `${base.id}-${index}`, meta, status: NodeStatus.create({ state }) };
         });
         const plan = planRotation(rotating, rotation, nodes, nowMs);
@@ -202,7 +202,12 @@ describe('root rotation: plan', () => {
   });
 
   test('the node does not report its new certificate → waited for, then told again', () => {
-    const meta = { version: undefined, createdAt: undefined, updatedAt: undefined };
+    const meta = {
+      version: undefined,
+      createdAt: undefined,
+      updatedAt: undefined,
+      createdVersion: 0,
+    };
     const at = (ms: number) => ({
       ...meta,
       updatedAt: { seconds: (nowMs - ms) / 1_000, nanos: 0 },

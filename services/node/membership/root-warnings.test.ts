@@ -39,7 +39,12 @@ test('root rotation: nodes that are down → named; other nodes renew without a 
   const node = (hostname: string, state: NodeStatusState, reported = { tlsInfo }) =>
     Node.create({
       id: hostname,
-      meta: { version: undefined, createdAt: undefined, updatedAt: timestampOfMs(nowMs) },
+      meta: {
+        version: undefined,
+        createdAt: undefined,
+        updatedAt: timestampOfMs(nowMs),
+        createdVersion: 0,
+      },
       description: NodeDescription.create({ hostname, ...reported }),
       status: NodeStatus.create({ state }),
     });
