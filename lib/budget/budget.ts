@@ -60,3 +60,8 @@ export class Budget {
 function fits(amount: number, left: number): boolean {
   return amount >= 0 && amount <= left;
 }
+
+/** For input that only its own author waits for, such as `--format` on the command line. */
+export function unlimitedBudget(): Budget {
+  return new Budget({ subject: '', stepsMax: Infinity, bytesMax: Infinity, advice: '' });
+}

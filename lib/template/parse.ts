@@ -2,6 +2,7 @@
  * Parses a Go template into nodes: text, printed values, variables, and the blocks `range`, `if`
  * and `with` with their `else`. `{{-` and `-}}` trim the adjacent text.
  */
+import { type Budget, unlimitedBudget } from '#lib/budget/budget';
 import { TemplateError } from './error.ts';
 import { depthMax, type Expression, parseExpression } from './expression.ts';
 import type { Functions } from './functions.ts';
@@ -151,8 +152,19 @@ function withoutEndSpace(text: string): string {
   return text.slice(0, end);
 }
 
-/** `functions` are the functions that the template may call. Throws a TemplateError. */
-export function parseTemplate(text: string, functions: Functions): Template {
+/** Parsing an action costs about as much as one step of rendering for each few characters. */
+const actionCharsPerStep = 4;
+
+/**
+ * `functions` are the functions that the template may call. Throws a TemplateError or a
+ * BudgetError.
+ */
+export function parseTemplate(
+  text: string,
+  functions: Functions,
+  budget: Budget = unlimitedBudget(),
+): Template {
+  budget.chargeBytes(text.length);
   const builder = new Builder(new Set(Object.keys(functions)));
   let position = 0;
   let trimsNext = false;
@@ -163,6 +175,7 @@ export function parseTemplate(text: string, functions: Functions): Template {
     if (trimsNext) before = withoutStartSpace(before);
     builder.text(action?.trimsBefore ? withoutEndSpace(before) : before);
     if (action === undefined) break;
+    budget.chargeSteps(1 + Math.ceil((action.end - open) / actionCharsPerStep));
     builder.action(action.text);
     trimsNext = action.trimsAfter;
     position = action.end;

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { Budget } from '#lib/budget/budget';
 import { TemplateError } from './error.ts';
 import { formatFunctions } from './functions.ts';
 import { parseTemplate, type Template } from './parse.ts';
-import { type RenderOptions, renderTemplate } from './template.ts';
+import { renderTemplate } from './template.ts';
 
 const parse = (text: string): Template => parseTemplate(text, formatFunctions);
 
@@ -103,17 +104,24 @@ describe('template', () => {
   });
 
   test('limits → a template that exceeds them is refused', () => {
-    const options: RenderOptions = { limits: { lengthMax: 1_000, nodesMax: 1_000 } };
+    const limits = { subject: 'templates', stepsMax: 1_000, bytesMax: 1_000, advice: '' };
     const doubled = `{{$x := "ab"}}${'{{$x = print $x $x}}'.repeat(60)}`;
     const nested = `${'{{range .Tags}}{{with $}}'.repeat(20)}${'{{end}}'.repeat(40)}`;
     const grown: [string, RegExp][] = [
-      [doubled, /longer than 1000/],
-      ['{{printf "%2000s" .Name}}', /longer than 1000/],
+      [doubled, /more than 1000 bytes/],
+      ['{{printf "%2000s" .Name}}', /more than 1000 bytes/],
+      ['{{len (pad "a" 600 600)}}', /more than 1000 bytes/],
+      ['{{len (join (split "abcdefghij" "") (printf "%200s" ""))}}', /more than 1000 bytes/],
+      ['{{len (printf "%q" (printf "%200s" ""))}}', /more than 1000 bytes/],
+      ['{{$a := printf "%200s" ""}}{{range .Tags}}{{eq $a 1 2 3}}{{end}}', /more than 1000 bytes/],
+      ['{{$a := split (printf "%40s" "") ""}}{{range $a}}{{range $a}}{{end}}{{end}}', /1000 steps/],
+      ['{{pad "a" -1 0}}', /not negative/],
       ['{{printf "%2000000s" .Name}}', /width is over/],
       [nested, /more than 1000 steps/],
-      ['x'.repeat(1_001), /longer than 1000/],
+      ['x'.repeat(1_001), /more than 1000 bytes/],
     ];
     for (const [text, error] of grown) {
+      const options = { budget: new Budget(limits) };
       assert.throws(() => renderTemplate(parse(text), value, options), error);
     }
   });

@@ -1,24 +1,13 @@
 /**
- * Renders Go templates, as in `--format` and in service specs. A short template can have a result
- * that exceeds any memory, so untrusted templates need limits for the size of the result and for
- * the rendering steps.
+ * Renders Go templates, as in `--format` and in service specs. A short template can need any amount
+ * of time and memory, so an untrusted one needs a budget. A step is a node, a value, a round of a
+ * `range` or an item of a list. Bytes are the texts that functions read and make, and the result.
  */
+import { type Budget, unlimitedBudget } from '#lib/budget/budget';
 import { TemplateError } from './error.ts';
 import type { Expression } from './expression.ts';
-import { type Functions, member, show, truthy, type Value } from './functions.ts';
+import { entriesOf, type Functions, member, show, truthy, type Value } from './functions.ts';
 import type { Block, Node, Template } from './parse.ts';
-
-export interface RenderLimits {
-  /** Limit of the characters in the result, and in each string that a function returns. */
-  readonly lengthMax: number;
-  /** Limit of the rendered nodes, which nested blocks multiply. */
-  readonly nodesMax: number;
-}
-
-export interface Usage {
-  length: number;
-  nodes: number;
-}
 
 export interface RenderOptions {
   /**
@@ -28,13 +17,12 @@ export interface RenderOptions {
   readonly missingField?: (names: readonly string[], isRoot: boolean) => Value;
   /** Replaces the functions that the template was parsed with. */
   readonly functions?: Functions;
-  /** Renders a value that the template prints. */
-  readonly print?: (value: Value) => string;
+  /** Renders a value that the template prints, and charges the budget for it. */
+  readonly print?: (value: Value, budget: Budget) => string;
   /** Renders both branches of each block, to find errors that depend on the value. */
   readonly everyBranch?: boolean;
-  readonly limits?: RenderLimits;
-  /** The counters for the limits. Templates with a common limit share this object. */
-  readonly usage?: Usage;
+  /** Templates with a common limit share it. Without one, there is no limit. */
+  readonly budget?: Budget;
 }
 
 /** An object, because nested blocks share the variable. */
@@ -48,10 +36,11 @@ interface Scope {
   readonly variables: Map<string, Variable>;
   readonly functions: Functions;
   readonly options: RenderOptions;
-  readonly usage: Usage;
+  readonly budget: Budget;
 }
 
 function fieldOf(names: readonly string[], from: Value, scope: Scope, isRoot: boolean): Value {
+  scope.budget.chargeSteps(names.length);
   const value = names.reduce(member, from);
   const { missingField } = scope.options;
   return value === undefined && missingField !== undefined ? missingField(names, isRoot) : value;
@@ -60,15 +49,8 @@ function fieldOf(names: readonly string[], from: Value, scope: Scope, isRoot: bo
 function call(name: string, args: readonly Value[], scope: Scope): Value {
   const apply = scope.functions[name];
   if (apply === undefined) throw new TemplateError(`function "${name}" not defined`);
-  const value = apply(args);
-  if (typeof value === 'string') checkLength(value.length, scope);
-  return value;
-}
-
-function checkLength(length: number, { options: { limits } }: Scope): void {
-  if (limits !== undefined && length > limits.lengthMax) {
-    throw new TemplateError(`the result is longer than ${limits.lengthMax}`);
-  }
+  scope.budget.chargeSteps(1);
+  return apply(args, scope.budget);
 }
 
 function pipe(stages: readonly Expression[], scope: Scope): Value {
@@ -94,6 +76,7 @@ function isRootVariable(expression: Expression): boolean {
 }
 
 function evaluate(expression: Expression, scope: Scope): Value {
+  scope.budget.chargeSteps(1);
   switch (expression.kind) {
     case 'literal':
       return expression.value;
@@ -127,36 +110,29 @@ export function renderTemplate(
     variables: new Map([['$', { value }]]),
     functions: options.functions ?? template.functions,
     options,
-    usage: options.usage ?? { length: 0, nodes: 0 },
+    budget: options.budget ?? unlimitedBudget(),
   });
 }
 
 function render(nodes: readonly Node[], scope: Scope): string {
-  return nodes.map((node) => renderNode(node, scope)).join('');
-}
-
-function output(text: string, scope: Scope): string {
-  scope.usage.length += text.length;
-  checkLength(scope.usage.length, scope);
-  return text;
+  // Unlike `join`, adding does not copy the text of a block once more for each block around it.
+  return nodes.reduce((text, node) => text + renderNode(node, scope), '');
 }
 
 function renderNode(node: Node, scope: Scope): string {
-  scope.usage.nodes++;
-  const { limits, print = show } = scope.options;
-  if (limits !== undefined && scope.usage.nodes > limits.nodesMax) {
-    throw new TemplateError(`more than ${limits.nodesMax} steps to render it`);
-  }
-  if (node.kind === 'text') return output(node.text, scope);
+  const { budget } = scope;
+  const { print = show } = scope.options;
+  budget.chargeSteps(1);
+  if (node.kind === 'text') return show(node.text, budget);
   const value = evaluate(node.value, scope);
-  if (node.kind === 'print') return output(print(value), scope);
+  if (node.kind === 'print') return print(value, budget);
   if (node.kind === 'set') {
     if (node.isNew) scope.variables.set(node.name, { value });
     else variable(node.name, scope).value = value;
     return '';
   }
   if (node.kind === 'range') return renderRange(node, value, scope);
-  const isTrue = truthy(value);
+  const isTrue = truthy(value, budget);
   const every = scope.options.everyBranch === true;
   const otherwise = isTrue && !every ? '' : render(node.otherwise, inner(scope, {}));
   if (!isTrue && !every) return otherwise;
@@ -170,6 +146,7 @@ function renderNode(node: Node, scope: Scope): string {
  * Returns the scope of a nested block: outer variables are visible, new ones end with the block.
  */
 function inner(scope: Scope, given: Record<string, Value>, dot?: { value: Value }): Scope {
+  scope.budget.chargeSteps(1 + scope.variables.size);
   const variables = new Map(scope.variables);
   for (const [name, value] of Object.entries(given)) variables.set(name, { value });
   return dot === undefined
@@ -178,9 +155,7 @@ function inner(scope: Scope, given: Record<string, Value>, dot?: { value: Value 
 }
 
 function renderRange(block: Block, value: Value, scope: Scope): string {
-  const entries: [Value, Value][] = Array.isArray(value)
-    ? value.map((item, index) => [index, item])
-    : Object.entries(Object(value ?? {})).sort(([a], [b]) => (a < b ? -1 : 1));
+  const entries = entriesOf(value, scope.budget);
   if (entries.length === 0) {
     const otherwise = render(block.otherwise, inner(scope, {}));
     if (scope.options.everyBranch !== true) return otherwise;
@@ -194,5 +169,5 @@ function renderRange(block: Block, value: Value, scope: Scope): string {
       if (first !== undefined) given[first] = second === undefined ? item : key;
       return render(block.body, inner(scope, given, { value: item }));
     })
-    .join('');
+    .reduce((text, round) => text + round, '');
 }

@@ -36,8 +36,6 @@ export const environmentBytesMax = 256 * KiB;
 export const templateLengthMax = 1024 * KiB;
 /** A secret or config after its template was expanded. It can contain several others. */
 export const expandedDataBytesMax = 4096 * KiB;
-/** What the functions of such a template return in total, which bounds the time for it. */
-export const computedDataBytesMax = 64 * 1024 * KiB;
 /** The kernel's limit. */
 export const hostnameBytesMax = 64;
 export const argumentsMax = 2000;

@@ -8,7 +8,7 @@ import type {
   TaskSpec,
 } from '#proto/gen/swarm';
 import { aliasLengthMax, interfaceNameLengthMax } from './limits.ts';
-import { expandTemplates, type TemplateContext } from './template.ts';
+import { expandNames, type TemplateContext } from './template.ts';
 
 /** The network for published ports and for the outgoing traffic of all containers. */
 export const ingressNetworkName = 'ingress';
@@ -157,7 +157,7 @@ export function restoreFieldNames(alias: string): string {
 /** Expands the templates among the aliases. Throws `invalid_argument` if one gives no DNS name. */
 export function taskAliases(aliases: readonly string[], context: TemplateContext): string[] {
   const templates = aliases.filter(isTaskAlias);
-  const names = expandTemplates(templates.map(restoreFieldNames), context);
+  const names = expandNames(templates.map(restoreFieldNames), context);
   names.forEach((name, index) => {
     if (isAlias(name)) return;
     const start = name.slice(0, aliasLengthMax);

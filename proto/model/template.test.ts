@@ -10,22 +10,26 @@ import {
   expandData,
   expandTemplate,
   expandTemplates,
+  type TemplateContext,
   templateContextOf,
 } from './template.ts';
 
-const context = templateContextOf(
-  Task.create({
-    id: 't1',
-    serviceId: 's1',
-    nodeId: 'n1',
-    slot: 2,
-    serviceAnnotations: Annotations.create({ name: 'web', labels: { 'com.a': 'x', tier: 'y' } }),
-  }),
-  NodeDescription.create({
-    hostname: 'host-1',
-    platform: Platform.create({ architecture: 'x86_64', os: 'linux' }),
-  }),
-);
+const newContext = (): TemplateContext =>
+  templateContextOf(
+    Task.create({
+      id: 't1',
+      serviceId: 's1',
+      nodeId: 'n1',
+      slot: 2,
+      serviceAnnotations: Annotations.create({ name: 'web', labels: { 'com.a': 'x', tier: 'y' } }),
+    }),
+    NodeDescription.create({
+      hostname: 'host-1',
+      platform: Platform.create({ architecture: 'x86_64', os: 'linux' }),
+    }),
+  );
+
+const check = (text: string): void => checkTemplate(text, newContext().specBudget);
 
 describe('template', () => {
   it('fields, labels, literals, comments, trimming → expanded', () => {
@@ -48,8 +52,8 @@ describe('template', () => {
       '{{join "." .Task.Slot .Service.Name "local"}}': '2.web.local',
     };
     for (const [text, expected] of Object.entries(cases)) {
-      assert.equal(expandTemplate(text, context), expected, text);
-      checkTemplate(text);
+      assert.equal(expandTemplate(text, newContext()), expected, text);
+      check(text);
     }
   });
 
@@ -75,11 +79,11 @@ describe('template', () => {
     for (const [text, reason] of Object.entries(cases)) {
       const told = (error: unknown): boolean =>
         isShoalError(error, 'invalid_argument') && error.message.includes(reason);
-      assert.throws(() => expandTemplate(text, context), told, text);
-      assert.throws(() => checkTemplate(text), told, text);
+      assert.throws(() => expandTemplate(text, newContext()), told, text);
+      assert.throws(() => check(text), told, text);
     }
-    assert.throws(() => expandTemplate('{{.Service.Labels.none}}', context), /there is no/);
-    checkTemplate('{{.Service.Labels.none}}');
+    assert.throws(() => expandTemplate('{{.Service.Labels.none}}', newContext()), /there is no/);
+    check('{{.Service.Labels.none}}');
   });
 
   it('a long label in many templates → refused before it fills the memory', () => {
@@ -89,6 +93,17 @@ describe('template', () => {
     const texts = Array.from({ length: 10 }, () => '{{.Service.Labels.long}}'.repeat(100));
     assert.equal(expandTemplates(texts, long).join('').length, 1_000_000);
     assert.throws(() => expandTemplates([...texts, ...texts], long), /longer than 1048576/);
+  });
+
+  it('many templates of one task, each within the budget → refused together', () => {
+    const context = newContext();
+    const expand = (): string => expandTemplate('{{len (printf "%999999s" "")}}', context);
+    for (let count = 0; count < 4; count++) assert.equal(expand(), '999999');
+    assert.throws(expand, /the templates of one service expand to more than 4194304 bytes/);
+  });
+
+  it('the budgets of a context → no fields', () => {
+    assert.throws(() => expandTemplate('{{.specBudget}}', newContext()), /fields begin with/);
   });
 });
 
@@ -101,7 +116,7 @@ describe('template of a secret or config', () => {
     env: (name) => (name === 'CITY' ? 'Zürich' : ''),
   };
   const expand = (text: string | Uint8Array): Buffer =>
-    Buffer.from(expandData(Buffer.from(text), context, sources));
+    Buffer.from(expandData(Buffer.from(text), newContext(), sources));
 
   it('fields, variables, other data → expanded; other templates stay as they are', () => {
     const cases = {
@@ -146,7 +161,7 @@ describe('template of a secret or config', () => {
     const text = `{{$x := printf "%999999s" ""}}${'{{$x}}'.repeat(5)}`;
     assert.throws(() => expand(text), /longer than 4194304/);
     const costly = '{{len (printf "%999999s" "")}}'.repeat(68);
-    assert.throws(() => expand(costly), /functions return more than 67108864/);
+    assert.throws(() => expand(costly), /of one task expand to more than 16777216 bytes/);
   });
 
   it('any template → a result, or an error that quotes nothing of it', () => {

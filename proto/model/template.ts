@@ -3,19 +3,21 @@
  * `{{.Node.Hostname}}`, `{{index .Service.Labels "x"}}`, `{{if eq .Task.Slot "1"}}…{{end}}`. They
  * are Go templates with Swarm's fields.
  */
+import { Budget } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
-import { TemplateError } from '#lib/template/error';
-import { type Functions, goFunctions, show, type Value } from '#lib/template/functions';
+import { reasonOf, TemplateError } from '#lib/template/error';
+import { type Functions, goFunctions, joined, show, type Value } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
-import { type RenderOptions, renderTemplate, type Usage } from '#lib/template/template';
+import { type RenderOptions, renderTemplate } from '#lib/template/template';
 import type { NodeDescription, Task } from '#proto/gen/swarm';
-import { computedDataBytesMax, expandedDataBytesMax, templateLengthMax } from './limits.ts';
+import { expandedDataBytesMax, templateLengthMax } from './limits.ts';
 import { taskName } from './task-name.ts';
+import { dataTemplateLimits, nameTemplateLimits, specTemplateLimits } from './templates/budgets.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
 /** The fields of the templates, with the names that templates use. */
-export interface TemplateContext {
+interface Fields {
   readonly Service: { readonly ID: string; readonly Name: string; readonly Labels: Labels };
   readonly Node: {
     readonly ID: string;
@@ -24,6 +26,12 @@ export interface TemplateContext {
   };
   /** `Slot` is the node's id for a task without a slot. */
   readonly Task: { readonly ID: string; readonly Name: string; readonly Slot: string };
+}
+
+/** For one pass over the templates of a task: all of them draw on these budgets. */
+export interface TemplateContext extends Fields {
+  readonly specBudget: Budget;
+  readonly dataBudget: Budget;
 }
 
 export function templateContextOf(task: Task, node: NodeDescription | undefined): TemplateContext {
@@ -46,20 +54,20 @@ export function templateContextOf(task: Task, node: NodeDescription | undefined)
       Name: taskName(task),
       Slot: task.slot === 0 ? task.nodeId : String(task.slot),
     },
+    specBudget: new Budget(specTemplateLimits),
+    dataBudget: new Budget(dataTemplateLimits),
   };
 }
 
 /** Go's functions and Swarm's `join`, which takes the separator first. */
 const functions: Functions = {
   ...goFunctions,
-  index: (args) => goFunctions.index?.(args) ?? '',
-  join: ([separator, ...texts]) => texts.map(show).join(show(separator)),
+  index: (args, budget) => goFunctions.index?.(args, budget) ?? '',
+  join: ([separator, ...texts], budget) => joined(texts, show(separator, budget), budget),
 };
 
-const limits = { lengthMax: templateLengthMax, nodesMax: 100_000 };
-
 /** An example for checking whether the fields in a template exist; its labels are unknown. */
-const sample: TemplateContext = {
+const sample: Fields = {
   Service: { ID: '', Name: '', Labels: {} },
   Node: { ID: '', Hostname: '', Platform: { Architecture: '', OS: '' } },
   Task: { ID: '', Name: '', Slot: '' },
@@ -77,14 +85,40 @@ export function expandTemplate(text: string, context: TemplateContext): string {
   return expandTemplates([text], context)[0] ?? '';
 }
 
-/** One limit applies to all texts together, because each may contain the same long label. */
+/** One limit applies to all results together, because each may contain the same long label. */
 export function expandTemplates(texts: readonly string[], context: TemplateContext): string[] {
-  const usage: Usage = { length: 0, nodes: 0 };
-  const options: RenderOptions = { limits, usage, print, missingField: refuseField };
+  return expandAll(texts, context, context.specBudget);
+}
+
+/**
+ * Expands a hostname, the aliases in one network or the names of a task's volumes. The leader and
+ * the node both use this function, so they agree on whether the names are within their budget.
+ */
+export function expandNames(texts: readonly string[], context: TemplateContext): string[] {
+  return expandAll(texts, context, new Budget(nameTemplateLimits));
+}
+
+function expandAll(texts: readonly string[], context: TemplateContext, budget: Budget): string[] {
+  const options: RenderOptions = { budget, print, missingField: refuseField };
+  let length = 0;
   return texts.map((text) => {
     if (!text.includes('{{')) return text;
-    return withCode(() => renderTemplate(parseTemplate(text, functions), context, options));
+    return withCode(() => {
+      const template = parseTemplate(text, functions, budget);
+      const result = renderTemplate(template, fieldsOf(context), options);
+      length += result.length;
+      checkLength(length, templateLengthMax);
+      return result;
+    });
   });
+}
+
+function fieldsOf({ Service, Node, Task }: TemplateContext): Fields {
+  return { Service, Node, Task };
+}
+
+function checkLength(length: number, lengthMax: number): void {
+  if (length > lengthMax) throw new TemplateError(`the result is longer than ${lengthMax}`);
 }
 
 /** What the template of a secret or config can read in addition to the fields. */
@@ -106,46 +140,51 @@ export function expandData(
   context: TemplateContext,
   sources: DataSources,
 ): Uint8Array {
-  const text = byteText(data);
-  if (!text.includes('{{')) return data;
-  const read =
+  if (!Buffer.from(data.buffer, data.byteOffset, data.byteLength).includes('{{')) return data;
+  const budget = context.dataBudget;
+  const read = (bytes: Uint8Array): string => {
+    budget.chargeBytes(bytes.length);
+    return byteText(bytes);
+  };
+  const readOf =
     (kind: 'secret' | 'config') =>
     ([target]: readonly Value[]): Value => {
-      const found = sources[kind](textOfBytes(show(target)));
-      if (found !== undefined) return byteText(found);
+      budget.chargeSteps(lookupSteps);
+      const found = sources[kind](textOfBytes(show(target, budget)));
+      if (found !== undefined) return read(found);
       throw new TemplateError(`the task has no ${kind} with a target that the template reads`);
     };
-  const dataFunctions = withTotalLimit({
+  const dataFunctions: Functions = {
     ...functions,
-    secret: read('secret'),
-    config: read('config'),
-    env: ([name]) => byteText(Buffer.from(sources.env(textOfBytes(show(name))))),
-  });
-  const options: RenderOptions = {
-    limits: { ...limits, lengthMax: expandedDataBytesMax },
-    print,
-    missingField: refuseDataField,
+    secret: readOf('secret'),
+    config: readOf('config'),
+    env: ([name]) => {
+      budget.chargeSteps(lookupSteps);
+      return read(Buffer.from(sources.env(textOfBytes(show(name, budget)))));
+    },
   };
-  const expanded = withCode(() =>
-    renderTemplate(parseTemplate(text, dataFunctions), inBytes(context), options),
-  );
-  // Only an escape such as "\u20ac" in the template makes a character that is not a byte.
-  const bytes = expanded.replace(/[\u0100-\uffff]+/g, (part) => byteText(Buffer.from(part)));
-  return Buffer.from(bytes, 'latin1');
+  return withCode(() => {
+    const template = parseTemplate(byteText(data), dataFunctions, budget);
+    const options: RenderOptions = { budget, print, missingField: refuseDataField };
+    const expanded = renderTemplate(template, inBytes(fieldsOf(context), budget), options);
+    checkLength(expanded.length, expandedDataBytesMax);
+    return bytesOfResult(expanded, budget);
+  });
 }
 
-function withTotalLimit(unlimited: Functions): Functions {
-  let total = 0;
-  const limited = Object.entries(unlimited).map(([name, apply]): [string, typeof apply] => [
-    name,
-    (args) => {
-      const value = apply(args);
-      if (typeof value === 'string') total += value.length;
-      if (total <= computedDataBytesMax) return value;
-      throw new TemplateError(`its functions return more than ${computedDataBytesMax} bytes`);
-    },
-  ]);
-  return Object.fromEntries(limited);
+/** `secret`, `config` and `env` search the lists of the task's spec. */
+const lookupSteps = 10;
+
+/** Only an escape such as "\u20ac" in a template makes a character that is not a byte. */
+function bytesOfResult(text: string, budget: Budget): Uint8Array {
+  const parts: Buffer[] = [];
+  let from = 0;
+  for (const wide of text.matchAll(/[\u0100-\uffff]+/g)) {
+    budget.chargeSteps(2);
+    parts.push(Buffer.from(text.slice(from, wide.index), 'latin1'), Buffer.from(wide[0]));
+    from = wide.index + wide[0].length;
+  }
+  return Buffer.concat([...parts, Buffer.from(text.slice(from), 'latin1')]);
 }
 
 /** A text with one character for each byte. */
@@ -158,11 +197,11 @@ function textOfBytes(text: string): string {
 }
 
 /** Returns the value with all its texts, and the keys of its labels, as bytes. */
-function inBytes(value: Value): Value {
-  if (typeof value === 'string') return byteText(Buffer.from(value));
-  return Object.fromEntries(
-    Object.entries(Object(value)).map(([key, item]) => [byteText(Buffer.from(key)), inBytes(item)]),
-  );
+function inBytes(value: Value, budget: Budget): Value {
+  budget.chargeSteps(1);
+  if (typeof value === 'string') return byteText(Buffer.from(show(value, budget)));
+  const entries = Object.entries(Object(value));
+  return Object.fromEntries(entries.map((entry) => entry.map((part) => inBytes(part, budget))));
 }
 
 function refuseDataField(): never {
@@ -170,13 +209,13 @@ function refuseDataField(): never {
 }
 
 /** Throws `invalid_argument` for a template that cannot be expanded for any task. */
-export function checkTemplate(text: string): void {
+export function checkTemplate(text: string, budget: Budget): void {
   if (!text.includes('{{')) return;
   const missingField = (names: readonly string[]): Value =>
     names[0] === 'Service' && names[1] === 'Labels' && names.length === 3 ? '' : refuseField(names);
   withCode(() => {
-    const template = parseTemplate(text, functions);
-    renderTemplate(template, sample, { limits, print, missingField, everyBranch: true });
+    const template = parseTemplate(text, functions, budget);
+    renderTemplate(template, sample, { budget, print, missingField, everyBranch: true });
   });
 }
 
@@ -184,13 +223,12 @@ function withCode<T>(work: () => T): T {
   try {
     return work();
   } catch (error) {
-    if (!(error instanceof TemplateError)) throw error;
-    throw new ShoalError('invalid_argument', `invalid template: ${error.reason}`);
+    throw new ShoalError('invalid_argument', `invalid template: ${reasonOf(error)}`);
   }
 }
 
-function print(value: Value): string {
-  if (typeof value !== 'object' || value === null) return show(value);
+function print(value: Value, budget: Budget): string {
+  if (typeof value !== 'object' || value === null) return show(value, budget);
   const names = Object.keys(value).join(', ');
   throw new TemplateError(`the value is a group of fields (${names})`);
 }

@@ -13,7 +13,7 @@ import { effectiveLogSettings } from '#proto/model/logging/log-driver';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import type { TemplateContext } from '#proto/model/template';
-import { expandTemplate, expandTemplates } from '#proto/model/template';
+import { expandNames, expandTemplates } from '#proto/model/template';
 import type {
   ContainerRequest,
   Healthcheck,
@@ -47,7 +47,7 @@ export function containerIdOf(taskId: string): string {
  * network or UTS namespace, the node's hostname.
  */
 export function hostnameOf(task: Task, spec: ContainerSpec, context: TemplateContext): string {
-  const wanted = expandTemplate(spec.hostname, context);
+  const [wanted = ''] = expandNames([spec.hostname], context);
   if (wanted !== '') return wanted;
   const sharesUts = entriesOf(spec.labels[namespacesLabel]).includes('uts');
   const ofNode = sharesUts || networkingOf(task).kind === 'host' ? context.Node.Hostname : '';

@@ -2,13 +2,14 @@
  * What log drivers tell about a container: its tag, which is a Go template with Docker's fields, and
  * the labels and variables that the log options select.
  */
+import { Budget, type BudgetLimits } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
-import { TemplateError } from '#lib/template/error';
+import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
-import { linearPattern } from '#lib/text/linear-pattern';
-import { templateLengthMax } from '../limits.ts';
+import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
+import { tagTemplateLimits } from '../templates/budgets.ts';
 import type { LogOptions } from './option-values.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -79,12 +80,17 @@ const fieldNames = Object.keys(fieldsOf(sample))
   .map((name) => `.${name}`)
   .join(', ');
 
-const limits = { lengthMax: templateLengthMax, nodesMax: 10_000 };
+/** A node matches all names of a container at once, so it allows fewer steps than a filter has. */
+const optionPatternLimits: BudgetLimits = {
+  ...patternLimits,
+  subject: 'the patterns of the log options',
+  stepsMax: 1_000_000,
+};
 
 /** As in Go, a label that a container does not have is an empty text. */
 const functions: Functions = {
   ...formatFunctions,
-  index: (args) => formatFunctions.index?.(args) ?? '',
+  index: (args, budget) => formatFunctions.index?.(args, budget) ?? '',
 };
 
 function render(template: string, origin: LogOrigin, everyBranch: boolean): string {
@@ -94,11 +100,11 @@ function render(template: string, origin: LogOrigin, everyBranch: boolean): stri
     throw new TemplateError(`there is no .${names.join('.')}: fields are ${fieldNames}`);
   };
   try {
-    const parsed = parseTemplate(template, functions);
-    return renderTemplate(parsed, fieldsOf(origin), { limits, missingField, everyBranch });
+    const budget = new Budget(tagTemplateLimits);
+    const parsed = parseTemplate(template, functions, budget);
+    return renderTemplate(parsed, fieldsOf(origin), { budget, missingField, everyBranch });
   } catch (error) {
-    if (!(error instanceof TemplateError)) throw error;
-    throw new ShoalError('invalid_argument', `log option tag: ${error.reason}`);
+    throw new ShoalError('invalid_argument', `log option tag: ${reasonOf(error)}`);
   }
 }
 
@@ -107,26 +113,26 @@ export function logTag(options: LogOptions, origin: LogOrigin, fallback = '{{.ID
   return render(options.tag || fallback, origin, false);
 }
 
-/** Returns the names that the option `KIND` lists, or that match `KIND-regex`. */
-function selected(kind: 'env' | 'labels', options: LogOptions, all: Texts): [string, string][] {
+type Kind = 'env' | 'labels';
+
+/** Returns a test for the names that the option `KIND` lists, or that match `KIND-regex`. */
+function selection(kind: Kind, options: LogOptions, budget: Budget): Matches {
   const names = new Set((options[kind] ?? '').split(','));
   const expression = options[`${kind}-regex`] ?? '';
-  const matches = patternOf(`${kind}-regex`, expression);
-  return Object.entries(all).filter(([name]) => names.has(name) || matches(name));
-}
-
-/** An empty expression matches nothing, because the option was not given. */
-function patternOf(option: string, expression: string): (text: string) => boolean {
-  if (expression === '') return () => false;
-  return linearPattern(expression, `log option ${option}`);
+  // An empty expression matches nothing, because the option was not given.
+  if (expression === '') return (name) => names.has(name);
+  const matches = linearPattern(expression, `log option ${kind}-regex`, budget);
+  return (name) => names.has(name) || matches(name);
 }
 
 /** The labels and variables that are sent with each line. A variable replaces a label. */
-export function logAttributes(options: LogOptions, { env, labels }: LogOrigin): Texts {
-  return Object.fromEntries([
-    ...selected('labels', options, labels),
-    ...selected('env', options, env),
-  ]);
+export function logAttributes(options: LogOptions, origin: LogOrigin): Texts {
+  const budget = new Budget(optionPatternLimits);
+  const selected = (kind: Kind): [string, string][] => {
+    const isSelected = selection(kind, options, budget);
+    return Object.entries(origin[kind]).filter(([name]) => isSelected(name));
+  };
+  return Object.fromEntries([...selected('labels'), ...selected('env')]);
 }
 
 /** What `docker logs --details` shows: the tag only if the options have one. */
@@ -137,6 +143,6 @@ export function shownAttributes(options: LogOptions, origin: LogOrigin): Texts {
 
 /** Throws `invalid_argument` for options that fail for every container. */
 export function checkOriginOptions(options: LogOptions): void {
-  for (const option of ['env-regex', 'labels-regex']) patternOf(option, options[option] ?? '');
+  logAttributes(options, sample);
   render(options.tag ?? '', sample, true);
 }

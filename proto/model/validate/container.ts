@@ -13,7 +13,6 @@ import {
   shortListMax,
 } from '../limits.ts';
 import { hostGateway } from '../network.ts';
-import { checkTemplate } from '../template.ts';
 import {
   invalid,
   validateCount,
@@ -32,7 +31,6 @@ export function validateContainer(path: string, spec: ContainerSpec): void {
   validateCount(`${path}.Args`, spec.args, argumentsMax);
   validateEnvironment(`${path}.Env`, spec.env);
   validateMounts(`${path}.Mounts`, spec.mounts);
-  within(`${path}.Hostname`, () => checkTemplate(spec.hostname));
   validateDuration(`${path}.StopGracePeriod`, spec.stopGracePeriod, 'stop-grace-period');
   if (spec.healthcheck !== undefined) validateHealth(`${path}.HealthCheck`, spec.healthcheck);
   validateNaming(path, spec);
@@ -57,7 +55,6 @@ function validateEnvironment(path: string, env: readonly string[]): void {
     if (entry.includes('\u0000')) {
       throw invalid(at, `invalid environment variable ${JSON.stringify(name)}: it has a zero byte`);
     }
-    within(`${at} ${name}`, () => checkTemplate(entry));
   });
   if (bytes > environmentBytesMax) {
     throw invalid(path, `the environment has ${bytes} bytes, ${environmentBytesMax} are allowed`);

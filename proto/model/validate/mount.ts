@@ -2,7 +2,6 @@
 import { type Mount, MountType } from '#proto/gen/swarm';
 import { parseImageReference } from '../image-reference.ts';
 import { mountsMax } from '../limits.ts';
-import { checkTemplate } from '../template.ts';
 import { invalid, validateCount, validateDistinct, validateLabels, within } from './common.ts';
 
 /** Docker's texts. */
@@ -28,8 +27,6 @@ function validateMount(path: string, mount: Mount): void {
     throw invalid(`${path}.Target`, `invalid mount target '${target}', must be an absolute path`);
   }
   if (pathSegments(target).length === 0) throw invalid(`${path}.Target`, rootTargetRefusal);
-  within(`${path}.Source`, () => checkTemplate(source));
-  within(`${path}.Target`, () => checkTemplate(target));
   refuseForeignOptions(path, mount);
   switch (type) {
     case MountType.BIND:

@@ -19,6 +19,7 @@ import { affinities, affinityLabel } from '../mesh/affinity.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
 import { validateSchedule } from '../schedule/schedule.ts';
+import { checkServiceTemplates } from '../templates/check.ts';
 import { validateAway } from '../volumes/away.ts';
 import {
   invalid,
@@ -59,6 +60,7 @@ export function validateServiceSpec(
   if (bytes > specBytesMax) {
     throw invalid('Spec', `the spec has ${bytes} bytes, ${specBytesMax} are allowed`);
   }
+  checkServiceTemplates(spec);
 }
 
 function unsupportedIn({ task }: ServiceSpec): Iterable<ShoalError> {

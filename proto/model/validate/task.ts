@@ -11,8 +11,7 @@ import {
   preferencesMax,
   shortListMax,
 } from '../limits.ts';
-import { isAlias, isTaskAlias, restoreFieldNames } from '../network.ts';
-import { checkTemplate } from '../template.ts';
+import { isAlias, isTaskAlias } from '../network.ts';
 import {
   invalid,
   validateCount,
@@ -124,9 +123,6 @@ export function validateAttachments(path: string, networks: TaskSpec['networks']
     }
     const aliasesPath = `${path}[${index}].Aliases`;
     validateCount(aliasesPath, aliases, shortListMax);
-    within(aliasesPath, () => {
-      for (const alias of aliases) checkTemplate(restoreFieldNames(alias));
-    });
     validateAliases(
       aliasesPath,
       aliases.filter((alias) => !isTaskAlias(alias)),

@@ -48,16 +48,15 @@ const listOf = <T>(size: number, make: (index: number) => T): T[] =>
   Array.from({ length: size }, (_, index) => make(index));
 
 function expand(size: number): Parse {
-  const labels = { long: 'x'.repeat(100) };
+  const labels = { long: 'x'.repeat(1_000) };
   const task = Task.create({ serviceAnnotations: Annotations.create({ labels }) });
-  const context = templateContextOf(task, undefined);
   const texts = listOf(size, () => '{{.Service.Labels.long}}');
-  return () => expandTemplates(texts, context);
+  return () => expandTemplates(texts, templateContextOf(task, undefined));
 }
 
 function expandConfig(size: number): Parse {
   const data = Buffer.from('{{secret "password"}} {{env "HOST"}}\n'.repeat(size));
-  const password = Buffer.alloc(500, 'x');
+  const password = Buffer.alloc(4_000, 'x');
   const sources = { secret: () => password, config: () => undefined, env: () => 'db' };
   return () => expandData(data, templateContextOf(Task.create(), undefined), sources);
 }
@@ -100,13 +99,13 @@ export const specRows: readonly ParserRow[] = [
     name: 'template: result',
     usual: 100,
     prepare: expand,
-    refused: { size: 11_000, message: /the result is longer than 1048576/ },
+    refused: { size: 1_100, message: /the result is longer than 1048576/ },
   },
   {
     name: 'template of a config: result',
     usual: 100,
     prepare: expandConfig,
-    refused: { size: 9_000, message: /the result is longer than 4194304/ },
+    refused: { size: 1_100, message: /the result is longer than 4194304/ },
   },
   {
     name: 'image reference: a long path',
