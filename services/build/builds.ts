@@ -2,12 +2,14 @@
  * The builds of a node and their common cache. Builds run side by side. Work on the cache as a whole
  * is done only while none runs, and new builds wait for it.
  */
+import { existsSync } from 'node:fs';
 import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeTrees } from '#agent/volumes/remove-tree';
-import { treeBytes } from '#agent/volumes/tree-bytes';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
+import { syncFileSystem } from '#lib/files/sync';
+import { treeBytes } from '#lib/files/tree-bytes';
 import { newId } from '#lib/ids';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
@@ -82,19 +84,31 @@ export class Builds {
       this.#wasInterrupted = true;
       throw error;
     } finally {
-      await workspace.remove(this.#deps.clock).catch((error: unknown) => this.#warn(error));
+      await this.#close(workspace).catch((error: unknown) => this.#warn(error));
       this.#running--;
       await this.sweep();
     }
+  }
+
+  /** buildah does not sync its layers, so a workspace stays until the cache is on the disk. */
+  async #close(workspace: Workspace): Promise<void> {
+    await syncFileSystem(this.#roots.disk, 'the build cache');
+    await workspace.remove(this.#deps.clock);
   }
 
   /** Removes what interrupted builds have left, also those of a crashed daemon. Never rejects. */
   sweep(): Promise<void> {
     return this.#locked(async () => {
       if (this.#running > 0) return;
-      const left = await namesIn(this.#roots.disk);
+      const { disk, memory } = this.#roots;
+      const left = [...new Set([...(await namesIn(disk)), ...(await namesIn(memory))])];
       if (left.length === 0 && !this.#wasInterrupted) return;
-      for (const id of left) await new Workspace(this.#roots, id).remove(this.#deps.clock);
+      const workspaces = left.map((id) => new Workspace(this.#roots, id));
+      if (workspaces.some((workspace) => workspace.wasCutOff()) && existsSync(this.#cache)) {
+        this.#deps.log.warn('removing the build cache: the machine went down during a build');
+        await this.#discard();
+      }
+      for (const workspace of workspaces) await this.#close(workspace);
       await this.#buildah.removeContainers(new AbortController().signal);
       const { temporary } = this.#paths;
       const names = (await namesIn(temporary)).filter((name) => !name.startsWith('buildah-cache'));
@@ -125,11 +139,15 @@ export class Builds {
   async #removeAll(signal: AbortSignal): Promise<readonly string[]> {
     // This must work for a damaged cache and without buildah, too.
     const images = await this.#buildah.images(signal).catch(() => []);
+    await this.#discard();
+    return images.map(({ id }) => id);
+  }
+
+  async #discard(): Promise<void> {
     // After a crash in between, the sweep finds the rest, and no build finds half a cache.
     const discarded = join(this.#roots.disk, newId(this.#deps.random));
     await rename(this.#cache, discarded);
     await removeTrees([this.#paths.state, discarded]);
-    return images.map(({ id }) => id);
   }
 
   async #removeOldest(

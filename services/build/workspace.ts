@@ -1,8 +1,10 @@
 /** What one build has on the node besides the cache: two directories and a cgroup. */
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { removeTrees } from '#agent/volumes/remove-tree';
 import { type Clock, sleep } from '#lib/clock';
+import { syncDirectory } from '#lib/durable-file';
 import { codeOf } from '#lib/files/walk';
 
 export interface WorkspaceRoots {
@@ -41,9 +43,16 @@ export class Workspace {
   }
 
   async create(): Promise<void> {
-    for (const path of [this.disk, this.memory]) {
+    for (const path of [this.memory, this.disk]) {
       await mkdir(path, { recursive: true, mode: 0o700 });
     }
+    // After a power cut, the directory tells that a build was writing to the cache.
+    await syncDirectory(dirname(this.disk));
+  }
+
+  /** Whether the machine went down during the build, which empties the tmpfs. */
+  wasCutOff(): boolean {
+    return !existsSync(this.memory);
   }
 
   /** Writes a file that only root can read, and returns its path. */
@@ -67,7 +76,9 @@ export class Workspace {
     for (const hierarchy of cgroup === '' ? [] : ['', ...(await namesIn(this.#cgroups))]) {
       await removeCgroup(join(this.#cgroups, hierarchy, cgroup), clock);
     }
-    await removeTrees([this.memory, this.disk]);
+    await removeTrees([this.disk]);
+    await syncDirectory(dirname(this.disk));
+    await removeTrees([this.memory]);
   }
 }
 
