@@ -147,7 +147,8 @@ export class ContainerFiles {
       }
       refuseReadOnly(info, fromBytes(place.path));
       const owner = belongsToUser ? await this.#ownerOf(info, root) : undefined;
-      await unpack(root, archive, { target: place.path, keepsKinds, owner }, signal);
+      const options = { target: place.path, keepsKinds, owner, isDurable: true };
+      await unpack(root, archive, options, signal);
     } catch (error) {
       throw fileError(error, path);
     } finally {

@@ -23,6 +23,7 @@ import type { Readable } from 'node:stream';
 import { extract, type Header as TarHeader } from 'tar-stream';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { decompress } from '#lib/files/decompress';
+import { syncFileSystem } from '#lib/files/sync';
 import {
   codeOf,
   entryPath,
@@ -62,6 +63,8 @@ export interface UnpackOptions {
   readonly keepsKinds: boolean;
   /** The owner of all files; undefined for those in the archive. */
   readonly owner: Owner | undefined;
+  /** Whether the files must be on the disk when the call returns. */
+  readonly isDurable?: boolean;
 }
 
 /** An entry, with the records of its extended header. */
@@ -82,6 +85,8 @@ class Unpacker {
   readonly #finishing: Promise<void>[] = [];
   /** Directories get their times at the end, because every new entry changes them. */
   readonly #modified = new Map<string, Date>();
+  /** A directory of each file system that must be synced, by device. A target may contain mounts. */
+  readonly #written = new Map<number, FileHandle>();
 
   constructor({ directory, mountPaths }: ContainerRoot, options: UnpackOptions) {
     this.#root = directory;
@@ -185,7 +190,13 @@ class Unpacker {
     await this.#closeLast();
     const place = await makeDirectories(this.#root, this.#fullPath(path), impliedMode);
     this.#last = { path, place };
+    if (this.#options.isDurable) await this.#noteFileSystem(place.directory);
     return place.directory;
+  }
+
+  async #noteFileSystem(directory: FileHandle): Promise<void> {
+    const { dev } = await directory.stat();
+    if (!this.#written.has(dev)) this.#written.set(dev, await openDirectory(directory, '.'));
   }
 
   #fullPath(name: string): string {
@@ -244,8 +255,15 @@ class Unpacker {
     }
   }
 
+  async sync(signal: AbortSignal): Promise<void> {
+    for (const { fd } of this.#written.values()) {
+      await syncFileSystem(`/proc/${process.pid}/fd/${fd}`, 'the copied files', signal);
+    }
+  }
+
   async close(): Promise<void> {
     await Promise.allSettled(this.#finishing);
+    for (const directory of this.#written.values()) await directory.close();
     await this.#closeLast();
   }
 }
@@ -344,6 +362,7 @@ export async function unpack(
       entry.resume();
     }
     await unpacker.finish();
+    await unpacker.sync(signal);
   } catch (error) {
     signal.throwIfAborted();
     const known = fileError(error, fromBytes(path));
