@@ -22,7 +22,9 @@ import { ImageUsers } from './containers/users.ts';
 import { ContainerdContent } from './content/content.ts';
 import type { ImageContent } from './content/types.ts';
 import { PrivateContainerd, type PrivateContainerdDeps } from './daemon/daemon.ts';
+import type { ImageStore } from './images/image-store.ts';
 import { ContainerdImages } from './images/images.ts';
+import { LayerFiles } from './images/integrity/layer-files.ts';
 import { createImageTransfers, type ImageTransfers } from './images/transfer/transfers.ts';
 import { ImageViews } from './images/view.ts';
 import { type ForwardersDeps, LogForwarders } from './log-drivers/forwarders.ts';
@@ -86,6 +88,8 @@ export interface ContainerdRuntimeDeps {
 
 export class ContainerdRuntime implements Runtime {
   readonly images: Images;
+  /** For the removal of unused images. */
+  readonly imageStore: ImageStore;
   readonly content: ImageContent;
   readonly imageTransfers: ImageTransfers;
   readonly containers: Containers;
@@ -113,6 +117,7 @@ export class ContainerdRuntime implements Runtime {
     this.#stopping = stopping;
     this.daemon = daemon;
     this.images = parts.images;
+    this.imageStore = parts.images.store;
     this.content = parts.content;
     this.imageTransfers = parts.imageTransfers;
     this.registries = parts.registries;
@@ -196,7 +201,7 @@ export class ContainerdRuntime implements Runtime {
 /** The components of a runtime, created before it. */
 interface Parts {
   readonly content: ImageContent;
-  readonly images: Images;
+  readonly images: ContainerdImages;
   readonly registries: Registries;
   readonly features: RuntimeFeatures;
   readonly imageTransfers: ImageTransfers;
@@ -236,6 +241,8 @@ async function createParts(
   const mountFolder = join(execRoot, 'image-mounts');
   await mkdir(mountFolder, { recursive: true, mode: 0o700 });
   const views = new ImageViews({ snapshotter, mountFolder }, deps);
+  const users = new ImageUsers(views);
+  const layerFiles = new LayerFiles({ ...deps, onRepaired: () => users.forget() });
   const registries = registrySettings(options.registries);
   const client = new RegistryClient(registries);
   const registryAccess = {
@@ -244,7 +251,7 @@ async function createParts(
   };
   const images = new ContainerdImages(
     { platform, snapshotter, registries },
-    { ...deps, ...registryAccess, views },
+    { ...deps, ...registryAccess, views, layerFiles },
   );
   const logs = new LogCollector(
     { root: join(dataRoot, 'container-logs'), limits: options.logLimits ?? logLimits },
@@ -252,9 +259,8 @@ async function createParts(
   );
   const originOf = (id: string) => findLogOrigin(id, deps.connection, hostname());
   const forwarders = createForwarders({ ...deps, logs, originOf }, signal);
-  const users = new ImageUsers(views);
   const { store } = images;
-  const imageDeps = { ...deps, store, views };
+  const imageDeps = { ...deps, store, views, layerFiles };
   const imageMounts = new ImageMounts({ snapshotter }, imageDeps);
   const containersDeps = {
     ...imageDeps,

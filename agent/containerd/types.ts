@@ -289,6 +289,8 @@ export interface Images {
   /** Finds a local image by name, digest or id prefix. Never contacts a registry. */
   find(reference: string): Promise<ImageInfo | undefined>;
   list(): Promise<readonly ImageInfo[]>;
+  /** The images that `find` and `list` have left out. `remove` takes their names. */
+  damaged(): readonly DamagedImage[];
   /**
    * Pulls the image from its registry. Errors: not_found, unauthenticated, unavailable,
    * invalid_argument (malformed reference or platform).
@@ -322,6 +324,12 @@ export interface Images {
    * Errors: not_found.
    */
   remove(reference: string, keepsImage?: boolean): Promise<RemovedImage>;
+}
+
+/** An image whose manifest or configuration cannot be read. */
+export interface DamagedImage {
+  readonly name: string;
+  readonly reason: string;
 }
 
 export interface RemovedImage {

@@ -76,7 +76,10 @@ export class Creator {
     };
     await this.#createRecord(record, specJson(spec), image);
     if (hasImages) await this.#deps.imageMounts.create(images);
-    return this.#prepareUnpacked(request.id, image);
+    const root = await this.#prepareUnpacked(request.id, image);
+    // The container of a task does not outlive a power cut, so it need not wait for the disk.
+    if (request.isRestartable) await this.#deps.layerFiles.syncNew(root);
+    return root;
   }
 
   /**

@@ -5,6 +5,7 @@ import type { Random } from '#lib/random';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import type { Connection } from '../connection/connection.ts';
 import type { ImageStore } from '../images/image-store.ts';
+import type { LayerFiles } from '../images/integrity/layer-files.ts';
 import type { ImageViews } from '../images/view.ts';
 import type { LogForwarders } from '../log-drivers/forwarders.ts';
 import type { LogCollector } from '../logs/log-collector.ts';
@@ -42,6 +43,7 @@ export interface ContainersDeps {
   readonly users: ImageUsers;
   readonly imageMounts: ImageMounts;
   readonly views: ImageViews;
+  readonly layerFiles: LayerFiles;
   readonly logs: LogCollector;
   readonly removedLogs: RemovedLogs;
   readonly forwarders: Pick<LogForwarders, 'requireSocket' | 'follow' | 'finish'>;

@@ -1,6 +1,6 @@
 /**
  * Reads the passwd and group files of images from their unpacked layers, without following symbolic
- * links out of them. Images are immutable, so the result is cached.
+ * links out of them. The result is cached, because only a repair changes an image.
  */
 import { readInside } from '../images/inside.ts';
 import type { ImageViews } from '../images/view.ts';
@@ -36,6 +36,10 @@ export class ImageUsers {
       this.#known.delete(oldest);
     }
     return loading;
+  }
+
+  forget(): void {
+    this.#known.clear();
   }
 
   async #load(chainId: string): Promise<UserDatabase> {

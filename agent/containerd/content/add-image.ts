@@ -1,9 +1,9 @@
 /** Makes an image of a manifest or index whose parts are all in the content store. */
 import { ShoalError } from '#lib/errors';
-import type { Clients } from '../connection/connection.ts';
 import { ContentStore } from '../images/content-store.ts';
 import { type ImageStore, targetOf } from '../images/image-store.ts';
 import { configLabels, manifestLabels } from '../images/layers.ts';
+import type { LeasedClients } from '../images/lease.ts';
 import { type UnpackDeps, unpackLayers } from '../images/unpack.ts';
 import { parseImageConfig } from '../registry/image-config.ts';
 import { type ManifestDocument, parseManifest } from '../registry/manifest.ts';
@@ -17,10 +17,10 @@ export interface AddImageDeps extends UnpackDeps {
 
 type Manifest = Extract<ManifestDocument, { kind: 'manifest' }>;
 
-/** `clients` must have a lease. Returns the digests of all blobs that the image now keeps. */
+/** Returns the digests of all blobs that the image now keeps. */
 export async function addImage(
   { name, digest }: { readonly name: string; readonly digest: string },
-  clients: Clients,
+  clients: LeasedClients,
   deps: AddImageDeps,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {

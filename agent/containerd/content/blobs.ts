@@ -3,10 +3,10 @@
  * both processes the copies of a gRPC stream. The stream serves where the file is out of reach.
  */
 import { type FileHandle, open } from 'node:fs/promises';
-import { join } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { type Clients, callDeadlineMs } from '../connection/connection.ts';
+import { BlobFiles } from '../images/integrity/blob-files.ts';
 
 /** The size of a write to containerd, so that a node that receives a chunk need not regroup it. */
 const chunkBytesMax = 256 * 1024;
@@ -14,11 +14,11 @@ const callOptions = { deadlineMs: callDeadlineMs };
 
 export class BlobReader {
   readonly #clients: Clients;
-  /** Empty if containerd does not tell. */
-  #root: string | undefined;
+  readonly #files: BlobFiles;
 
   constructor(clients: Clients) {
     this.#clients = clients;
+    this.#files = new BlobFiles(clients);
   }
 
   /** Undefined if the blob does not exist. */
@@ -63,14 +63,10 @@ export class BlobReader {
   }
 
   async #open(digest: string): Promise<FileHandle | undefined> {
-    if (this.#root === undefined) {
-      const filters = ['type==io.containerd.content.v1'];
-      const { plugins } = await this.#clients.introspection.plugins({ filters }, callOptions);
-      this.#root = plugins[0]?.exports.root ?? '';
-    }
-    if (this.#root === '') return undefined;
+    const path = await this.#files.pathOf(digest);
+    if (path === undefined) return undefined;
     try {
-      return await open(join(this.#root, 'blobs', ...digest.split(':')));
+      return await open(path);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT' || code === 'EACCES') return undefined;

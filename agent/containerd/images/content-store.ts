@@ -12,6 +12,7 @@ import {
 import { createFieldMask } from '#proto/gen/google';
 import { type Clients, callDeadlineMs } from '../connection/connection.ts';
 import { documentBytesMax } from '../registry/manifest.ts';
+import { BlobFiles, verified } from './integrity/blob-files.ts';
 
 /** Far below containerd's message limit of 16 MiB, and large enough for few calls. */
 const writeBytesMax = 256 * 1024;
@@ -26,6 +27,8 @@ export interface BlobWrite {
   /** Empty if it is not known in advance; otherwise containerd verifies it. */
   readonly digest: string;
   readonly labels: Readonly<Record<string, string>>;
+  /** Whether an existing blob of this size counts as whole, without reading it. */
+  readonly trustsSize?: boolean;
 }
 
 /** The content of a blob from `offset` on. */
@@ -104,12 +107,20 @@ async function* regroup(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Ar
   if (size > 0) yield Buffer.concat(held);
 }
 
+async function* dataOf(
+  responses: AsyncIterable<{ readonly data: Uint8Array }>,
+): AsyncGenerator<Uint8Array> {
+  for await (const { data } of responses) yield data;
+}
+
 export class ContentStore {
+  readonly files: BlobFiles;
   readonly #clients: Clients;
 
   /** New blobs belong to the lease of `clients`, if it has one. */
   constructor(clients: Clients) {
     this.#clients = clients;
+    this.files = new BlobFiles(clients);
   }
 
   async has(digest: string): Promise<boolean> {
@@ -122,14 +133,13 @@ export class ContentStore {
     }
   }
 
-  /** Reads a manifest or configuration. Errors: not_found, data_loss if it is too large. */
+  /** Reads a manifest or configuration. Errors: not_found, data_loss (damaged, too large). */
   async readDocument(digest: string): Promise<Buffer> {
     const chunks: Uint8Array[] = [];
     let size = 0;
     const request = { digest, offset: 0, size: 0 };
-    for await (const { data } of this.#clients.content.read(request, {
-      deadlineMs: callDeadlineMs,
-    })) {
+    const responses = this.#clients.content.read(request, { deadlineMs: callDeadlineMs });
+    for await (const data of verified(digest, dataOf(responses))) {
       size += data.length;
       if (size > documentBytesMax) {
         throw new ShoalError('data_loss', `document ${digest} is larger than ${documentBytesMax}`);
@@ -163,10 +173,11 @@ export class ContentStore {
   }
 
   /**
-   * Stores a blob. Resolves to true if it already exists; then it is only added to the lease.
+   * Stores a blob durably. Resolves to true if it already exists; then it is only added to the lease.
    * Without an expected digest this is known only at the end and the blob is not added to the
    * lease: write again with the digest. `onProgress` gets the number of bytes sent so far.
-   * Errors: data_loss if the size or the digest differs.
+   * An existing blob that is damaged is written again. Errors: data_loss if the size or the digest
+   * differs.
    */
   async write(
     write: BlobWrite,
@@ -174,12 +185,33 @@ export class ContentStore {
     signal: AbortSignal,
     onProgress: (bytes: number) => void = () => {},
   ): Promise<boolean> {
+    const { ref, digest, size, trustsSize } = write;
+    const existed = await this.#write(write, open, signal, onProgress);
+    if (!existed || digest === '') return existed;
+    if (!(await this.files.dropIfDamaged(digest, signal, trustsSize ? size : undefined)))
+      return true;
+    // containerd refuses a digest that it knows. Without one, it puts the file in place first.
+    await this.#write({ ...write, ref: `${ref}-repair`, digest: '' }, open, signal, onProgress);
+    if (await this.files.dropIfDamaged(digest, signal)) {
+      throw new ShoalError('data_loss', `blob ${digest} is damaged: wrong size or digest`);
+    }
+    await this.files.sync();
+    return false;
+  }
+
+  async #write(
+    write: BlobWrite,
+    open: OpenSource,
+    signal: AbortSignal,
+    onProgress: (bytes: number) => void,
+  ): Promise<boolean> {
     const call = new WriteCall(this.#clients, write, signal);
     try {
       const status = await call.send({ action: WriteAction.STAT });
       const end = await this.#transfer(call, write, status.offset, open, onProgress);
       const { labels } = write;
       await call.send({ action: WriteAction.COMMIT, total: end, offset: end, labels });
+      await this.files.sync();
       return false;
     } catch (error) {
       if (isShoalError(error, 'already_exists')) return true;

@@ -2,8 +2,10 @@
  * The image records of containerd: finds images by name, digest or id, reads their manifests and
  * configurations, and adds and removes records.
  */
+import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import type { Logger } from '#lib/log';
 import type { CallOptions } from '#lib/rpc/types';
 import { createImage, type Image } from '#proto/gen/containerd/images';
 import { createDescriptor, type Descriptor } from '#proto/gen/containerd/types';
@@ -11,8 +13,8 @@ import { createFieldMask } from '#proto/gen/google';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
 import { type ImageConfig, parseImageConfig } from '../registry/image-config.ts';
 import { type BlobDescriptor, mediaTypes, parseManifest } from '../registry/manifest.ts';
-import { choosePlatform, type Platform } from '../registry/platform.ts';
-import type { ImageInfo, RemovedImage } from '../types.ts';
+import { choosePlatform, type Platform, platformText } from '../registry/platform.ts';
+import type { DamagedImage, ImageInfo, RemovedImage } from '../types.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
 import { fullName, isIdOf, matchImages, repositoryOf } from './match.ts';
@@ -34,14 +36,30 @@ export interface ImageDetails {
 
 /** Marks images that did not come from a registry: their digest has no meaning on other nodes. */
 const importedLabel = 'shoal/imported';
+/** Marks images that this node has pulled from a registry itself. Version 0.2.0 did not set it. */
+const pulledLabel = 'shoal/pulled';
 
 /** Adds the digest of the record's target, which is also set when `digest` is empty. */
 export interface LocalImage extends ImageInfo {
   readonly targetDigest: string;
   readonly target: Descriptor;
+  readonly origin: ImageOrigin;
 }
 
-export type ImageOrigin = 'registry' | 'import';
+/**
+ * `pull`: this node has pulled the image under this name. `registry`: a registry had its digest, as
+ * for a copy from another node. `import`: no registry is known to have it.
+ */
+export type ImageOrigin = 'pull' | 'registry' | 'import';
+
+const originLabels: Readonly<Record<ImageOrigin, Readonly<Record<string, string>>>> = {
+  pull: { [pulledLabel]: 'true' },
+  registry: {},
+  import: { [importedLabel]: 'true' },
+};
+
+/** These errors are about the connection to containerd and say nothing about an image. */
+const connectionErrors: readonly string[] = ['unavailable', 'deadline_exceeded', 'cancelled'];
 
 /** Cache size: more images than a node usually has. */
 const detailsMax = 512;
@@ -54,19 +72,33 @@ export interface ImageStoreOptions {
   readonly snapshotter: string;
 }
 
+export interface ImageStoreDeps {
+  readonly connection: Connection;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
 export class ImageStore {
   readonly #options: ImageStoreOptions;
+  readonly #deps: ImageStoreDeps;
   readonly #connection: Connection;
   readonly #content: ContentStore;
   readonly #details = new Map<string, Promise<ImageDetails>>();
   readonly #changes = new KeyedMutex();
   /** Replicas that start together share a running lookup, unless a record has changed since. */
   readonly #lookups = new Map<string, Promise<LocalImage | undefined>>();
+  /** The reason by the name of each record whose image cannot be read. */
+  readonly #damaged = new Map<string, string>();
+  /** When each image was last stored or found, by id, in monotonic time. */
+  readonly #usedAtMs = new Map<string, number>();
+  /** The id of the image that `removeIfIdle` is removing. */
+  #leavingId: string | undefined;
 
-  constructor(options: ImageStoreOptions, connection: Connection) {
+  constructor(options: ImageStoreOptions, deps: ImageStoreDeps) {
     this.#options = options;
-    this.#connection = connection;
-    this.#content = new ContentStore(connection.clients);
+    this.#deps = deps;
+    this.#connection = deps.connection;
+    this.#content = new ContentStore(deps.connection.clients);
   }
 
   async list(): Promise<readonly LocalImage[]> {
@@ -76,6 +108,21 @@ export class ImageStore {
     );
     const info = await Promise.all(response.images.map((image) => this.#info(image)));
     return info.filter((entry) => entry !== undefined);
+  }
+
+  /** The records that `list` and `find` have left out because their image cannot be read. */
+  damaged(): readonly DamagedImage[] {
+    return [...this.#damaged].map(([name, reason]) => ({ name, reason }));
+  }
+
+  /** The time since the image was stored or found; infinite if it was not since the start. */
+  idleMs(id: string): number {
+    return this.#deps.clock.monotonic() - (this.#usedAtMs.get(id) ?? Number.NEGATIVE_INFINITY);
+  }
+
+  /** A directory on the disk that has the images; undefined if this process cannot reach it. */
+  directory(): Promise<string | undefined> {
+    return this.#content.files.root();
   }
 
   /** Finds an image by name, `name@digest`, digest, id or a prefix of the id. */
@@ -90,8 +137,10 @@ export class ImageStore {
   async #lookUp(reference: string): Promise<LocalImage | undefined> {
     const name = fullName(reference);
     const byName = name === undefined ? undefined : await this.#get(name);
-    if (byName !== undefined) return byName;
-    return matchImages(reference, await this.list())[0];
+    const found = byName ?? matchImages(reference, await this.list())[0];
+    if (found === undefined || found.configDigest === this.#leavingId) return undefined;
+    this.#usedAtMs.set(found.configDigest, this.#deps.clock.monotonic());
+    return found;
   }
 
   /** Errors: not_found. */
@@ -128,13 +177,20 @@ export class ImageStore {
       const image = await this.require(reference);
       if ((await this.#get(name))?.configDigest === image.configDigest) return;
       // Only the repository that the image came from is known to have its digest.
-      const isSame = repositoryOf(name) === repositoryOf(image.name);
-      await this.#put(name, image.target, isSame ? originOf(image) : 'import');
+      const isKnown = image.digest !== '' && repositoryOf(name) === repositoryOf(image.name);
+      await this.#put(name, image.target, isKnown ? 'registry' : 'import');
     });
   }
 
   remove(reference: string, keepsImage: boolean): Promise<RemovedImage> {
     return this.#change(async () => {
+      const damaged = [reference, fullName(reference)].find((name) =>
+        this.#damaged.has(name ?? ''),
+      );
+      if (damaged !== undefined) {
+        await this.delete(damaged, true);
+        return { untagged: [damaged], deleted: [] };
+      }
       const image = await this.require(reference);
       const id = image.configDigest;
       const records = (await this.list()).filter(({ configDigest }) => configDigest === id);
@@ -145,7 +201,28 @@ export class ImageStore {
       const isGone = isLast && !keepsImage;
       const doomed = isGone ? records.map(({ name }) => name) : untagged;
       for (const name of doomed) await this.delete(name, isGone && name === doomed.at(-1));
+      if (isGone) this.#usedAtMs.delete(id);
       return { untagged, deleted: isGone ? [id] : [] };
+    });
+  }
+
+  /**
+   * Removes an image with all its names, unless it was used within `idleMsMin` or has a record that
+   * was not pulled. Returns whether it did. A caller that has found an image has that long to use it.
+   */
+  removeIfIdle(id: string, idleMsMin: number): Promise<boolean> {
+    return this.#change(async () => {
+      const records = (await this.list()).filter(({ configDigest }) => configDigest === id);
+      const isPulled = records.length > 0 && records.every(({ origin }) => origin === 'pull');
+      if (!isPulled || this.idleMs(id) < idleMsMin) return false;
+      this.#leavingId = id;
+      try {
+        for (const record of records) await this.delete(record.name, record === records.at(-1));
+        this.#usedAtMs.delete(id);
+        return true;
+      } finally {
+        this.#leavingId = undefined;
+      }
     });
   }
 
@@ -155,18 +232,18 @@ export class ImageStore {
   }
 
   async #put(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
-    const id = (await this.#info(createImage({ name, target })))?.configDigest ?? '';
+    const { configDigest: id } = await this.details(target.digest);
+    this.#usedAtMs.set(id, this.#deps.clock.monotonic());
     const wanted = { name, configDigest: id, targetDigest: target.digest };
     const { keep, writes, dropsId } = planNaming(await this.list(), wanted);
-    if (keep !== undefined) await this.#write(keep.name, keep.target, originOf(keep));
+    if (keep !== undefined) await this.#write(keep.name, keep.target, keep.origin);
     if (writes) await this.#write(name, target, origin);
     if (dropsId) await this.delete(id, false);
   }
 
   async #write(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
     const { images } = this.#connection.clients;
-    const labels: Record<string, string> = origin === 'import' ? { [importedLabel]: 'true' } : {};
-    const image = createImage({ name, target, labels });
+    const image = createImage({ name, target, labels: originLabels[origin] });
     const options = { deadlineMs: callDeadlineMs };
     try {
       await images.create({ image, sourceDateEpoch: undefined }, options);
@@ -177,6 +254,7 @@ export class ImageStore {
     } finally {
       this.#lookups.clear();
     }
+    this.#damaged.delete(name);
   }
 
   /** With `sync`, this waits until the garbage collector has removed the unused content. */
@@ -189,6 +267,7 @@ export class ImageStore {
     } finally {
       this.#lookups.clear();
     }
+    this.#damaged.delete(name);
   }
 
   async #get(name: string): Promise<LocalImage | undefined> {
@@ -204,17 +283,20 @@ export class ImageStore {
     }
   }
 
-  /** Returns undefined if the record has no image for this platform; other clients create such. */
+  /** Returns undefined if the image is damaged, or not for this platform. */
   async #info(image: Image): Promise<LocalImage | undefined> {
     const { target = createDescriptor() } = image;
     const { digest } = target;
     try {
       const { config, configDigest, layerBytes, blobs } = await this.details(digest);
+      this.#damaged.delete(image.name);
+      const origin = originOf(image);
       return {
         name: image.name,
-        digest: image.labels[importedLabel] === undefined ? digest : '',
+        digest: origin === 'import' ? '' : digest,
         targetDigest: digest,
         target,
+        origin,
         configDigest,
         sizeBytes: layerBytes.reduce((sum, size) => sum + size, 0),
         createdAt: config.createdAt,
@@ -228,9 +310,23 @@ export class ImageStore {
         blobs,
       };
     } catch (error) {
-      if (isShoalError(error, 'not_found') || isShoalError(error, 'data_loss')) return undefined;
-      throw error;
+      if (!isShoalError(error) || connectionErrors.includes(error.code)) throw error;
+      // Other clients of containerd create records for other platforms.
+      if (error.details.platform === undefined) await this.#noteDamage(image, error.message);
+      return undefined;
     }
+  }
+
+  async #noteDamage({ name, target }: Image, reason: string): Promise<void> {
+    if (this.#damaged.has(name)) return;
+    // The content is also missing if the image was removed after its record was read.
+    const { images } = await this.#connection.clients.images.list(
+      { filters: [`name==${JSON.stringify(name)}`] },
+      { deadlineMs: callDeadlineMs },
+    );
+    if (images[0]?.target?.digest !== target?.digest || this.#damaged.has(name)) return;
+    this.#damaged.set(name, reason);
+    this.#deps.logger.error('an image is damaged: pull or load it again', { image: name, reason });
   }
 
   async #load(digest: string): Promise<ImageDetails> {
@@ -255,7 +351,9 @@ export class ImageStore {
     for (const manifest of choosePlatform(manifests, this.#options.platform)) {
       if (await this.#content.has(manifest.digest)) return this.details(manifest.digest);
     }
-    throw new ShoalError('not_found', `index ${digest} has no local image for this platform`);
+    const platform = platformText(this.#options.platform);
+    const message = `index ${digest} has no local image for ${platform}`;
+    throw new ShoalError('not_found', message, { details: { platform } });
   }
 
   /**
@@ -274,8 +372,9 @@ export class ImageStore {
   }
 }
 
-function originOf({ digest }: ImageInfo): ImageOrigin {
-  return digest === '' ? 'import' : 'registry';
+function originOf({ labels }: Image): ImageOrigin {
+  if (labels[importedLabel] !== undefined) return 'import';
+  return labels[pulledLabel] === undefined ? 'registry' : 'pull';
 }
 
 /** Returns the descriptor for an image record. */

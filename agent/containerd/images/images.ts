@@ -5,6 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { abortable, ignoreRejection } from '#lib/signal';
 import type { Connection } from '../connection/connection.ts';
@@ -16,6 +17,7 @@ import type { RegistrySettings } from '../registry/settings.ts';
 import type { RegistryCircuitBreaker } from '../registry/transport/circuit-breaker.ts';
 import type { Fetch } from '../registry/transport/http.ts';
 import type {
+  DamagedImage,
   ImageInfo,
   Images,
   PullOptions,
@@ -26,6 +28,7 @@ import type {
 import { copyOut } from './copy-out.ts';
 import { ImageStore } from './image-store.ts';
 import { importArchive } from './import.ts';
+import type { LayerFiles } from './integrity/layer-files.ts';
 import { pullImage } from './pull.ts';
 import type { ImageViews } from './view.ts';
 
@@ -39,9 +42,11 @@ export interface ContainerdImagesDeps {
   readonly connection: Connection;
   readonly clock: Clock;
   readonly random: Random;
+  readonly logger: Logger;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;
   readonly views: ImageViews;
+  readonly layerFiles: LayerFiles;
 }
 
 interface PullRequest {
@@ -68,7 +73,7 @@ export class ContainerdImages implements Images {
   constructor(options: ContainerdImagesOptions, deps: ContainerdImagesDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.store = new ImageStore(options, deps.connection);
+    this.store = new ImageStore(options, deps);
   }
 
   find(reference: string): Promise<ImageInfo | undefined> {
@@ -77,6 +82,10 @@ export class ContainerdImages implements Images {
 
   list(): Promise<readonly ImageInfo[]> {
     return this.store.list();
+  }
+
+  damaged(): readonly DamagedImage[] {
+    return this.store.damaged();
   }
 
   async pull(
@@ -158,7 +167,8 @@ export class ContainerdImages implements Images {
     const name = referenceName(reference);
     const platform = options.platform ? parsePlatform(options.platform) : undefined;
     const fetch = options.isRefresh ? this.#deps.breaker.createFetch() : this.#deps.fetch;
-    const origin = options.from?.isImported ? 'import' : 'registry';
+    const copied = options.from?.isImported ? 'import' : 'registry';
+    const origin = options.from === undefined ? 'pull' : copied;
     const repository =
       options.from?.source ?? openRepository(reference, auth, this.#options.registries, { fetch });
     const current = options.isRefresh && (await this.#findCurrent(reference, repository, signal));

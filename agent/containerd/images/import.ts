@@ -1,6 +1,5 @@
 /** Loads an image archive: stores its files, unpacks its layers and creates its image records. */
 
-import type { Clients } from '../connection/connection.ts';
 import { parseImageConfig } from '../registry/image-config.ts';
 import {
   type BlobDescriptor,
@@ -14,13 +13,12 @@ import { type ArchivedImage, planArchive } from './archive-plan.ts';
 import { ContentStore } from './content-store.ts';
 import { type ImageStore, targetOf } from './image-store.ts';
 import { configLabels, manifestLabels } from './layers.ts';
-import { type LeaseDeps, withLease } from './lease.ts';
+import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
 import { readArchive } from './transfer/archive-read.ts';
-import { unpackLayers } from './unpack.ts';
+import { type UnpackDeps, unpackLayers } from './unpack.ts';
 
-export interface LoadDeps extends LeaseDeps {
+export interface LoadDeps extends LeaseDeps, UnpackDeps {
   readonly store: ImageStore;
-  readonly snapshotter: string;
 }
 
 export interface ImportDeps extends LoadDeps {
@@ -30,7 +28,7 @@ export interface ImportDeps extends LoadDeps {
 /** Unpacks the layers and creates the records of an image whose files are in the content store. */
 export async function loadImage(
   image: ArchivedImage,
-  clients: Clients,
+  clients: LeasedClients,
   deps: LoadDeps,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -38,7 +36,8 @@ export async function loadImage(
   const { config, layers, manifestBytes, manifestDigest: digest, manifestType } = image;
   const { diffIds } = parseImageConfig(image.configBytes, `configuration ${config.digest}`);
   const whenStored = (): Promise<void> => Promise.resolve();
-  const chainId = await unpackLayers(clients, deps, { layers, diffIds, whenStored, signal });
+  const input = { layers, diffIds, whenStored, checksFiles: true, signal };
+  const chainId = await unpackLayers(clients, deps, input);
   if (chainId !== '') {
     await content.addLabels(config.digest, configLabels(deps.snapshotter, chainId));
   }
@@ -64,7 +63,7 @@ export interface NewImage {
 /** Makes an image of layers that are in the content store, and returns its id. */
 export async function createImage(
   { name, config: document, layers }: NewImage,
-  clients: Clients,
+  clients: LeasedClients,
   deps: LoadDeps,
   signal: AbortSignal,
 ): Promise<string> {

@@ -15,13 +15,18 @@ export interface LeaseDeps {
   readonly random: Random;
 }
 
+/** Clients whose new blobs and snapshots belong to a lease. */
+export interface LeasedClients extends Clients {
+  readonly leaseId: string;
+}
+
 /** Adds an existing blob, and all that it refers to, to a lease. */
 export type Hold = (digest: string) => Promise<unknown>;
 
 /** Runs `action` with clients whose new blobs and snapshots are protected until it ends. */
 export async function withLease<T>(
   deps: LeaseDeps,
-  action: (clients: Clients, hold: Hold) => Promise<T>,
+  action: (clients: LeasedClients, hold: Hold) => Promise<T>,
 ): Promise<T> {
   const { leases } = deps.connection.clients;
   const id = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`;
@@ -36,7 +41,7 @@ export async function withLease<T>(
       { deadlineMs: callDeadlineMs },
     );
   try {
-    return await action(deps.connection.withLease(id), hold);
+    return await action({ ...deps.connection.withLease(id), leaseId: id }, hold);
   } finally {
     await leases.delete({ id, sync: false }, { deadlineMs: callDeadlineMs });
   }

@@ -14,6 +14,7 @@ import { type PullDeps, pullImage } from './pull.ts';
 test('pull: rate limited (429) → fails after one request, without a retry', async () => {
   const clients = {
     content: {
+      info: async () => ({}),
       write: () => ({
         send: async () => {},
         end: () => {},

@@ -13,6 +13,7 @@ import { type Repository, sha256Digest } from '../registry/registry.ts';
 import { instantClock } from '../testing/defaults.ts';
 import { never } from '../testing/runtime-suite.ts';
 import type { PullProgress } from '../types.ts';
+import { syncedBytesLabel } from './integrity/layer-files.ts';
 import { type PullDeps, pullImage } from './pull.ts';
 
 /** A fake content store. Like containerd's, it refuses a second writer for a ref. */
@@ -52,8 +53,19 @@ class FakeContent {
     yield { data: this.stored.get(digest) ?? new Uint8Array() };
   }
 
+  async info({ digest }: { digest: string }): Promise<void> {
+    if (!this.stored.has(digest)) throw new ShoalError('not_found', 'no such blob');
+  }
+
   async update(): Promise<void> {}
 }
+
+const leases = {
+  create: async () => ({}),
+  addResource: async () => ({}),
+  delete: async () => ({}),
+};
+const introspection = { plugins: async () => ({ plugins: [] }) };
 
 const blobOf = (bytes: Uint8Array, mediaType: string) => ({
   mediaType,
@@ -63,7 +75,7 @@ const blobOf = (bytes: Uint8Array, mediaType: string) => ({
 
 test('pull: an index → recorded as the index; for another platform → as its manifest', async () => {
   const content = new FakeContent();
-  const clients = { content, leases: { create: async () => ({}), delete: async () => ({}) } };
+  const clients = { content, leases, introspection };
   const recorded: string[] = [];
   const deps = {
     connection: { clients, withLease: () => clients },
@@ -122,8 +134,9 @@ test('pull: two images share a layer → downloaded once', async () => {
   const content = new FakeContent();
   const clients = {
     content,
-    snapshots: { stat: async () => ({}) },
-    leases: { create: async () => ({}), delete: async () => ({}) },
+    snapshots: { stat: async () => ({ info: { labels: { [syncedBytesLabel]: '1' } } }) },
+    leases,
+    introspection,
   };
   const names: string[] = [];
   const deps = {

@@ -8,7 +8,6 @@ import { sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import { abortable, ignoreRejection } from '#lib/signal';
-import type { Clients } from '../connection/connection.ts';
 import { parseImageConfig } from '../registry/image-config.ts';
 import { type BlobDescriptor, type ManifestDocument, parseManifest } from '../registry/manifest.ts';
 import { choosePlatform, type Platform, platformText, runsOn } from '../registry/platform.ts';
@@ -19,8 +18,8 @@ import { ContentStore } from './content-store.ts';
 import type { ImageOrigin, ImageStore } from './image-store.ts';
 import { targetOf } from './image-store.ts';
 import { configLabels, indexLabels, manifestLabels } from './layers.ts';
-import { type LeaseDeps, withLease } from './lease.ts';
-import { unpackLayers } from './unpack.ts';
+import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
+import { type UnpackDeps, unpackLayers } from './unpack.ts';
 
 /** Docker's default. More downloads would only share the same bandwidth. */
 const downloadsMax = 3;
@@ -28,10 +27,9 @@ const downloadsMax = 3;
 const attemptsMax = 5;
 const retryFirstMs = 500;
 
-export interface PullDeps extends LeaseDeps {
+export interface PullDeps extends LeaseDeps, UnpackDeps {
   readonly store: ImageStore;
   readonly platform: Platform;
-  readonly snapshotter: string;
   /** Locks each digest across all pulls, because containerd refuses a second writer of a blob. */
   readonly transfers: KeyedMutex;
 }
@@ -104,10 +102,12 @@ function chooseManifest(
 class Pull {
   readonly #deps: PullDeps;
   readonly #input: PullInput;
-  readonly #clients: Clients;
+  readonly #clients: LeasedClients;
   readonly #content: ContentStore;
+  /** Pulling an image again is the way to repair it. Other pulls trust the layers that they share. */
+  #checksFiles = false;
 
-  constructor(deps: PullDeps, input: PullInput, clients: Clients) {
+  constructor(deps: PullDeps, input: PullInput, clients: LeasedClients) {
     this.#deps = deps;
     this.#input = input;
     this.#clients = clients;
@@ -116,6 +116,7 @@ class Pull {
 
   async run({ root, manifest, config, layers }: Resolved): Promise<void> {
     const { signal } = this.#input;
+    this.#checksFiles = await this.#content.has(config.digest);
     await this.#download(config, () => {});
     const info = parseImageConfig(
       await this.#content.readDocument(config.digest),
@@ -164,8 +165,9 @@ class Pull {
     const onLayer = (layer: BlobDescriptor): void =>
       this.#input.onProgress({ id: shortId(layer.digest), status: 'Pull complete' });
     const whenStored = async (layer: BlobDescriptor): Promise<void> => stored.get(layer.digest);
+    const input = { layers, diffIds, whenStored, onLayer, checksFiles: this.#checksFiles, signal };
     const [chainId] = await Promise.all([
-      unpackLayers(this.#clients, this.#deps, { layers, diffIds, whenStored, onLayer, signal }),
+      unpackLayers(this.#clients, this.#deps, input),
       ...stored.values(),
     ]);
     return chainId;
@@ -223,7 +225,7 @@ class Pull {
     const { repository, signal } = this.#input;
     const { digest, size } = blob;
     return this.#content.write(
-      { ref: `shoal-${digest}`, size, digest, labels: {} },
+      { ref: `shoal-${digest}`, size, digest, labels: {}, trustsSize: !this.#checksFiles },
       (offset) => repository.blob(digest, offset, signal),
       signal,
       (current) => onProgress({ id, status: 'Downloading', current, total: size }),

@@ -4,13 +4,14 @@ import { ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import type { CallOptions } from '#lib/rpc/types';
 import { abortable, deferred } from '#lib/signal';
-import type { Clients } from '../connection/connection.ts';
-import { unpackLayers } from './unpack.ts';
+import type { LeasedClients } from './lease.ts';
+import { type UnpackDeps, unpackLayers } from './unpack.ts';
 
 test('unpack: a layer that takes hours → no deadline, but ends when the caller aborts', async () => {
   const asked = deferred<CallOptions>();
   const removed: string[] = [];
   const clients = {
+    leases: { addResource: async () => ({}) },
     snapshots: {
       stat: async () => {
         throw new ShoalError('not_found', 'no such snapshot');
@@ -24,13 +25,13 @@ test('unpack: a layer that takes hours → no deadline, but ends when the caller
         return abortable(deferred<never>().promise, options.signal ?? new AbortController().signal);
       },
     },
-  } as unknown as Clients;
+  } as unknown as LeasedClients;
   const digest = `sha256:${'1'.repeat(64)}`;
   const layer = { mediaType: '', digest, size: 1, annotations: {}, platform: undefined };
   const giveUp = new AbortController();
   const unpacking = unpackLayers(
     clients,
-    { random: seededRandom(1), snapshotter: 'overlayfs' },
+    { random: seededRandom(1), snapshotter: 'overlayfs' } as UnpackDeps,
     { layers: [layer], diffIds: [digest], whenStored: async () => {}, signal: giveUp.signal },
   );
   assert.equal((await asked.promise).deadlineMs, undefined);

@@ -174,6 +174,7 @@ export class FakeRuntime implements Runtime {
     return {
       find: async (reference) => this.#find(reference),
       list: async () => [...this.#images.values()],
+      damaged: () => [],
       pull: async (reference, _auth, signal, onProgress) => {
         signal.throwIfAborted();
         const name = referenceName(parseReference(reference));

@@ -37,6 +37,7 @@ function bench() {
   const images: Images = {
     find: async (reference) => (/^(present|sha256:)/.test(reference) ? present : undefined),
     list: async () => [],
+    damaged: () => [],
     pull: (_reference, _auth, signal, _onProgress, options = {}) => {
       const gate = deferred<ImageInfo>();
       pulls.push({ gate, signal, options });

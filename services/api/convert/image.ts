@@ -1,5 +1,5 @@
 /** Images of this node as the API shows them: one entry per image id, with all its names. */
-import type { ImageInfo } from '#agent/containerd/types';
+import type { DamagedImage, ImageInfo } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
 import {
   familiarImageText,
@@ -119,4 +119,8 @@ export function imageSummaryJson({ info, tags, digests, parent }: NamedImage) {
     Labels: info.labels,
     Containers: -1,
   };
+}
+
+export function damageText({ name, reason }: DamagedImage): string {
+  return `image ${shortImageName(name)} is damaged (${reason}): pull or load it again, or remove it`;
 }

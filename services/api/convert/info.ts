@@ -3,12 +3,13 @@
 import { cdiDirectories } from '#agent/containerd/access';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import { maskPassword } from '#agent/containerd/registry/transport/proxy';
-import type { RuntimeFeatures } from '#agent/containerd/types';
+import type { DamagedImage, RuntimeFeatures } from '#agent/containerd/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import type { EngineInfo, SwarmMembership } from '../backend.ts';
 import { apiVersion, minApiVersion } from '../http/versions.ts';
 import { clusterInfoJson } from './cluster.ts';
+import { damageText } from './image.ts';
 import { ifSet } from './meta.ts';
 
 export interface RuntimeVersions {
@@ -22,6 +23,7 @@ export interface RuntimeInfo {
   readonly versions: RuntimeVersions | undefined;
   readonly containers: { running: number; paused: number; stopped: number } | undefined;
   readonly images: number | undefined;
+  readonly damagedImages: readonly DamagedImage[];
 }
 
 export function swarmInfoJson(info: SwarmMembership, cluster: Cluster | undefined) {
@@ -45,7 +47,8 @@ function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[
     runtime.containers === undefined || runtime.images === undefined
       ? ['WARNING: the container runtime does not answer: counts of containers are missing']
       : [];
-  const warnings = [...machine.warnings, ...runtime.features.warnings, ...noAnswer];
+  const damaged = runtime.damagedImages.map((image) => `WARNING: ${damageText(image)}`);
+  const warnings = [...machine.warnings, ...runtime.features.warnings, ...damaged, ...noAnswer];
   return warnings.length === 0 ? null : warnings;
 }
 

@@ -83,6 +83,7 @@ export class FakeRuntime implements Runtime {
         ),
       ),
     list: () => this.#answer(() => this.imageFacts),
+    damaged: () => [],
     pull: async (reference, auth, signal, onProgress = () => {}, options = {}) => {
       signal.throwIfAborted();
       const image = await this.onPull(reference, auth, onProgress, options);

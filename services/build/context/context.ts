@@ -1,22 +1,11 @@
 /** The files of one build. No name or link in them leads to other files of the node. */
-import { createHash, type Hash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import {
-  type FileHandle,
-  lstat,
-  mkdir,
-  open,
-  readdir,
-  readFile,
-  readlink,
-  rm,
-} from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readFile, rm } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { unpack } from '#agent/container/archive/unpack';
 import { ShoalError } from '#lib/errors';
 import { type IgnoreRules, ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
+import { treeDigest } from '#lib/files/tree-digest';
 import { entryPath, FileError, fromBytes, type Place, toBytes, walk } from '#lib/files/walk';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { decodeText } from '#lib/text/text-file';
 import { instructionsBytesMax } from '../dockerfile/parse.ts';
 
@@ -70,11 +59,9 @@ export class BuildContext {
 
   /** A digest of the names, modes and contents at a path; undefined if it does not exist. */
   digest(path: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#at(path, true, async (place) => {
-      const hash = createHash('sha256');
-      await hashTree(hash, join(toBytes(this.path), place.path), signal);
-      return hash.digest('hex');
-    });
+    return this.#at(path, true, (place) =>
+      treeDigest(join(toBytes(this.path), place.path), signal),
+    );
   }
 
   async withRoot<T>(work: (directory: FileHandle) => Promise<T>): Promise<T> {
@@ -114,20 +101,5 @@ export class BuildContext {
         await place?.close();
       }
     });
-  }
-}
-
-/** `path` is a byte string. */
-async function hashTree(hash: Hash, path: string, signal: AbortSignal): Promise<void> {
-  const bytes = Buffer.from(path, 'latin1');
-  const stats = await lstat(bytes);
-  const names = stats.isDirectory() ? (await readdir(bytes, 'latin1')).sort() : [];
-  hash.update(JSON.stringify([stats.mode, stats.isDirectory() ? names : stats.size]));
-  for (const name of names) await hashTree(hash, join(path, name), signal);
-  if (stats.isSymbolicLink()) hash.update(await readlink(bytes, 'buffer'));
-  if (!stats.isFile()) return;
-  for await (const chunk of createReadStream(bytes, { signal })) {
-    hash.update(chunk);
-    countSpentBuffer(chunk);
   }
 }

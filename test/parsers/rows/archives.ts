@@ -63,6 +63,7 @@ function planDockerArchive(size: number): Parse {
 
 /** Accepts all writes, like containerd's content store. */
 const content = {
+  files: { dropIfDamaged: async () => false },
   write: async (_write: BlobWrite, open: OpenSource) => {
     for await (const _piece of (await open(0)).body);
     return false;

@@ -17,6 +17,7 @@ async function read(entries: readonly Entry[]) {
   tar.finalize();
   const refs: string[] = [];
   const content = {
+    files: { dropIfDamaged: async () => false },
     write: async ({ ref }: BlobWrite, open: OpenSource) => {
       refs.push(ref);
       for await (const _piece of (await open(0)).body);

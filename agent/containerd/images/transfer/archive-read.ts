@@ -12,6 +12,7 @@ import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { documentBytesMax } from '../../registry/manifest.ts';
 import type { ArchiveFiles, Compression, StoredFile } from '../archive-plan.ts';
 import type { BlobSource, ContentStore } from '../content-store.ts';
+import type { BlobFiles } from '../integrity/blob-files.ts';
 
 export interface ArchiveLimits {
   /** Limit of files, links and directories, counting repeated names. */
@@ -30,7 +31,9 @@ const archiveLimits: ArchiveLimits = {
 };
 
 export interface ReadDeps {
-  readonly content: Pick<ContentStore, 'write'>;
+  readonly content: Pick<ContentStore, 'write'> & {
+    readonly files: Pick<BlobFiles, 'dropIfDamaged'>;
+  };
   /** Unique per import; part of the names of its transfers. */
   readonly importId: string;
 }
@@ -60,6 +63,7 @@ export async function storeFile(
   let start: Uint8Array | undefined;
   let read = 0;
   let isDocument = false;
+  let digest = '';
   const tee = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of body) {
       if (start === undefined) {
@@ -72,13 +76,15 @@ export async function storeFile(
       if (isDocument) chunks.push(chunk);
       yield chunk;
     }
+    digest = `sha256:${hash.digest('hex')}`;
+    // containerd keeps a file that it has, even a damaged one.
+    await content.files.dropIfDamaged(digest, signal);
   };
   const open = async (): Promise<BlobSource> => ({ offset: 0, body: tee() });
   const existed = await content.write({ ref, size, digest: '', labels: {} }, open, signal);
-  const digest = `sha256:${hash.digest('hex')}`;
   // The blob existed. Writing it again with its digest adds it to our lease.
-  if (existed)
-    await content.write({ ref: `${ref}-again`, size: read, digest, labels: {} }, open, signal);
+  const again = { ref: `${ref}-again`, size: read, digest, labels: {}, trustsSize: true };
+  if (existed) await content.write(again, open, signal);
   return {
     digest,
     size: read,

@@ -14,7 +14,7 @@ export interface SavedImage extends HeldImage {
   readonly name: string | undefined;
 }
 
-export type ReadBlob = (digest: string) => AsyncIterable<Uint8Array>;
+export type ReadBlob = (digest: string, image: SavedImage) => AsyncIterable<Uint8Array>;
 
 const pathOf = ({ digest }: { readonly digest: string }): string =>
   `blobs/${digest.replace(':', '/')}`;
@@ -67,9 +67,10 @@ export async function writeArchive(
     await pipeline(open(), tar.entry({ name, size, mtime }));
   };
   for (const name of ['blobs/', 'blobs/sha256/']) tar.entry({ name, type: 'directory', mtime });
-  for (const { manifest, config, layers } of images) {
+  for (const image of images) {
+    const { manifest, config, layers } = image;
     for (const blob of [...layers, config])
-      await add(pathOf(blob), blob.size, () => read(blob.digest));
+      await add(pathOf(blob), blob.size, () => read(blob.digest, image));
     await add(pathOf(manifest), manifest.bytes.length, () => [manifest.bytes]);
   }
   const documents = {

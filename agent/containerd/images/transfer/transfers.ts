@@ -1,15 +1,17 @@
 /** The ways to move images that only users need. Tasks need only `Images`. */
 
+import { isShoalError, ShoalError } from '#lib/errors';
 import { BlobReader } from '../../content/blobs.ts';
 import { resolveEndpoint } from '../../registry/endpoint.ts';
 import { openRepository } from '../../registry/mirrors.ts';
-import { parseReference } from '../../registry/reference.ts';
+import { familiarName, parseReference } from '../../registry/reference.ts';
 import { type SearchQuery, type SearchResult, searchRegistry } from '../../registry/search.ts';
 import { type RegistryDeps, RepositorySession } from '../../registry/session.ts';
 import type { RegistrySettings } from '../../registry/settings.ts';
 import { download } from '../../registry/transport/download.ts';
 import type { PullProgress, RegistryAuth } from '../../types.ts';
 import type { ImportDeps } from '../import.ts';
+import { verified } from '../integrity/blob-files.ts';
 import { withLease } from '../lease.ts';
 import { packed, type SavedImage, writeArchive } from './archive-write.ts';
 import { holdImage } from './held-image.ts';
@@ -46,6 +48,20 @@ export interface ImageTransfers {
   search(query: SearchQuery, signal: AbortSignal): Promise<readonly SearchResult[]>;
 }
 
+/** Names the image in the error about one of its blobs. */
+async function* namingImage(
+  reference: string,
+  blob: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  try {
+    yield* blob;
+  } catch (cause) {
+    if (!isShoalError(cause, 'data_loss') && !isShoalError(cause, 'not_found')) throw cause;
+    const message = `image ${familiarName(reference)} is damaged (${cause.message}): pull or load it again`;
+    throw new ShoalError('data_loss', message, { cause });
+  }
+}
+
 function save(
   deps: ImportDeps,
   references: readonly string[],
@@ -59,7 +75,9 @@ function save(
         images.push({ ...image, name: reference === image.config.digest ? undefined : reference });
       }
       const blobs = new BlobReader(clients);
-      await writeArchive(tar, images, (digest) => blobs.read(digest, 0, signal));
+      await writeArchive(tar, images, (digest, { name, config }) =>
+        namingImage(name ?? config.digest, verified(digest, blobs.read(digest, 0, signal))),
+      );
     }),
   );
 }

@@ -1,12 +1,12 @@
 /** Finds a local image by name, digest, id or id prefix. */
-import { isTagged, repositoryOf } from '#agent/containerd/images/match';
+import { fullName, isTagged, repositoryOf } from '#agent/containerd/images/match';
 import { platformOf } from '#agent/containerd/registry/manifest';
 import { isImageFor, parsePlatform, platformText } from '#agent/containerd/registry/platform';
-import type { ImageInfo } from '#agent/containerd/types';
+import type { DamagedImage, ImageInfo } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { imageReferenceText } from '#proto/model/image-reference';
 import type { Backend } from '../../backend.ts';
-import { groupImages, imageReferenceOf, type NamedImage } from '../../convert/image.ts';
+import { damageText, groupImages, imageReferenceOf, type NamedImage } from '../../convert/image.ts';
 import type { ApiRequest } from '../../http/request.ts';
 
 /**
@@ -21,11 +21,19 @@ export async function findImage(backend: Backend, name: string): Promise<ImageIn
   return byName ?? (await images.find(name));
 }
 
+/** Damage is known once the image was listed or looked up. */
+export function findDamaged({ runtime }: Backend, name: string): DamagedImage | undefined {
+  const names = [name, fullName(name)];
+  return runtime.images.damaged().find((image) => names.includes(image.name));
+}
+
 /** Throws `not_found`. */
 export async function requireImage(backend: Backend, name: string): Promise<ImageInfo> {
   const info = await findImage(backend, name);
-  if (info === undefined) throw new ShoalError('not_found', `No such image: ${name}`);
-  return info;
+  if (info !== undefined) return info;
+  const damaged = findDamaged(backend, name);
+  const reason = damaged === undefined ? '' : `: ${damageText(damaged)}`;
+  throw new ShoalError('not_found', `No such image: ${name}${reason}`);
 }
 
 /**

@@ -7,7 +7,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { layerUsage } from './disk-usage.ts';
 import { emitImageEvent } from './events.ts';
-import { requireImage } from './find-image.ts';
+import { findDamaged, requireImage } from './find-image.ts';
 import { imageFilter } from './image-filters.ts';
 import { planRemoval } from './removal-plan.ts';
 import { containersByImage, imagesOfTasks } from './users.ts';
@@ -20,7 +20,7 @@ type Change = { readonly Untagged: string } | { readonly Deleted: string };
 async function removeImage(
   deps: RouteDeps,
   reference: string,
-  { configDigest: id, labels, name }: ImageInfo,
+  { configDigest: id, labels, name }: Pick<ImageInfo, 'configDigest' | 'labels' | 'name'>,
   keepsImage = false,
 ): Promise<readonly Change[]> {
   try {
@@ -41,8 +41,13 @@ async function removeImage(
 export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { images, containers } = deps.backend.runtime;
   const wanted = request.param('name');
-  const found = await requireImage(deps.backend, wanted);
   const all = await images.list();
+  const damaged = findDamaged(deps.backend, wanted);
+  if (damaged !== undefined) {
+    const { name } = damaged;
+    return json(await removeImage(deps, name, { name, configDigest: name, labels: {} }));
+  }
+  const found = await requireImage(deps.backend, wanted);
   const { names, keepsImage } = planRemoval({
     wanted,
     found,

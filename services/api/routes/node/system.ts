@@ -64,7 +64,8 @@ async function runtimeInfo(deps: RouteDeps, request: ApiRequest): Promise<Runtim
     askRuntime(deps, request, 'list of containers', () => countContainers(deps)),
     askRuntime(deps, request, 'list of images', () => countImages(deps)),
   ]);
-  return { features: runtime.features, versions, containers, images };
+  const damagedImages = runtime.images.damaged();
+  return { features: runtime.features, versions, containers, images, damagedImages };
 }
 
 async function info(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -1,0 +1,136 @@
+/** Files of images are damaged on the disk. Loading or pulling the image again repairs them. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { after, before, describe, it } from 'node:test';
+import type { ContainerdRuntime } from '#agent/containerd/containerd';
+import { chainIds } from '#agent/containerd/images/layers';
+import { ownId, requestOf } from '#agent/containerd/testing/runtime-suite';
+import { must } from '#lib/assert';
+import { mustRun } from '../support/command.ts';
+import { type FaultyRegistry, registryImage, startFaultyRegistry } from './registry-server.ts';
+import { createFixture, type Fixture, image, load, never, skipReason } from './support.ts';
+
+let fixture: Fixture;
+let runtime: ContainerdRuntime;
+let registry: FaultyRegistry;
+let pulled: string;
+
+const loadAgain = (): Promise<unknown> => load(runtime, [{ tags: [image] }]);
+const pullAgain = (): Promise<unknown> => runtime.images.pull(pulled, undefined, never);
+const stored = (...parts: readonly string[]): string =>
+  join(fixture.folder, 'data/containerd/root', ...parts);
+const blobPath = (digest: string): string =>
+  stored('io.containerd.content.v1.content/blobs', ...digest.split(':'));
+
+/** The path of a file in the one layer that has it. */
+function unpacked(file: string): string {
+  const snapshots = stored('io.containerd.snapshotter.v1.overlayfs/snapshots');
+  const paths = readdirSync(snapshots, { recursive: true, encoding: 'utf8' });
+  const found = paths.find((path) => path.endsWith(`/fs/${file}`));
+  return join(snapshots, must(found, file));
+}
+
+/** Version 0.2.0 set no label on its layers. */
+async function removeLabelsOfLayers(): Promise<void> {
+  const { config } = must(await runtime.images.find(image), image);
+  const ctr = ['-a', runtime.daemon?.paths.socket ?? '', '-n', 'shoal', 'snapshots', 'label'];
+  for (const key of chainIds(config.diffIds)) {
+    await mustRun('ctr', [...ctr, key, 'shoal/synced-bytes=']);
+  }
+}
+
+async function runs(name: string): Promise<void> {
+  const id = ownId('damage');
+  await runtime.containers.create(requestOf(id, name, ['grep', '-q', 'root', '/etc/passwd']));
+  try {
+    await runtime.containers.start(id);
+    assert.equal((await runtime.containers.wait(id, never)).code, 0);
+  } finally {
+    await runtime.containers.remove(id);
+  }
+}
+
+async function restart(): Promise<void> {
+  await runtime.close();
+  runtime = await fixture.open();
+}
+
+function flipBit(path: string): void {
+  const content = readFileSync(path);
+  content[20] = (content[20] ?? 0) ^ 1;
+  writeFileSync(path, content);
+}
+
+const reason = skipReason();
+describe('damaged images', reason === undefined ? {} : { skip: reason }, () => {
+  before(async () => {
+    fixture = await createFixture();
+    runtime = await fixture.open();
+    registry = await startFaultyRegistry(await registryImage(), {});
+    pulled = `${registry.host}/team/web:1`;
+    await loadAgain();
+    await pullAgain();
+  });
+  after(async () => {
+    await registry?.close();
+    await fixture?.close();
+  });
+
+  it('a layer of 0.2.0 with other bytes → repaired; a container on it runs on', async () => {
+    const id = ownId('survivor');
+    await runtime.containers.create(requestOf(id, image, ['sleep', '1000']));
+    await runtime.containers.start(id);
+    await removeLabelsOfLayers();
+    writeFileSync(
+      unpacked('etc/passwd'),
+      Buffer.alloc(readFileSync(unpacked('etc/passwd')).length),
+    );
+    await loadAgain();
+    await runs(image);
+    assert.equal((await runtime.containers.exec(id, ['cat', '/etc/group'], 30_000)).code, 0);
+    await runtime.containers.remove(id);
+  });
+
+  for (const [how, repair] of [
+    ['load', loadAgain],
+    ['pull', pullAgain],
+  ] as const) {
+    it(`an empty file, and a layer without its directory → a ${how} repairs both`, async () => {
+      truncateSync(unpacked('bin/busybox'));
+      rmSync(dirname(dirname(dirname(unpacked('etc/passwd')))), { recursive: true });
+      await repair();
+      await runs(image);
+    });
+
+    it(`a bit of a layer's archive → save names the image, a ${how} repairs it`, async () => {
+      const name = how === 'load' ? image : pulled;
+      const save = (): Promise<Buffer> => buffer(runtime.imageTransfers.save([name], never));
+      const whole = await save();
+      const { blobs = [] } = must(await runtime.images.find(name), name);
+      flipBit(blobPath(blobs[1]?.digest ?? ''));
+      await assert.rejects(save(), { message: new RegExp(`^image ${name} is damaged`) });
+      await repair();
+      assert.ok(whole.equals(await save()));
+    });
+  }
+
+  it('a configuration or manifest is damaged → only its image is missing, and named', async () => {
+    const [changed, empty, lost] = ['shoal.test/a:1', 'shoal.test/b:1', 'shoal.test/c:1'];
+    const images = [changed, empty, lost].map((tag) => ({ tags: [tag], config: { Env: [tag] } }));
+    await load(runtime, images);
+    const recordOf = (name: string) => runtime.imageStore.require(name);
+    flipBit(blobPath((await recordOf(changed)).configDigest));
+    truncateSync(blobPath((await recordOf(empty)).targetDigest));
+    rmSync(blobPath((await recordOf(lost)).targetDigest));
+    await restart();
+    const names = (list: readonly { name: string }[]) => list.map(({ name }) => name).sort();
+    assert.deepEqual(names(await runtime.images.list()), [pulled, image]);
+    assert.deepEqual(names(runtime.images.damaged()), [changed, empty, lost]);
+    await runtime.images.remove(lost);
+    await load(runtime, images.slice(0, 2));
+    assert.deepEqual(names(await runtime.images.list()), [pulled, changed, empty, image]);
+    assert.deepEqual(runtime.images.damaged(), []);
+  });
+});
