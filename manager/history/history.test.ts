@@ -34,7 +34,7 @@ class World {
 
   static async create(): Promise<World> {
     const world = new World();
-    await world.fixture.control.createService({ spec: spec(0) }, context);
+    await world.fixture.control.createService({ spec: spec(0), volumeRights: undefined }, context);
     return world;
   }
 
@@ -145,7 +145,10 @@ test('history: labels in another order, a ratio that storing rounds → the same
 
 test('history: services removed by this and by an older leader → only their history goes', async () => {
   const { fixture, store, service } = await World.create();
-  const other = await fixture.control.createService({ spec: serviceSpec('db') }, context);
+  const other = await fixture.control.createService(
+    { spec: serviceSpec('db'), volumeRights: undefined },
+    context,
+  );
   await store.update((tx) => tx.remove('service', other.service?.id ?? ''));
   const sweeper = createHistorySweeper({ ...fixture, log: nullLogger });
   sweeper.start();

@@ -286,6 +286,14 @@ export declare const RebalanceStatusState: {
 };
 export type RebalanceStatusState = (typeof RebalanceStatusState)[keyof typeof RebalanceStatusState];
 
+export declare const VolumePlaceState: {
+  readonly USED: 0;
+  readonly ASSIGNED: 1;
+  readonly UNUSED: 2;
+  readonly REMOVED: 3;
+};
+export type VolumePlaceState = (typeof VolumePlaceState)[keyof typeof VolumePlaceState];
+
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
   readonly STORE_ACTION_CREATE: 1;
@@ -1129,6 +1137,10 @@ export interface NodeDescription {
   readonly copiesImages: boolean;
   /** Whether the node gives tasks privileges, devices and host namespaces and, as a manager, enforces the cluster's policy for them. */
   readonly hostAccess: boolean;
+  /** The named volumes that users have removed most recently. `created_at` is the time of removal. */
+  readonly removedVolumes: readonly NodeVolume[];
+  /** Whether `volumes` is cut off, or could not be read. */
+  readonly hasUnlistedVolumes: boolean;
   /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
   readonly conditions: readonly NodeCondition[];
 }
@@ -1147,6 +1159,10 @@ export interface NodeVolume {
   readonly createdAt: Timestamp | undefined;
   /** Whether it has driver options, which can name any directory or device of the node. */
   readonly hasOptions: boolean;
+  /** A short hash of these options; empty from older nodes. */
+  readonly optionsDigest: string;
+  /** The node cannot read the volume's record, so its options are not known. */
+  readonly isDamaged: boolean;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
 export declare function createNodeVolume(init?: Partial<NodeVolume>): NodeVolume;
@@ -1781,6 +1797,8 @@ export declare function writeListServicesResponse(message: ListServicesResponse,
 /** Creates a service, whose name must be free. */
 export interface CreateServiceRequest {
   readonly spec: ServiceSpec | undefined;
+  /** Absent for an admin. */
+  readonly volumeRights: VolumeRights | undefined;
 }
 export declare const CreateServiceRequest: MessageType<CreateServiceRequest>;
 export declare function createCreateServiceRequest(init?: Partial<CreateServiceRequest>): CreateServiceRequest;
@@ -1806,6 +1824,8 @@ export interface UpdateServiceRequest {
   readonly registryAuthFrom: UpdateServiceRequestRegistryAuthFrom;
   /** Set if `spec` is from GetRollbackSpec. It is then rolled out as a rollback. */
   readonly restoredRevision: number;
+  /** Absent for an admin. */
+  readonly volumeRights: VolumeRights | undefined;
 }
 export declare const UpdateServiceRequest: MessageType<UpdateServiceRequest>;
 export declare function createUpdateServiceRequest(init?: Partial<UpdateServiceRequest>): UpdateServiceRequest;
@@ -2760,6 +2780,8 @@ export interface Task {
   readonly volumes: readonly VolumeAttachment[];
   /** Shoal only. Set with the assignment if the spec asks for host access and the cluster's policy allows it. A node rejects such a task without it. */
   readonly hostAccessAllowed: boolean;
+  /** Shoal only. Set with the assignment if the task mounts named volumes. */
+  readonly localVolumes: TaskVolumes | undefined;
   /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
   readonly monitor: Duration | undefined;
 }
@@ -3300,6 +3322,91 @@ export declare const GetRebalancePlanResponse: MessageType<GetRebalancePlanRespo
 export declare function createGetRebalancePlanResponse(init?: Partial<GetRebalancePlanResponse>): GetRebalancePlanResponse;
 export declare function readGetRebalancePlanResponse(reader: Reader, end: number): GetRebalancePlanResponse;
 export declare function writeGetRebalancePlanResponse(message: GetRebalancePlanResponse, writer: Writer): Writer;
+
+/** Where the data of one replica is. It outlives the replica's tasks and its service. */
+export interface ReplicaVolumes {
+  /** In lower case. */
+  readonly serviceName: string;
+  /** The slot or, for a global service, the id of the node. */
+  readonly replica: string;
+  /** Oldest first. */
+  readonly places: readonly VolumePlace[];
+  /** The constraints and the limit per node with which the replica last ran. */
+  readonly constraints: readonly string[];
+  readonly maxReplicas: number;
+  /** Tasks on nodes that the replica has left. Their late reports do not move it back. */
+  readonly formerTaskIds: readonly string[];
+  /** The last time that a task was started without the replica's data. */
+  readonly lastReset: VolumeReset | undefined;
+}
+export declare const ReplicaVolumes: MessageType<ReplicaVolumes>;
+export declare function createReplicaVolumes(init?: Partial<ReplicaVolumes>): ReplicaVolumes;
+export declare function readReplicaVolumes(reader: Reader, end: number): ReplicaVolumes;
+export declare function writeReplicaVolumes(message: ReplicaVolumes, writer: Writer): Writer;
+
+/** One volume of a replica on one node. */
+export interface VolumePlace {
+  /** With templates expanded. */
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly state: VolumePlaceState;
+  /** The task of the state ASSIGNED. */
+  readonly taskId: string;
+  /** What the node reported while the volume was in use: its creation, and an earlier removal of the same name. These times only identify the two; they are never ordered. */
+  readonly createdAt: Timestamp | undefined;
+  readonly outdatedRemoval: Timestamp | undefined;
+}
+export declare const VolumePlace: MessageType<VolumePlace>;
+export declare function createVolumePlace(init?: Partial<VolumePlace>): VolumePlace;
+export declare function readVolumePlace(reader: Reader, end: number): VolumePlace;
+export declare function writeVolumePlace(message: VolumePlace, writer: Writer): Writer;
+
+/** The facts for the event about a task that starts without the data of its replica. */
+export interface VolumeReset {
+  readonly taskId: string;
+  readonly volume: string;
+  readonly message: string;
+}
+export declare const VolumeReset: MessageType<VolumeReset>;
+export declare function createVolumeReset(init?: Partial<VolumeReset>): VolumeReset;
+export declare function readVolumeReset(reader: Reader, end: number): VolumeReset;
+export declare function writeVolumeReset(message: VolumeReset, writer: Writer): Writer;
+
+/** What the leader tells a node about the volumes of a task. Volumes are named by the source of their mount, which may be a template. */
+export interface TaskVolumes {
+  /** These have the replica's data. The node does not create them if they are missing. */
+  readonly expected: readonly string[];
+  /** No admin has approved these. The node refuses them if they have driver options. */
+  readonly unapproved: readonly string[];
+  /** Set if the task starts without data that its replica had, and says why. */
+  readonly note: string;
+}
+export declare const TaskVolumes: MessageType<TaskVolumes>;
+export declare function createTaskVolumes(init?: Partial<TaskVolumes>): TaskVolumes;
+export declare function readTaskVolumes(reader: Reader, end: number): TaskVolumes;
+export declare function writeTaskVolumes(message: TaskVolumes, writer: Writer): Writer;
+
+/** The volume mounts of one service that no admin has approved, by their sources. */
+export interface UnapprovedVolumes {
+  readonly sources: readonly string[];
+}
+export declare const UnapprovedVolumes: MessageType<UnapprovedVolumes>;
+export declare function createUnapprovedVolumes(init?: Partial<UnapprovedVolumes>): UnapprovedVolumes;
+export declare function readUnapprovedVolumes(reader: Reader, end: number): UnapprovedVolumes;
+export declare function writeUnapprovedVolumes(message: UnapprovedVolumes, writer: Writer): Writer;
+
+/** Accompanies a change of a service by a user who is not an admin. */
+export interface VolumeRights {
+  /** The volumes that an admin has shared with the user. */
+  readonly shared: readonly string[];
+  /** The change only scales or restarts the service. */
+  readonly keepsSpec: boolean;
+}
+export declare const VolumeRights: MessageType<VolumeRights>;
+export declare function createVolumeRights(init?: Partial<VolumeRights>): VolumeRights;
+export declare function readVolumeRights(reader: Reader, end: number): VolumeRights;
+export declare function writeVolumeRights(message: VolumeRights, writer: Writer): Writer;
 
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {

@@ -248,6 +248,13 @@ export const RebalanceStatusState = globalThis.Object.freeze({
   CANCELLED: 3,
 });
 
+export const VolumePlaceState = globalThis.Object.freeze({
+  USED: 0,
+  ASSIGNED: 1,
+  UNUSED: 2,
+  REMOVED: 3,
+});
+
 export const StoreActionKind = globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
@@ -2669,7 +2676,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, conditions: [], ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2687,6 +2694,8 @@ export function writeNodeDescription(m, w) {
   for (const v of m.volumes) writeNodeVolume(v, w.uint32(8042).fork()).ldelim();
   if (m.copiesImages !== false) w.uint32(8048).bool(m.copiesImages);
   if (m.hostAccess !== false) w.uint32(8080).bool(m.hostAccess);
+  for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
+  if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
   for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
   return w;
 }
@@ -2755,6 +2764,14 @@ export function readNodeDescription(r, end) {
         m.hostAccess = r.bool();
         break;
       }
+      case 1020: {
+        m.removedVolumes.push(readNodeVolume(r, readEnd(r)));
+        break;
+      }
+      case 1021: {
+        m.hasUnlistedVolumes = r.bool();
+        break;
+      }
       case 1030: {
         m.conditions.push(readNodeCondition(r, readEnd(r)));
         break;
@@ -2768,7 +2785,7 @@ export function readNodeDescription(r, end) {
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
 
 export function createNodeVolume(init) {
-  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, ...init };
+  return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, ...init };
 }
 export function writeNodeVolume(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -2776,6 +2793,8 @@ export function writeNodeVolume(m, w) {
   if (m.nodeBound !== false) w.uint32(24).bool(m.nodeBound);
   if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(34).fork()).ldelim();
   if (m.hasOptions !== false) w.uint32(40).bool(m.hasOptions);
+  if (m.optionsDigest !== '') w.uint32(50).string(m.optionsDigest);
+  if (m.isDamaged !== false) w.uint32(56).bool(m.isDamaged);
   return w;
 }
 export function readNodeVolume(r, end) {
@@ -2801,6 +2820,14 @@ export function readNodeVolume(r, end) {
       }
       case 5: {
         m.hasOptions = r.bool();
+        break;
+      }
+      case 6: {
+        m.optionsDigest = r.string();
+        break;
+      }
+      case 7: {
+        m.isDamaged = r.bool();
         break;
       }
       default:
@@ -4694,10 +4721,11 @@ export function readListServicesResponse(r, end) {
 export const ListServicesResponse = messageType('docker.swarmkit.v1.ListServicesResponse', createListServicesResponse, writeListServicesResponse, readListServicesResponse);
 
 export function createCreateServiceRequest(init) {
-  return { spec: undefined, ...init };
+  return { spec: undefined, volumeRights: undefined, ...init };
 }
 export function writeCreateServiceRequest(m, w) {
   if (m.spec !== undefined) writeServiceSpec(m.spec, w.uint32(10).fork()).ldelim();
+  if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
   return w;
 }
 export function readCreateServiceRequest(r, end) {
@@ -4707,6 +4735,10 @@ export function readCreateServiceRequest(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.spec = readServiceSpec(r, readEnd(r));
+        break;
+      }
+      case 1020: {
+        m.volumeRights = readVolumeRights(r, readEnd(r));
         break;
       }
       default:
@@ -4742,7 +4774,7 @@ export function readCreateServiceResponse(r, end) {
 export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
-  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, ...init };
+  return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, ...init };
 }
 export function writeUpdateServiceRequest(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -4751,6 +4783,7 @@ export function writeUpdateServiceRequest(m, w) {
   if (m.rollback !== 0) w.uint32(32).int32(m.rollback);
   if (m.registryAuthFrom !== 0) w.uint32(8000).int32(m.registryAuthFrom);
   if (m.restoredRevision !== 0) writeUint64(w.uint32(8008), m.restoredRevision);
+  if (m.volumeRights !== undefined) writeVolumeRights(m.volumeRights, w.uint32(8162).fork()).ldelim();
   return w;
 }
 export function readUpdateServiceRequest(r, end) {
@@ -4780,6 +4813,10 @@ export function readUpdateServiceRequest(r, end) {
       }
       case 1001: {
         m.restoredRevision = readUint64(r);
+        break;
+      }
+      case 1020: {
+        m.volumeRights = readVolumeRights(r, readEnd(r));
         break;
       }
       default:
@@ -7560,7 +7597,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, monitor: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, localVolumes: undefined, monitor: undefined, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7581,6 +7618,7 @@ export function writeTask(m, w) {
   if (m.jobIteration !== undefined) writeVersion(m.jobIteration, w.uint32(130).fork()).ldelim();
   for (const v of m.volumes) writeVolumeAttachment(v, w.uint32(138).fork()).ldelim();
   if (m.hostAccessAllowed !== false) w.uint32(8080).bool(m.hostAccessAllowed);
+  if (m.localVolumes !== undefined) writeTaskVolumes(m.localVolumes, w.uint32(8162).fork()).ldelim();
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
   return w;
 }
@@ -7659,6 +7697,10 @@ export function readTask(r, end) {
       }
       case 1010: {
         m.hostAccessAllowed = r.bool();
+        break;
+      }
+      case 1020: {
+        m.localVolumes = readTaskVolumes(r, readEnd(r));
         break;
       }
       case 1080: {
@@ -9306,6 +9348,235 @@ export function readGetRebalancePlanResponse(r, end) {
   return m;
 }
 export const GetRebalancePlanResponse = messageType('docker.swarmkit.v1.GetRebalancePlanResponse', createGetRebalancePlanResponse, writeGetRebalancePlanResponse, readGetRebalancePlanResponse);
+
+export function createReplicaVolumes(init) {
+  return { serviceName: '', replica: '', places: [], constraints: [], maxReplicas: 0, formerTaskIds: [], lastReset: undefined, ...init };
+}
+export function writeReplicaVolumes(m, w) {
+  if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
+  if (m.replica !== '') w.uint32(18).string(m.replica);
+  for (const v of m.places) writeVolumePlace(v, w.uint32(26).fork()).ldelim();
+  for (const v of m.constraints) w.uint32(34).string(v);
+  if (m.maxReplicas !== 0) writeUint64(w.uint32(40), m.maxReplicas);
+  for (const v of m.formerTaskIds) w.uint32(50).string(v);
+  if (m.lastReset !== undefined) writeVolumeReset(m.lastReset, w.uint32(58).fork()).ldelim();
+  return w;
+}
+export function readReplicaVolumes(r, end) {
+  const m = createReplicaVolumes();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 2: {
+        m.replica = r.string();
+        break;
+      }
+      case 3: {
+        m.places.push(readVolumePlace(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.constraints.push(r.string());
+        break;
+      }
+      case 5: {
+        m.maxReplicas = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.formerTaskIds.push(r.string());
+        break;
+      }
+      case 7: {
+        m.lastReset = readVolumeReset(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReplicaVolumes = messageType('docker.swarmkit.v1.ReplicaVolumes', createReplicaVolumes, writeReplicaVolumes, readReplicaVolumes);
+
+export function createVolumePlace(init) {
+  return { name: '', nodeId: '', hostname: '', state: 0, taskId: '', createdAt: undefined, outdatedRemoval: undefined, ...init };
+}
+export function writeVolumePlace(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(26).string(m.hostname);
+  if (m.state !== 0) w.uint32(32).int32(m.state);
+  if (m.taskId !== '') w.uint32(42).string(m.taskId);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(50).fork()).ldelim();
+  if (m.outdatedRemoval !== undefined) writeTimestamp(m.outdatedRemoval, w.uint32(58).fork()).ldelim();
+  return w;
+}
+export function readVolumePlace(r, end) {
+  const m = createVolumePlace();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.hostname = r.string();
+        break;
+      }
+      case 4: {
+        m.state = r.int32();
+        break;
+      }
+      case 5: {
+        m.taskId = r.string();
+        break;
+      }
+      case 6: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.outdatedRemoval = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumePlace = messageType('docker.swarmkit.v1.VolumePlace', createVolumePlace, writeVolumePlace, readVolumePlace);
+
+export function createVolumeReset(init) {
+  return { taskId: '', volume: '', message: '', ...init };
+}
+export function writeVolumeReset(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.volume !== '') w.uint32(18).string(m.volume);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  return w;
+}
+export function readVolumeReset(r, end) {
+  const m = createVolumeReset();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.volume = r.string();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeReset = messageType('docker.swarmkit.v1.VolumeReset', createVolumeReset, writeVolumeReset, readVolumeReset);
+
+export function createTaskVolumes(init) {
+  return { expected: [], unapproved: [], note: '', ...init };
+}
+export function writeTaskVolumes(m, w) {
+  for (const v of m.expected) w.uint32(10).string(v);
+  for (const v of m.unapproved) w.uint32(18).string(v);
+  if (m.note !== '') w.uint32(26).string(m.note);
+  return w;
+}
+export function readTaskVolumes(r, end) {
+  const m = createTaskVolumes();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.expected.push(r.string());
+        break;
+      }
+      case 2: {
+        m.unapproved.push(r.string());
+        break;
+      }
+      case 3: {
+        m.note = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TaskVolumes = messageType('docker.swarmkit.v1.TaskVolumes', createTaskVolumes, writeTaskVolumes, readTaskVolumes);
+
+export function createUnapprovedVolumes(init) {
+  return { sources: [], ...init };
+}
+export function writeUnapprovedVolumes(m, w) {
+  for (const v of m.sources) w.uint32(10).string(v);
+  return w;
+}
+export function readUnapprovedVolumes(r, end) {
+  const m = createUnapprovedVolumes();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.sources.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnapprovedVolumes = messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
+
+export function createVolumeRights(init) {
+  return { shared: [], keepsSpec: false, ...init };
+}
+export function writeVolumeRights(m, w) {
+  for (const v of m.shared) w.uint32(10).string(v);
+  if (m.keepsSpec !== false) w.uint32(16).bool(m.keepsSpec);
+  return w;
+}
+export function readVolumeRights(r, end) {
+  const m = createVolumeRights();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.shared.push(r.string());
+        break;
+      }
+      case 2: {
+        m.keepsSpec = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const VolumeRights = messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
 
 export function createInternalRaftRequest(init) {
   return { id: 0, action: [], baseVersion: 0, transactions: [], ...init };
