@@ -425,6 +425,36 @@ export declare function createLocateImageRequest(init?: Partial<LocateImageReque
 export declare function readLocateImageRequest(reader: Reader, end: number): LocateImageRequest;
 export declare function writeLocateImageRequest(message: LocateImageRequest, writer: Writer): Writer;
 
+export interface FindUnusedImagesRequest {
+  readonly images: readonly ImageNames[];
+}
+export declare const FindUnusedImagesRequest: MessageType<FindUnusedImagesRequest>;
+export declare function createFindUnusedImagesRequest(init?: Partial<FindUnusedImagesRequest>): FindUnusedImagesRequest;
+export declare function readFindUnusedImagesRequest(reader: Reader, end: number): FindUnusedImagesRequest;
+export declare function writeFindUnusedImagesRequest(message: FindUnusedImagesRequest, writer: Writer): Writer;
+
+/** All that a spec may use to name an image of a node. */
+export interface ImageNames {
+  /** The digest of its configuration. */
+  readonly id: string;
+  /** In full form. */
+  readonly names: readonly string[];
+  /** Of its indexes and manifests. */
+  readonly digests: readonly string[];
+}
+export declare const ImageNames: MessageType<ImageNames>;
+export declare function createImageNames(init?: Partial<ImageNames>): ImageNames;
+export declare function readImageNames(reader: Reader, end: number): ImageNames;
+export declare function writeImageNames(message: ImageNames, writer: Writer): Writer;
+
+export interface UnusedImages {
+  readonly ids: readonly string[];
+}
+export declare const UnusedImages: MessageType<UnusedImages>;
+export declare function createUnusedImages(init?: Partial<UnusedImages>): UnusedImages;
+export declare function readUnusedImages(reader: Reader, end: number): UnusedImages;
+export declare function writeUnusedImages(message: UnusedImages, writer: Writer): Writer;
+
 export interface ImageLocation {
   readonly image: NodeImage | undefined;
   readonly nodeId: string;
@@ -999,6 +1029,7 @@ export declare const ImagesService: {
   readonly methods: {
     readonly resolve: Method<ResolveImageRequest, ImageLocation, false, false>;
     readonly locate: Method<LocateImageRequest, ImageLocation, false, false>;
+    readonly findUnused: Method<FindUnusedImagesRequest, UnusedImages, false, false>;
     readonly fetch: Method<FetchImageRequest, ImageChunk, false, true>;
   };
 };

@@ -1294,6 +1294,88 @@ export function readLocateImageRequest(r, end) {
 }
 export const LocateImageRequest = messageType('shoal.v1.LocateImageRequest', createLocateImageRequest, writeLocateImageRequest, readLocateImageRequest);
 
+export function createFindUnusedImagesRequest(init) {
+  return { images: [], ...init };
+}
+export function writeFindUnusedImagesRequest(m, w) {
+  for (const v of m.images) writeImageNames(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readFindUnusedImagesRequest(r, end) {
+  const m = createFindUnusedImagesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.images.push(readImageNames(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FindUnusedImagesRequest = messageType('shoal.v1.FindUnusedImagesRequest', createFindUnusedImagesRequest, writeFindUnusedImagesRequest, readFindUnusedImagesRequest);
+
+export function createImageNames(init) {
+  return { id: '', names: [], digests: [], ...init };
+}
+export function writeImageNames(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  for (const v of m.names) w.uint32(18).string(v);
+  for (const v of m.digests) w.uint32(26).string(v);
+  return w;
+}
+export function readImageNames(r, end) {
+  const m = createImageNames();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.names.push(r.string());
+        break;
+      }
+      case 3: {
+        m.digests.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ImageNames = messageType('shoal.v1.ImageNames', createImageNames, writeImageNames, readImageNames);
+
+export function createUnusedImages(init) {
+  return { ids: [], ...init };
+}
+export function writeUnusedImages(m, w) {
+  for (const v of m.ids) w.uint32(10).string(v);
+  return w;
+}
+export function readUnusedImages(r, end) {
+  const m = createUnusedImages();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.ids.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const UnusedImages = messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
+
 export function createImageLocation(init) {
   return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: [], ...init };
 }
@@ -3083,6 +3165,14 @@ export const ImagesService = {
       path: '/shoal.v1.Images/Locate',
       request: LocateImageRequest,
       response: ImageLocation,
+      requestStream: false,
+      responseStream: false,
+      roles: ["worker","manager"],
+    },
+    findUnused: {
+      path: '/shoal.v1.Images/FindUnused',
+      request: FindUnusedImagesRequest,
+      response: UnusedImages,
       requestStream: false,
       responseStream: false,
       roles: ["worker","manager"],
