@@ -33,7 +33,7 @@ import {
 } from '#proto/model/network';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { expandTemplate, templateContextOf } from '#proto/model/template';
+import { expandNames, templateContextOf } from '#proto/model/template';
 import type { NodeReports } from './node-reports.ts';
 
 /** Length of a container's short id. */
@@ -110,8 +110,8 @@ function namesOf(task: Task, node: Node, network: Network): string[] {
 /** Empty if the task has no hostname or an invalid one. */
 function hostnameOf(task: Task, { description }: Node): string {
   try {
-    const hostname = expandTemplate(
-      task.spec?.container?.hostname ?? '',
+    const [hostname = ''] = expandNames(
+      [task.spec?.container?.hostname ?? ''],
       templateContextOf(task, description),
     );
     return Buffer.byteLength(hostname) > hostnameBytesMax ? '' : hostname;

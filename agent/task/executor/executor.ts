@@ -13,7 +13,8 @@ import { ContainerSpecDNSConfig, MountType, TaskState } from '#proto/gen/swarm';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
-import { expandTemplate, templateContextOf } from '#proto/model/template';
+import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import {
   afterReport,
   type HealthCheck,
@@ -135,6 +136,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const spec = specOf(task);
     const { dependencies, runtime } = this.#deps;
     const context = templateContextOf(task, this.#deps.describeNode());
+    // The leader cannot place a task by names that are over their budget, so make no such volume.
+    expandNames(nodeBoundSources(task.spec), context);
     dependencies.filesOf(spec, task.id, context);
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
     const waiter = { taskId: task.id, signal, onStatus };

@@ -5,7 +5,7 @@
  */
 import { isShoalError } from '#lib/errors';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { expandTemplates, templateContextOf } from '#proto/model/template';
+import { expandNames, templateContextOf } from '#proto/model/template';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Group } from '../candidates.ts';
 import { assign, type Decision } from '../decision.ts';
@@ -111,7 +111,7 @@ function namesOn(task: Task, sources: readonly string[], info?: NodeInfo): reado
   if (!sources.some((source) => source.includes('{{'))) return sources;
   const context = templateContextOf({ ...task, nodeId: info?.id ?? '' }, info?.node.description);
   try {
-    return expandTemplates(sources, context);
+    return expandNames(sources, context);
   } catch (error) {
     if (isShoalError(error, 'invalid_argument')) return [];
     throw error;
