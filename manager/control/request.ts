@@ -23,3 +23,8 @@ export function requireVersion(what: string, version: Version | undefined): Meta
   const message = `the update of a ${what} must say which version of it was read`;
   throw new ShoalError('invalid_argument', message);
 }
+
+/** Whether the caller has read the newest version of the object. */
+export function isCurrent(stored: { readonly meta: Meta | undefined }, seen: Meta): boolean {
+  return stored.meta?.version?.index === seen.version?.index;
+}

@@ -2,8 +2,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Objects, ReadTx, Store, TableView } from '#manager/store/types';
 import type { Version } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import { type CommonFilters, hasLabels, matchesFilters } from '../filters.ts';
-import { requireId, requireObject, requireVersion } from '../request.ts';
+import { isCurrent, requireId, requireObject, requireVersion } from '../request.ts';
 import { type DataKind, type DataSpec, refuseUsed, withNewLabels } from './changes.ts';
 import { refuseVersionLabel, replaceData } from './replace.ts';
 
@@ -81,6 +82,7 @@ export class DataObjects<K extends DataKind> {
       const stored = this.#find(tx, id);
       refuseVersionLabel(stored.spec, spec);
       const next = stored.spec && withNewLabels(stored.spec, spec);
+      if (isCurrent(stored, meta) && deepEqual(next, stored.spec)) return stored;
       return tx.update(this.#kind, { ...stored, meta, spec: next });
     });
   }

@@ -28,12 +28,13 @@ import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
-import { requireId, requireObject, requireVersion } from '../request.ts';
+import { isCurrent, requireId, requireObject, requireVersion } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
+import { isRepetition } from './repetition.ts';
 import { refuseUnsupported } from './supported.ts';
 
 /** Rejects with `aborted` ("update out of sequence") if the caller has read an older spec. */
@@ -70,11 +71,15 @@ function replaceSpec(
     const next = withAuth(attached, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
     const nowMs = deps.clock.now();
-    const after = tx.update('service', {
-      ...withNewSpec(service, next, nowMs),
-      meta: seen,
-      updateStatus: restored === 0 ? undefined : rollbackStarted(next, nowMs),
-    });
+    const updated =
+      restored === 0 && isRepetition(tx, service, next)
+        ? repeated(service, next, nowMs)
+        : {
+            ...withNewSpec(service, next, nowMs),
+            updateStatus: restored === 0 ? undefined : rollbackStarted(next, nowMs),
+          };
+    if (updated === service && isCurrent(service, seen)) return service;
+    const after = tx.update('service', { ...updated, meta: seen });
     const cause = restored === 0 ? ServiceRevisionCause.UPDATE : ServiceRevisionCause.ROLLBACK;
     recordChange(tx, { before: service, after, cause, restored });
     return after;
@@ -103,6 +108,32 @@ function rollBack(deps: ControlDeps, id: string, meta: Meta): Promise<Service> {
     recordChange(tx, { before: service, after, cause: ServiceRevisionCause.ROLLBACK });
     return after;
   });
+}
+
+/**
+ * The service after an update that repeats its spec. It keeps the previous spec for a rollback
+ * and the run of a job. A paused update or rollback goes on, and one that is under way is not
+ * disturbed. The status of a finished one is dropped, because Docker's clients would take it for the
+ * result of this request.
+ */
+function repeated(service: Service, spec: ServiceSpec, nowMs: number): Service {
+  const { UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED } = UpdateStatusUpdateState;
+  const state = service.updateStatus?.state;
+  const isUnderWay = state === UPDATING || state === ROLLBACK_STARTED;
+  const kept = isUnderWay ? service.updateStatus : undefined;
+  const credentialsOf = (one: ServiceSpec | undefined): string =>
+    one?.task?.container?.pullOptions?.registryAuth ?? '';
+  const hasNewCredentials = credentialsOf(spec) !== credentialsOf(service.spec);
+  if (state !== PAUSED && state !== ROLLBACK_PAUSED && !hasNewCredentials) {
+    return kept === service.updateStatus ? service : { ...service, updateStatus: undefined };
+  }
+  // With a new version, the failures of the earlier attempt do not count.
+  return {
+    ...service,
+    ...withAutoscaling(spec, service),
+    specVersion: service.meta?.version,
+    updateStatus: state === ROLLBACK_PAUSED ? rollbackStarted(spec, nowMs) : kept,
+  };
 }
 
 function rollbackStarted(spec: ServiceSpec, nowMs: number): UpdateStatus | undefined {

@@ -12,6 +12,17 @@ import {
 import { deepEqual } from '../equal.ts';
 import { parseImageReference } from '../image-reference.ts';
 import { effectiveLogSettings, isFileLogDriver } from '../logging/log-driver.ts';
+import {
+  asSet,
+  normalAliases,
+  normalCapabilities,
+  normalEnvironment,
+  normalHosts,
+  normalImageName,
+  normalResolverOptions,
+  sortedBy,
+  withoutRepetitions,
+} from './lists.ts';
 
 /** `defaultLog` is the cluster's log driver, for specs without one. */
 export function makesSameContainer(left: TaskSpec, right: TaskSpec, defaultLog?: Driver): boolean {
@@ -37,21 +48,30 @@ export function hasSameHostPorts(left?: EndpointSpec, right?: EndpointSpec): boo
 
 function hostPorts(endpoint: EndpointSpec | undefined): unknown {
   const { HOST } = PortConfigPublishMode;
-  return (endpoint?.ports ?? [])
+  const ports = (endpoint?.ports ?? [])
     .filter(({ publishMode }) => publishMode === HOST)
     .map(({ name: _, ...port }) => port);
+  return sortedBy(ports, ({ publishedPort, targetPort, protocol, hostIp }) =>
+    [publishedPort, targetPort, protocol, hostIp].join(' '),
+  );
 }
 
 /** Everything that determines the container, in a form that does not depend on the notation. */
 function containerInputs(spec: TaskSpec, defaultLog: Driver | undefined): unknown {
   const { container, resources, restart: _restart, placement: _placement, ...more } = spec;
-  const { logDriver = defaultLog, ...others } = more;
+  const { logDriver = defaultLog, networks, ...others } = more;
+  const generic = sortedBy(
+    resources?.reservations?.generic ?? [],
+    (one) => (one.discreteResourceSpec ?? one.namedResourceSpec)?.kind ?? '',
+  );
   return {
     others: compact(others),
+    // The order of the networks gives the interfaces their names.
+    networks: compact(networks.map((one) => ({ ...one, aliases: normalAliases(one.aliases) }))),
     log: isFileLogDriver(logDriver?.name) ? effectiveLogSettings(logDriver) : compact(logDriver),
     container: container && compact(containerSpecInputs(container)),
     limits: compact(resources?.limits),
-    generic: compact(resources?.reservations?.generic),
+    generic: compact(generic),
     // 0 is a valid swap limit and differs from no limit. Without a memory limit there is no swap
     // limit.
     swap: (resources?.limits?.memoryBytes ?? 0) === 0 ? undefined : resources?.swapBytes?.value,
@@ -60,8 +80,27 @@ function containerInputs(spec: TaskSpec, defaultLog: Driver | undefined): unknow
 }
 
 function containerSpecInputs(container: ContainerSpec): object {
-  const { stopGracePeriod: _grace, pullOptions: _pull, image, ...others } = container;
-  return { ...others, image: imageIdentity(image) };
+  const { stopGracePeriod: _grace, pullOptions: _pull, dnsConfig, ...others } = container;
+  const capabilities = normalCapabilities(container.capabilityAdd, container.capabilityDrop);
+  return {
+    ...others,
+    image: imageIdentity(container.image),
+    env: normalEnvironment(container.env),
+    groups: asSet(container.groups),
+    hosts: normalHosts(container.hosts),
+    // Targets are unique, and a node mounts outer ones first in any case.
+    mounts: sortedBy(container.mounts, ({ target }) => target),
+    secrets: sortedBy(container.secrets, ({ file }) => file?.name ?? ''),
+    configs: sortedBy(container.configs, ({ file }) => file?.name ?? ''),
+    ulimits: sortedBy(container.ulimits, ({ name }) => name),
+    capabilityAdd: capabilities.add,
+    capabilityDrop: capabilities.drop,
+    dnsConfig: dnsConfig && {
+      nameservers: withoutRepetitions(dnsConfig.nameservers),
+      search: withoutRepetitions(dnsConfig.search),
+      options: normalResolverOptions(dnsConfig.options),
+    },
+  };
 }
 
 /**
@@ -69,7 +108,7 @@ function containerSpecInputs(container: ContainerSpec): object {
  * default tag with every update, even when they only scale.
  */
 function imageIdentity(image: string): string {
-  if (!image.includes('@')) return image.replace(/^docker\.io\/(library\/)?|:latest$/g, '');
+  if (!image.includes('@')) return normalImageName(image);
   return parseImageReference(image).digest ?? image;
 }
 

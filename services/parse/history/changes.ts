@@ -7,7 +7,7 @@ import type { MountJson } from '../mount.ts';
 import type { ReferenceFileJson } from '../reference.ts';
 import { imageLabel, stackLabel } from '../stack-labels.ts';
 import { durationText } from '../units.ts';
-import { essential, modeOf } from './compare.ts';
+import { essential, modeOf, withNormalLists } from './compare.ts';
 import type { FieldChangeJson } from './json.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -149,7 +149,7 @@ function withOwnLabels(mount: MountJson): Fields {
 }
 
 function shown(spec: ServiceSpecJson, networkNames: ReadonlyMap<string, string>): Fields {
-  const { TaskTemplate, Mode: _mode, ...service } = spec;
+  const { TaskTemplate, Mode: _mode, ...service } = withNormalLists(spec);
   const { ContainerSpec, Networks = [], ...task } = TaskTemplate;
   const { Env: _env, Labels, Mounts, Secrets, Configs, ...container } = ContainerSpec;
   const fields = {

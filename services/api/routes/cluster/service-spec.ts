@@ -11,6 +11,9 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { isSameService } from '#services/parse/history/compare';
+import type { ServiceSpecJson } from '#services/parse/json';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { requiredJson } from '../body.ts';
@@ -96,6 +99,17 @@ export function withStoredAddresses(spec: ServiceSpec, { spec: stored }: Service
     return port.hostIp === '' ? { ...port, hostIp: other?.hostIp ?? '' } : port;
   });
   return { ...spec, endpoint: { ...endpoint, ports } };
+}
+
+/**
+ * Returns the stored spec of a stack's service if `spec` differs from it only in notation.
+ * `docker stack deploy` sends every service again, with some lists in a random order.
+ */
+export function withStoredNotation(spec: ServiceSpec, { spec: stored }: Service): ServiceSpec {
+  if (stored === undefined || stackOf(stored.annotations) === '') return spec;
+  if (!spec.task?.container?.image || !stored.task?.container?.image) return spec;
+  const jsonOf = (one: ServiceSpec): ServiceSpecJson => serviceSpec.encode(one) as ServiceSpecJson;
+  return isSameService(jsonOf(spec), jsonOf(stored)) ? stored : spec;
 }
 
 /** Adds the registry credentials of the request, if there are any. */

@@ -37,6 +37,7 @@ import {
   registryAuthSource,
   withRequestAuth,
   withStoredAddresses,
+  withStoredNotation,
 } from './service-spec.ts';
 
 const filterKeys = ['id', 'label', 'mode', 'name', 'runtime'] as const;
@@ -128,7 +129,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const rollback = rollbackOf(request);
   const read = await readServiceSpec(deps, control, request);
   const current = await resolveService(control, request, request.param('id'));
-  const sent = withStoredAddresses(read, current);
+  const sent = withStoredNotation(withStoredAddresses(read, current), current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;
   if (needsHostAccess(next?.task)) await refuseOlderLeader(control, request);
   const query = UpdateServiceRequest.create({

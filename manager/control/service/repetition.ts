@@ -1,0 +1,34 @@
+/** Recognizes updates that ask for nothing new, such as those of a repeated `docker stack deploy`. */
+import { isSameSpec } from '#manager/history/specs';
+import type { ReadTx } from '#manager/store/types';
+import { type Service, type ServiceSpec, TaskState } from '#proto/gen/swarm';
+import { stackOf } from '#proto/model/access/roles';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { withAutoscaling } from '#proto/model/scaling/replicas';
+import { observedState } from '#proto/model/task-state';
+
+/**
+ * Whether the service belongs to a stack and has this spec already. A job whose run has failed is
+ * the exception: the update runs it again. For other services, each update counts, as in Swarm.
+ */
+export function isRepetition(view: ReadTx, service: Service, spec: ServiceSpec): boolean {
+  if (stackOf(spec.annotations) === '') return false;
+  if (!isSameSpec(service.spec, withAutoscaling(spec, service).spec)) return false;
+  return !isJob(spec) || !hasFailedRun(view, service);
+}
+
+/** Whether a task of the job's current run has failed and was not replaced. */
+function hasFailedRun(view: ReadTx, service: Service): boolean {
+  const isGlobal = service.spec?.globalJob !== undefined;
+  const failed = new Set<string | number>();
+  const active = new Set<string | number>();
+  for (const task of view.task.where('service', service.id)) {
+    if (!isOfIteration(service, task)) continue;
+    const slot = isGlobal ? task.nodeId : task.slot;
+    const state = observedState(task);
+    // A completed task stays active.
+    if (task.desiredState <= TaskState.COMPLETE) active.add(slot);
+    else if (state === TaskState.FAILED || state === TaskState.REJECTED) failed.add(slot);
+  }
+  return [...failed].some((slot) => !active.has(slot));
+}
