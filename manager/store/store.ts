@@ -40,6 +40,7 @@ export interface LogEntry {
 }
 
 export class MemoryStore implements Store {
+  readonly #options: StoreOptions;
   readonly #deps: StoreDeps;
   readonly #pipeline: Pipeline;
   readonly #watchers: Watchers;
@@ -56,6 +57,7 @@ export class MemoryStore implements Store {
   #inBody = false;
 
   constructor(options: StoreOptions, deps: StoreDeps) {
+    this.#options = options;
     this.#deps = deps;
     const limits = { ...defaultLimits, ...options.limits };
     this.#pipeline = new Pipeline(limits, deps.clock.now(), deps);
@@ -127,6 +129,24 @@ export class MemoryStore implements Store {
       );
     }
     this.#isLeader = isLeader;
+  }
+
+  /**
+   * Returns a store with the committed state, whose changes commit at once and stay in that store.
+   * Both share the objects, so the copy costs nothing. `charge` gets the size of each log entry, and
+   * throws `resource_exhausted` to refuse it.
+   */
+  detachedCopy(charge: (bytes: number) => void): MemoryStore {
+    const { clock, log } = this.#deps;
+    const propose = async (data: Uint8Array): Promise<void> => {
+      charge(data.length);
+      await Promise.resolve();
+      copy.apply({ index: 0, data });
+    };
+    const copy = new MemoryStore(this.#options, { clock, log, proposer: { propose } });
+    copy.#committed = this.#committed;
+    copy.leadershipChanged(true);
+    return copy;
   }
 
   /** Returns a snapshot of the present state. Its chunks may be split differently on the way. */
