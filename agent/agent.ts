@@ -14,16 +14,12 @@ import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
 import { AssignmentsMessageType } from '#proto/gen/swarm';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { isActive, isTerminal } from '#proto/model/task-state';
-import { fileCalls } from './container/archive/file-calls.ts';
-import { ContainerFiles } from './container/container-files.ts';
-import { taskCalls } from './container/task-calls.ts';
 import type { ContainerInfo } from './containerd/types.ts';
 import { Describer } from './description/describer.ts';
 import { describeNode } from './description/node-description.ts';
-import { imageCalls } from './images/image-calls.ts';
 import { type ContainerStatus, networkStatus } from './local/container-status.ts';
 import { loadLocalBlock } from './local/saved-block.ts';
-import { logCalls } from './logs/log-calls.ts';
+import { managerCalls } from './manager-calls.ts';
 import { loadClusterBlock, saveClusterBlock } from './network/addresses/cluster-block.ts';
 import { ContainerNetworks } from './network/container-networks.ts';
 import { openProbe } from './network/mesh/probe-socket.ts';
@@ -33,7 +29,6 @@ import { type ProbeReport, probeOncePerBoot } from './network/probe/probe.ts';
 import { NodeResolver } from './network/resolver/node-resolver.ts';
 import { planDns } from './network/resolver/render-dns.ts';
 import { parseResolvConf } from './network/resolver/resolv-conf.ts';
-import { verifyCalls } from './network/verify/verify-calls.ts';
 import { keyPath, loadKey, type WireguardKey } from './network/wireguard/key.ts';
 import { wireguardLink } from './network/wireguard/numbers.ts';
 import { Relay } from './relay/relay.ts';
@@ -50,10 +45,8 @@ import {
 } from './task/attachment/attachment-executor.ts';
 import { containerIdOf } from './task/executor/container-request.ts';
 import { ContainerExecutor } from './task/executor/executor.ts';
+import { runningTasks } from './task/running-tasks.ts';
 import type { AgentDeps, AgentOptions } from './types.ts';
-import { archiveCalls } from './volumes/archive/archive-calls.ts';
-import { syncFileSystem } from './volumes/archive/sync.ts';
-import { VolumeArchives } from './volumes/volume-archives.ts';
 import { LocalVolumes } from './volumes/volumes.ts';
 import { Reporter } from './worker/reporter.ts';
 import { TaskFile } from './worker/task-file.ts';
@@ -121,7 +114,11 @@ export class Agent {
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),
     });
-    this.#session = new Session(options, { ...deps, listener: this.#listener() });
+    this.#session = new Session(options, {
+      ...deps,
+      listener: this.#listener(),
+      runningTasks: () => runningTasks(deps),
+    });
     this.#tables = this.#makeTables();
     this.#relay = this.#makeRelay();
     this.#orphans = new ReconcileLoop({ ...deps, round: () => this.#orphanRound() });
@@ -435,39 +432,19 @@ export class Agent {
   }
 
   #makeRelay(): Relay<typeof AgentService> {
-    const archives = new VolumeArchives({
-      ...this.#deps,
-      volumes: this.#volumes,
-      tasks: () => this.tasks().map(({ task }) => task),
-      sync: syncFileSystem,
-    });
-    const holdVolumes = (names: readonly string[]) => this.#volumes.hold(names);
-    const files = new ContainerFiles({ ...this.#deps, holdVolumes });
     return new Relay({
       ...this.#deps,
       leader: () => this.#session.relay,
       connect: (address, managerId) => this.#deps.connectRelay(address, managerId),
       service: AgentService,
-      handlers: {
-        ...this.#deps.daemonCalls,
-        ...archiveCalls(archives),
-        ...imageCalls(this.#deps.runtime.content, this.#deps.clock),
-        ...this.#logCalls(),
-        ...taskCalls({ ...this.#deps, containerIdOf, nodeId: this.#options.nodeId }),
-        ...fileCalls({ ...this.#deps, containerIdOf, files }),
-        ...verifyCalls({ ...this.#deps, tables: this.#tables, networks: () => this.networks }),
-      },
-    });
-  }
-
-  #logCalls(): ReturnType<typeof logCalls> {
-    return logCalls({
-      clock: this.#deps.clock,
-      containers: this.#deps.runtime.containers,
-      containerIdOf,
-      whenStarted: (signal) => abortable(this.#started.promise, signal),
-      isActive: (taskId) =>
-        this.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state)),
+      handlers: managerCalls(this.#options.nodeId, {
+        ...this.#deps,
+        volumes: this.#volumes,
+        tables: this.#tables,
+        networks: () => this.networks,
+        tasks: () => this.tasks(),
+        whenStarted: (signal) => abortable(this.#started.promise, signal),
+      }),
     });
   }
 

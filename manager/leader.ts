@@ -4,7 +4,6 @@
  */
 
 import type { Clock } from '#lib/clock';
-import type { ReadTcpTable } from '#lib/ip/tcp-table';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createClient } from '#lib/rpc/client';
@@ -19,12 +18,13 @@ import { Autoscaler } from './autoscale/autoscaler.ts';
 import { RootRotation } from './ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './ca/unseen-nodes.ts';
 import { JobSchedules } from './cron/job-schedules.ts';
-import { Dispatcher } from './dispatcher/dispatcher.ts';
+import { Dispatcher, type DispatcherDeps } from './dispatcher/dispatcher.ts';
 import { createHistorySweeper } from './history/sweeper.ts';
 import { LeaderLoop } from './loop/leader-loop.ts';
 import { RoleManager } from './membership/role-manager.ts';
 import { NetworkTables } from './network-tables/network-tables.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
+import { settleLostTasks } from './orchestrator/restart/returned-node.ts';
 import type { Raft } from './raft/types.ts';
 import { LogBroker } from './relay/engine-logs/broker.ts';
 import { Listeners } from './relay/listeners.ts';
@@ -38,7 +38,7 @@ const managerWeight = 10;
 /** How often the Raft members are compared with the list that agents have. */
 const membersPollMs = 1_000;
 
-export interface LeaderDeps {
+export interface LeaderDeps extends Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'> {
   readonly store: Store;
   readonly raft: Raft;
   readonly clock: Clock;
@@ -47,7 +47,6 @@ export interface LeaderDeps {
   /** Recently freed addresses and numbers, which are not reused yet. They outlive the term. */
   readonly releases: Releases;
   readonly nodeCalls: NodeCalls;
-  readonly readTcpTable?: ReadTcpTable;
 }
 
 interface Loop {
@@ -74,7 +73,7 @@ export class Leader {
     });
     this.dispatcher = new Dispatcher(
       { nodeId },
-      { ...as('dispatcher'), managers: () => this.#managers() },
+      { ...as('dispatcher'), managers: () => this.#managers(), settleLostTasks },
     );
     const agentOf = (id: string): Client<typeof AgentService> | undefined =>
       this.listeners.has(id)

@@ -62,7 +62,7 @@ type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
 
 export type ManagerOptions = RaftOptions;
 export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
-  Pick<LeaderDeps, 'readTcpTable'> & {
+  Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
     /** Passes a call of this manager to the agent of its own node. */
@@ -319,9 +319,10 @@ export class Manager {
 
   #makeLeader(): Leader {
     this.#deps.log.info('this manager leads the swarm', { term: this.raft.status().term });
-    const { clock, random, log, readTcpTable } = this.#deps;
+    const { clock, random, log, readTcpTable, isMachineUp } = this.#deps;
     const deps = {
-      ...(readTcpTable === undefined ? {} : { readTcpTable }),
+      readTcpTable,
+      isMachineUp,
       store: this.store,
       raft: this.raft,
       clock,

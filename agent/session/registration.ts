@@ -26,6 +26,8 @@ export interface RegistrationDeps {
   readonly lastPeriodMs: number;
   /** Extra time for the registration in a large cluster. */
   readonly queueMs: number;
+  /** The tasks whose containers run, if that is known. */
+  readonly runningTasks?: (() => Promise<readonly string[] | undefined>) | undefined;
   onSessionMessage(message: SessionMessage): void;
 }
 
@@ -89,7 +91,7 @@ export class Registration {
     stop.addEventListener('abort', onStop, { once: true });
     if (stop.aborted) onStop();
     try {
-      const opened = await this.#openSession();
+      const opened = await this.#openSession(await this.#deps.runningTasks?.());
       onRegistered();
       this.#deps.onSessionMessage(opened.first);
       await Promise.all([
@@ -121,7 +123,7 @@ export class Registration {
   }
 
   /** Registers the node, or sends its new description within the existing session. */
-  async #openSession(): Promise<OpenSession> {
+  async #openSession(runningIds?: readonly string[]): Promise<OpenSession> {
     const { client, clock, queueMs } = this.#deps;
     const own = new AbortController();
     const late = new ShoalError(
@@ -129,7 +131,8 @@ export class Registration {
       'the manager did not register this node in time',
     );
     const deadline = clock.schedule(registerDeadlineMs + queueMs, () => own.abort(late));
-    const request = { description: this.#describe(), sessionId: this.#sessionId };
+    const running = runningIds && { ids: runningIds };
+    const request = { description: this.#describe(), sessionId: this.#sessionId, running };
     const signal = AbortSignal.any([this.#end.signal, own.signal]);
     const messages = client.session(request, { signal })[Symbol.asyncIterator]();
     try {

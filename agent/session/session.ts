@@ -14,7 +14,7 @@ import { isProtocolRefusal } from '#lib/rpc/protocol/protocol';
 import { withEither } from '#lib/signal';
 import type { NodeDescription, SessionMessage, TaskStatus } from '#proto/gen/swarm';
 import { createUpdateTaskStatusRequest } from '#proto/gen/swarm';
-import { Registration } from './registration.ts';
+import { Registration, type RegistrationDeps } from './registration.ts';
 import type { ManagerAddress } from './remotes.ts';
 import { Remotes } from './remotes.ts';
 import type { Connect, DispatcherClient, SessionListener } from './types.ts';
@@ -36,7 +36,7 @@ export interface SessionOptions {
   readonly managers: readonly ManagerAddress[];
 }
 
-export interface SessionDeps {
+export interface SessionDeps extends Pick<RegistrationDeps, 'runningTasks'> {
   readonly connect: Connect;
   readonly listener: SessionListener;
   readonly clock: Clock;
@@ -185,6 +185,7 @@ export class Session {
       log: this.#deps.log,
       lastPeriodMs: this.#periodMs,
       queueMs,
+      runningTasks: this.#deps.runningTasks,
       onSessionMessage: (message) => this.#handleMessage(message),
     });
     this.#registration = registration;

@@ -72,8 +72,10 @@ host_boot() {
 }
 
 # Killing init ends all processes of the host, and with them its mounts and its network namespace.
-# Only the cgroup has to be removed; host_connect removes the old network link.
+# Only the cgroup has to be removed; host_connect removes the old network link. The link goes down
+# first, because a machine without power does not close its connections.
 host_power_off() {
+  (in_switch ip link set "p-$1" down) 2>/dev/null || true
   process_signal "$(host_dir "$1")/init.proc" KILL || true
   cgroup_remove "$LAB_CGROUP/$1"
   rm -f "$(host_dir "$1")"/{booted,init.proc,shoald.proc,sockets.proc}

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { endianness } from 'node:os';
 import { describe, test } from 'node:test';
-import { readAcknowledging } from './tcp-table.ts';
+import { readPeerStates } from './tcp-table.ts';
 
 const head = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n';
 const row = (remote: string, state: string, unacknowledged: number, resent: number) =>
@@ -9,7 +9,7 @@ const row = (remote: string, state: string, unacknowledged: number, resent: numb
 const hex = (value: number) => value.toString(16).padStart(8, '0');
 
 const read = (tcp: string, tcp6 = '') =>
-  readAcknowledging(async (name) => head + (name === 'tcp' ? tcp : tcp6));
+  readPeerStates(async (name) => head + (name === 'tcp' ? tcp : tcp6));
 
 describe('tcp table', { skip: endianness() !== 'LE' }, () => {
   const w1 = '15004D0A';
@@ -25,11 +25,11 @@ describe('tcp table', { skip: endianness() !== 'LE' }, () => {
     assert.equal(answers('10.77.0.21'), false);
   });
 
-  test('no connection, or a closing one → the machine does not answer', async () => {
+  test('no connection, or a closing one → not known', async () => {
     const answers = await read(row(w1, '08', 0, 0));
-    assert.equal(answers('10.77.0.21'), false);
-    assert.equal(answers('10.77.0.22'), false);
-    assert.equal(answers(''), false);
+    assert.equal(answers('10.77.0.21'), undefined);
+    assert.equal(answers('10.77.0.22'), undefined);
+    assert.equal(answers(''), undefined);
   });
 
   test('IPv6 socket → IPv4 and IPv6 peers are distinguished', async () => {

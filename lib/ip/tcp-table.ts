@@ -59,16 +59,10 @@ async function readAllPeers(read: ReadTcpTable): Promise<Map<string, boolean>> {
   return peers;
 }
 
-/** Returns a function that tells whether the machine at an address acknowledges our packets. */
-export async function readAcknowledging(read: ReadTcpTable): Promise<(address: string) => boolean> {
-  const peers = await readAllPeers(read);
-  return (address) => peers.get(canonicalAddress(address) ?? '') === true;
-}
+/** Whether the machine at an address acknowledges our packets; undefined without a connection. */
+export type PeerStates = (address: string) => boolean | undefined;
 
-/** The opposite of `readAcknowledging`, except that both are false for an unknown address. */
-export async function readUnacknowledging(
-  read: ReadTcpTable,
-): Promise<(address: string) => boolean> {
+export async function readPeerStates(read: ReadTcpTable): Promise<PeerStates> {
   const peers = await readAllPeers(read);
-  return (address) => peers.get(canonicalAddress(address) ?? '') === false;
+  return (address) => peers.get(canonicalAddress(address) ?? '');
 }

@@ -10,6 +10,11 @@ import {
   type UpdateClusterRequest,
   UpdateClusterResponse,
 } from '#proto/gen/swarm';
+import {
+  dispatcherConfigOf,
+  heartbeatSettingMs,
+  requestedDispatcherConfig,
+} from '#proto/model/cluster/heartbeat';
 import { deepEqual } from '#proto/model/equal';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
@@ -27,20 +32,27 @@ export function clusterHandlers(deps: ControlDeps): Pick<ControlHandlers, Cluste
     getCluster: async ({ clusterId }) => {
       const id = requireId('cluster', clusterId);
       const cluster = requireObject('cluster', id, store.view.cluster.get(id));
-      return GetClusterResponse.create({ cluster: redactCluster(cluster) });
+      return GetClusterResponse.create({ cluster: shown(cluster) });
     },
     listClusters: async ({ filters }) => {
       const clusters = store.view.cluster.all().filter(({ id, spec }) => {
         const { name = '', labels = {} } = spec?.annotations ?? {};
         return matchesFilters(filters, { id, name, labels });
       });
-      return ListClustersResponse.create({ clusters: clusters.map(redactCluster) });
+      return ListClustersResponse.create({ clusters: clusters.map(shown) });
     },
     updateCluster: async (request) => {
       const cluster = await updateCluster(deps, request);
-      return UpdateClusterResponse.create({ cluster: redactCluster(cluster) });
+      return UpdateClusterResponse.create({ cluster: shown(cluster) });
     },
   };
+}
+
+/** Shows the heartbeat period that is in effect, because clients send it back in every update. */
+function shown(cluster: Cluster): Cluster {
+  const { spec } = cluster;
+  const dispatcher = dispatcherConfigOf(heartbeatSettingMs(spec));
+  return redactCluster({ ...cluster, spec: spec && { ...spec, dispatcher } });
 }
 
 function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promise<Cluster> {
@@ -87,6 +99,7 @@ function storedSpec(
 ): ClusterSpec {
   return {
     ...withStoredPolicy(spec, stored),
+    dispatcher: requestedDispatcherConfig(spec),
     acceptancePolicy: stored?.acceptancePolicy,
     caConfig: { ...caConfig, signingCaKey: new Uint8Array(0) },
   };

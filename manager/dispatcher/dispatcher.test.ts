@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/store/testing/test-store';
@@ -26,7 +25,7 @@ import {
 import { durationOfMs } from '#proto/model/time';
 import { Dispatcher } from './dispatcher.ts';
 import { orphanDelayMs } from './limits.ts';
-import { context, first, hello, setUp, setUpHeld } from './testing/sessions.ts';
+import { alone, context, first, hello, setUp, setUpHeld } from './testing/sessions.ts';
 
 describe('dispatcher', () => {
   test('session: a known node registers → READY with its address and description', async () => {
@@ -321,7 +320,7 @@ describe('dispatcher', () => {
         monotonic: () => clock.monotonic(),
         schedule: (delayMs, callback) => clock.schedule(delayMs, callback),
       };
-      const deps = { store, random: seededRandom(2), log: nullLogger, managers: () => [] };
+      const deps = { store, random: seededRandom(2), ...alone };
       const next = new Dispatcher({ nodeId: 'm2' }, { ...deps, clock: ahead });
       next.start();
       await clock.advanceAsync(119_000);
@@ -358,7 +357,7 @@ describe('dispatcher', () => {
         name === 'tcp6'
           ? ''
           : `head\n 0: 0B004D0A:0949 15004D0A:D431 01 00000010:00000000 01:14 0000000${table.resent} 0`;
-      const deps = { store, clock, random: seededRandom(1), log: nullLogger, managers: () => [] };
+      const deps = { store, clock, random: seededRandom(1), ...alone };
       const dispatcher = new Dispatcher({ nodeId: 'm1' }, { ...deps, readTcpTable });
       await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
       dispatcher.start();
@@ -382,11 +381,30 @@ describe('dispatcher', () => {
       dispatcher.stop();
     });
 
-    test('its daemon and session have ended → down after three heartbeats', async () => {
-      const { clock, dispatcher, stream, state, rest } = await setUpSilent();
+    for (const [cause, afterMs] of [
+      ['its daemon crashes', 0],
+      ['its daemon hangs until the connection times out', 7_000],
+    ] as const) {
+      test(`${cause} → down after 15 s of silence`, async () => {
+        const { clock, dispatcher, stream, state, rest } = await setUpSilent();
+        await clock.advanceAsync(afterMs);
+        stream.abort();
+        await rest.next().catch(() => undefined);
+        await clock.advanceAsync(14_600 - afterMs);
+        assert.equal(state(), NodeStatusState.DISCONNECTED);
+        await clock.advanceAsync(800);
+        assert.equal(state(), NodeStatusState.DOWN);
+        dispatcher.stop();
+      });
+    }
+
+    test('the machine stops acknowledging, then the connection times out → no extra time', async () => {
+      const { clock, table, dispatcher, stream, state, rest } = await setUpSilent();
+      table.resent = 1;
+      await clock.advanceAsync(2_600);
       stream.abort();
       await rest.next().catch(() => undefined);
-      await clock.advanceAsync(3_400);
+      await clock.advanceAsync(800);
       assert.equal(state(), NodeStatusState.DOWN);
       dispatcher.stop();
     });

@@ -6,8 +6,6 @@ import { assert } from '#lib/assert';
 import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import { type ReadTcpTable, readAcknowledging } from '#lib/ip/tcp-table';
-import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { answerEach } from '#lib/rpc/protocol/repeated-call';
 import type { CallContext, Handlers } from '#lib/rpc/types';
@@ -27,6 +25,7 @@ import {
   UpdateTaskStatusResponse,
   type WeightedPeer,
 } from '#proto/gen/swarm';
+import { heartbeatSettingMs } from '#proto/model/cluster/heartbeat';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import {
@@ -38,13 +37,16 @@ import {
   upgradeMs,
 } from './limits.ts';
 import { Liveness } from './liveness.ts';
+import { Machines, type MachinesDeps } from './machines.ts';
 import {
   announcesStops,
+  awayMsOf,
   mustGetNode,
   orphanTasks,
   registerNode,
   restartMsOf,
-  restartTooLong,
+  setDaemonGone,
+  setDown,
   setNodeState,
   setRestarting,
   setShutDown,
@@ -58,34 +60,43 @@ export interface DispatcherOptions {
   readonly nodeId: string;
 }
 
-export interface DispatcherDeps {
+export interface DispatcherDeps extends MachinesDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly random: Random;
-  readonly log: Logger;
   /** The managers that agents may connect to, including the leader. */
   readonly managers: () => readonly WeightedPeer[];
-  /** Without this table the dispatcher cannot tell a busy node from a dead one. */
-  readonly readTcpTable?: ReadTcpTable;
+  /** Whether the machine of the manager at this address is up. */
+  readonly isMachineUp?: ((address: string) => Promise<boolean>) | undefined;
+  /** Resumes or gives up tasks that were retired while the node was down; true if more are left. */
+  readonly settleLostTasks: (
+    tx: WriteTx,
+    nodeId: string,
+    running: ReadonlySet<string> | undefined,
+  ) => boolean;
 }
 
 export class Dispatcher {
   readonly #deps: DispatcherDeps;
+  readonly #nodeId: string;
   readonly #sessions = new Map<string, Session>();
   readonly #liveness: Liveness;
   readonly #registrations = new Registrations();
   readonly #statuses: StatusBatch;
   /** When nodes were found to be down, on the monotonic clock. */
   readonly #downSince = new Map<string, number>();
-  /** Whether the machine at an address acknowledged our packets when we last read the TCP table. */
-  #acknowledges: (address: string) => boolean = () => false;
-  #isReadingTcpTable = false;
+  readonly #machines: Machines;
+  /** By node: the number of its registrations that wait for their commit. */
+  readonly #registering = new Map<string, number>();
+  #settingMs: number | undefined;
   #unwatch: () => void = () => {};
   #tick: Timer | undefined;
   #stopped = false;
 
   constructor(options: DispatcherOptions, deps: DispatcherDeps) {
     this.#deps = deps;
+    this.#nodeId = options.nodeId;
+    this.#machines = new Machines(deps);
     this.#liveness = new Liveness(deps.clock.monotonic());
     this.#statuses = new StatusBatch({ ...deps, appliedBy: options.nodeId });
   }
@@ -101,7 +112,9 @@ export class Dispatcher {
 
   start(): void {
     const { store } = this.#deps;
+    this.#settingMs = heartbeatSettingMs(store.view.cluster.all()[0]?.spec);
     this.#expectNodes();
+    void this.#awaitManagers();
     this.#unwatch = store.watch((commit) => this.#onCommit(commit));
     this.#scheduleTick();
   }
@@ -120,20 +133,32 @@ export class Dispatcher {
     const { store, clock } = this.#deps;
     const nodes = store.view.node.all();
     const nowMs = clock.monotonic();
-    const periodMs = heartbeatPeriodMs(nodes.length);
+    const periodMs = heartbeatPeriodMs(nodes.length, this.#settingMs);
     for (const node of nodes) {
       if (node.status?.state === NodeStatusState.DOWN) {
         this.#downSince.set(node.id, nowMs);
         continue;
       }
-      // The former leader may be restarting for its upgrade.
-      const awayMs = restartMsOf(node) ?? (announcesStops(node) ? 0 : upgradeMs);
-      this.#liveness.expectReturn(node.id, periodMs, nowMs, awayMs);
+      this.#liveness.expectReturn(node.id, periodMs, nowMs, awayMsOf(node));
     }
     for (let at = 0; at < nodes.length; at += nodesPerTransactionMax) {
       const part = nodes.slice(at, at + nodesPerTransactionMax);
       this.#write('nodes marked unknown', (tx) => this.#markUnknown(tx, part));
     }
+  }
+
+  /**
+   * Gives more time to the managers whose machines are up. The former leader had no session whose
+   * end could tell a crash of its daemon from a power cut.
+   */
+  async #awaitManagers(): Promise<void> {
+    const { managers, isMachineUp } = this.#deps;
+    const asked = managers().map(async ({ peer }) => {
+      if (peer === undefined || peer.nodeId === this.#nodeId) return;
+      const isUp = (await isMachineUp?.(peer.addr).catch(() => false)) ?? false;
+      if (isUp && !this.#sessions.has(peer.nodeId)) this.#liveness.awaitDaemon(peer.nodeId);
+    });
+    await Promise.all(asked);
   }
 
   #markUnknown(tx: WriteTx, nodes: readonly Node[]): void {
@@ -174,6 +199,7 @@ export class Dispatcher {
         this.#sessions.get(object.id)?.messageStream.wake();
         if (object.managerStatus !== undefined) concernsAll = true;
       } else if (table === 'cluster') {
+        this.#settingMs = heartbeatSettingMs(object.spec);
         concernsAll = true;
       }
     }
@@ -207,49 +233,34 @@ export class Dispatcher {
     const { down, probe, isAnyLate } = this.#liveness.tick(nowMs, (id) => this.#machineAnswers(id));
     for (const nodeId of down) this.#declareDown(nodeId, nowMs);
     for (const nodeId of probe) this.#sessions.get(nodeId)?.probe();
-    if (isAnyLate) void this.#readTcpTable();
+    if (isAnyLate) void this.#machines.read();
+    else this.#machines.forget();
     for (const [nodeId, since] of this.#downSince) {
       if (nowMs - since >= orphanDelayMs) this.#orphanTasks(nodeId, since);
     }
   }
 
-  /** A stopped daemon has no session, so it does not matter that its machine still answers. */
   #machineAnswers(nodeId: string): boolean {
     const session = this.#sessions.get(nodeId);
     if (session === undefined || session.isEnded) return false;
-    return this.#acknowledges(session.address);
-  }
-
-  /** Reads the TCP table for the next tick. Never rejects. */
-  async #readTcpTable(): Promise<void> {
-    const { readTcpTable, log } = this.#deps;
-    if (readTcpTable === undefined || this.#isReadingTcpTable) return;
-    this.#isReadingTcpTable = true;
-    try {
-      this.#acknowledges = await readAcknowledging(readTcpTable);
-    } catch (error) {
-      this.#acknowledges = () => false;
-      log.warn('the table of TCP connections cannot be read', { reason: explain(error) });
-    }
-    this.#isReadingTcpTable = false;
+    return this.#machines.acknowledges(session.address) === true;
   }
 
   #declareDown(nodeId: string, nowMs: number): void {
-    const why = 'heartbeat failure';
-    this.#deps.log.warn('node is down', { nodeId, reason: why });
+    // The node has no deadline any more; without a new one it would never be declared down.
+    const waitAgain = (): void =>
+      this.#liveness.beat(nodeId, this.#periodMs(), this.#deps.clock.monotonic());
+    // The node is not silent: it waits for this manager's disk or for the other managers.
+    if (this.#registering.has(nodeId)) {
+      waitAgain();
+      return;
+    }
+    this.#deps.log.warn('node is down', { nodeId });
     this.#downSince.set(nodeId, nowMs);
     const reason = new ShoalError('not_found', `session of node ${nodeId} expired: register again`);
     this.#sessions.get(nodeId)?.end(reason);
     this.#sessions.delete(nodeId);
-    this.#write(
-      'node down',
-      (tx) => {
-        const isRestarting = tx.node.get(nodeId)?.status?.returnWithin !== undefined;
-        setNodeState(tx, nodeId, NodeStatusState.DOWN, isRestarting ? restartTooLong : why);
-      },
-      // The node has no deadline any more; without a new one it would never be declared down.
-      () => this.#liveness.beat(nodeId, this.#periodMs(), this.#deps.clock.monotonic()),
-    );
+    this.#write('node down', (tx) => setDown(tx, nodeId), waitAgain);
   }
 
   #orphanTasks(nodeId: string, since: number): void {
@@ -295,7 +306,7 @@ export class Dispatcher {
     // Count this as a heartbeat, so the node is not declared down while its registration is being
     // committed.
     this.#liveness.beat(nodeId, this.#periodMs(), clock.monotonic());
-    await store.update((tx) => registerNode(tx, nodeId, request.description, peer.address));
+    await this.#commitRegistration(request, nodeId, peer.address);
     this.#checkLeading();
     const before = this.#sessions.get(nodeId);
     // The node only sent a new description, so its other streams go on.
@@ -310,6 +321,28 @@ export class Dispatcher {
     return session;
   }
 
+  /** Marks the node as ready and settles its lost tasks, before it gets any assignment. */
+  async #commitRegistration(
+    request: SessionRequest,
+    nodeId: string,
+    address: string,
+  ): Promise<void> {
+    const { store, settleLostTasks } = this.#deps;
+    const running = request.running && new Set(request.running.ids);
+    this.#registering.set(nodeId, (this.#registering.get(nodeId) ?? 0) + 1);
+    try {
+      let hasMore = await store.update((tx) => {
+        registerNode(tx, nodeId, request.description, address);
+        return settleLostTasks(tx, nodeId, running);
+      });
+      while (hasMore) hasMore = await store.update((tx) => settleLostTasks(tx, nodeId, running));
+    } finally {
+      const others = (this.#registering.get(nodeId) ?? 1) - 1;
+      if (others === 0) this.#registering.delete(nodeId);
+      else this.#registering.set(nodeId, others);
+    }
+  }
+
   #checkLeading(): void {
     if (!this.#stopped) return;
     throw new ShoalError('unavailable', 'this manager no longer leads: find the leader');
@@ -322,27 +355,32 @@ export class Dispatcher {
     return sessionMessage(session, node, managers(), rootCa);
   }
 
-  /** Handles a broken stream: the node gets no new tasks, but is not declared down yet. */
+  /**
+   * Handles a broken stream: the node gets no new tasks, but is not declared down yet. Its kernel
+   * closed the connection, or ours did because the daemon hangs. In both cases the machine is up,
+   * unless it has stopped acknowledging.
+   */
   #disconnected(session: Session): void {
     if (this.#stopped || this.#sessions.get(session.nodeId) !== session) return;
     const { nodeId } = session;
+    const isUp = this.#machines.acknowledges(session.address) !== false;
+    if (isUp) this.#liveness.awaitDaemon(nodeId);
     this.#write('node disconnected', (tx) => {
       const node = tx.node.get(nodeId);
       if (node?.status?.state !== NodeStatusState.READY) return;
-      if (this.#sessions.get(nodeId) !== session) return;
-      if (announcesStops(node)) {
-        setNodeState(tx, nodeId, NodeStatusState.DISCONNECTED, 'the node closed its session');
-        return;
-      }
+      if (this.#sessions.get(nodeId) !== session || this.#registering.has(nodeId)) return;
       const { clock } = this.#deps;
-      this.#liveness.expectWithin(nodeId, upgradeMs, this.#periodMs(), clock.monotonic());
-      setRestarting(tx, nodeId, upgradeMs, clock.now());
+      if (!announcesStops(node)) {
+        this.#liveness.expectWithin(nodeId, upgradeMs, this.#periodMs(), clock.monotonic());
+        setRestarting(tx, nodeId, upgradeMs, clock.now());
+      } else if (isUp) setDaemonGone(tx, nodeId);
+      else setNodeState(tx, nodeId, NodeStatusState.DISCONNECTED, 'its machine does not answer');
     });
     session.end(new ShoalError('not_found', `session of node ${nodeId} was closed`));
   }
 
   #periodMs(): number {
-    return heartbeatPeriodMs(Math.max(this.#sessions.size, this.#liveness.size));
+    return heartbeatPeriodMs(Math.max(this.#sessions.size, this.#liveness.size), this.#settingMs);
   }
 
   /** Returns the caller's live session. Throws if it has none, or another id. */

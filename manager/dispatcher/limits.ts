@@ -1,7 +1,8 @@
 /** Time and size limits of the dispatcher. */
+import { defaultHeartbeatMs } from '#proto/model/cluster/heartbeat';
 
 /** In small clusters agents send a heartbeat per second, so a dead node is noticed after three. */
-export const heartbeatPeriodMinMs = 1_000;
+export const heartbeatPeriodMinMs = defaultHeartbeatMs;
 /** Swarm's period, which the largest clusters use. */
 export const heartbeatPeriodMaxMs = 5_000;
 /** The leader handles at most one heartbeat per this time, for any number of agents. */
@@ -24,10 +25,12 @@ export const delayFactor = 2;
 export const delayMsMax = 6_000;
 export const delayFade = 0.8;
 /**
- * How long a node may be silent while its machine still acknowledges our packets: enough for a
- * daemon that gets no CPU time, too little for one that hangs.
+ * How long a node may be silent while its machine still answers: enough for a daemon that gets no
+ * CPU time or restarts after a crash, too little for one that hangs.
  */
 export const hungMsMax = 15_000;
+/** A Docker Engine pauses up to 8 s between two attempts to register, and each may take 5 s. */
+export const engineReturnMs = 15_000;
 /** If more than this share of the live nodes falls silent at once, the fault is probably ours. */
 export const silentShareMax = 0.5;
 /** With fewer nodes than this, the share means nothing. */
@@ -72,8 +75,9 @@ export const changesPerMessageMax = 200;
  */
 export const dependencyBytesPerMessageMax = 16 * 1024 * 1024;
 
-/** The heartbeat period that agents are given. It grows with their number. */
-export function heartbeatPeriodMs(agents: number): number {
+/** The heartbeat period that agents are given. The default grows with their number. */
+export function heartbeatPeriodMs(agents: number, settingMs = defaultHeartbeatMs): number {
+  if (settingMs !== defaultHeartbeatMs) return settingMs;
   return Math.min(
     heartbeatPeriodMaxMs,
     Math.max(heartbeatPeriodMinMs, agents * heartbeatSpacingMs),

@@ -4,7 +4,7 @@
  *
  * - Silence counts only while this manager itself runs.
  * - A node whose recent heartbeats were late gets extra time.
- * - A silent node whose machine still acknowledges our packets gets up to `hungMsMax`.
+ * - A silent node whose machine is known to be up gets up to `hungMsMax`.
  * - If most nodes fall silent together, they get `missesMax` more periods.
  * - The nodes of a large cluster cannot all register at once. After an election or a stall, the
  *   leader waits up to `queuedMsMax` while they keep arriving.
@@ -102,6 +102,14 @@ export class Liveness {
     const deadlineMs = heardMs + withinMs;
     const entry = { periodMs, heardMs, delayMs: 0, deadlineMs, probeMs: undefined };
     this.#nodes.set(nodeId, entry);
+  }
+
+  /** Notes that the node has no session, but its machine is up. Never shortens its time. */
+  awaitDaemon(nodeId: string): void {
+    const entry = this.#nodes.get(nodeId);
+    if (entry === undefined) return;
+    entry.deadlineMs = Math.max(entry.deadlineMs, entry.heardMs + hungMsMax);
+    entry.probeMs = undefined;
   }
 
   forget(nodeId: string): void {

@@ -12,6 +12,7 @@ import {
 import { restartMsMax, tasksThatFit } from '#proto/model/limits';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
+import { engineReturnMs, hungMsMax, upgradeMs } from './limits.ts';
 
 export function mustGetNode(tx: { node: { get(id: string): Node | undefined } }, id: string): Node {
   const node = tx.node.get(id);
@@ -69,14 +70,37 @@ export function announcesStops({ description }: Node): boolean {
   return description === undefined || description.tlsInfo !== undefined;
 }
 
-export const restartTooLong = 'its daemon was restarted and did not come back in time';
+/** How long a new leader waits for a node at least, by what the state says about it. */
+export function awayMsOf(node: Node): number {
+  // The former leader may be restarting for its upgrade.
+  const ownMs = restartMsOf(node) ?? (announcesStops(node) ? 0 : upgradeMs);
+  const isEngine = node.description !== undefined && !node.description.networkTables;
+  return Math.max(ownMs, isEngine ? engineReturnMs : 0);
+}
+
+/** Marks the node as down, and says whether it was the daemon or the machine that stayed away. */
+export function setDown(tx: WriteTx, nodeId: string): void {
+  const wasExpected = tx.node.get(nodeId)?.status?.returnWithin !== undefined;
+  const message = wasExpected ? 'its daemon did not come back in time' : 'heartbeat failure';
+  setNodeState(tx, nodeId, NodeStatusState.DOWN, message);
+}
 
 /** Marks the node as restarting: it gets no new tasks and keeps its present ones for `withinMs`. */
 export function setRestarting(tx: WriteTx, nodeId: string, withinMs: number, nowMs: number): void {
+  const due = rfc3339(timestampOfMs(nowMs + withinMs));
+  setExpected(tx, nodeId, withinMs, `its daemon restarts: expected back by ${due}`);
+}
+
+/** Marks a node whose session ended without notice while its machine was up. */
+export function setDaemonGone(tx: WriteTx, nodeId: string): void {
+  const message = `its session ended, but its machine is up: its tasks wait ${hungMsMax / 1_000} s`;
+  setExpected(tx, nodeId, hungMsMax, message);
+}
+
+function setExpected(tx: WriteTx, nodeId: string, withinMs: number, message: string): void {
   const node = tx.node.get(nodeId);
   if (node === undefined) return;
   const state = NodeStatusState.DISCONNECTED;
-  const message = `its daemon restarts: expected back by ${rfc3339(timestampOfMs(nowMs + withinMs))}`;
   const returnWithin = durationOfMs(withinMs);
   const status = { ...(node.status ?? NodeStatus.create()), state, message, returnWithin };
   tx.update('node', { ...node, status });

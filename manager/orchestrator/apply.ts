@@ -8,7 +8,7 @@ import type { WriteTx } from '#manager/store/types';
 import { ServiceRevisionCause, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import type { Change, ServicePatch, Step } from './plan.ts';
-import { hasEnded } from './task.ts';
+import { hasEnded, isOutOfReach } from './task.ts';
 
 /** Writes the step. Returns false and writes nothing if an object that it relies on has changed. */
 export function applyStep(tx: WriteTx, serviceId: string, step: Step): boolean {
@@ -34,6 +34,8 @@ function stillFits(tx: WriteTx, serviceId: string, change: Change): boolean {
       const { task } = change;
       const stored = tx.task.get(task.id);
       if (stored === undefined || stored.desiredState !== task.desiredState) return false;
+      // The node may have returned since a long plan was made.
+      if (change.isLost && !isOutOfReach(stored, (id) => tx.node.get(id))) return false;
       return stored.nodeId === task.nodeId && stored.status?.state === task.status?.state;
     }
   }
@@ -46,7 +48,8 @@ function applyChange(tx: WriteTx, serviceId: string, change: Change): void {
       return;
     case 'set-desired': {
       const stored = tx.task.get(change.task.id);
-      if (stored !== undefined) tx.update('task', { ...stored, desiredState: change.desired });
+      const { desired: desiredState, isLost } = change;
+      if (stored !== undefined) tx.update('task', { ...stored, desiredState, isLost });
       return;
     }
     case 'adopt': {

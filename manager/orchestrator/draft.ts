@@ -16,6 +16,7 @@ import {
   slotKeyOf,
   slotKeyText,
 } from './slot.ts';
+import { isOutOfReach } from './task.ts';
 import type { SpecDifference } from './update/spec-comparer.ts';
 import { isUnderWay } from './update/status.ts';
 
@@ -130,7 +131,8 @@ export class Draft {
   #desire(task: Task, desired: TaskState): Change {
     const known = this.#change(task, { desiredState: desired });
     assert(desired > known.desiredState, 'desired states only go forward');
-    return { kind: 'set-desired', task: known, desired };
+    const isLost = desired === TaskState.SHUTDOWN && isOutOfReach(known, this.info.nodeOf);
+    return { kind: 'set-desired', task: known, desired, isLost };
   }
 
   /** Returns the task as it was before the change. */

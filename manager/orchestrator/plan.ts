@@ -49,8 +49,16 @@ export type Adoption = Partial<Pick<Task, 'spec' | 'endpoint'>>;
 
 export type Change =
   | { readonly kind: 'create-task'; readonly task: Task }
-  /** Moves the desired state forward. `task` is the task as the plan saw it. */
-  | { readonly kind: 'set-desired'; readonly task: Task; readonly desired: TaskState }
+  /**
+   * Moves the desired state forward. `task` is the task as the plan saw it. `isLost` says that its
+   * node is down, so that `restart/returned-node.ts` may resume it.
+   */
+  | {
+      readonly kind: 'set-desired';
+      readonly task: Task;
+      readonly desired: TaskState;
+      readonly isLost: boolean;
+    }
   /** Gives a task that continues parts of its service's current spec. */
   | { readonly kind: 'adopt'; readonly task: Task; readonly adoption: Adoption }
   /** Tells the user why a prepared task does not start; an empty reason removes the last one. */

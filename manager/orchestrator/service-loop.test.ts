@@ -134,7 +134,7 @@ test('apply: a task has failed since the plan was made → the whole step is ski
     const status = planned.status && { ...planned.status, state: TaskState.FAILED };
     tx.update('task', { ...planned, status });
     return applyStep(tx, 'web', [
-      { kind: 'set-desired', task: planned, desired: TaskState.SHUTDOWN },
+      { kind: 'set-desired', task: planned, desired: TaskState.SHUTDOWN, isLost: false },
       { kind: 'create-task', task: next },
     ]);
   });

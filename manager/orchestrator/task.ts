@@ -37,6 +37,13 @@ export function isLost(node: Node | undefined): boolean {
   return node === undefined || node.status?.state === NodeStatusState.DOWN;
 }
 
+/** Whether the task's container may run on, unobserved, on a node that is down. */
+export function isOutOfReach(task: Task, nodeOf: NodeLookup): boolean {
+  if (observedState(task) < TaskState.ASSIGNED || hasEnded(task)) return false;
+  const status = nodeOf(task.nodeId)?.status;
+  return status?.state === NodeStatusState.DOWN && status.shutdownAt === undefined;
+}
+
 /**
  * Whether tasks must leave this node. Nodes that are paused, or UNKNOWN after a change of the
  * leader, keep their tasks.

@@ -6,7 +6,7 @@
  * the node is also down, or if its kernel does not acknowledge our packets.
  */
 import type { Clock, Timer } from '#lib/clock';
-import { type ReadTcpTable, readUnacknowledging } from '#lib/ip/tcp-table';
+import { type ReadTcpTable, readPeerStates } from '#lib/ip/tcp-table';
 import type { TunnelCall } from '#lib/rpc/tunnel/tunnel-call';
 import { pingDeadlineMs, pingPeriodMinMs, pingSpacingMs, silenceTickMs } from './limits.ts';
 
@@ -85,10 +85,10 @@ export class SilenceWatch {
     this.#isReading = true;
     const { readTcpTable = async () => undefined } = this.#deps;
     // Without the table, only the leader's word counts. The leader logs why it cannot be read.
-    const isMachineSilent = await readUnacknowledging(readTcpTable).catch(() => () => false);
+    const acknowledges = await readPeerStates(readTcpTable).catch(() => () => undefined);
     this.#isReading = false;
     for (const call of this.#overdue()) {
-      if (call.isNodeDown() || isMachineSilent(call.address)) call.onLost();
+      if (call.isNodeDown() || acknowledges(call.address) === false) call.onLost();
     }
   }
 }

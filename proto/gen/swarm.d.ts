@@ -2763,7 +2763,7 @@ export interface Task {
   /** The service's name and labels when the task was created. */
   readonly serviceAnnotations: Annotations | undefined;
   readonly status: TaskStatus | undefined;
-  /** The state that the task should reach. It only moves forward. */
+  /** The state that the task should reach. As its node sees it, it only moves forward. */
   readonly desiredState: TaskState;
   /** The task's networks, with the addresses that the allocator assigned. */
   readonly networks: readonly NetworkAttachment[];
@@ -2780,6 +2780,8 @@ export interface Task {
   readonly volumes: readonly VolumeAttachment[];
   /** Shoal only. Set with the assignment if the spec asks for host access and the cluster's policy allows it. A node rejects such a task without it. */
   readonly hostAccessAllowed: boolean;
+  /** Shoal only. The task was retired while its node was down, and the node has not been told. The leader may resume the task when the node returns. */
+  readonly isLost: boolean;
   /** Shoal only. Set with the assignment if the task mounts named volumes. */
   readonly localVolumes: TaskVolumes | undefined;
   /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
@@ -3057,6 +3059,8 @@ export declare function writeTaskDefaults(message: TaskDefaults, writer: Writer)
 export interface DispatcherConfig {
   /** The longest time between two heartbeats. */
   readonly heartbeatPeriod: Duration | undefined;
+  /** Shoal only. Set by versions that obey the period. Without it, 5 s is the default that earlier versions stored, not a user's choice. */
+  readonly isObeyed: boolean;
 }
 export declare const DispatcherConfig: MessageType<DispatcherConfig>;
 export declare function createDispatcherConfig(init?: Partial<DispatcherConfig>): DispatcherConfig;
@@ -3703,11 +3707,22 @@ export interface SessionRequest {
   readonly description: NodeDescription | undefined;
   /** Empty for a new session. An unknown id starts a new one, too. */
   readonly sessionId: string;
+  /** Shoal only. Lets the leader resume tasks that it retired while the node was down. Absent if the node does not know; the leader then assumes that they still run. */
+  readonly running: RunningTasks | undefined;
 }
 export declare const SessionRequest: MessageType<SessionRequest>;
 export declare function createSessionRequest(init?: Partial<SessionRequest>): SessionRequest;
 export declare function readSessionRequest(reader: Reader, end: number): SessionRequest;
 export declare function writeSessionRequest(message: SessionRequest, writer: Writer): Writer;
+
+/** The tasks whose containers run on a node. */
+export interface RunningTasks {
+  readonly ids: readonly string[];
+}
+export declare const RunningTasks: MessageType<RunningTasks>;
+export declare function createRunningTasks(init?: Partial<RunningTasks>): RunningTasks;
+export declare function readRunningTasks(reader: Reader, end: number): RunningTasks;
+export declare function writeRunningTasks(message: RunningTasks, writer: Writer): Writer;
 
 export interface SessionMessage {
   /** Identifies the session in all later calls. Only the current leader knows it. */

@@ -7597,7 +7597,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, localVolumes: undefined, monitor: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7618,6 +7618,7 @@ export function writeTask(m, w) {
   if (m.jobIteration !== undefined) writeVersion(m.jobIteration, w.uint32(130).fork()).ldelim();
   for (const v of m.volumes) writeVolumeAttachment(v, w.uint32(138).fork()).ldelim();
   if (m.hostAccessAllowed !== false) w.uint32(8080).bool(m.hostAccessAllowed);
+  if (m.isLost !== false) w.uint32(8088).bool(m.isLost);
   if (m.localVolumes !== undefined) writeTaskVolumes(m.localVolumes, w.uint32(8162).fork()).ldelim();
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
   return w;
@@ -7697,6 +7698,10 @@ export function readTask(r, end) {
       }
       case 1010: {
         m.hostAccessAllowed = r.bool();
+        break;
+      }
+      case 1011: {
+        m.isLost = r.bool();
         break;
       }
       case 1020: {
@@ -8513,10 +8518,11 @@ export function readTaskDefaults(r, end) {
 export const TaskDefaults = messageType('docker.swarmkit.v1.TaskDefaults', createTaskDefaults, writeTaskDefaults, readTaskDefaults);
 
 export function createDispatcherConfig(init) {
-  return { heartbeatPeriod: undefined, ...init };
+  return { heartbeatPeriod: undefined, isObeyed: false, ...init };
 }
 export function writeDispatcherConfig(m, w) {
   if (m.heartbeatPeriod !== undefined) writeDuration(m.heartbeatPeriod, w.uint32(10).fork()).ldelim();
+  if (m.isObeyed !== false) w.uint32(8000).bool(m.isObeyed);
   return w;
 }
 export function readDispatcherConfig(r, end) {
@@ -8526,6 +8532,10 @@ export function readDispatcherConfig(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.heartbeatPeriod = readDuration(r, readEnd(r));
+        break;
+      }
+      case 1000: {
+        m.isObeyed = r.bool();
         break;
       }
       default:
@@ -10493,11 +10503,12 @@ export function readRotateUserAuthorityResponse(r, end) {
 export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
 
 export function createSessionRequest(init) {
-  return { description: undefined, sessionId: '', ...init };
+  return { description: undefined, sessionId: '', running: undefined, ...init };
 }
 export function writeSessionRequest(m, w) {
   if (m.description !== undefined) writeNodeDescription(m.description, w.uint32(10).fork()).ldelim();
   if (m.sessionId !== '') w.uint32(18).string(m.sessionId);
+  if (m.running !== undefined) writeRunningTasks(m.running, w.uint32(8002).fork()).ldelim();
   return w;
 }
 export function readSessionRequest(r, end) {
@@ -10513,6 +10524,10 @@ export function readSessionRequest(r, end) {
         m.sessionId = r.string();
         break;
       }
+      case 1000: {
+        m.running = readRunningTasks(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -10520,6 +10535,30 @@ export function readSessionRequest(r, end) {
   return m;
 }
 export const SessionRequest = messageType('docker.swarmkit.v1.SessionRequest', createSessionRequest, writeSessionRequest, readSessionRequest);
+
+export function createRunningTasks(init) {
+  return { ids: [], ...init };
+}
+export function writeRunningTasks(m, w) {
+  for (const v of m.ids) w.uint32(10).string(v);
+  return w;
+}
+export function readRunningTasks(r, end) {
+  const m = createRunningTasks();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.ids.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RunningTasks = messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
   return { sessionId: '', node: undefined, managers: [], networkBootstrapKeys: [], rootCa: emptyBytes, ...init };

@@ -7,17 +7,16 @@ import {
   Annotations,
   CAConfig,
   ClusterSpec,
-  DispatcherConfig,
   EncryptionConfig,
   OrchestrationConfig,
   RaftConfig,
   TaskDefaults,
 } from '#proto/gen/swarm';
+import { requestedDispatcherConfig } from './cluster/heartbeat.ts';
 import { defaultTaskHistoryLimit } from './spec-defaults.ts';
 
 /** The name of the one cluster object. */
 export const clusterName = 'default';
-export const defaultHeartbeatSeconds = 5;
 export const defaultCertificateExpirySeconds = 90 * 24 * 60 * 60;
 export const defaultAddressPools: readonly string[] = ['10.0.0.0/8'];
 export const defaultSubnetSize = 24;
@@ -32,7 +31,7 @@ const defaultRaft = {
 
 /** Returns `given` with defaults for the missing parts. */
 export function clusterSpecWithDefaults(given: Partial<ClusterSpec> = {}): ClusterSpec {
-  const { annotations, orchestration, raft, dispatcher, caConfig } = given;
+  const { annotations, orchestration, raft, caConfig } = given;
   return ClusterSpec.create({
     ...given,
     annotations: Annotations.create({ ...annotations, name: annotations?.name || clusterName }),
@@ -40,10 +39,7 @@ export function clusterSpecWithDefaults(given: Partial<ClusterSpec> = {}): Clust
       orchestration ??
       OrchestrationConfig.create({ taskHistoryRetentionLimit: defaultTaskHistoryLimit }),
     raft: raft ?? RaftConfig.create(defaultRaft),
-    dispatcher: DispatcherConfig.create({
-      heartbeatPeriod:
-        dispatcher?.heartbeatPeriod ?? Duration.create({ seconds: defaultHeartbeatSeconds }),
-    }),
+    dispatcher: requestedDispatcherConfig(given),
     caConfig: CAConfig.create({
       ...caConfig,
       nodeCertExpiry:

@@ -8,6 +8,7 @@ import type { ImageCalls } from '#agent/images/image-calls';
 import { readProcNet } from '#agent/network/listeners';
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { tryConnection } from '#lib/ip/reach';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/headroom';
 import type { Random } from '#lib/random';
@@ -87,6 +88,7 @@ export class LocalManager {
         log,
         cipher: raftKeys.cipher,
         readTcpTable: readProcNet,
+        isMachineUp,
         connect: (target, id) => connections.client(RaftPeerService, target, id),
         connectRelay: (target, id, use) =>
           use === 'transfer'
@@ -247,4 +249,12 @@ export async function announceLeave(
     });
     return false;
   }
+}
+
+/** A kernel answers a connection within a round trip, and one lost packet is sent again after 1 s. */
+const machineAnswerMs = 2_000;
+
+async function isMachineUp(address: string): Promise<boolean> {
+  const { host, port } = parseHostPort(address);
+  return (await tryConnection(host, port, machineAnswerMs))?.isRefused ?? true;
 }

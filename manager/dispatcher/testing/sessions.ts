@@ -8,10 +8,13 @@ import { createHeldStore, createTestStore } from '#manager/store/testing/test-st
 import { Node, NodeDescription, NodeTLSInfo, SessionRequest } from '#proto/gen/swarm';
 import { Dispatcher } from '../dispatcher.ts';
 
+/** A dispatcher's dependencies in a swarm without other managers and without lost tasks. */
+export const alone = { log: nullLogger, managers: () => [], settleLostTasks: () => false };
+
 export function setUp() {
   const clock = new FakeClock();
   const store = createTestStore(clock);
-  const deps = { store, clock, random: seededRandom(1), log: nullLogger, managers: () => [] };
+  const deps = { store, clock, random: seededRandom(1), ...alone };
   const dispatcher = new Dispatcher({ nodeId: 'm1' }, deps);
   const { session, heartbeat, assignments, updateTaskStatus } = dispatcher.handlers;
   assert.ok(session && heartbeat && assignments && updateTaskStatus);
@@ -22,7 +25,7 @@ export function setUp() {
 export async function setUpHeld() {
   const clock = new FakeClock();
   const { store, proposer } = createHeldStore(clock);
-  const deps = { store, clock, random: seededRandom(1), log: nullLogger, managers: () => [] };
+  const deps = { store, clock, random: seededRandom(1), ...alone };
   const dispatcher = new Dispatcher({ nodeId: 'm1' }, deps);
   const { session } = dispatcher.handlers;
   assert.ok(session);
@@ -45,6 +48,7 @@ export function context(nodeId: string, signal = new AbortController().signal): 
 
 export const description = NodeDescription.create({
   hostname: 'w1',
+  networkTables: true,
   tlsInfo: NodeTLSInfo.create(),
 });
 export const hello = SessionRequest.create({ description });

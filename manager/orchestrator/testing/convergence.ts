@@ -127,7 +127,7 @@ async function setNode(cluster: TestCluster, id: string, to: NodeChange): Promis
       return;
     case 'up':
       cluster.silent.delete(id);
-      await cluster.setNode(id, { state: NodeStatusState.READY });
+      await cluster.returnNode(id);
       return;
     case 'unknown':
       await cluster.setNode(id, { state: NodeStatusState.UNKNOWN });

@@ -30,7 +30,8 @@ export function checkCommit(view: ReadTx, commit: Commit, nowMs: number): void {
 }
 
 function checkOrder({ object: task, previous }: Change & { table: 'task' }): void {
-  if (previous === undefined) return;
+  // The node of a lost task has not been told to stop it.
+  if (previous === undefined || previous.isLost) return;
   assert(task.desiredState >= previous.desiredState, 'desired states only go forward');
 }
 
@@ -84,6 +85,8 @@ function checkSlot({ tasks }: Slot, startsFirst: boolean): void {
 /** When a held task may run, its slot must be empty, or it must have waited long enough. */
 function checkStart(view: ReadTx, change: Change & { table: 'task' }, nowMs: number): void {
   const { object: task, previous } = change;
+  // A lost task that is resumed has never stopped.
+  if (previous?.isLost === true) return;
   if (!mayRunNow(task) || (previous !== undefined && mayRunNow(previous))) return;
   const others = slotMates(view, task).filter(
     (other) => !isActive(other) && mayStillRun(other, (id) => view.node.get(id), nowMs),

@@ -35,6 +35,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { occupies } from '../../scheduler/node-info.ts';
 import { Orchestrator } from '../orchestrator.ts';
 import { placementCheck } from '../placement.ts';
+import { type RunningTasks, settleLostTasks } from '../restart/returned-node.ts';
 import { isActive, mustDrain } from '../task.ts';
 import { checkCommit } from './invariants.ts';
 
@@ -137,6 +138,16 @@ export class TestCluster {
         spec: { ...spec, availability: change.availability ?? spec.availability },
       });
     });
+  }
+
+  /** Does the same as the dispatcher when the node registers. */
+  async returnNode(id: string, running?: RunningTasks): Promise<void> {
+    let hasMore = await this.store.update((tx) => {
+      const node = must(tx.node.get(id), 'the node exists');
+      tx.update('node', { ...node, status: NodeStatus.create({ state: NodeStatusState.READY }) });
+      return settleLostTasks(tx, id, running);
+    });
+    while (hasMore) hasMore = await this.store.update((tx) => settleLostTasks(tx, id, running));
   }
 
   async removeNode(id: string): Promise<void> {

@@ -30,10 +30,12 @@ export type Progress =
   /** The attempt runs or has failed, but still counts until the update's delay is over. */
   | { readonly kind: 'settling'; readonly untilMs: number };
 
-/** The update's attempts in this slot. */
+/** The update's attempts in this slot. A task that is being removed says nothing about the spec. */
 export function attemptsOf(draft: Draft, slot: Slot): Task[] {
   const version = specVersionOf(draft.service);
-  return slot.tasks.filter((task) => specVersionOf(task) === version);
+  return slot.tasks.filter(
+    (task) => specVersionOf(task) === version && task.desiredState < TaskState.REMOVE,
+  );
 }
 
 export function progressOf(draft: Draft, slot: Slot, config: EffectiveUpdateConfig): Progress {

@@ -30,7 +30,7 @@ describe('cluster spec', () => {
     assert.doesNotThrow(() => validateClusterSpec(spec));
     assert.deepEqual(clusterSpecWithDefaults(spec), spec);
     assert.equal(spec.annotations?.name, 'default');
-    assert.equal(spec.dispatcher?.heartbeatPeriod?.seconds, 5);
+    assert.equal(spec.dispatcher?.heartbeatPeriod?.seconds, 1);
     assert.equal(spec.caConfig?.nodeCertExpiry?.seconds, 90 * 24 * 3600);
     assert.equal(spec.orchestration?.taskHistoryRetentionLimit, 5);
     assert.equal(spec.raft?.snapshotInterval, 10_000);

@@ -107,7 +107,7 @@ function mergeNonZero<T extends object>(base: T, sent: Partial<T>): T {
 
 function isUnset(value: unknown): boolean {
   if (value instanceof Uint8Array || Array.isArray(value)) return value.length === 0;
-  return value === undefined || value === '' || value === 0;
+  return value === undefined || value === '' || value === 0 || value === false;
 }
 
 /**

@@ -41,7 +41,7 @@ export function addClusterFlags(command: Command): void {
     .option('--prometheus-secret <name>', 'Secret with USER:PASSWORD or a token for that server')
     .option('--task-history-limit <int>', 'Number of ended tasks to retain per slot')
     .option('--cert-expiry <duration>', 'Validity period for node certificates')
-    .option('--dispatcher-heartbeat <duration>', 'Dispatcher heartbeat period (no effect)')
+    .option('--dispatcher-heartbeat <duration>', 'Heartbeat period; a node is down after three')
     .option('--max-snapshots <uint>', 'Additional Raft snapshots to retain (no effect)')
     .option('--snapshot-interval <uint>', 'Log entries between Raft snapshots (no effect)');
 }

@@ -2,8 +2,9 @@
  * Connects to addresses that the operator configured or named: registries, mirrors, and managers of
  * the swarm. Sends nothing.
  */
-import { connect } from 'node:net';
+
 import { proxyFor } from '#agent/containerd/registry/transport/proxy';
+import { tryConnection } from '#lib/ip/reach';
 import { parseHostPort } from '#services/node/address';
 import type { DaemonInfo, Reached } from '../types.ts';
 
@@ -14,20 +15,8 @@ const httpsPort = 443;
 /** Resolves to the reason why the address cannot be reached, or to undefined. */
 export type Reach = (host: string, port: number) => Promise<string | undefined>;
 
-export const reach: Reach = (host, port) =>
-  new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: deadlineMs });
-    const end = (problem: string | undefined): void => {
-      socket.destroy();
-      resolve(problem);
-    };
-    socket.once('connect', () => end(undefined));
-    socket.once('timeout', () => end(`no answer in ${deadlineMs / 1_000} s`));
-    socket.once('error', (error: NodeJS.ErrnoException) => {
-      const reason = error instanceof AggregateError ? error.errors[0] : error;
-      end(reason instanceof Error ? reason.message : String(reason));
-    });
-  });
+export const reach: Reach = async (host, port) =>
+  (await tryConnection(host, port, deadlineMs))?.reason;
 
 /** The URLs at which a registry may answer: one without TLS uses either port. */
 function urlsOf(registry: string): readonly URL[] {

@@ -54,6 +54,10 @@ async function allReady(host: string): Promise<void> {
   });
 }
 
+async function statusOf(host: string) {
+  return (await lab.nodes('m1')).find((node) => node.Description.Hostname === host)?.Status;
+}
+
 /** The IDs of the running containers of a host, from its own runtime. */
 async function runningOn(host: string): Promise<string[]> {
   const containers = await lab.containers(host);
@@ -82,7 +86,6 @@ describe('failures', () => {
     const before = await runningOn(leader);
     await lab.lab('kill', leader);
     const writing = timeToWrite(other, 'after-kill');
-    // Start it again at once, because a node that is down for long loses its tasks.
     await lab.lab('start', leader);
     t.diagnostic(`leader killed → write accepted after ${await writing} ms`);
     await allReady(other);
@@ -91,10 +94,13 @@ describe('failures', () => {
     assert.deepEqual(containerIds(later), containerIds(tasks), 'no container was replaced');
   });
 
-  test('worker: daemon killed and restarted at once → containers kept', async () => {
+  test('worker: daemon killed → its tasks wait for it, containers kept', async () => {
     await create('m1', 'kept', 5);
     const before = await runningOn('w1');
     await lab.lab('kill', 'w1');
+    await waitFor('the leader waits for the daemon', deadlineMs, async () =>
+      /its machine is up: its tasks wait 15 s/.test((await statusOf('w1'))?.Message ?? ''),
+    );
     await lab.lab('start', 'w1');
     await allReady('m1');
     assert.deepEqual(await runningOn('w1'), before);
@@ -105,10 +111,7 @@ describe('failures', () => {
     const tasks = await create('m1', 'waiting', 5);
     const before = await runningOn('w1');
     await lab.lab('stop', 'w1');
-    const status = async () => {
-      const nodes = await lab.nodes('m1');
-      return nodes.find((node) => node.Description.Hostname === 'w1')?.Status;
-    };
+    const status = () => statusOf('w1');
     assert.equal((await status())?.State, 'disconnected');
     assert.match((await status())?.Message ?? '', /^its daemon restarts: expected back by /);
     // Longer than the managers need to notice a dead node.
@@ -148,27 +151,36 @@ describe('failures', () => {
     await allReady('m1');
   });
 
-  test('worker: daemon down for long → tasks replaced, old containers stopped later', async (t) => {
+  test('worker: cut off → tasks that can move are replaced, the others keep their process', async (t) => {
     const tasks = await create('m1', 'moved', 5);
-    const nodes = await lab.nodes('m1');
-    const w1 = nodes.find((node) => node.Description.Hostname === 'w1')?.ID;
-    const lost = tasks.filter((task) => task.NodeID === w1);
+    const pin = ['--constraint', 'node.hostname==w1'];
+    const [db] = await create('m1', 'db', 1, ...pin, '--mount', 'src=db-data,dst=/data');
+    await lab.mustDocker('m1', 'service', 'update', '-d', '--constraint-rm', pin[1] ?? '', 'db');
+    const [dbId = ''] = containerIds(db === undefined ? [] : [db]);
+    const process = () => lab.mustDocker('w1', 'inspect', '-f', '{{.State.Pid}}', dbId);
+    const pid = await process();
+    const lost = tasks.filter((task) => task.NodeID === db?.NodeID);
     assert.ok(lost.length > 0, 'w1 has tasks to lose');
     const began = performance.now();
-    await lab.lab('kill', 'w1');
-    await waitFor('the tasks of w1 run elsewhere', deadlineMs, async () => {
-      const running = await lab.awaitRunning('m1', 'moved', 5, 0);
-      return running.every((task) => task.NodeID !== w1);
-    });
-    const tookMs = Math.round(performance.now() - began);
-    t.diagnostic(`worker killed → its tasks run elsewhere after ${tookMs} ms`);
-    await lab.lab('start', 'w1');
+    await lab.lab('partition', 'w1');
+    try {
+      await waitFor('the tasks of w1 run elsewhere', deadlineMs, async () => {
+        const running = await lab.awaitRunning('m1', 'moved', 5, 0);
+        return running.every((task) => task.NodeID !== db?.NodeID);
+      });
+      const tookMs = Math.round(performance.now() - began);
+      t.diagnostic(`worker cut off → its tasks run elsewhere after ${tookMs} ms`);
+    } finally {
+      await lab.lab('heal');
+    }
     await allReady('m1');
     await waitFor('the superseded containers are gone', deadlineMs, async () => {
       const running = await runningOn('w1');
       return containerIds(lost).every((id) => !running.includes(id));
     });
     await lab.awaitRunning('m1', 'moved', 5, deadlineMs);
+    assert.deepEqual(containerIds(await lab.awaitRunning('m1', 'db', 1, deadlineMs)), [dbId]);
+    assert.equal(await process(), pid);
   });
 
   test('worker: power cut → tasks replaced; after power-on ready, no leftovers', async (t) => {

@@ -197,7 +197,7 @@ class History {
         return;
       case 'find':
         cluster.silent.delete(event.nodeId);
-        await cluster.setNode(event.nodeId, { state: NodeStatusState.READY });
+        await cluster.returnNode(event.nodeId);
         return;
       case 'new-leader':
         await cluster.restartLeader();

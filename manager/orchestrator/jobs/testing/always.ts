@@ -90,7 +90,7 @@ async function happen(cluster: TestCluster, event: Event): Promise<void> {
       return;
     case 'find':
       cluster.silent.delete(event.nodeId);
-      await cluster.setNode(event.nodeId, { state: NodeStatusState.READY });
+      await cluster.returnNode(event.nodeId);
       return;
     case 'run-again':
       await cluster.updateService('job', { task: { forceUpdate: cluster.clock.now() } });

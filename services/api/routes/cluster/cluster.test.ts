@@ -384,7 +384,7 @@ describe('cluster routes', () => {
       assert.equal((await harness.call('POST', path, { body })).status, 200);
       const { Spec } = await harness.get('/swarm');
       assert.equal(Spec.Orchestration.TaskHistoryRetentionLimit, 9);
-      assert.equal(Spec.Dispatcher.HeartbeatPeriod, 5_000_000_000);
+      assert.equal(Spec.Dispatcher.HeartbeatPeriod, 1_000_000_000);
     });
 
     test('autolock: on, rotated, off → a key, a new key, none; never shown elsewhere', async () => {

@@ -1,0 +1,51 @@
+/** The calls that a node answers for managers: archives, images, logs, exec and verification. */
+import type { Handlers } from '#lib/rpc/types';
+import type { AgentService } from '#proto/gen/shoal';
+import { isTerminal } from '#proto/model/task-state';
+import { fileCalls } from './container/archive/file-calls.ts';
+import { ContainerFiles } from './container/container-files.ts';
+import { taskCalls } from './container/task-calls.ts';
+import { imageCalls } from './images/image-calls.ts';
+import { logCalls } from './logs/log-calls.ts';
+import type { ContainerNetworks } from './network/container-networks.ts';
+import { verifyCalls } from './network/verify/verify-calls.ts';
+import type { NodeTables } from './tables/tables.ts';
+import { containerIdOf } from './task/executor/container-request.ts';
+import type { AgentDeps } from './types.ts';
+import { archiveCalls } from './volumes/archive/archive-calls.ts';
+import { syncFileSystem } from './volumes/archive/sync.ts';
+import { VolumeArchives } from './volumes/volume-archives.ts';
+import type { LocalVolumes } from './volumes/volumes.ts';
+import type { AssignedTask } from './worker/worker.ts';
+
+export interface ManagerCallsDeps extends AgentDeps {
+  readonly volumes: LocalVolumes;
+  readonly tables: NodeTables;
+  readonly networks: () => ContainerNetworks | undefined;
+  readonly tasks: () => readonly AssignedTask[];
+  /** Resolves when the agent has resumed its tasks. */
+  readonly whenStarted: (signal: AbortSignal) => Promise<void>;
+}
+
+export function managerCalls(
+  nodeId: string,
+  deps: ManagerCallsDeps,
+): Handlers<typeof AgentService> {
+  const archives = new VolumeArchives({
+    ...deps,
+    tasks: () => deps.tasks().map(({ task }) => task),
+    sync: syncFileSystem,
+  });
+  const files = new ContainerFiles({ ...deps, holdVolumes: (names) => deps.volumes.hold(names) });
+  const isActive = (taskId: string): boolean =>
+    deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
+  return {
+    ...deps.daemonCalls,
+    ...archiveCalls(archives),
+    ...imageCalls(deps.runtime.content, deps.clock),
+    ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
+    ...taskCalls({ ...deps, containerIdOf, nodeId }),
+    ...fileCalls({ ...deps, containerIdOf, files }),
+    ...verifyCalls(deps),
+  };
+}

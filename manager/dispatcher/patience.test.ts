@@ -1,0 +1,119 @@
+/** How long the dispatcher waits for nodes: the user's setting, a new leader, a slow commit. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { seededRandom } from '#lib/random';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { createTestStore } from '#manager/store/testing/test-store';
+import {
+  Cluster,
+  ClusterSpec,
+  DispatcherConfig,
+  HeartbeatRequest,
+  Node,
+  NodeStatusState,
+  WeightedPeer,
+} from '#proto/gen/swarm';
+import { dispatcherConfigOf } from '#proto/model/cluster/heartbeat';
+import { durationOfMs } from '#proto/model/time';
+import { Dispatcher, type DispatcherDeps } from './dispatcher.ts';
+import { alone, context, description, first, hello, setUp, setUpHeld } from './testing/sessions.ts';
+
+const { DOWN, READY } = NodeStatusState;
+
+describe('dispatcher: the heartbeat setting', () => {
+  const stored = DispatcherConfig.create({ heartbeatPeriod: durationOfMs(5_000) });
+  for (const [name, config, seconds] of [
+    ['5 s, set by the user', dispatcherConfigOf(5_000), 5],
+    ['5 s, the default that version 0.2.0 stored', stored, 1],
+    ['20 s, set with version 0.2.0', { ...stored, heartbeatPeriod: durationOfMs(20_000) }, 20],
+  ] as const) {
+    test(`${name} → a period of ${seconds} s, down after three`, async () => {
+      const { clock, store, dispatcher, session, heartbeat } = setUp();
+      dispatcher.start();
+      await store.update((tx) => {
+        tx.create('node', Node.create({ id: 'w1' }));
+        const spec = ClusterSpec.create({ dispatcher: config });
+        tx.create('cluster', Cluster.create({ id: 'c', spec }));
+      });
+      const { value } = await first(session(hello, context('w1')));
+      const { period } = await heartbeat(HeartbeatRequest.create(value), context('w1'));
+      assert.equal(period?.seconds, seconds);
+      await clock.advanceAsync(seconds * 3_000 - 200);
+      assert.equal(store.view.node.get('w1')?.status?.state, READY);
+      await clock.advanceAsync(600);
+      assert.equal(store.view.node.get('w1')?.status?.state, DOWN);
+      dispatcher.stop();
+    });
+  }
+});
+
+describe('dispatcher: a new leader', () => {
+  /** The seconds until the node, which never registers, is down. */
+  async function secondsUntilDown(node: Node, deps: Partial<DispatcherDeps> = {}): Promise<number> {
+    const clock = new FakeClock();
+    const store = createTestStore(clock);
+    await store.update((tx) => tx.create('node', node));
+    const all = { store, clock, random: seededRandom(1), ...alone, ...deps };
+    const dispatcher = new Dispatcher({ nodeId: 'm1' }, all);
+    dispatcher.start();
+    let seconds = 0;
+    for (; store.view.node.get(node.id)?.status?.state !== DOWN && seconds < 100; seconds++) {
+      await clock.advanceAsync(1_000);
+    }
+    dispatcher.stop();
+    return seconds;
+  }
+
+  test('the former leader is silent → 15 s if its machine is up, else 6 s', async () => {
+    const node = Node.create({ id: 'm2', description });
+    const managers = () => [WeightedPeer.create({ peer: { nodeId: 'm2', addr: 'm2:2377' } })];
+    assert.equal(await secondsUntilDown(node, { managers, isMachineUp: async () => true }), 15);
+    assert.equal(await secondsUntilDown(node, { managers, isMachineUp: async () => false }), 6);
+  });
+
+  test('a Docker Engine, which pauses longer between attempts → 15 s', async () => {
+    const engine = Node.create({ id: 'e1', description: { ...description, networkTables: false } });
+    assert.equal(await secondsUntilDown(engine), 15);
+  });
+
+  test('the daemon of a worker had crashed under the former leader → 15 s', async () => {
+    const { store, dispatcher, session } = setUp();
+    await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
+    dispatcher.start();
+    const stream = new AbortController();
+    const { rest } = await first(session(hello, context('w1', stream.signal)));
+    stream.abort();
+    await rest.next().catch(() => undefined);
+    await settle();
+    dispatcher.stop();
+    const status = store.view.node.get('w1')?.status;
+    assert.equal(await secondsUntilDown(Node.create({ id: 'w1', description, status })), 15);
+  });
+});
+
+describe('dispatcher: a registration', () => {
+  test('its commit takes longer than three periods → the node is not declared down', async () => {
+    const { clock, store, proposer, dispatcher, session } = await setUpHeld();
+    const renamed = { ...hello, description: { ...description, hostname: 'other' } };
+    const registered = first(session(renamed, context('w1')));
+    await clock.advanceAsync(4_000);
+    while (proposer.commit() > 0) await settle();
+    await registered;
+    assert.equal(store.view.node.get('w1')?.status?.state, READY);
+    dispatcher.stop();
+  });
+
+  test('lost tasks → all are settled before the session opens, by what the node runs', async () => {
+    const clock = new FakeClock();
+    const store = createTestStore(clock);
+    await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
+    const told: (ReadonlySet<string> | undefined)[] = [];
+    const settleLostTasks: DispatcherDeps['settleLostTasks'] = (_tx, _id, running) =>
+      told.push(running) < 3;
+    const deps = { store, clock, random: seededRandom(1), ...alone, settleLostTasks };
+    const { session } = new Dispatcher({ nodeId: 'm1' }, deps).handlers;
+    assert.ok(session);
+    await first(session({ ...hello, running: { ids: ['t'] } }, context('w1')));
+    assert.deepEqual(told, Array(3).fill(new Set(['t'])));
+  });
+});

@@ -1,0 +1,99 @@
+/**
+ * Decides what becomes of the tasks of a node that was down and has returned. They were retired
+ * because nothing was known about them. One whose container still runs is resumed, unless a
+ * replacement has taken over. This must happen before the node gets its assignments: an agent that
+ * has been told to stop a task never resumes it.
+ */
+import type { ReadTx, WriteTx } from '#manager/store/types';
+import { slotKey } from '#manager/store/types';
+import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
+import { tasksThatFit } from '#proto/model/limits';
+import { makesSameContainer } from '#proto/model/revision/container-identity';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { observedState } from '#proto/model/task-state';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { compareAge } from '../slot.ts';
+import { hasEnded, isActive, isLost, mustDrain, runState } from '../task.ts';
+import { isPaused, isUnderWay } from '../update/status.ts';
+
+/** The ids of the tasks whose containers run; undefined if the node does not say. */
+export type RunningTasks = ReadonlySet<string> | undefined;
+
+const noSpec = TaskSpec.create();
+
+/**
+ * Resumes or gives up the lost tasks of the node. Handles as many as fit into one transaction and
+ * returns whether more are left.
+ */
+export function settleLostTasks(tx: WriteTx, nodeId: string, running: RunningTasks): boolean {
+  const lost = tx.task.where('node', nodeId).filter((task) => task.isLost);
+  const written: Task[] = [];
+  for (const { id } of lost.sort(compareAge)) {
+    // An older task of the same slot may have been resumed, which settles this one, too.
+    const task = tx.task.get(id);
+    if (task?.isLost !== true) continue;
+    const changed = planLostTask(tx, task, running);
+    const isFirst = written.length === 0;
+    written.push(...changed);
+    if (!isFirst && tasksThatFit(written).length < written.length) return true;
+    for (const each of changed) tx.update('task', each);
+  }
+  return false;
+}
+
+/**
+ * Returns the tasks to write. The replacements of a resumed task are removed, so that they count
+ * neither as restarts nor as attempts of an update.
+ */
+function planLostTask(view: ReadTx, task: Task, running: RunningTasks): Task[] {
+  const settled = { ...task, isLost: false };
+  const service = view.service.get(task.serviceId);
+  if (service === undefined || !isWanted(view, service, task)) return [settled];
+  if (!(running?.has(task.id) ?? observedState(task) >= TaskState.STARTING)) return [settled];
+  const later = laterTasks(view, task);
+  if (later.some((other) => hasTakenOver(view, service, task, other))) return [settled];
+  return [
+    { ...settled, desiredState: runState(service) },
+    ...later.map((other) => ({ ...other, desiredState: TaskState.REMOVE, isLost: false })),
+  ];
+}
+
+function isWanted(view: ReadTx, service: Service, task: Task): boolean {
+  if (task.desiredState !== TaskState.SHUTDOWN || hasEnded(task)) return false;
+  if (service.pendingDelete || !isOfIteration(service, task)) return false;
+  return !mustDrain(view.node.get(task.nodeId));
+}
+
+/** The younger tasks of the slot. The slots of a global service are its nodes. */
+function laterTasks(view: ReadTx, task: Task): Task[] {
+  const { spec } = view.service.get(task.serviceId) ?? {};
+  const mates =
+    spec?.global === undefined && spec?.globalJob === undefined
+      ? view.task.where('slot', slotKey(task.serviceId, task.slot))
+      : view.task.where('node', task.nodeId).filter((other) => other.serviceId === task.serviceId);
+  return mates.filter(
+    (other) => other.desiredState < TaskState.REMOVE && compareAge(task, other) < 0,
+  );
+}
+
+function hasTakenOver(view: ReadTx, service: Service, task: Task, later: Task): boolean {
+  const state = observedState(later);
+  if (state === TaskState.COMPLETE && isJob(service.spec)) return true;
+  const isHere = isActive(later) && !isLost(view.node.get(later.nodeId));
+  if (state === TaskState.RUNNING && isHere) return true;
+  // A replacement that is between two runs has taken over only if going back would undo its work.
+  if (!wasStarted(later)) return false;
+  const hasOtherData = later.nodeId !== task.nodeId && nodeBoundSources(task.spec).length > 0;
+  const isUpdated = !isUnderWay(service) && !isPaused(service) && !hasCurrentSpec(service, task);
+  return hasOtherData || isUpdated;
+}
+
+function wasStarted(task: Task): boolean {
+  const state = observedState(task);
+  const hasContainer = (task.status?.container?.containerId ?? '') !== '';
+  return hasContainer && state >= TaskState.STARTING && state !== TaskState.REJECTED;
+}
+
+function hasCurrentSpec(service: Service, task: Task): boolean {
+  return makesSameContainer(task.spec ?? noSpec, service.spec?.task ?? noSpec);
+}
