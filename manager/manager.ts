@@ -41,6 +41,8 @@ import { rotateJoinTokens } from './ca/join-token.ts';
 import { updatedRootCa } from './ca/rotation/next-root.ts';
 import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
+import { type ClusterCopy, copyCluster } from './control/dry-run.ts';
+import type { ControlDeps } from './control/types.ts';
 import { EventLog } from './events/event-log.ts';
 import { ImageDirectory } from './images/directory.ts';
 import { BlobTransfers } from './images/transfers.ts';
@@ -80,6 +82,8 @@ export class Manager {
   /** The control API without linearizable reads: it answers from this manager's own copy. */
   readonly localControl: Handlers<typeof ControlService>;
   readonly blobs: BlobTransfers;
+  /** The control service on a copy of this manager's state, for a dry run. */
+  readonly copyCluster: (charge: (bytes: number) => void) => ClusterCopy;
   readonly #images: ImageDirectory;
   readonly #options: ManagerOptions;
   readonly #deps: ManagerDeps;
@@ -114,7 +118,7 @@ export class Manager {
     const caStore = actingAs(this.store, systemActor('ca'));
     this.#ca = new CaService({ store: caStore, clock, random, log, leaderAddress });
     this.#membership = new Membership({ raft: this.raft, store: this.store, log });
-    const control = createControl({
+    const controlDeps: ControlDeps & { readonly store: MemoryStore } = {
       store: this.store,
       clock,
       random,
@@ -126,7 +130,9 @@ export class Manager {
       newUnlockKey: () => newUnlockKey(random),
       updateRootCa: (rootCa, stored, requested) =>
         updatedRootCa(rootCa, stored, requested, clock.now(), random),
-    });
+    };
+    const control = createControl(controlDeps);
+    this.copyCluster = (charge) => copyCluster(controlDeps, options.nodeId, charge);
     this.#nodeCalls = new NodeCalls({
       clock,
       random,

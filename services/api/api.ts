@@ -18,6 +18,7 @@ import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
 import type { RouteDeps } from './routes/deps.ts';
+import { OpenDryRuns } from './routes/dry-run/open-runs.ts';
 import { PinWarnings } from './routes/node/pin-warnings.ts';
 import { routeTable } from './routes/table.ts';
 
@@ -59,6 +60,7 @@ export class ApiServer {
       ...deps,
       events: this.#events,
       pinWarnings: new PinWarnings(),
+      dryRuns: new OpenDryRuns(deps),
       reachability: () => this.#network?.reachability(),
     };
     const headers = {
@@ -126,5 +128,6 @@ export class ApiServer {
   async stop(): Promise<void> {
     this.#events.stop();
     await Promise.all([this.#http.stop(), this.#network?.stop()]);
+    this.#networkDeps.dryRuns.stop();
   }
 }

@@ -124,6 +124,14 @@ export interface Swarm {
    * Throws `unavailable` on workers.
    */
   localStore(): Pick<Store, 'view' | 'watch'>;
+  /**
+   * The control service on a copy of the state, for a dry run. The copy is at least as new as the
+   * call. `charge` gets the size of each change, and throws `resource_exhausted` to refuse it.
+   */
+  copy(
+    charge: (bytes: number) => void,
+    signal: AbortSignal,
+  ): Promise<{ readonly store: Store; readonly control: Client<typeof ControlService> }>;
   /** The cluster from this manager's copy of the state, without a request; undefined on workers. */
   cluster(): Cluster | undefined;
   /**

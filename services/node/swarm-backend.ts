@@ -8,6 +8,7 @@ import { newId } from '#lib/ids';
 import type { Client } from '#lib/rpc/types';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
 import { newCluster } from '#manager/control/cluster-object';
+import type { ClusterCopy } from '#manager/control/dry-run';
 import { confirmLeadership } from '#manager/linearizable';
 import type { Manager } from '#manager/manager';
 import type { Commit, Store } from '#manager/store/types';
@@ -213,6 +214,12 @@ export class SwarmBackend implements Swarm {
 
   localStore(): Store {
     return this.manager().store;
+  }
+
+  async copy(charge: (bytes: number) => void, signal: AbortSignal): Promise<ClusterCopy> {
+    const manager = this.manager();
+    await confirmLeadership((late) => manager.raft.readIndex(late), this.#deps.clock, signal);
+    return manager.copyCluster(charge);
   }
 
   cluster(): Cluster | undefined {

@@ -109,8 +109,13 @@ export class Gate {
 
   #build(user: UserSpec): UserApi {
     const deps = this.#deps;
+    const confine = (whole: Backend): Backend => {
+      const own = new Scope(user, whole.swarm, deps.nodePorts());
+      return confinedBackend(whole, own, confinedControl(own));
+    };
+    const confinement = { whole: deps.backend, confine };
     const routerOn = (backend: Backend): Router =>
-      new Router(deps.routesOf({ ...deps, backend, user }));
+      new Router(deps.routesOf({ ...deps, backend, user, confinement }));
     const scope = new Scope(user, deps.backend.swarm, deps.nodePorts());
     if (user.role === 'admin') {
       const router = routerOn(deps.backend);

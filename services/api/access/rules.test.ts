@@ -110,7 +110,9 @@ describe('rights', () => {
   test('operator of another stack: any route → no change, and none of its objects', async () => {
     const outsider = await site.user('otto', 'operator', ['shop']);
     const before = state();
-    for (const route of routes.filter((each) => ruleOf(each).role !== 'admin')) {
+    // Dry runs need an open run, and have their own tests.
+    const open = routes.filter((each) => !each.pattern.includes('{run}'));
+    for (const route of open.filter((each) => ruleOf(each).role !== 'admin')) {
       for (const object of namesFor(route)) {
         const { status, text: body } = await attempt(outsider, route, object, validBody);
         const what = `${keyOf(route)} ${object}: ${status} ${body}`;

@@ -4,6 +4,7 @@
  */
 import type { Role } from '#proto/model/access/roles';
 import type { Route } from '../http/router.ts';
+import { coveredRoutes, dryRunPath, dryRunsPath } from '../routes/dry-run/paths.ts';
 
 export interface Rule {
   /** The least role. */
@@ -58,6 +59,8 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
       ...each(`POST ${ofService}`, 'rollback rebalance'),
       `DELETE ${ofService}rebalance`,
       'GET /distribution/{name*}/json',
+      ...[`POST ${dryRunsPath}`, `DELETE ${dryRunPath}`],
+      ...coveredRoutes.map(({ verb, pattern }) => `${verb} ${dryRunPath}${pattern}`),
     ],
   ],
   [{ role: 'operator', enters: 'service' }, [`POST ${ofService}exec`, ...archive(ofService)]],

@@ -7,6 +7,7 @@ import type { UserSpec } from '#proto/gen/swarm';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
+import type { OpenDryRuns } from './dry-run/open-runs.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
 
 export interface RouteDeps {
@@ -16,8 +17,14 @@ export interface RouteDeps {
   readonly log: Logger;
   readonly events: EventHub;
   readonly pinWarnings: PinWarnings;
+  readonly dryRuns: OpenDryRuns;
   /** Who uses these routes over the network. Undefined on the unix sockets. */
   readonly user?: UserSpec;
+  /** For viewers and operators: the backend without their limits, and how to limit another one. */
+  readonly confinement?: {
+    readonly whole: Backend;
+    readonly confine: (backend: Backend) => Backend;
+  };
   /** Returns undefined if the daemon does not listen on the network. */
   readonly reachability?: () => Reachability | undefined;
 }

@@ -23,6 +23,7 @@ import { statsRoutes } from './container/stats.ts';
 import { updateRoutes } from './container/update.ts';
 import { dashboardRoutes } from './dashboard/dashboard.ts';
 import type { RouteDeps } from './deps.ts';
+import { dryRunRoutes } from './dry-run/dry-runs.ts';
 import { eventRoutes } from './events.ts';
 import { diskUsageRoutes } from './image/disk-usage.ts';
 import { imageRoutes } from './image/images.ts';
@@ -51,6 +52,7 @@ export function routeTable(deps: RouteDeps): readonly Route[] {
     ...clusterVolumeRoutes(deps),
     ...volumeArchiveRoutes(deps),
     ...secretAndConfigRoutes(deps),
+    ...dryRunRoutes(deps),
     ...imageRoutes(deps),
     ...buildRoutes(deps),
     ...distributionRoutes(deps),

@@ -15,7 +15,8 @@ import { seededRandom } from '#lib/random';
 import type { CallContext, CallOptions, Client } from '#lib/rpc/types';
 import { allocateNetwork } from '#manager/allocator/network/allocate';
 import { Releases } from '#manager/allocator/releases';
-import { createControl } from '#manager/control/control';
+import { type ControlDeps, createControl } from '#manager/control/control';
+import { copyCluster } from '#manager/control/dry-run';
 import { EventLog } from '#manager/events/event-log';
 import { previewMoves } from '#manager/scheduler/rebalance/preview';
 import type { MemoryStore } from '#manager/store/store';
@@ -50,11 +51,10 @@ const notManagerText =
   "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster " +
   'state. Please run this command on a manager node or promote the current node to a manager.';
 
-/** Calls the handlers of the real control service directly, as the daemon does on the leader. */
-function controlClient(store: MemoryStore, clock: Clock): Client<typeof ControlService> {
+function controlDeps(store: MemoryStore, clock: Clock): ControlDeps & { store: MemoryStore } {
   let rotations = 0;
   const releases = new Releases(() => clock.now());
-  const handlers = createControl({
+  return {
     store,
     clock,
     random: seededRandom(7),
@@ -74,7 +74,12 @@ function controlClient(store: MemoryStore, clock: Clock): Client<typeof ControlS
         manager: roles.manager ? `SWMTKN-1-manager-${rotations}` : manager,
       });
     },
-  });
+  };
+}
+
+/** Calls the handlers of the real control service directly, as the daemon does on the leader. */
+function controlClient(deps: ControlDeps): Client<typeof ControlService> {
+  const handlers = createControl(deps);
   const context: CallContext = {
     peer: { role: 'manager', nodeId: managerId, organization: clusterId, address: '' },
     signal: new AbortController().signal,
@@ -108,6 +113,7 @@ export class FakeBackend implements Backend {
   swarmRole: SwarmRole = 'manager';
   readonly runtime = new FakeRuntime();
   readonly #events: EventLog;
+  readonly #controlDeps: ReturnType<typeof controlDeps>;
   readonly store: MemoryStore;
   volumeFacts: VolumeInfo[] = [];
   readonly bridges = fakeBridges();
@@ -150,7 +156,8 @@ export class FakeBackend implements Backend {
   constructor(clock: Clock) {
     this.#events = new EventLog({ laneBytesMax: 100_000 }, { clock, catchUp: async () => {} });
     this.store = createTestStore(clock, {}, nullLogger, this.#events);
-    this.control = controlClient(this.store, clock);
+    this.#controlDeps = controlDeps(this.store, clock);
+    this.control = controlClient(this.#controlDeps);
     this.containers = new NodeContainers({
       runtime: this.runtime,
       clock,
@@ -231,6 +238,7 @@ export class FakeBackend implements Backend {
       this.swarm.control();
       return this.store;
     },
+    copy: async (charge) => copyCluster(this.#controlDeps, managerId, charge),
     cluster: () => this.store.view.cluster.get(clusterId),
     backup: () => reject('no backup'),
     restore: () => reject('no backup'),

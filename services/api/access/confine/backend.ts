@@ -21,7 +21,7 @@ import { seesVolume } from './volumes.ts';
 const execOwners = new WeakMap<ExecRequest, UserSpec>();
 
 /** Like a spread, but also for instances of classes. */
-function replacing<T extends object>(original: T, replaced: Partial<T>): T {
+export function replacing<T extends object>(original: T, replaced: Partial<T>): T {
   return new Proxy(original, {
     get: (_, key) => {
       if (Object.hasOwn(replaced, key)) return Reflect.get(replaced, key);

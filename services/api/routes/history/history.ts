@@ -11,9 +11,11 @@ import { type Control, callOptions } from '../cluster/control.ts';
 import { resolveService } from '../cluster/resolve.ts';
 import { withRequestAuth } from '../cluster/service-spec.ts';
 import type { RouteDeps } from '../deps.ts';
+import { dryRunBackend } from '../dry-run/backend.ts';
 import { changesJson, problemJson, revisionJson, specJson } from './convert.ts';
 
 interface Call {
+  readonly deps: RouteDeps;
   readonly control: Control;
   readonly request: ApiRequest;
   readonly service: Service;
@@ -48,7 +50,7 @@ async function history({
 }
 
 /** Sends the old spec as an update, so that it is checked like one, also against the user's role. */
-async function rollback({ control, request, service }: Call): Promise<RollbackJson> {
+async function rollback({ deps, control, request, service }: Call): Promise<RollbackJson> {
   const query = {
     serviceId: service.id,
     revision: revisionNumber(request.text('to')),
@@ -62,15 +64,14 @@ async function rollback({ control, request, service }: Call): Promise<RollbackJs
   const plan = await control.getRollbackSpec(query, callOptions(request)).catch(blameOlderLeader);
   if (plan.isCurrent) return { Changes: [], Unchanged: true };
   const spec = must(plan.spec, 'a plan has a spec');
-  if (!request.flag('dryRun')) {
-    const update = UpdateServiceRequest.create({
-      serviceId: service.id,
-      serviceVersion,
-      spec: withRequestAuth(spec, request),
-      restoredRevision: query.revision,
-    });
-    await control.updateService(update, callOptions(request));
-  }
+  const update = UpdateServiceRequest.create({
+    serviceId: service.id,
+    serviceVersion,
+    spec: withRequestAuth(spec, request),
+    restoredRevision: query.revision,
+  });
+  const copy = request.flag('dryRun') ? await dryRunBackend(deps, request) : undefined;
+  await (copy?.swarm.control() ?? control).updateService(update, callOptions(request));
   return {
     Changes: changesJson(must(service.spec, 'a service has a spec'), spec, plan.networkNames),
   };
@@ -84,7 +85,7 @@ async function explain({ control, request, service }: Call): Promise<Explanation
   return { ID: service.id, Name: name, Summary: summary, Problems: problems.map(problemJson) };
 }
 
-export function historyRoutes({ backend }: RouteDeps): readonly Route[] {
+export function historyRoutes(deps: RouteDeps): readonly Route[] {
   const route = (
     verb: Route['verb'],
     end: string,
@@ -93,9 +94,9 @@ export function historyRoutes({ backend }: RouteDeps): readonly Route[] {
     verb,
     pattern: `/shoal/v1/services/{id}/${end}`,
     handle: async (request) => {
-      const control = backend.swarm.control();
+      const control = deps.backend.swarm.control();
       const service = await resolveService(control, request, request.param('id'));
-      return json(await run({ control, request, service }));
+      return json(await run({ deps, control, request, service }));
     },
   });
   return [
