@@ -11,7 +11,7 @@ interface Pending {
 }
 
 export class FakeClock implements Clock {
-  readonly #epochMs: number;
+  #epochMs: number;
   #elapsedMs = 0;
   #order = 0;
   #pending: Pending[] = [];
@@ -36,6 +36,11 @@ export class FakeClock implements Clock {
         this.#pending = this.#pending.filter((other) => other !== entry);
       },
     };
+  }
+
+  /** Sets the wall clock forward, or back if `byMs` is negative. Timers are not affected. */
+  jump(byMs: number): void {
+    this.#epochMs += byMs;
   }
 
   /** The number of timers that have not fired. */

@@ -5,13 +5,23 @@
 import { ShoalError } from '#lib/errors';
 import type { Service } from '#proto/gen/swarm';
 import { scheduleOf } from '#proto/model/schedule/schedule';
-import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
+import { decidedUntilMs, isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
 import { msOfTimestamp } from '#proto/model/time';
 
 /** Nodes need this long after a change of the leader to report which tasks have ended. */
 export const settleMs = 15_000;
+/** Timers do not follow the wall clock when it is set, so the leader looks at it this often. */
+export const lookMs = 60_000;
+
+/**
+ * A decision that is further in the future than this comes from a wrong clock. A smaller step, or the
+ * difference between the clocks of two managers, must not repeat a run.
+ */
+export const aheadMsMax = 60_000;
 
 export type Decision =
+  /** The due times after `untilMs` were decided by a clock that was ahead, and count again. */
+  | { readonly kind: 'rewind'; readonly untilMs: number }
   | { readonly kind: 'run'; readonly dueMs: number }
   | { readonly kind: 'skip'; readonly dueMs: number; readonly reason: string }
   /** Until the service changes or `untilMs`, which may be Infinity. */
@@ -24,14 +34,16 @@ export const overlapReason = 'the previous run was still under way';
 export function decide(service: Service, nowMs: number, leadsSinceMs: number): Decision {
   const schedule = scheduleOf(service.spec);
   const dueMs = nextDueMs(service);
-  if (schedule === undefined || schedule instanceof ShoalError || dueMs === undefined) {
-    return { kind: 'wait', untilMs: Number.POSITIVE_INFINITY };
+  const never: Decision = { kind: 'wait', untilMs: Number.POSITIVE_INFINITY };
+  if (schedule === undefined || schedule instanceof ShoalError) return never;
+  // The leader notices a step of the clock up to a minute late. Runs of that minute are made up.
+  if (decidedUntilMs(service) > nowMs + aheadMsMax) {
+    return { kind: 'rewind', untilMs: nowMs - lookMs };
   }
+  if (dueMs === undefined) return never;
   if (dueMs > nowMs) return { kind: 'wait', untilMs: dueMs };
   const isUnderWay = !isBetweenRuns(service);
-  if (isUnderWay && schedule.overlap === 'queue') {
-    return { kind: 'wait', untilMs: Number.POSITIVE_INFINITY };
-  }
+  if (isUnderWay && schedule.overlap === 'queue') return never;
   // Of several due times that were missed, the last one counts.
   const inTimeMs = schedule.times.next(Math.max(dueMs - 1, nowMs - schedule.deadlineMs - 1));
   const isInTime = inTimeMs !== undefined && inTimeMs <= nowMs;

@@ -134,3 +134,35 @@ test('scheduled job: attempts used up in one run → the next run has its own', 
     }
   });
 });
+
+for (const isNewLeader of [false, true]) {
+  const cause = isNewLeader ? 'the previous leader was ahead' : 'the clock is set back';
+  test(`scheduled job: ${cause} by an hour → it still runs every minute`, async () => {
+    await withCluster(async (cluster, changeLeader) => {
+      cluster.behave = () => 'completes';
+      cluster.clock.jump(hourMs);
+      await cluster.createService('job', { spec: scheduled(jobs.replicated, '* * * * *') });
+      await cluster.run(1.5 * minuteMs, 1_000);
+      assert.equal(iterationOf(cluster), 0);
+      cluster.clock.jump(-hourMs);
+      if (isNewLeader) await changeLeader();
+      await cluster.run(minuteMs, 1_000);
+      const before = must(iterationOf(cluster), 'the job has run');
+      assert.ok(before >= 1);
+      await cluster.run(2 * minuteMs, 1_000);
+      assert.equal(iterationOf(cluster), before + 2);
+    });
+  });
+}
+
+test('scheduled job: the clock is set back by seconds after a run → the run is not repeated', async () => {
+  await withCluster(async (cluster, changeLeader) => {
+    cluster.behave = () => 'completes';
+    await cluster.createService('job', { spec: scheduled(jobs.replicated, '1 * * * *') });
+    await cluster.run(minuteMs + 30_000, 1_000);
+    cluster.clock.jump(-45_000);
+    await changeLeader();
+    await cluster.run(2 * minuteMs, 1_000);
+    assert.equal(iterationOf(cluster), 0);
+  });
+});

@@ -10,11 +10,8 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Store } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
 import { hasSchedule } from '#proto/model/schedule/schedule';
-import { withRun, withSkippedRun } from '#proto/model/schedule/status';
-import { type Decision, decide } from './decide.ts';
-
-/** Timers do not follow the wall clock when it is set, so look at it this often. */
-const lookMs = 60_000;
+import { withRewoundSchedule, withRun, withSkippedRun } from '#proto/model/schedule/status';
+import { type Decision, decide, lookMs } from './decide.ts';
 
 export interface JobSchedulesDeps {
   readonly store: Store;
@@ -26,6 +23,7 @@ export interface JobSchedulesDeps {
 export class JobSchedules {
   readonly #deps: JobSchedulesDeps;
   readonly #loop: ReconcileLoop;
+  /** On the monotonic clock. */
   #leadsSinceMs = 0;
   #unwatch: () => void = () => {};
 
@@ -36,7 +34,7 @@ export class JobSchedules {
 
   start(): void {
     const { store, clock } = this.#deps;
-    this.#leadsSinceMs = clock.now();
+    this.#leadsSinceMs = clock.monotonic();
     this.#unwatch = store.watch(({ changes }) => {
       const isRelevant = changes.some(
         ({ table, object }) => table === 'service' && hasSchedule(object.spec),
@@ -53,7 +51,7 @@ export class JobSchedules {
 
   async #round(signal: AbortSignal): Promise<number> {
     const { store, clock } = this.#deps;
-    let wakeAtMs = clock.now() + lookMs;
+    let wakeAtMs = Number.POSITIVE_INFINITY;
     let failure: ShoalError | undefined;
     const jobs = store.view.service.all().filter(({ spec }) => hasSchedule(spec));
     for (const { id } of jobs) {
@@ -68,7 +66,7 @@ export class JobSchedules {
       }
     }
     if (failure !== undefined) throw failure;
-    return wakeAtMs;
+    return Math.min(wakeAtMs, clock.now() + lookMs);
   }
 
   /** Decides on the newest proposed state, in the transaction that writes the decision. */
@@ -92,11 +90,14 @@ export class JobSchedules {
     if (service === undefined || service.pendingDelete) {
       return { kind: 'wait', untilMs: Number.POSITIVE_INFINITY };
     }
-    return decide(service, this.#deps.clock.now(), this.#leadsSinceMs);
+    const { clock } = this.#deps;
+    const nowMs = clock.now();
+    return decide(service, nowMs, nowMs - (clock.monotonic() - this.#leadsSinceMs));
   }
 
   #apply(service: Service, decision: Exclude<Decision, { kind: 'wait' }>): Service {
     const nowMs = this.#deps.clock.now();
+    if (decision.kind === 'rewind') return withRewoundSchedule(service, decision.untilMs);
     return decision.kind === 'run'
       ? withRun(service, nowMs)
       : withSkippedRun(service, decision, nowMs);
@@ -105,8 +106,12 @@ export class JobSchedules {
   #report(serviceId: string, service: Service | undefined, decision: Decision): void {
     if (decision.kind === 'wait') return;
     const { log } = this.#deps;
-    const due = new Date(decision.dueMs).toISOString();
     const name = service?.spec?.annotations?.name;
+    if (decision.kind === 'rewind') {
+      log.warn('a clock was ahead: the schedule of a job continues from now', { serviceId, name });
+      return;
+    }
+    const due = new Date(decision.dueMs).toISOString();
     if (decision.kind === 'run') log.info('a scheduled job runs', { serviceId, name, due });
     else log.warn('a scheduled job was skipped', { serviceId, name, due, reason: decision.reason });
   }

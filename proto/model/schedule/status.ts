@@ -74,6 +74,20 @@ export function withSkippedRun(
   return { ...service, jobStatus: { ...status, schedule } };
 }
 
+/** Lets the due times after `untilMs` count again. */
+export function withRewoundSchedule(service: Service, untilMs: number): Service {
+  const status = service.jobStatus ?? JobStatus.create();
+  const schedule = status.schedule ?? JobSchedule.create();
+  const decidedUntil = timestampOfMs(untilMs);
+  // A run that seems to end in the future would let later runs ignore their deadline.
+  const finishedAt =
+    msOfTimestamp(schedule.finishedAt) > untilMs ? decidedUntil : schedule.finishedAt;
+  return {
+    ...service,
+    jobStatus: { ...status, schedule: { ...schedule, decidedUntil, finishedAt } },
+  };
+}
+
 /** The status at the end of the current run. */
 export function finishedJobStatus(
   status: JobStatus,
@@ -100,7 +114,7 @@ export function isBetweenRuns(service: Service): boolean {
  * All due times up to this one are decided. Managers of older releases do not keep the schedule's
  * status; the last run is then the best that is known.
  */
-function decidedUntilMs({ jobStatus, meta }: Service): number {
+export function decidedUntilMs({ jobStatus, meta }: Service): number {
   const { schedule, lastExecution } = jobStatus ?? {};
   return msOfTimestamp(schedule?.decidedUntil ?? lastExecution ?? meta?.createdAt);
 }
