@@ -77,7 +77,7 @@ export class Allocator implements Planner {
   start(): void {
     const { store, clock, releases } = this.#deps;
     releases.load(store.view);
-    this.#gateways.start(store.view.node.all(), clock.now());
+    this.#gateways.start(store.view.node.all(), clock.monotonic());
     this.#loop.start();
   }
 
@@ -89,7 +89,7 @@ export class Allocator implements Planner {
     this.#index?.follow(commit);
     const freed = this.#worklist.follow(commit, this.#deps.store.view);
     if (freed) this.#retryWaiting();
-    if (this.#gateways.follow(commit, this.#deps.clock.now())) this.#worklist.nodes = true;
+    if (this.#gateways.follow(commit, this.#deps.clock.monotonic())) this.#worklist.nodes = true;
     return this.hasWork;
   }
 
@@ -142,10 +142,11 @@ export class Allocator implements Planner {
 
   #allocateNodes(tx: WriteTx, writesLeft: number): number {
     const { clock, releases, log } = this.#deps;
-    const blocks = this.#gateways.assign(tx, writesLeft, clock.now());
+    const blocks = this.#gateways.assign(tx, writesLeft, clock.monotonic());
     const numbers = numberNodes(tx, Math.max(0, writesLeft - blocks.written), releases, log);
     this.#worklist.nodes = blocks.hasMore || numbers.hasMore;
-    this.#quarantineEndMs = Math.min(this.#quarantineEndMs, blocks.wakeAtMs);
+    const wakeAtMs = clock.now() + blocks.wakeAtMs - clock.monotonic();
+    this.#quarantineEndMs = Math.min(this.#quarantineEndMs, wakeAtMs);
     return blocks.written + numbers.written;
   }
 

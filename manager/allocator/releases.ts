@@ -36,8 +36,11 @@ export function hostOf(cidr: string): string {
 
 export class Releases {
   readonly #now: () => number;
-  /** When the quarantine ends, by `keyOf`. In order of insertion. */
+  /** When the quarantine ends on the clock of `#steadyNow`, by `keyOf`. In order of insertion. */
   readonly #untilMs = new Map<string, number>();
+  #lastMs = 0;
+  /** The sum of the steps by which the wall clock was set back. */
+  #setBackMs = 0;
 
   /** `now` is wall-clock time, because it is compared with times in objects. */
   constructor(now: () => number) {
@@ -51,7 +54,15 @@ export class Releases {
   /** When the quarantine of a resource ends, or 0 if it may be used now. */
   quarantinedUntilMs(key: string): number {
     const untilMs = this.#untilMs.get(key) ?? 0;
-    return untilMs > this.#now() ? untilMs : 0;
+    return untilMs > this.#steadyNow() ? untilMs - this.#setBackMs : 0;
+  }
+
+  /** The wall clock without its steps back, which would lengthen every quarantine. */
+  #steadyNow(): number {
+    const nowMs = this.#now();
+    this.#setBackMs += Math.max(0, this.#lastMs - nowMs);
+    this.#lastMs = nowMs;
+    return nowMs + this.#setBackMs;
   }
 
   /** Must be called with every commit, before the allocator sees it. */
@@ -100,7 +111,8 @@ export class Releases {
   }
 
   #quarantineEnded(task: Task): void {
-    this.#quarantineAddresses(task, msOfTimestamp(task.meta?.updatedAt) + addressQuarantineMs);
+    const endedMs = Math.min(msOfTimestamp(task.meta?.updatedAt), this.#now());
+    this.#quarantineAddresses(task, endedMs + addressQuarantineMs);
   }
 
   #quarantineAddresses(task: Task, untilMs: number): void {
@@ -119,18 +131,20 @@ export class Releases {
     }
   }
 
-  #quarantine(key: string, untilMs: number): void {
+  #quarantine(key: string, wallUntilMs: number): void {
+    const nowMs = this.#steadyNow();
+    const untilMs = wallUntilMs + this.#setBackMs;
     const before = this.#untilMs.get(key) ?? 0;
-    if (untilMs <= this.#now() || untilMs <= before) return;
+    if (untilMs <= nowMs || untilMs <= before) return;
     this.#untilMs.delete(key);
     this.#untilMs.set(key, untilMs);
-    this.#removeExpired();
+    this.#removeExpired(nowMs);
   }
 
   /** The oldest entries come first in the map, and mostly expire first. */
-  #removeExpired(): void {
+  #removeExpired(nowMs: number): void {
     for (const [key, untilMs] of this.#untilMs) {
-      if (untilMs > this.#now() && this.#untilMs.size <= releasesMax) return;
+      if (untilMs > nowMs && this.#untilMs.size <= releasesMax) return;
       this.#untilMs.delete(key);
     }
   }

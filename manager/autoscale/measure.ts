@@ -4,9 +4,9 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Store } from '#manager/store/types';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { Timeline } from '#proto/model/clocks/timeline';
 import type { CpuTarget, QueryTarget, ScalePolicy } from '#proto/model/scaling/scale-policy';
 import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import { type CpuMeterDeps, nanoCpusOf, readUsages, type Usages } from './cpu-meter.ts';
 import { combined, cpuDemand, type Measurement, queryDemand, unmeasured } from './demand.ts';
 import { type Fetch, queryPrometheus } from './prometheus.ts';
@@ -37,11 +37,13 @@ interface Census {
 
 export class Meter {
   readonly #deps: MeasureDeps;
+  readonly #timeline: Timeline;
   readonly #queries = new Limiter(queriesMax);
   readonly #previous = new WeakMap<Subject, Usages>();
 
   constructor(deps: MeasureDeps) {
     this.#deps = deps;
+    this.#timeline = new Timeline(deps.clock);
   }
 
   /** Pass the same object for a service each time: CPU use is the mean since the last call. */
@@ -63,14 +65,14 @@ export class Meter {
   }
 
   #census({ serviceId, policy }: Subject): Census {
-    const { store, clock } = this.#deps;
+    const { store } = this.#deps;
     const tasks = policy.cpu === undefined ? [] : store.view.task.where('service', serviceId);
     const running = tasks.filter(
       (task) =>
         task.desiredState === TaskState.RUNNING && observedState(task) === TaskState.RUNNING,
     );
-    const warmMs = clock.now() - policy.warmupMs;
-    const warm = running.filter(({ status }) => msOfTimestamp(status?.appliedAt) <= warmMs);
+    const warmMs = this.#timeline.now() - policy.warmupMs;
+    const warm = running.filter(({ status }) => this.#timeline.msOf(status?.appliedAt) <= warmMs);
     // Tasks are ordered by their random ids, so the first ones are a fair and stable sample.
     return { running: running.length, warm: warm.length, sample: warm.slice(0, sampleTasksMax) };
   }

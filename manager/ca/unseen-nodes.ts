@@ -2,6 +2,7 @@
  * Nodes that joined but never opened a session. A leaked token could fill the cluster with them, so
  * their number is limited and the leader removes them after a while.
  */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -10,7 +11,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Raft } from '#manager/raft/types';
 import type { Store } from '#manager/store/types';
 import type { Node } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
+import { Timeline } from '#proto/model/clocks/timeline';
 
 /** One manager can serve connections from this many nodes. */
 export const nodesMax = 20_000;
@@ -45,9 +46,10 @@ export function checkCapacity(nodes: readonly Node[]): void {
 export function overdue(
   nodes: readonly Node[],
   members: ReadonlySet<string>,
-  nowMs: number,
+  times: Timeline,
 ): readonly Node[] {
-  const isOver = ({ meta }: Node): boolean => nowMs - msOfTimestamp(meta?.createdAt) >= unseenMaxMs;
+  const nowMs = times.now();
+  const isOver = ({ meta }: Node): boolean => nowMs - times.msOf(meta?.createdAt) >= unseenMaxMs;
   return nodes.filter((node) => isUnseen(node) && isOver(node) && !members.has(node.id));
 }
 
@@ -63,9 +65,11 @@ export interface UnseenNodesDeps {
 export class UnseenNodes {
   readonly #deps: UnseenNodesDeps;
   readonly #loop: ReconcileLoop;
+  readonly #timeline: Timeline;
 
   constructor(deps: UnseenNodesDeps) {
     this.#deps = deps;
+    this.#timeline = new Timeline(deps.clock);
     this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
   }
 
@@ -80,7 +84,7 @@ export class UnseenNodes {
   async #round(): Promise<number> {
     const { store, raft, clock, log } = this.#deps;
     const members = new Set(raft.status().members.map(({ nodeId }) => nodeId));
-    const find = (nodes: readonly Node[]) => overdue(nodes, members, clock.now());
+    const find = (nodes: readonly Node[]) => overdue(nodes, members, this.#timeline);
     if (find(store.view.node.all()).length === 0) return clock.now() + roundMs;
     const removed = await store.update((tx) => {
       const some = find(tx.node.all()).slice(0, removalsMax);

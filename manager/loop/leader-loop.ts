@@ -8,6 +8,7 @@ import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { nextTurn } from '#lib/pace/slices';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { WallClock } from '#lib/time/wall-clock';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 
 /** A task takes about 2 KiB, a log entry at most 1.5 MiB. Small entries also keep commits fast. */
@@ -29,7 +30,10 @@ export interface LeaderLoopDeps {
 export interface Planner {
   /** Notes what a commit may have changed. Returns whether there is work. */
   follow(commit: Commit): boolean;
-  /** Begins a round: notes what is due by now or, if `isFull`, everything. */
+  /**
+   * Begins a round: notes what is due by now or, if `isFull`, everything. A round is full after the
+   * wall clock was set, because the planner's due times are then wrong.
+   */
   collect(nowMs: number, isFull: boolean): void;
   /** Whether this round has more to write. */
   readonly hasWork: boolean;
@@ -51,6 +55,8 @@ export class LeaderLoop {
   readonly #deps: LeaderLoopDeps;
   readonly #loop: ReconcileLoop;
   #changesMax = changesPerTransactionMax;
+  readonly #wallClock: WallClock;
+  /** On the monotonic clock. */
   #fullAtMs = 0;
   /** Planning time since the loop last yielded. Counts across rounds, so short ones yield too. */
   #busyMs = 0;
@@ -59,6 +65,7 @@ export class LeaderLoop {
   constructor(planner: Planner, deps: LeaderLoopDeps) {
     this.#planner = planner;
     this.#deps = deps;
+    this.#wallClock = new WallClock(deps.clock);
     this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
   }
 
@@ -77,11 +84,11 @@ export class LeaderLoop {
   }
 
   async #round(signal: AbortSignal): Promise<number> {
-    const nowMs = this.#deps.clock.now();
-    const isFull = nowMs >= this.#fullAtMs;
-    if (isFull) this.#fullAtMs = nowMs + fullReconcilePeriodMs;
-    this.#planner.collect(nowMs, isFull);
     const { clock } = this.#deps;
+    const nowMs = this.#now();
+    const isFull = clock.monotonic() >= this.#fullAtMs;
+    if (isFull) this.#fullAtMs = clock.monotonic() + fullReconcilePeriodMs;
+    this.#planner.collect(nowMs, isFull);
     while (!signal.aborted && this.#planner.hasWork) {
       // A transaction without changes resolves at once, so nothing else would run between them.
       if (this.#busyMs >= busyMsMax) {
@@ -94,7 +101,16 @@ export class LeaderLoop {
       this.#busyMs += clock.monotonic() - startMs;
       await written;
     }
-    return Math.min(this.#fullAtMs, this.#planner.dueAtMs ?? Number.POSITIVE_INFINITY);
+    const fullAtMs = this.#now() + this.#fullAtMs - clock.monotonic();
+    return Math.min(fullAtMs, this.#planner.dueAtMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Reads the wall clock, and makes a full round due if it was set. */
+  #now(): number {
+    const { offsetMs } = this.#wallClock;
+    const nowMs = this.#wallClock.now();
+    if (this.#wallClock.offsetMs !== offsetMs) this.#fullAtMs = 0;
+    return nowMs;
   }
 
   /** Writes one transaction or, if the planner is pipelined, all of them. */

@@ -72,6 +72,10 @@ function patchService(tx: WriteTx, serviceId: string, patch: ServicePatch): void
   const stored = tx.service.get(serviceId);
   if (stored === undefined) return;
   const after = tx.update('service', { ...stored, ...patch });
+  if (patch.updateStatus?.completedAt !== undefined) {
+    const completedVersion = after.meta?.version?.index ?? 0;
+    tx.update('service', { ...after, updateStatus: { ...patch.updateStatus, completedVersion } });
+  }
   // Orchestrators change the spec only to roll back a failed update.
   if (patch.spec === undefined) return;
   recordChange(tx, { before: stored, after, cause: ServiceRevisionCause.AUTO_ROLLBACK });

@@ -34,6 +34,9 @@ export const updateProgressDeadlineMs = 10 * 60_000;
  */
 export const reportWaitMs = 60_000;
 
+/** A report on a monitor period takes milliseconds. After this time, the update says that it waits. */
+export const lateReportMs = 2_000;
+
 /**
  * A replaced secret or config is deleted if it is unused at two checks with this distance. Commands
  * that delete the objects of a stack one after the other take much less time.

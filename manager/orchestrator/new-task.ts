@@ -1,9 +1,11 @@
 /** Creates task objects, which carry a copy of the service's spec. */
 import { Endpoint, type Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
+import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import type { PlanInput } from './plan.ts';
 import type { SlotKey } from './slot.ts';
 import { runState } from './task.ts';
+import { updateConfig } from './update/config.ts';
+import { isUnderWay } from './update/status.ts';
 
 /**
  * Creates a task with the service's current spec. Until the allocator copies the service's endpoint
@@ -17,6 +19,7 @@ export function newTask(
   desiredState: TaskState,
 ): Task {
   const { spec } = service;
+  const monitorMs = isUnderWay(service) ? updateConfig(service).monitorMs : 0;
   return Task.create({
     id: info.newId(),
     serviceId: service.id,
@@ -30,5 +33,6 @@ export function newTask(
     status: TaskStatus.create({ timestamp: timestampOfMs(info.nowMs), message: 'created' }),
     desiredState: desiredState === TaskState.RUNNING ? runState(service) : desiredState,
     jobIteration: service.jobStatus?.jobIteration,
+    monitor: monitorMs > 0 ? durationOfMs(monitorMs) : undefined,
   });
 }

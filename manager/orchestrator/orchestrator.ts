@@ -1,5 +1,6 @@
 /** Runs all orchestrators on the leader. They communicate only through the store. */
 import { LeaderLoop } from '#manager/loop/leader-loop';
+import { StoredTimes } from './clocks/stored-times.ts';
 import { ConstraintEnforcer } from './constraint-enforcer/constraint-enforcer.ts';
 import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
@@ -12,16 +13,30 @@ interface Part {
   stop(): Promise<void>;
 }
 
+/** Lets `times` see every stored time. It must start before the loops that read them. */
+function timeKeeper(times: StoredTimes, { store }: OrchestratorDeps): Part {
+  let unwatch = (): void => {};
+  return {
+    start: () => {
+      times.load(store.view);
+      unwatch = store.watch((commit) => times.follow(commit));
+    },
+    stop: async () => unwatch(),
+  };
+}
+
 /** Cannot be restarted after `stop`: each term creates a new one. */
 export class Orchestrator {
   readonly #parts: readonly Part[];
 
   constructor(deps: OrchestratorDeps) {
+    const times = new StoredTimes(deps.clock);
     this.#parts = [
-      new ServiceLoop('replicated', deps),
-      new ServiceLoop('global', deps),
-      new ServiceLoop('replicated-job', deps),
-      new ServiceLoop('global-job', deps),
+      timeKeeper(times, deps),
+      new ServiceLoop('replicated', deps, times),
+      new ServiceLoop('global', deps, times),
+      new ServiceLoop('replicated-job', deps, times),
+      new ServiceLoop('global-job', deps, times),
       new LeaderLoop(new TaskReaper(deps), deps),
       new VersionReaper(deps),
       new LeaderLoop(new ConstraintEnforcer(deps), deps),

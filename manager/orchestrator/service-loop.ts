@@ -8,12 +8,14 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
+import type { Timestamp } from '#proto/gen/google';
 import type { Node, Service, Task } from '#proto/gen/swarm';
 import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import { isRebalancing } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
+import { StoredTimes } from './clocks/stored-times.ts';
 import { Dependents } from './depends-on/dependents.ts';
 import { planGlobal } from './global/plan.ts';
 import { planGlobalJob } from './jobs/global-job.ts';
@@ -71,24 +73,28 @@ export class ServiceLoop implements Planner {
   readonly #loop: LeaderLoop;
   readonly #queue = new ServiceQueue();
   readonly #dependents = new Dependents();
-  readonly #runTimes = new RunTimes();
+  readonly #times: StoredTimes;
+  readonly #runTimes: RunTimes;
   readonly #comparer = new SpecComparer();
   #pending: PendingPlan | undefined;
   /** The services of the last transaction. If it fails, they are planned again. */
   #taken: string[] = [];
   /** Number of tasks that this round may still check. */
   #tasksLeft = tasksPerRoundMax;
-  #leadsSinceMs = 0;
+  #leadsSince: Timestamp | undefined;
 
-  constructor(mode: ServiceMode, deps: OrchestratorDeps) {
+  /** The loops of one leader share `times`, so that each stored time is noted once. */
+  constructor(mode: ServiceMode, deps: OrchestratorDeps, times = new StoredTimes(deps.clock)) {
+    this.#times = times;
+    this.#runTimes = new RunTimes(times.timeline);
     this.#mode = mode;
     this.#deps = deps;
     this.#loop = new LeaderLoop(this, { ...deps, log: deps.log.child({ orchestrator: mode }) });
   }
 
   start(): void {
-    const { store, clock } = this.#deps;
-    this.#leadsSinceMs = clock.now();
+    const { store } = this.#deps;
+    this.#leadsSince = this.#times.timeline.mark();
     this.#runTimes.load(store.view);
     this.#loop.start();
   }
@@ -202,23 +208,29 @@ export class ServiceLoop implements Planner {
   }
 
   #info(tx: WriteTx, service: Service): PlanInput {
-    const { clock, random } = this.#deps;
-    const nodeOf = (nodeId: string): Node | undefined => tx.node.get(nodeId);
-    const tasksOf = (serviceId: string): readonly Task[] => tx.task.where('service', serviceId);
+    const { random } = this.#deps;
+    const times = this.#times;
+    const nowMs = times.timeline.now();
+    const nodeOf = (nodeId: string): Node | undefined => {
+      const node = tx.node.get(nodeId);
+      return node && times.node(node);
+    };
+    const named = (name: string): Service | undefined => {
+      const [other] = tx.service.where('name', name.toLowerCase());
+      return other && times.service(other);
+    };
+    const tasksOf = (serviceId: string): readonly Task[] =>
+      tx.task.where('service', serviceId).map((task) => times.task(task));
     return {
-      service,
+      service: times.service(service),
       tasks: tasksOf(service.id),
       nodeOf,
-      others: {
-        named: (name) => tx.service.where('name', name.toLowerCase())[0],
-        tasksOf,
-        nodeOf,
-      },
+      others: { named, tasksOf, nodeOf },
       tasksOn: (nodeId) => tx.task.where('node', nodeId),
       nodes: () => tx.node.all(),
       cluster: tx.cluster.all()[0],
-      nowMs: clock.now(),
-      leadsSinceMs: this.#leadsSinceMs,
+      nowMs,
+      leadsSinceMs: times.timeline.msOf(this.#leadsSince),
       newId: () => newId(random),
       runTimes: this.#runTimes,
       comparer: this.#comparer,

@@ -1,6 +1,7 @@
 /**
  * Properties of a single task: whether it is active, has ended or may still have a running
- * container, and when that happened. Times are in milliseconds on the leader's clock.
+ * container, and when that happened. Times are in milliseconds on the leader's present clock:
+ * `clocks/stored-times.ts` has translated them for a plan.
  */
 import {
   type Node,

@@ -59,12 +59,12 @@ export class Scheduler implements Planner {
 
   follow(commit: Commit): boolean {
     const mirror = this.#mirror;
-    mirror?.follow(commit, this.#deps.clock.now());
+    mirror?.follow(commit, this.#deps.clock.monotonic());
     return mirror !== undefined && (mirror.hasWork || mirror.abandoned.size > 0);
   }
 
   /** Plans all pending tasks together. */
-  collect(nowMs: number): void {
+  collect(): void {
     const { view } = this.#deps.store;
     const mirror = this.#mirror ?? new Mirror(view);
     this.#mirror = mirror;
@@ -73,7 +73,7 @@ export class Scheduler implements Planner {
       ? planSchedule(
           mirror.pending.values(),
           mirror.nodes,
-          nowMs,
+          this.#deps.clock.monotonic(),
           readSlotHistory(view),
           allowedIn(view),
         )

@@ -75,7 +75,7 @@ export class Transaction implements WriteTx {
       throw new ShoalError('already_exists', `${table} ${object.id} already exists`);
     }
     this.#refuseTakenName(table, object);
-    const stamped = this.#stamped(object, this.#now);
+    const stamped = this.#stamped(object, undefined);
     this.#write({ table, kind: 'create', object: stamped, previous: undefined });
     return stamped;
   }
@@ -92,7 +92,7 @@ export class Transaction implements WriteTx {
       throw new ShoalError('aborted', `update out of sequence (${hint})`);
     }
     this.#refuseTakenName(table, object);
-    const stamped = this.#stamped(object, stored.meta?.createdAt ?? this.#now);
+    const stamped = this.#stamped(object, stored);
     this.#write({ table, kind: 'update', object: stamped, previous: stored });
     return stamped;
   }
@@ -133,10 +133,11 @@ export class Transaction implements WriteTx {
     throw new ShoalError('already_exists', `${message} as ${holder}`);
   }
 
-  #stamped<T extends TableName>(object: Objects[T], createdAt: Timestamp): Objects[T] {
+  #stamped<T extends TableName>(object: Objects[T], stored: StoredObject | undefined): Objects[T] {
     const meta = Meta.create({
       version: { index: this.#version },
-      createdAt,
+      createdVersion: stored === undefined ? this.#version : (stored.meta?.createdVersion ?? 0),
+      createdAt: stored?.meta?.createdAt ?? this.#now,
       updatedAt: this.#now,
     });
     // V8 gives each frozen result of a spread its own hidden class, which makes scans 2x slower.

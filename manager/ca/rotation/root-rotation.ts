@@ -2,12 +2,14 @@
  * The leader's reconcile loop for root rotations. All of its state is in the cluster and node
  * objects, so a new leader continues where the previous one stopped.
  */
+
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Store, WriteTx } from '#manager/store/types';
 import { IssuanceStatus, IssuanceStatusState, type Node } from '#proto/gen/swarm';
+import { Timeline } from '#proto/model/clocks/timeline';
 import { finishRotation } from './next-root.ts';
 import { IssuerCheck, planRotation, type RotationPlan } from './plan.ts';
 
@@ -26,11 +28,13 @@ export interface RootRotationDeps {
 export class RootRotation {
   readonly #deps: RootRotationDeps;
   readonly #loop: ReconcileLoop;
+  readonly #timeline: Timeline;
   readonly #check = new IssuerCheck();
   #unwatch: () => void = () => {};
 
   constructor(deps: RootRotationDeps) {
     this.#deps = deps;
+    this.#timeline = new Timeline(deps.clock);
     this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
   }
 
@@ -61,14 +65,24 @@ export class RootRotation {
     return clock.now() + idleMs;
   }
 
+  /** The plan measures how long a node has been unchanged. */
+  #onPresentClock(node: Node): Node {
+    const { meta } = node;
+    return {
+      ...node,
+      meta: meta && { ...meta, updatedAt: this.#timeline.translate(meta.updatedAt) },
+    };
+  }
+
   /** Plans and writes in one transaction, so that nodes and settings cannot change in between. */
   #step(tx: WriteTx): RotationPlan | undefined {
     const [cluster] = tx.cluster.all();
     const rootCa = cluster?.rootCa;
     const rotation = rootCa?.rootRotation;
     if (cluster === undefined || rootCa === undefined || rotation === undefined) return undefined;
-    const nowMs = this.#deps.clock.now();
-    const plan = planRotation(rootCa, rotation, tx.node.all(), nowMs, this.#check);
+    const nowMs = this.#timeline.now();
+    const nodes = tx.node.all().map((node) => this.#onPresentClock(node));
+    const plan = planRotation(rootCa, rotation, nodes, nowMs, this.#check);
     for (const node of plan.renew) tx.update('node', withRenewalRequest(node));
     if (plan.waiting.length === 0) {
       const next = finishRotation(rootCa, rotation, this.#deps.random);

@@ -258,8 +258,9 @@ test('depends on: restart → an update of the other service restarts the tasks 
     await cluster.updateService('db', { image: '2' });
     let fewest = 3;
     await cluster.runUntil(() => {
+      if (cluster.service('db').updateStatus?.message === 'update completed') return true;
       fewest = Math.min(fewest, idsOf('web').length);
-      return cluster.service('db').updateStatus?.message === 'update completed';
+      return false;
     });
     assert.equal(fewest, 3, 'nothing is restarted before the end of the update');
     await cluster.runUntil(() => {

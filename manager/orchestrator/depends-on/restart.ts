@@ -3,7 +3,7 @@
  * A task is restarted if it has run since before the end of that update, so nothing needs to be
  * stored.
  */
-import { TaskState, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { type Task, TaskState, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { dependenciesOf } from '#proto/model/depends-on/depends-on';
 import { observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -21,21 +21,20 @@ const lookAgainMs = 1_000;
 export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): void {
   const { service, info } = draft;
   if (isUnderWay(service) || isPaused(service)) return;
-  const updatedMs = lastUpdateMs(draft);
+  const ends = updateEnds(draft);
+  if (ends.length === 0) return;
   const active = keys.flatMap((key) =>
     activeTasks(draft.slotAt(key)).map((task) => ({ key, task })),
   );
-  const outdated = active.filter(({ task }) => {
-    const sinceMs = info.runTimes.runningSinceMs(task);
-    return sinceMs !== undefined && sinceMs < updatedMs;
-  });
+  const outdated = active.filter(({ task }) =>
+    ends.some((end) => runsSinceBefore(draft, task, end)),
+  );
   if (outdated.length === 0) return;
-  draft.wakeAt(Math.max(info.nowMs, updatedMs) + lookAgainMs);
-  // The clock of an earlier leader may have been ahead. Tasks that start now would seem outdated.
-  if (updatedMs >= info.nowMs) return;
+  draft.wakeAt(info.nowMs + lookAgainMs);
   const starting = active.filter(
     ({ task }) =>
-      createdAtMs(task, info.nowMs) >= updatedMs && observedState(task) !== TaskState.RUNNING,
+      observedState(task) !== TaskState.RUNNING &&
+      ends.every((end) => wasCreatedAfter(draft, task, end)),
   );
   const { parallelism } = updateConfig(service);
   const tasksMax = parallelism === 0 ? outdated.length : parallelism - starting.length;
@@ -44,13 +43,37 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
   }
 }
 
-/** When the last update ended that this service must follow; 0 if there is none. */
-function lastUpdateMs({ service, info }: Draft): number {
+/** The end of an update, on the leader's clock and as a version of the store. */
+interface UpdateEnd {
+  readonly atMs: number;
+  /** 0 if a manager of version 0.2.0 completed the update. */
+  readonly version: number;
+}
+
+/** The ends of the updates that this service must follow. */
+function updateEnds({ service, info }: Draft): UpdateEnd[] {
   const { COMPLETED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;
-  const ends = dependenciesOf(service.spec)
+  return dependenciesOf(service.spec)
     .filter(({ restarts }) => restarts)
     .map((dependency) => info.others.named(dependency.service)?.updateStatus)
-    .filter((status) => status?.state === COMPLETED || status?.state === ROLLBACK_COMPLETED)
-    .map((status) => msOfTimestamp(status?.completedAt));
-  return Math.max(0, ...ends);
+    .filter((status) => status !== undefined)
+    .filter(({ state }) => state === COMPLETED || state === ROLLBACK_COMPLETED)
+    .map((status) => ({
+      atMs: msOfTimestamp(status.completedAt),
+      version: status.completedVersion,
+    }));
+}
+
+/** Versions decide where they can, because two times may come from different clocks. */
+function wasCreatedAfter({ info }: Draft, task: Task, end: UpdateEnd): boolean {
+  const version = task.meta?.createdVersion ?? 0;
+  if (version > 0 && end.version > 0) return version >= end.version;
+  return createdAtMs(task, info.nowMs) >= end.atMs;
+}
+
+function runsSinceBefore(draft: Draft, task: Task, end: UpdateEnd): boolean {
+  const sinceMs = draft.info.runTimes.runningSinceMs(task);
+  if (sinceMs === undefined || wasCreatedAfter(draft, task, end)) return false;
+  const isUnchangedSince = (task.meta?.version?.index ?? 0) < end.version;
+  return isUnchangedSince || sinceMs < end.atMs;
 }

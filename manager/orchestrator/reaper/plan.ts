@@ -10,6 +10,7 @@ import {
 } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { lastWithContainer, nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { predecessorOf } from '../restart/delay.ts';
 import { compareAge } from '../slot.ts';
 import { isFinal, type NodeLookup } from '../task.ts';
 import { isUnderWay } from '../update/status.ts';
@@ -63,8 +64,9 @@ export function historyLimit(service: Service | undefined, cluster: Cluster | un
 
 /**
  * Returns the oldest ended tasks of a slot beyond the limit. Always keeps the newest task, which
- * shows whether the slot is finished, and tasks that an orchestrator has yet to handle. While the
- * newest task has no node, also keeps the one that shows where the slot's volumes are.
+ * shows whether the slot is finished, and tasks that an orchestrator has yet to handle. A held task
+ * keeps its predecessor, whose end decides the restart delay. While the newest task has no node, also
+ * keeps the one that shows where the slot's volumes are.
  */
 export function planHistory(tasks: readonly Task[], limit: number, nodeOf: NodeLookup): Task[] {
   const surplus = tasks.length - limit;
@@ -74,9 +76,12 @@ export function planHistory(tasks: readonly Task[], limit: number, nodeOf: NodeL
   const isWaiting = newest !== undefined && observedState(newest) < TaskState.ASSIGNED;
   const atVolumes =
     isWaiting && nodeBoundSources(newest.spec).length > 0 ? lastWithContainer(tasks) : undefined;
+  const predecessors = sorted
+    .filter(({ desiredState }) => desiredState === TaskState.READY)
+    .map((held) => predecessorOf(held, sorted));
   return sorted
     .slice(0, -1)
     .filter((task) => task.desiredState > TaskState.COMPLETE && isFinished(task, nodeOf))
-    .filter((task) => task !== atVolumes)
+    .filter((task) => task !== atVolumes && !predecessors.includes(task))
     .slice(0, surplus);
 }

@@ -52,8 +52,13 @@ export class TaskReaper implements Planner {
 
   #noteChange(change: Change): void {
     const { view } = this.#deps.store;
-    if (change.table === 'task' && change.kind !== 'remove')
-      this.#noteTask(change.object, view.service);
+    if (change.table === 'task' && change.kind !== 'remove') {
+      const { object: task, previous } = change;
+      // A task that is no longer held does not need its predecessor any more.
+      const isReleased =
+        previous?.desiredState === TaskState.READY && task.desiredState !== TaskState.READY;
+      this.#noteTask(task, view.service, isReleased);
+    }
     if (change.table === 'service') {
       const { object: service, kind } = change;
       if (kind === 'remove' || service.pendingDelete) this.#services.add(service.id);
@@ -65,7 +70,7 @@ export class TaskReaper implements Planner {
     if (change.table === 'cluster' && change.kind === 'update') this.#noteAll();
   }
 
-  #noteTask(task: Task, services: Pick<TableView<'service'>, 'get'>): void {
+  #noteTask(task: Task, services: Pick<TableView<'service'>, 'get'>, isReleased = false): void {
     const { serviceId, slot } = task;
     if (serviceId === '') {
       this.#withoutService.add(task.id);
@@ -73,7 +78,7 @@ export class TaskReaper implements Planner {
     }
     // An active task is not part of the history, unless its service was deleted.
     const service = services.get(serviceId);
-    if (task.desiredState <= TaskState.COMPLETE && service !== undefined) return;
+    if (task.desiredState <= TaskState.COMPLETE && service !== undefined && !isReleased) return;
     // Numbers start at 0 in replicated jobs, so the number alone does not tell them from nodes.
     const isNumbered = slot !== 0 || serviceModeOf(service?.spec) === 'replicated-job';
     const nodeId = isNumbered ? undefined : task.nodeId;

@@ -43,13 +43,25 @@ export function firstDesiredState(
  */
 export function delayEndMs(task: Task, slot: Slot, nodeOf: NodeLookup, nowMs: number): number {
   const createdMs = createdAtMs(task, nowMs);
-  const predecessor = slot.tasks.findLast(
-    (other) => !isActive(other) && other !== task && compareAge(other, task) < 0,
-  );
+  const predecessor = predecessorOf(task, slot.tasks);
   if (predecessor === undefined || !hasEnded(predecessor)) return createdMs;
   if (observedState(predecessor) === TaskState.SHUTDOWN) return createdMs;
-  if (reportedAtMs(predecessor) > createdMs) return createdMs;
+  if (endedAfterCreation(predecessor, task, nowMs)) return createdMs;
   return createdMs + delayAfter(predecessor, task, nodeOf);
+}
+
+/** The newest retired task before this one. `tasks` are those of its slot, oldest first. */
+export function predecessorOf(task: Task, tasks: readonly Task[]): Task | undefined {
+  return tasks.findLast(
+    (other) => !isActive(other) && other !== task && compareAge(other, task) < 0,
+  );
+}
+
+/** Whether `ended` was still running when `next` was created, so that it had been told to stop. */
+function endedAfterCreation(ended: Task, next: Task, nowMs: number): boolean {
+  const createdVersion = next.meta?.createdVersion ?? 0;
+  if (createdVersion === 0) return reportedAtMs(ended) > createdAtMs(next, nowMs);
+  return (ended.meta?.version?.index ?? 0) > createdVersion;
 }
 
 /** How long `next` waits after `ended`, which ended by itself. */

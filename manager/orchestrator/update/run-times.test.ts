@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FakeClock } from '#lib/testing/fake-clock';
 import type { Commit } from '#manager/store/types';
 import { type Task, TaskState } from '#proto/gen/swarm';
+import { Timeline } from '#proto/model/clocks/timeline';
 import { makeTask } from '../testing/tasks.ts';
 import { RunTimes } from './run-times.ts';
 
@@ -21,7 +23,7 @@ function follow(times: RunTimes, reports: readonly (readonly [TaskState, number]
 }
 
 test('run times: the task ran and failed → the time between', () => {
-  const times = new RunTimes();
+  const times = new RunTimes(new Timeline(new FakeClock()));
   const task = follow(times, [
     [STARTING, 10],
     [RUNNING, 100],
@@ -32,7 +34,7 @@ test('run times: the task ran and failed → the time between', () => {
 });
 
 test('run times: another report while the task runs → the first one counts', () => {
-  const times = new RunTimes();
+  const times = new RunTimes(new Timeline(new FakeClock()));
   const task = follow(times, [
     [RUNNING, 100],
     [RUNNING, 400],
@@ -41,7 +43,7 @@ test('run times: another report while the task runs → the first one counts', (
 });
 
 test('run times: the task failed before it ran → 0', () => {
-  const times = new RunTimes();
+  const times = new RunTimes(new Timeline(new FakeClock()));
   assert.equal(
     times.ranMs(
       follow(times, [
@@ -54,11 +56,14 @@ test('run times: the task failed before it ran → 0', () => {
 });
 
 test('run times: the task ended under another leader → unknown', () => {
-  assert.equal(new RunTimes().ranMs(makeTask({ state: FAILED })), undefined);
+  assert.equal(
+    new RunTimes(new Timeline(new FakeClock())).ranMs(makeTask({ state: FAILED })),
+    undefined,
+  );
 });
 
 test('run times: the task is deleted → forgotten', () => {
-  const times = new RunTimes();
+  const times = new RunTimes(new Timeline(new FakeClock()));
   const object = follow(times, [
     [RUNNING, 100],
     [FAILED, 700],

@@ -9,10 +9,10 @@ import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { replaceTasks } from '../restart/restart.ts';
 import type { SlotKey } from '../slot.ts';
-import { hasEnded, reportedAtMs } from '../task.ts';
 import { isRollback, updateConfig } from './config.ts';
 import { assessSlots, type Failure, hasFailed } from './failure.ts';
-import { attemptsOf, type Progress, preferred, progressOf } from './progress.ts';
+import { monitoringOf } from './monitor.ts';
+import { type Progress, preferred, progressOf } from './progress.ts';
 import {
   completed,
   isPaused,
@@ -81,8 +81,8 @@ export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
   const isFree = isRollback(draft.service) || !after.some(isPending);
   const awaited = isFree ? '' : awaitedByUpdate(draft.service, draft.info.others);
   if (awaited === '') startPending(draft, after, config);
-  reportWaiting(draft, after, awaited);
-  finishIfDone(draft, after, config);
+  const awaitedReport = finishIfDone(draft, after, config);
+  if (isUnderWay(draft.service)) reportWaiting(draft, after, awaited || awaitedReport);
 }
 
 function finishSlots(draft: Draft, states: readonly SlotState[]): void {
@@ -155,26 +155,20 @@ function reportWaiting(draft: Draft, states: readonly SlotState[], awaited: stri
   if (patch !== undefined) draft.patchService(patch);
 }
 
+/** Completes the update after its monitor period. Returns what it waits for, if that is unusual. */
 function finishIfDone(
   draft: Draft,
   states: readonly SlotState[],
   { monitorMs }: EffectiveUpdateConfig,
-): void {
+): string {
   assert(isUnderWay(draft.service), 'only an update under way completes');
-  if (states.some(({ progress }) => progress.kind !== 'done')) return;
-  const { nowMs } = draft.info;
-  const reachedMs = states.map(({ key }) => reachedAtMs(draft, key));
-  const dueMs = Math.max(0, ...reachedMs) + monitorMs;
-  if (dueMs > nowMs) draft.wakeAt(dueMs);
-  else draft.patchService(completed(draft.service, nowMs));
-}
-
-/** When the slot's first attempt ran or failed; 0 if the update did not touch the slot. */
-function reachedAtMs(draft: Draft, key: SlotKey): number {
-  const { runTimes } = draft.info;
-  const times = attemptsOf(draft, draft.slotAt(key)).map((task) =>
-    hasEnded(task) ? reportedAtMs(task) : runTimes.runningSinceMs(task),
-  );
-  const known = times.filter((time) => time !== undefined);
-  return known.length === 0 ? 0 : Math.min(...known);
+  if (states.some(({ progress }) => progress.kind !== 'done')) return '';
+  const keys = states.map(({ key }) => key);
+  const monitoring = monitoringOf(draft, keys, monitorMs);
+  if (monitoring.kind === 'open') {
+    draft.wakeAt(monitoring.lookAgainMs);
+    return monitoring.awaited;
+  }
+  draft.patchService(completed(draft.service, draft.info.nowMs));
+  return '';
 }

@@ -1,4 +1,5 @@
 /** Decides the next step of one service's rebalancing: start, add moves, wait or finish. Pure. */
+import type { Timestamp } from '#proto/gen/google';
 import {
   type RebalanceStatus,
   RebalanceStatusState,
@@ -15,7 +16,6 @@ import {
   startedRebalance,
 } from '#proto/model/scaling/rebalance';
 import { updateConfigOf } from '#proto/model/spec-defaults';
-import { msOfTimestamp } from '#proto/model/time';
 
 /** If new tasks fail on this many nodes, the service is at fault, not a node. */
 export const failedNodesMax = 3;
@@ -27,6 +27,8 @@ const waitMs = 1_000;
 export interface Situation {
   readonly service: Service;
   readonly nowMs: number;
+  /** Translates a stored time to the clock of `nowMs`. */
+  msOf(time: Timestamp | undefined): number;
   /** Since when every check has found the service out of balance. */
   readonly unevenSinceMs: number | undefined;
   /** The number of moves of all services that have not ended. */
@@ -50,12 +52,13 @@ export function advance(situation: Situation): Advance {
     : applyPolicy(situation);
 }
 
-function applyPolicy({ service, nowMs, unevenSinceMs = nowMs, choose }: Situation): Advance {
+function applyPolicy(situation: Situation): Advance {
+  const { service, nowMs, msOf, unevenSinceMs = nowMs, choose } = situation;
   const policy = rebalancePolicyOf(service.spec);
   if (policy === undefined || isUpdateOpen(service)) return {};
   const last = service.rebalance;
   const wasCut = last !== undefined && last.state !== RebalanceStatusState.COMPLETED;
-  if (wasCut && nowMs < msOfTimestamp(last.finishedAt) + restMs) return {};
+  if (wasCut && nowMs < msOf(last.finishedAt) + restMs) return {};
   if (choose(1, []).length === 0) return {};
   const dueAtMs = unevenSinceMs + policy.delayMs;
   if (nowMs < dueAtMs) return { unevenSinceMs, dueAtMs };
@@ -63,7 +66,7 @@ function applyPolicy({ service, nowMs, unevenSinceMs = nowMs, choose }: Situatio
 }
 
 function proceed(situation: Situation, status: RebalanceStatus): Advance {
-  const { service, nowMs, underWay, choose } = situation;
+  const { service, nowMs, msOf, underWay, choose } = situation;
   const { COMPLETED, FAILED, CANCELLED } = RebalanceStatusState;
   const finish = (state: RebalanceStatusState, message?: string): Advance => ({
     status: finishedRebalance(status, state, nowMs, message),
@@ -84,7 +87,7 @@ function proceed(situation: Situation, status: RebalanceStatus): Advance {
   const moves = avoided.length < failedNodesMax ? choose(count, avoided) : [];
   const failure = status.failures.at(-1);
   if (moves.length === 0) return finish(failure === undefined ? COMPLETED : FAILED, failure?.err);
-  const nextMs = status.movedAt === undefined ? nowMs : msOfTimestamp(status.movedAt) + delayMs;
+  const nextMs = status.movedAt === undefined ? nowMs : msOf(status.movedAt) + delayMs;
   if (nowMs < nextMs) return wait('the update delay', nextMs);
   if (underWay >= movesMax) return wait('the moves of other services');
   return { status: { ...status, message: '', moves: moves.slice(0, movesMax - underWay) } };

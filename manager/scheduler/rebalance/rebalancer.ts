@@ -3,9 +3,12 @@
  * `manager/orchestrator/replicated/moves.ts` carries them out. It follows nodes and tasks only while
  * some service is being rebalanced or has the policy.
  */
+
 import type { LeaderLoopDeps, Planner } from '#manager/loop/leader-loop';
 import type { Change, Commit, WriteTx } from '#manager/store/types';
+import type { Timestamp } from '#proto/gen/google';
 import { NodeStatusState, type Service, type TaskMove } from '#proto/gen/swarm';
+import { Timeline } from '#proto/model/clocks/timeline';
 import { deepEqual } from '#proto/model/equal';
 import { isRebalancing, rebalancePolicyOf } from '#proto/model/scaling/rebalance';
 import { Mirror } from '../mirror.ts';
@@ -31,9 +34,12 @@ function changesEligibility({ object, previous }: Change & { table: 'node' }): b
 
 export class Rebalancer implements Planner {
   readonly #deps: LeaderLoopDeps;
-  readonly #leadsSinceMs: number;
+  readonly #timeline: Timeline;
+  readonly #leadsSince: Timestamp;
   /** The services of interest by id, with the result of their last check. */
   readonly #watched = new Map<string, Advance>();
+  /** Since when every check has found a service out of balance, by its id. */
+  readonly #unevenSince = new Map<string, Timestamp>();
   readonly #queue = new Set<string>();
   #mirror: Mirror | undefined;
   #checkAllAtMs = Number.POSITIVE_INFINITY;
@@ -41,13 +47,14 @@ export class Rebalancer implements Planner {
 
   constructor(deps: LeaderLoopDeps) {
     this.#deps = deps;
-    this.#leadsSinceMs = deps.clock.now();
+    this.#timeline = new Timeline(deps.clock);
+    this.#leadsSince = this.#timeline.mark();
   }
 
   follow(commit: Commit): boolean {
     const nowMs = this.#deps.clock.now();
     const before = this.#checkAllAtMs;
-    this.#mirror?.follow(commit, nowMs);
+    this.#mirror?.follow(commit, this.#deps.clock.monotonic());
     for (const change of commit.changes) {
       if (change.table === 'service') this.#notice(change.object);
       if (change.table === 'node' && this.#watched.size > 0 && changesEligibility(change)) {
@@ -90,6 +97,7 @@ export class Rebalancer implements Planner {
     const service = tx.service.get(id);
     if (service === undefined || !isOfInterest(service)) {
       this.#watched.delete(id);
+      this.#unevenSince.delete(id);
       if (this.#watched.size === 0) this.#mirror = undefined;
       return;
     }
@@ -101,13 +109,16 @@ export class Rebalancer implements Planner {
     }
     const result = this.#advance(service);
     this.#watched.set(id, result);
+    if (result.unevenSinceMs === undefined) this.#unevenSince.delete(id);
+    else if (!this.#unevenSince.has(id)) this.#unevenSince.set(id, this.#timeline.mark());
     if (result.status === undefined || deepEqual(result.status, service.rebalance)) return;
     tx.update('service', { ...service, rebalance: result.status });
   }
 
   #advance(service: Service): Advance {
     const { view } = this.#deps.store;
-    const nowMs = this.#deps.clock.now();
+    const timeline = this.#timeline;
+    const nowMs = timeline.now();
     const underWay = [...this.#watched.keys()].flatMap(
       (id) => view.service.get(id)?.rebalance?.moves ?? [],
     );
@@ -117,15 +128,18 @@ export class Rebalancer implements Planner {
       const { nodes } = this.#mirror;
       const tasks = view.task.where('service', service.id);
       this.#objectsLeft -= nodes.size + tasks.length;
-      return chooseMoves({ service, tasks, underWay, avoided, nowMs }, nodes, count);
+      const input = { service, tasks, underWay, avoided, nowMs: this.#deps.clock.monotonic() };
+      return chooseMoves(input, nodes, count);
     };
     const awaitsNodes =
-      nowMs < this.#leadsSinceMs + registrationMs &&
+      nowMs < timeline.msOf(this.#leadsSince) + registrationMs &&
       view.node.all().some(({ status }) => status?.state === NodeStatusState.UNKNOWN);
-    const { unevenSinceMs } = this.#watched.get(service.id) ?? {};
+    const unevenSince = this.#unevenSince.get(service.id);
+    const unevenSinceMs = unevenSince && timeline.msOf(unevenSince);
     return advance({
       service,
       nowMs,
+      msOf: (time) => timeline.msOf(time),
       unevenSinceMs,
       underWay: underWay.length,
       awaitsNodes,

@@ -1,7 +1,15 @@
 /** `/tasks`: the tasks of the cluster. */
+
 import { ShoalError } from '#lib/errors';
-import { ListTasksRequest, ListTasksRequestFilters, type TaskState } from '#proto/gen/swarm';
+import {
+  ListTasksRequest,
+  ListTasksRequestFilters,
+  type Task,
+  type TaskState,
+} from '#proto/gen/swarm';
+import { correctedCreations } from '#proto/model/clocks/creation-order';
 import { parseTaskState } from '#proto/model/task-state';
+import { timestampOfMs } from '#proto/model/time';
 import { taskJson } from '../../convert/task.ts';
 import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -57,12 +65,25 @@ async function listFilters(
   });
 }
 
+/**
+ * Clients find the newest task of a slot by its creation time. If a clock was set back, the tasks
+ * from before get earlier times, so that the order is right.
+ */
+function withOrderedTimes(tasks: readonly Task[]): readonly Task[] {
+  const corrected = correctedCreations(tasks, Number.POSITIVE_INFINITY);
+  return tasks.map((task) => {
+    const atMs = corrected.get(task);
+    if (atMs === undefined || task.meta === undefined) return task;
+    return { ...task, meta: { ...task.meta, createdAt: timestampOfMs(atMs) } };
+  });
+}
+
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const filters = await listFilters(control, request, request.filters(filterKeys));
   const query = ListTasksRequest.create({ filters });
   const { tasks } = await control.listTasks(query, callOptions(request));
-  return jsonList(tasks, taskJson);
+  return jsonList(withOrderedTimes(tasks), taskJson);
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
