@@ -5,6 +5,8 @@ import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
 import type { AgentService } from '#proto/gen/shoal';
 import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
+import type { NodeDisk } from './conditions/disk-watch.ts';
+import type { NodeConditions } from './conditions/node-conditions.ts';
 import type { Runtime } from './containerd/types.ts';
 import type { EngineSettings, MachineResources } from './description/node-description.ts';
 import type { ImageCopier } from './images/image-copier.ts';
@@ -40,6 +42,9 @@ export interface AgentDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly runtime: Runtime;
+  /** What is wrong on this node; it becomes part of the node's description. */
+  readonly conditions?: NodeConditions;
+  readonly disk?: NodeDisk;
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
   /** Shared with the other code that creates volumes on this node. */

@@ -5,6 +5,7 @@
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeDescription } from '#proto/gen/swarm';
+import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { isSameDescription } from './node-description.ts';
 import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 
@@ -13,7 +14,8 @@ const describePeriodMs = 20_000;
 
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
-  /** Describes the node without its volumes. */
+  readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
+  /** Describes the node without its volumes and conditions. */
   describe(): NodeDescription;
   onChange(description: NodeDescription): void;
 }
@@ -23,6 +25,7 @@ export class Describer {
   readonly #volumes: VolumeReport;
   readonly #loop: ReconcileLoop;
   #current: NodeDescription;
+  #unwatch: (() => void) | undefined;
 
   constructor(deps: DescriberDeps) {
     this.#deps = deps;
@@ -47,6 +50,7 @@ export class Describer {
   }
 
   start(): void {
+    this.#unwatch = this.#deps.conditions?.watch(() => this.#loop.wake());
     this.#loop.start();
   }
 
@@ -56,12 +60,17 @@ export class Describer {
   }
 
   async stop(): Promise<void> {
+    this.#unwatch?.();
     this.#volumes.stop();
     await this.#loop.stop();
   }
 
   #describe(): NodeDescription {
-    return { ...this.#deps.describe(), volumes: this.#volumes.current };
+    const description = this.#deps.describe();
+    const conditions = this.#deps.conditions?.all ?? [];
+    // A manager of version 0.2.0 drops `conditions`, but shows `lacks`.
+    const lacks = [...conditions.map(({ message }) => message), ...description.lacks];
+    return { ...description, conditions, lacks, volumes: this.#volumes.current };
   }
 
   async #round(): Promise<number> {

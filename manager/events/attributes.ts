@@ -12,6 +12,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
+import { summarize } from '#proto/model/node/conditions';
 import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { serviceModeOf } from '#proto/model/spec-defaults';
@@ -69,6 +70,10 @@ function roleText(node: Node): string {
   return node.spec?.desiredRole === NodeRole.MANAGER ? 'manager' : 'worker';
 }
 
+function conditionsText({ description }: Node): string {
+  return summarize(description?.conditions ?? []);
+}
+
 function nodeName(node: Node | undefined): string {
   return node?.spec?.annotations?.name || (node?.description?.hostname ?? '');
 }
@@ -79,6 +84,7 @@ function nodeAttributes(node: Node, previous: Node | undefined): Attributes {
   addChange(attributes, 'availability', availabilityText(previous), availabilityText(node));
   addChange(attributes, 'role', roleText(previous), roleText(node));
   addChange(attributes, 'state', nodeStateText(previous.status), nodeStateText(node.status));
+  addChange(attributes, 'conditions', conditionsText(previous), conditionsText(node));
   const leads = [previous, node].map((each) => String(each.managerStatus?.leader ?? false));
   addChange(attributes, 'leader', leads[0] ?? '', leads[1] ?? '');
   return attributes;

@@ -15,6 +15,7 @@ import {
   constraintMistake,
   parseConstraint,
 } from '#proto/model/constraint';
+import { refusalOf } from '#proto/model/node/conditions';
 import { normalizeArchitecture } from '#proto/model/platform';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Condition } from './refusals.ts';
@@ -30,6 +31,7 @@ function feature(reason: string, remedy: string): Describe {
 
 const descriptions: Readonly<Record<FilterName, Describe>> = {
   availability,
+  condition: nodeCondition,
   resources: resourceConditions,
   plugin: feature('needs a driver', 'Choose another driver, or install this one on'),
   networks: feature("needs the swarm's networks", 'Run a current shoald on'),
@@ -63,6 +65,13 @@ function availability(scope: Scope, _task: Task, filter: Filter): Words[] {
   const isUp = (info: NodeInfo): boolean => /^(paused|drained)$/.test(filter.lacks(info) ?? '');
   const nearness = (info: NodeInfo): number => Number(isUp(info));
   return [{ reason: 'needs a node that is ready and active', hints, nearness }];
+}
+
+function nodeCondition(scope: Scope): Words[] {
+  const hints = ({ node }: NodeInfo): Hint[] => [
+    hint(`Repair ${nodeName(scope, node)}: ${refusalOf(node)?.message}`),
+  ];
+  return [{ reason: 'needs a node that takes new tasks', hints }];
 }
 
 function constraint(scope: Scope, task: Task, text: string): Words {

@@ -3,6 +3,7 @@
  * to the user why a task is pending.
  */
 import type { Task } from '#proto/gen/swarm';
+import { conditionFilter } from './filters/condition.ts';
 import { constraintFilter } from './filters/constraint.ts';
 import { encryptionFilter } from './filters/encryption.ts';
 import type { Filter } from './filters/filter.ts';
@@ -21,6 +22,7 @@ import type { NodeInfo } from './node-info.ts';
 /** In the order in which they are asked. Each returns undefined if it does not apply to the task. */
 export const filterMakers = {
   availability: (_task: Task): Filter => readyFilter,
+  condition: (_task: Task): Filter => conditionFilter,
   resources: resourceFilter,
   plugin: pluginFilter,
   networks: tablesFilter,

@@ -15,6 +15,7 @@ import {
   NetworkAttachment,
   NetworkSpec,
   Node,
+  NodeCondition,
   NodeDescription,
   NodeRole,
   NodeSpec,
@@ -311,6 +312,16 @@ describe('schedule', () => {
     const placement = { platforms: [Platform.create({ architecture: 'arm64', os: 'linux' })] };
     const reason = 'no suitable node (unsupported platform on 1 node: linux/amd64)';
     assert.deepEqual(plan(tasks(1, { placement }), makeSet([makeNode('a')])), { [reason]: 1 });
+  });
+
+  test('condition: a node with a full disk → gets no task, and the reason names the disk', () => {
+    const conditions = [NodeCondition.create({ summary: 'disk full: /data', refusesTasks: true })];
+    const full = { ...makeNode('a'), description: NodeDescription.create({ conditions }) };
+    const reason = 'no suitable node (no new tasks on 1 node: disk full: /data)';
+    assert.deepEqual(plan([makeTask('t')], makeSet([full])), { [reason]: 1 });
+    assert.deepEqual(plan([makeTask('t'), makeTask('u')], makeSet([full, makeNode('b')])), {
+      b: 2,
+    });
   });
 
   test('plugin: the node lacks the log or volume driver → explained', () => {

@@ -13,12 +13,13 @@ import type { NetworkOptions } from './access/tls/options.ts';
 import type { Backend } from './backend.ts';
 import { EventHub } from './events/hub.ts';
 import { socketPathOf } from './http/listener.ts';
-import { Router } from './http/router.ts';
+import { type Route, Router } from './http/router.ts';
 import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
 import type { RouteDeps } from './routes/deps.ts';
 import { OpenDryRuns } from './routes/dry-run/open-runs.ts';
+import { withFullDisk } from './routes/node/full-disk.ts';
 import { PinWarnings } from './routes/node/pin-warnings.ts';
 import { routeTable } from './routes/table.ts';
 
@@ -42,6 +43,10 @@ export interface ApiServerDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+}
+
+function routesOf(deps: RouteDeps): readonly Route[] {
+  return withFullDisk(deps.backend.disk, routeTable(deps));
 }
 
 export class ApiServer {
@@ -69,8 +74,8 @@ export class ApiServer {
       ostype: 'linux',
       server: `Shoal/${options.version} (linux)`,
     };
-    this.#http = new HttpServer({ ...deps, headers, router: new Router(routeTable(routeDeps)) });
-    this.#networkDeps = { ...routeDeps, headers, routesOf: routeTable };
+    this.#http = new HttpServer({ ...deps, headers, router: new Router(routesOf(routeDeps)) });
+    this.#networkDeps = { ...routeDeps, headers, routesOf };
   }
 
   /** The events of this node. */

@@ -5,6 +5,8 @@
 
 import type { Duplex } from 'node:stream';
 import type { Bridges } from '#agent/bridge/bridges';
+import type { NodeDisk } from '#agent/conditions/disk-watch';
+import type { NodeConditions } from '#agent/conditions/node-conditions';
 import type { NodeContainers } from '#agent/container/containers';
 import type { Requester } from '#agent/container/exec-record';
 import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
@@ -247,6 +249,8 @@ export interface Backend {
   /** Only with `--nats-url`. */
   readonly archive?: Archive | undefined;
   machine(): EngineInfo;
+  readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
+  readonly disk?: NodeDisk;
   volumes(): Promise<readonly VolumeInfo[]>;
   readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes'>;
   readonly volumeArchives: Pick<VolumeArchives, 'backup' | 'restore'>;

@@ -40,3 +40,15 @@ test('version: on a manager → the nodes of each version; on a worker → none'
   const worker = { ...answers, 'GET /info': { body: { Swarm: { ControlAvailable: false } } } };
   assert.doesNotMatch((await shoal(['version'], { answers: worker })).out, /Nodes/);
 });
+
+test('node ls: conditions → in words; a missing feature alone → no column, but its placeholder', async () => {
+  const plain = node('w1', '0.9.0');
+  const lacking = { ...plain, Description: { ...plain.Description, Lacks: ['no sctp'] } };
+  const full = { ...plain, Status: { State: 'ready', Conditions: [{ Summary: 'disk full: /d' }] } };
+  const ls = async (body: object[], ...flags: string[]): Promise<string> =>
+    (await shoal(['node', 'ls', ...flags], { answers: { ...answers, 'GET /nodes': { body } } }))
+      .out;
+  assert.match(await ls([lacking]), /ENGINE VERSION\n/);
+  assert.equal(await ls([lacking], '--format', '{{.Lacks}}'), 'no sctp\n');
+  assert.match(await ls([full]), /CONDITIONS\n.* disk full: \/d\n$/);
+});

@@ -15,6 +15,8 @@ export interface NodeRow extends NamedRow {
   readonly State: string;
   readonly Availability: string;
   readonly Message: string;
+  /** What is wrong on the node, such as `disk full: /var/lib/shoal`. Version 0.2.0 sends none. */
+  readonly Conditions?: readonly string[];
   readonly Address: string;
   readonly Platform: string;
   readonly Engine: string;

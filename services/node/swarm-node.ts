@@ -6,6 +6,8 @@
 import { arch } from 'node:os';
 import { join } from 'node:path';
 import { Agent } from '#agent/agent';
+import type { NodeDisk } from '#agent/conditions/disk-watch';
+import type { NodeConditions } from '#agent/conditions/node-conditions';
 import { nodePlatform, platformText } from '#agent/containerd/registry/platform';
 import type { Runtime } from '#agent/containerd/types';
 import { readMachine } from '#agent/description/node-description';
@@ -69,6 +71,8 @@ export interface SwarmNodeDeps {
   readonly random: Random;
   readonly log: Logger;
   readonly runtime: Runtime;
+  readonly conditions?: NodeConditions;
+  readonly disk?: NodeDisk;
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly volumes: LocalVolumes;

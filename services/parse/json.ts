@@ -32,7 +32,13 @@ export interface NodeJson {
     readonly Lacks?: readonly string[] | null;
     readonly DataPathAddr?: string;
   };
-  readonly Status: { readonly State: string; readonly Addr?: string; readonly Message?: string };
+  readonly Status: {
+    readonly State: string;
+    readonly Addr?: string;
+    readonly Message?: string;
+    /** What is wrong on the node, without missing features that no service uses. */
+    readonly Conditions?: readonly { readonly Summary: string }[];
+  };
   readonly ManagerStatus?: {
     readonly Leader?: boolean;
     readonly Reachability: string;

@@ -63,6 +63,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'proto/gen',
     'proto/model',
     'agent/bridge',
+    'agent/conditions',
     'agent/container',
     'agent/containerd',
     'agent/local',

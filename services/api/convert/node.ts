@@ -4,6 +4,7 @@ import {
   EngineDescription,
   type ManagerStatus,
   type Node,
+  type NodeCondition,
   NodeDescription,
   NodeRole,
   NodeSpec,
@@ -106,7 +107,11 @@ function lacksText({ description }: Node): string | undefined {
   return description?.lacks.join('; ');
 }
 
-export function nodeJson(node: Node) {
+function conditionJson({ type, summary, message, refusesTasks }: NodeCondition) {
+  return { Type: type, Summary: summary, Message: message, RefusesTasks: refusesTasks };
+}
+
+export function nodeJson(node: Node, conditions: readonly NodeCondition[] = []) {
   const { managerStatus, status } = node;
   return {
     ID: node.id,
@@ -118,6 +123,7 @@ export function nodeJson(node: Node) {
       // Docker's clients show only the message.
       ...ifSet('Message', status?.message || lacksText(node)),
       ...ifSet('Addr', status?.addr),
+      ...(conditions.length === 0 ? {} : { Conditions: conditions.map(conditionJson) }),
     },
     ...(managerStatus === undefined ? {} : { ManagerStatus: managerStatusJson(managerStatus) }),
   };

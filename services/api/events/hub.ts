@@ -2,6 +2,7 @@
  * Collects the events of this node's containers, images, volumes and networks, and keeps the newest
  * for clients that ask with `since`. The cluster's events are in `manager/events`.
  */
+import type { ConditionChange } from '#agent/conditions/node-conditions';
 import type { ContainerInfo, RuntimeEvent } from '#agent/containerd/types';
 import { BoundedQueue } from '#lib/bounded-queue';
 import type { Clock } from '#lib/clock';
@@ -41,6 +42,7 @@ export class EventHub {
   #unwatchRuntime: (() => void) | undefined;
   #unwatchBridges: (() => void) | undefined;
   #unwatchRemovals: (() => void) | undefined;
+  #unwatchConditions: (() => void) | undefined;
 
   constructor(deps: EventHubDeps) {
     this.#deps = deps;
@@ -48,6 +50,10 @@ export class EventHub {
   }
 
   start(): void {
+    const { conditions } = this.#deps.backend;
+    for (const condition of conditions?.all ?? [])
+      this.#onCondition({ condition, hasEnded: false });
+    this.#unwatchConditions = conditions?.watch((change) => this.#onCondition(change));
     this.#unwatchRuntime = this.#deps.backend.runtime.watch((event) => this.#onRuntime(event));
     this.#unwatchBridges = this.#deps.backend.bridges.onEvent(
       ({ action, network, containerId }) => {
@@ -67,6 +73,7 @@ export class EventHub {
   }
 
   stop(): void {
+    this.#unwatchConditions?.();
     this.#unwatchBridges?.();
     this.#unwatchRemovals?.();
     this.#audit.stop();
@@ -141,6 +148,13 @@ export class EventHub {
     } finally {
       forget();
     }
+  }
+
+  #onCondition({ condition: { type, summary }, hasEnded }: ConditionChange): void {
+    const { daemonId: id, hostname: name } = this.#deps.backend.machine();
+    const action = hasEnded ? 'condition-end' : 'condition-start';
+    const attributes = { name, condition: type, summary };
+    this.emit({ type: 'daemon', action, id, attributes, scope: 'local' });
   }
 
   #onRuntime(event: RuntimeEvent): void {

@@ -12,6 +12,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
+import { conditionsOf } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
@@ -47,7 +48,8 @@ function keyOf(words: Readonly<Record<string, number>>, value: number): string {
   return Object.keys(words).find((word) => words[word] === value) ?? 'unknown';
 }
 
-function nodeRow({ id, spec, role, status, description }: Node): NodeRow {
+function nodeRow(node: Node): NodeRow {
+  const { id, spec, role, status, description } = node;
   const { platform, resources } = description ?? {};
   return {
     ID: id,
@@ -56,6 +58,8 @@ function nodeRow({ id, spec, role, status, description }: Node): NodeRow {
     State: nodeStateText(status),
     Availability: keyOf(availabilityWords, spec?.availability ?? availabilityWords.active),
     Message: status?.message || (description?.lacks.join('; ') ?? ''),
+    // A row does not change with the services, so it counts no feature as used.
+    Conditions: conditionsOf(node, () => false).map(({ summary }) => summary),
     Address: status?.addr ?? '',
     Platform: platform === undefined ? '' : `${platform.os}/${platform.architecture}`,
     Engine: description?.engine?.engineVersion ?? '',

@@ -119,10 +119,18 @@ export function serviceHealth(cluster: Cluster, service: ServiceRow): ServiceHea
   return health;
 }
 
-export function nodeHealth({ managers }: Cluster, { ID, State, Availability }: NodeRow): Health {
+/** `disk full: /var/lib/shoal` becomes `Disk full`. */
+function conditionLabel(summary: string): string {
+  const [words = ''] = summary.split(':', 1);
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+export function nodeHealth({ managers }: Cluster, node: NodeRow): Health {
+  const { ID, State, Availability, Conditions: [condition] = [] } = node;
   if (State === 'down') return { label: 'Down', tone: 'bad' };
   if (managers.Unreachable.includes(ID)) return { label: 'Unreachable', tone: 'bad' };
   if (State !== 'ready') return { label: 'Not connected', tone: 'warn' };
+  if (condition !== undefined) return { label: conditionLabel(condition), tone: 'warn' };
   if (Availability === 'active') return { label: 'Ready', tone: 'good' };
   return { label: Availability === 'drain' ? 'Drained' : 'Paused', tone: 'idle' };
 }

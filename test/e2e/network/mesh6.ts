@@ -168,7 +168,7 @@ export function meshByIPv6(): void {
     for (const warning of Warnings) assert.ok(Description.Lacks?.includes(warning), warning);
     assert.equal(Status.Message, Description.Lacks?.join('; '));
     const { stdout } = await lab.shoal('m1', 'node', 'ls');
-    assert.match(stdout, /LACKS/);
+    assert.doesNotMatch(stdout, /LACKS|SCTP/, 'no service uses what the kernel lacks');
   });
 
   test('all daemons killed and restarted → no request fails', async (t) => {

@@ -3,12 +3,16 @@ import { ShoalError } from '#lib/errors';
 import {
   ListNodesRequest,
   ListNodesRequestFilters,
+  type Node,
   type NodeRole,
   type NodeSpecMembership,
   RemoveNodeRequest,
   UpdateNodeRequest,
   Version,
 } from '#proto/gen/swarm';
+import { conditionsOf, type IsUsed, summarize } from '#proto/model/node/conditions';
+import { type Feature, usesFeature } from '#proto/model/node/features';
+import type { Swarm } from '../../backend.ts';
 import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/node.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -49,17 +53,47 @@ function listFilters(filters: Filters): ListNodesRequestFilters {
   });
 }
 
+/** Looks at the services once for each feature, in this manager's copy of the state. */
+function usedFeatures(swarm: Swarm): IsUsed {
+  const { service: services, network: networks } = swarm.localStore().view;
+  const known = new Map<Feature, boolean>();
+  return (feature) => {
+    const isUsed =
+      known.get(feature) ??
+      services.all().some((service) => usesFeature(service, feature, (id) => networks.get(id)));
+    known.set(feature, isUsed);
+    return isUsed;
+  };
+}
+
+/**
+ * Adds the conditions that refuse tasks to the version of the engine. `docker node ls` has no column
+ * for them, and this is the only one that it prints unchanged and does not act on.
+ */
+function withRefusals(node: Node): Node {
+  const { description } = node;
+  const refusals = summarize(description?.conditions.filter((each) => each.refusesTasks) ?? []);
+  if (refusals === '' || description?.engine === undefined) return node;
+  const engineVersion = `${description.engine.engineVersion} (${refusals})`;
+  const engine = { ...description.engine, engineVersion };
+  return { ...node, description: { ...description, engine } };
+}
+
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const filters = listFilters(request.filters(filterKeys));
   const query = ListNodesRequest.create({ filters });
   const { nodes } = await control.listNodes(query, callOptions(request));
-  return jsonList(nodes, nodeJson);
+  const isUsed = usedFeatures(backend.swarm);
+  const isDockerCli = request.header('user-agent').startsWith('Docker-Client/');
+  const shown = isDockerCli ? nodes.map(withRefusals) : nodes;
+  return jsonList(shown, (node) => nodeJson(node, conditionsOf(node, isUsed)));
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  return json(nodeJson(await resolveNode(control, request, request.param('id'))));
+  const node = await resolveNode(control, request, request.param('id'));
+  return json(nodeJson(node, conditionsOf(node, usedFeatures(backend.swarm))));
 }
 
 async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

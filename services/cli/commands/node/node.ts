@@ -34,8 +34,11 @@ function managerStatus({ ManagerStatus }: NodeJson): string {
   return ManagerStatus.Leader === true ? 'Leader' : capitalize(ManagerStatus.Reachability);
 }
 
+function conditions({ Status }: NodeJson): string {
+  return [...new Set(Status.Conditions?.map(({ Summary }) => Summary))].join('; ');
+}
+
 function columns(self: string, nodes: readonly NodeJson[]): Column<NodeJson>[] {
-  const hasLacks = nodes.some(({ Description }) => (Description.Lacks?.length ?? 0) > 0);
   const newest = newestVersion(nodes);
   return [
     {
@@ -55,11 +58,16 @@ function columns(self: string, nodes: readonly NodeJson[]): Column<NodeJson>[] {
       shown: (node) => markedVersion(versionOf(node), newest),
     },
     {
+      head: 'CONDITIONS',
+      name: 'Conditions',
+      cell: conditions,
+      hidden: nodes.every((node) => conditions(node) === ''),
+    },
+    {
       head: 'LACKS',
       name: 'Lacks',
       cell: ({ Description }) => (Description.Lacks ?? []).join('; '),
-      shown: ({ Description }) => String(Description.Lacks?.length ?? 0),
-      hidden: !hasLacks,
+      hidden: true,
     },
     { head: 'SELF', name: 'Self', cell: ({ ID }) => ID === self, hidden: true },
   ];

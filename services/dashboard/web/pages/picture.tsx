@@ -75,7 +75,8 @@ function taskMark(cluster: Cluster, task: TaskRow, isSquare: boolean): VNode {
 }
 
 function captionOf(node: NodeRow): string {
-  return (node.State !== 'ready' && node.Message) || `${node.Address} · ${sizeText(node)}`;
+  const problem = node.State === 'ready' ? node.Conditions?.join('; ') : node.Message;
+  return problem || `${node.Address} · ${sizeText(node)}`;
 }
 
 interface CardProps extends Card {

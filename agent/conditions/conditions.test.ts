@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { nullLogger } from '#lib/log';
+import { systemRandom } from '#lib/random';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
+import { conditionsOf } from '#proto/model/node/conditions';
+import { probeNetwork } from '../network/probe/probe.ts';
+import { watchPeriodMs, writePeriodMs } from './disk-watch.ts';
+import { conditionsShownMax, NodeConditions } from './node-conditions.ts';
+import { piecesMax, Reserve } from './reserve.ts';
+import { FakeDisk } from './testing/fake-disk.ts';
+
+const mebibyte = 1024 * 1024;
+
+async function watched(t: TestContext) {
+  const clock = new FakeClock();
+  const disk = new FakeDisk(clock);
+  await disk.watch.start();
+  t.after(() => disk.watch.stop());
+  const after = async (change: Partial<FakeDisk>, ms = watchPeriodMs): Promise<string> => {
+    Object.assign(disk, change);
+    await clock.advanceAsync(ms);
+    return disk.conditions.all.map(({ summary }) => summary).join();
+  };
+  await after({});
+  return { disk, after };
+}
+
+test('disk watch: space runs out and returns → full until there is twice the limit', async (t) => {
+  const { disk, after } = await watched(t);
+  assert.equal(await after({ freeBytes: 20 * mebibyte }), '');
+  assert.equal(await after({ freeBytes: 15 * mebibyte }), 'disk full: /data');
+  assert.equal(disk.watch.problem?.refusesTasks, true);
+  assert.equal(await after({ freeBytes: 20 * mebibyte }), 'disk full: /data');
+  assert.equal(await after({ freeBytes: 33 * mebibyte }), '');
+});
+
+test('disk watch: no inodes, read-only, a quota → each is named', async (t) => {
+  const { after } = await watched(t);
+  assert.equal(await after({ freeInodes: 3 }), 'disk full (no inodes): /data');
+  assert.equal(await after({ freeInodes: 1e6, isReadOnly: true }), 'disk read-only: /data');
+  assert.equal(await after({ isReadOnly: false }), '');
+  const quota = await after({ writeProblem: 'full' }, writePeriodMs + watchPeriodMs);
+  assert.equal(quota, 'disk full: /data');
+  assert.equal(await after({}), 'disk full: /data');
+  assert.equal(await after({ writeProblem: undefined }), '');
+});
+
+test('disk watch: a look that fails → the last known state stays', async (t) => {
+  const { after } = await watched(t);
+  await after({ freeBytes: 0 });
+  assert.equal(await after({ failure: new Error('EMFILE') }), 'disk full: /data');
+});
+
+test('disk watch: removals on a full disk → the reserve is spent as needed, and filled later', async (t) => {
+  const { disk, after } = await watched(t);
+  await disk.watch.makeRoom();
+  await after({ freeBytes: 0 });
+  assert.equal(disk.pieces, piecesMax, 'whatever filled the disk would take the space');
+  await disk.watch.makeRoom();
+  await disk.watch.makeRoom();
+  assert.equal(disk.pieces, piecesMax - 1);
+  disk.freeInodes = 0;
+  await disk.watch.makeRoom();
+  assert.ok(disk.freeInodes > 1);
+  await after({ freeBytes: 1e9, freeInodes: 1e6 });
+  assert.equal(disk.pieces, piecesMax);
+});
+
+test('reserve: filled, spent and filled again → all files are back', async (t) => {
+  const root = await mkdtemp(join(tmpdir(), 'shoal-reserve-'));
+  t.after(() => rm(root, { recursive: true }));
+  const folder = join(root, 'reserve');
+  const reserve = new Reserve(folder, { random: systemRandom });
+  assert.equal(await reserve.spend(), false);
+  await reserve.fill();
+  assert.equal(await reserve.spend(), true);
+  assert.equal((await readdir(folder)).length, piecesMax - 1);
+  await reserve.fill();
+  assert.equal((await readdir(folder)).length, piecesMax);
+});
+
+test('conditions: very many → the list is cut, but keeps those that refuse tasks', () => {
+  const conditions = new NodeConditions({ log: nullLogger });
+  let changes = 0;
+  conditions.watch(() => changes++);
+  for (let n = 0; n < 30; n++) conditions.set(`${n}`, createNodeCondition({ message: `${n}` }));
+  const full = createNodeCondition({ message: 'full', refusesTasks: true });
+  conditions.set('disk', full);
+  conditions.set('disk', { ...full });
+  assert.equal(changes, 31);
+  assert.equal(conditions.all.length, conditionsShownMax + 1);
+  assert.equal(conditions.all[0], full);
+  assert.equal(conditions.all.at(-1)?.summary, '21 more problems');
+});
+
+test('conditions: every sentence of the network probe → a summary of its own words', async () => {
+  const names = { namespacePrefix: 't-', netnsDirectory: '/ns' };
+  const { lacks } = await probeNetwork(names, async (_program, _args, input) => ({
+    code: input.startsWith('netns add') ? 0 : 1,
+    stdout: '',
+    stderr: 'no',
+  }));
+  const node = createNode({ description: createNodeDescription({ lacks }) });
+  const all = conditionsOf(node, () => true);
+  assert.equal(all.length, lacks.length);
+  for (const { summary } of all) assert.doesNotMatch(summary, /^Without/);
+  assert.deepEqual(
+    new Set(conditionsOf(node, () => false).map(({ summary }) => summary)),
+    new Set(['cannot start containers', 'containers reach no outside address']),
+  );
+});

@@ -1,0 +1,159 @@
+/**
+ * Watches the disks that the daemon writes to, and keeps a condition for each one that is full,
+ * read-only or failing. It also makes room for removals on a full disk.
+ */
+import { join } from 'node:path';
+import type { Clock } from '#lib/clock';
+import type { Disks } from '#lib/disk/space';
+import { explain } from '#lib/errors';
+import { KeyedMutex } from '#lib/keyed-mutex';
+import type { Logger } from '#lib/log';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { NodeCondition } from '#proto/gen/swarm';
+import { type DiskState, diskCondition, judgeSpace } from './disk-state.ts';
+import type { NodeConditions } from './node-conditions.ts';
+import { pieceBytes, piecesMax, type Reserve } from './reserve.ts';
+
+/** A round without a write costs two system calls for each disk. */
+export const watchPeriodMs = 3_000;
+/** Only a write shows a quota. It may wake a sleeping disk, so it is rare while all is well. */
+export const writePeriodMs = 60_000;
+/** Folders of the data directory that operators put on disks of their own. */
+const mountPoints = ['containerd', 'container-logs', 'volumes'];
+/** The reserve is filled only if it takes at most a quarter of the free space. */
+const refillAboveBytes = 4 * piecesMax * pieceBytes;
+const refillAboveInodes = 16 * piecesMax;
+/** What a removal needs at most: a replaced record, and the pipes of a shim. */
+const removalInodes = 4;
+
+export interface DiskWatchOptions {
+  readonly dataRoot: string;
+  readonly execRoot: string;
+}
+
+export interface DiskWatchDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly disks: Disks;
+  readonly reserve: Pick<Reserve, 'fill' | 'spend'>;
+  readonly conditions: Pick<NodeConditions, 'set'>;
+}
+
+/** What other parts ask of the watch. No call rejects. */
+export type NodeDisk = Pick<DiskWatch, 'problem' | 'check' | 'makeRoom'>;
+
+export class DiskWatch {
+  readonly #options: DiskWatchOptions;
+  readonly #deps: DiskWatchDeps;
+  readonly #loop: ReconcileLoop;
+  /** An older look must not overwrite the result of a newer one. */
+  readonly #mutex = new KeyedMutex();
+  /** One directory for each file system, with its state. */
+  #states = new Map<string, DiskState | undefined>();
+  #writeDueMs = 0;
+  #isReserveFull = false;
+
+  constructor(options: DiskWatchOptions, deps: DiskWatchDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
+  }
+
+  /** Resolves when the state of the disks is known, and there is room to start containerd. */
+  async start(): Promise<void> {
+    await this.check();
+    await this.makeRoom();
+    this.#loop.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#loop.stop();
+  }
+
+  /** The condition of the first disk that has one, as of the last look. */
+  get problem(): NodeCondition | undefined {
+    for (const [directory, state] of this.#states) {
+      if (state !== undefined) return diskCondition(state, directory);
+    }
+    return undefined;
+  }
+
+  /** Looks at the disks now. Call this after a failure that a disk may have caused. */
+  async check(): Promise<NodeCondition | undefined> {
+    await this.#attempt('the disks were not checked', () => this.#look(true));
+    return this.problem;
+  }
+
+  /** Gives up a part of the reserve if the disk has no room for a removal. */
+  makeRoom(): Promise<void> {
+    const { disks, reserve, log } = this.#deps;
+    const { dataRoot } = this.#options;
+    return this.#attempt('no room was made on the disk', async () => {
+      if (!this.#states.has(dataRoot) || (await disks.isReadOnly(dataRoot))) return;
+      const { freeBytes, freeInodes } = await disks.space(dataRoot);
+      const isShort = freeBytes < pieceBytes / 2 || (await disks.tryWrite(dataRoot)) === 'full';
+      const pieces = Math.max(Number(isShort), removalInodes - freeInodes);
+      for (let spent = 0; spent < pieces && (await reserve.spend()); spent++) {
+        this.#isReserveFull = false;
+        log.info('gave up a part of the reserve on the full disk', { path: dataRoot });
+      }
+    });
+  }
+
+  async #round(): Promise<number> {
+    const { clock } = this.#deps;
+    const mayWrite = this.problem !== undefined || clock.monotonic() >= this.#writeDueMs;
+    await this.#attempt('the disks were not checked', () => this.#look(mayWrite));
+    await this.#attempt('the reserve for a full disk was not written', () => this.#refill());
+    return clock.now() + watchPeriodMs;
+  }
+
+  /** Logs a failure, after which the last known state stays. */
+  async #attempt(failure: string, action: () => Promise<void>): Promise<void> {
+    await this.#mutex.run('', action).catch((error: unknown) => {
+      this.#deps.log.warn(failure, { reason: explain(error) });
+    });
+  }
+
+  async #look(mayWrite: boolean): Promise<void> {
+    const { clock, conditions } = this.#deps;
+    if (mayWrite) this.#writeDueMs = clock.monotonic() + writePeriodMs;
+    const before = this.#states;
+    const states = new Map<string, DiskState | undefined>();
+    const isListed = !mayWrite && before.has(this.#options.dataRoot);
+    for (const directory of isListed ? before.keys() : await this.#directories()) {
+      states.set(directory, await this.#stateOf(directory, mayWrite));
+    }
+    this.#states = states;
+    for (const directory of new Set([...before.keys(), ...states.keys()])) {
+      const state = states.get(directory);
+      conditions.set(`disk ${directory}`, state && diskCondition(state, directory));
+    }
+  }
+
+  async #stateOf(directory: string, mayWrite: boolean): Promise<DiskState | undefined> {
+    const { disks } = this.#deps;
+    if (await disks.isReadOnly(directory)) return 'read-only';
+    const state = judgeSpace(await disks.space(directory), this.#states.get(directory));
+    return state ?? (mayWrite ? disks.tryWrite(directory) : undefined);
+  }
+
+  async #directories(): Promise<readonly string[]> {
+    const { dataRoot, execRoot } = this.#options;
+    const byDevice = new Map<number, string>();
+    for (const path of [dataRoot, ...mountPoints.map((name) => join(dataRoot, name)), execRoot]) {
+      const device = await this.#deps.disks.device(path);
+      if (device !== undefined && !byDevice.has(device)) byDevice.set(device, path);
+    }
+    return [...byDevice.values()];
+  }
+
+  async #refill(): Promise<void> {
+    const { dataRoot } = this.#options;
+    if (this.#isReserveFull || this.problem !== undefined || !this.#states.has(dataRoot)) return;
+    const { availableBytes, freeInodes } = await this.#deps.disks.space(dataRoot);
+    if (availableBytes < refillAboveBytes || freeInodes < refillAboveInodes) return;
+    await this.#deps.reserve.fill();
+    this.#isReserveFull = true;
+  }
+}

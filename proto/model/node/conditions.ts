@@ -1,0 +1,62 @@
+/**
+ * The conditions of a node: the problems that an operator should see. A node reports them in its
+ * description. Conditions of its network are derived from `lacks`, which all versions send.
+ */
+import { createNodeCondition, type Node, type NodeCondition } from '#proto/gen/swarm';
+import type { Feature } from './features.ts';
+
+interface LackKind {
+  readonly sentence: RegExp;
+  readonly summary: string;
+  /** The lack matters only while a service uses this. */
+  readonly feature?: Feature;
+}
+
+/** The first match counts. */
+const lackKinds: readonly LackKind[] = [
+  { sentence: /no container starts|none starts/, summary: 'cannot start containers' },
+  { sentence: /^Without VXLAN/, summary: 'no overlay networks', feature: 'overlay' },
+  { sentence: /^Without nftables number/, summary: 'no virtual addresses', feature: 'overlay' },
+  { sentence: /^Without nftables address/, summary: 'no published ports', feature: 'ports' },
+  { sentence: /^Without nftables masq/, summary: 'containers reach no outside address' },
+  { sentence: /^Without nftables hash/, summary: 'no session affinity', feature: 'affinity' },
+  { sentence: /^Without the program conntrack/, summary: 'no conntrack', feature: 'udp' },
+  { sentence: /^Without macvlan/, summary: 'no macvlan networks', feature: 'macvlan' },
+  { sentence: /^Without (nftables for )?IPv6/, summary: 'no IPv6', feature: 'ipv6' },
+  { sentence: /^Without SCTP/, summary: 'no SCTP', feature: 'sctp' },
+  { sentence: /^Without WireGuard/, summary: 'no encrypted networks', feature: 'encryption' },
+  { sentence: /^The firewall chain/, summary: 'firewall drops packets of containers' },
+  { sentence: /^Containers here do not reach/, summary: 'does not reach other nodes' },
+  { sentence: /^packets to .* are lost/, summary: 'large packets are lost' },
+];
+
+/** Ends a list of sentences about other nodes, and is not a condition of its own. */
+const continuation = /^The same holds for /;
+
+/** Asked only about features that a node lacks. */
+export type IsUsed = (feature: Feature) => boolean;
+
+function conditionOfLack(message: string, isUsed: IsUsed): NodeCondition | undefined {
+  if (continuation.test(message)) return undefined;
+  const kind = lackKinds.find(({ sentence }) => sentence.test(message));
+  if (kind?.feature !== undefined && !isUsed(kind.feature)) return undefined;
+  const summary = kind?.summary ?? message.split(': ', 1)[0] ?? message;
+  return createNodeCondition({ type: 'network', summary, message });
+}
+
+/** All conditions, except for missing features that no service uses. */
+export function conditionsOf({ description }: Node, isUsed: IsUsed): readonly NodeCondition[] {
+  const { conditions = [], lacks = [] } = description ?? {};
+  const others = lacks.filter((lack) => !conditions.some(({ message }) => message === lack));
+  return [...conditions, ...others.flatMap((lack) => conditionOfLack(lack, isUsed) ?? [])];
+}
+
+/** The condition because of which the node takes no new tasks; undefined if there is none. */
+export function refusalOf(node: Node | undefined): NodeCondition | undefined {
+  return node?.description?.conditions.find(({ refusesTasks }) => refusesTasks);
+}
+
+/** The summaries in one line, each once. */
+export function summarize(conditions: readonly Pick<NodeCondition, 'summary'>[]): string {
+  return [...new Set(conditions.map(({ summary }) => summary))].join('; ');
+}

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { FakeDisk } from '#agent/conditions/testing/fake-disk';
+import { must } from '#lib/assert';
+import { FakeClock } from '#lib/testing/fake-clock';
+import {
+  Annotations,
+  EndpointSpec,
+  EngineDescription,
+  NodeCondition,
+  NodeDescription,
+  PortConfig,
+  PortConfigProtocol,
+  Service,
+  ServiceSpec,
+} from '#proto/gen/swarm';
+import { empty } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import { Harness, type Loose } from '../../testing/harness.ts';
+import { workerId } from '../../testing/objects.ts';
+import { withFullDisk } from './full-disk.ts';
+
+async function withWorker(t: TestContext, init: Partial<NodeDescription>): Promise<Harness> {
+  const api = await Harness.start();
+  t.after(() => api.stop());
+  await api.backend.store.update((tx) => {
+    const engine = EngineDescription.create({ engineVersion: '0.3.0' });
+    const description = NodeDescription.create({ hostname: 'w1', engine, ...init });
+    tx.update('node', { ...must(tx.node.get(workerId), 'the worker exists'), description });
+  });
+  return api;
+}
+
+async function worker(api: Harness, client = 'curl/8'): Promise<Loose> {
+  const headers = { 'user-agent': client };
+  return (
+    (await api.call('GET', '/nodes?filters={"role":["worker"]}', { headers })).value as Loose
+  )[0];
+}
+
+test('nodes: a kernel without SCTP → a condition only while a service publishes such a port', async (t) => {
+  const lacks = ['Without SCTP (module sctp), containers on this node cannot serve SCTP ports'];
+  const api = await withWorker(t, { lacks });
+  assert.equal((await worker(api)).Status.Conditions, undefined);
+  const ports = [PortConfig.create({ protocol: PortConfigProtocol.SCTP })];
+  const annotations = Annotations.create({ name: 'signal' });
+  const spec = ServiceSpec.create({ annotations, endpoint: EndpointSpec.create({ ports }) });
+  await api.backend.store.update((tx) => tx.create('service', Service.create({ id: 's', spec })));
+  const { Status, Description } = await worker(api);
+  assert.deepEqual(Status.Conditions, [
+    { Type: 'network', Summary: 'no SCTP', Message: lacks[0], RefusesTasks: false },
+  ]);
+  assert.deepEqual(Description.Lacks, lacks);
+});
+
+test('nodes: a full disk → one condition, which only the docker command gets in the version', async (t) => {
+  const summary = 'disk full: /data';
+  const full = NodeCondition.create({ summary, message: `${summary}: prune`, refusesTasks: true });
+  const api = await withWorker(t, { conditions: [full], lacks: [full.message] });
+  const { Status, Description } = await worker(api);
+  assert.deepEqual([Status.State, Status.Conditions.length], ['ready', 1]);
+  assert.equal(Description.Engine.EngineVersion, '0.3.0');
+  const shown = await worker(api, 'Docker-Client/27.0.1 (linux)');
+  assert.equal(shown.Description.Engine.EngineVersion, '0.3.0 (disk full: /data)');
+});
+
+test('full disk: a removal → gets room; another request → its error names the disk', async () => {
+  const disk = new FakeDisk(new FakeClock());
+  Object.assign(disk, { freeBytes: 0, pieces: 2 });
+  await disk.watch.check();
+  const failure = Object.assign(new Error("ENOENT: mkdir '/data/volumes/v'"), { syscall: 'mkdir' });
+  const routes: Route[] = [
+    { verb: 'POST', pattern: '/images/prune', handle: () => empty() },
+    { verb: 'POST', pattern: '/volumes/create', handle: () => Promise.reject(failure) },
+  ];
+  const [prune, create] = withFullDisk(disk.watch, routes);
+  const request = {} as ApiRequest;
+  await assert.rejects(async () => create?.handle(request), {
+    code: 'resource_exhausted',
+    message: "disk full: /data: ENOENT: mkdir '/data/volumes/v'",
+  });
+  assert.equal(disk.pieces, 2);
+  await prune?.handle(request);
+  assert.equal(disk.pieces, 1);
+});

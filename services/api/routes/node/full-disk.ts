@@ -1,0 +1,42 @@
+/** Keeps requests that remove something working on a full disk, and explains those that fail. */
+import type { NodeDisk } from '#agent/conditions/disk-watch';
+import { diskProblemOf } from '#lib/disk/problem';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import type { Route } from '../../http/router.ts';
+
+/** Whether the request frees space on this node, or ends what fills it. */
+function freesSpace({ verb, pattern }: Route): boolean {
+  if (verb === 'DELETE') return /^\/(containers|images|volumes|networks)\//.test(pattern);
+  return verb === 'POST' && /\/(prune|stop|kill|leave)$/.test(pattern);
+}
+
+export function withFullDisk(
+  disk: NodeDisk | undefined,
+  routes: readonly Route[],
+): readonly Route[] {
+  if (disk === undefined) return routes;
+  return routes.map((route): Route => {
+    if (route.verb === 'GET' || route.verb === 'HEAD') return route;
+    const needsRoom = freesSpace(route);
+    return {
+      ...route,
+      handle: async (request) => {
+        if (needsRoom) await disk.makeRoom();
+        try {
+          return await route.handle(request);
+        } catch (error) {
+          const isSystemError = error instanceof Error && 'syscall' in error;
+          const isOfDisk = diskProblemOf(error) !== undefined;
+          if (!isOfDisk && !isSystemError) throw error;
+          // A recursive `mkdir` reports a read-only disk as ENOENT, so the disk decides.
+          const problem = await disk.check();
+          if (problem === undefined && (isShoalError(error) || !isOfDisk)) throw error;
+          const reason = isShoalError(error) ? error.message : explain(error);
+          const message = problem === undefined ? reason : `${problem.summary}: ${reason}`;
+          const code = isShoalError(error) ? error.code : 'resource_exhausted';
+          throw new ShoalError(code, message, { cause: error });
+        }
+      },
+    };
+  });
+}
