@@ -4,6 +4,7 @@
  */
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { withPath } from './disk/problem.ts';
 
 /** Makes creations, renames and deletions in `directory` durable. */
 export async function syncDirectory(directory: string): Promise<void> {
@@ -12,6 +13,18 @@ export async function syncDirectory(directory: string): Promise<void> {
     await handle.sync();
   } finally {
     await handle.close();
+  }
+}
+
+/** Creates the directory and its parents, unless they exist. */
+export async function makeDirectory(directory: string, mode: number): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true, mode });
+  } catch (error) {
+    // The recursive form reports most failures as ENOENT, also a full or read-only disk.
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    if (dirname(directory) !== directory) await makeDirectory(dirname(directory), mode);
+    await mkdir(directory, { mode });
   }
 }
 
@@ -25,7 +38,7 @@ export async function writeDurable(
   content: string | Uint8Array,
   mode = 0o600,
 ): Promise<void> {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await makeDirectory(dirname(path), 0o700);
   const temporary = temporaryOf(path);
   // A leftover temporary file may be a symbolic link, or readable by others.
   await rm(temporary, { force: true });
@@ -33,6 +46,10 @@ export async function writeDurable(
   try {
     await handle.writeFile(content);
     await handle.sync();
+  } catch (error) {
+    // On a full disk the part that was written would take the last space.
+    await rm(temporary, { force: true }).catch(() => undefined);
+    throw withPath(error, path);
   } finally {
     await handle.close();
   }

@@ -38,9 +38,17 @@ export function streamLogger(level: LogLevel, destination: DestinationStream): L
   return wrap(pino({ level, base: null }, destination));
 }
 
+/** Lines that wait for standard error, for example on a full disk. Further ones are dropped. */
+const unwrittenBytesMax = 1024 * 1024;
+
 /** Writes to standard error, synchronously, so that a crash loses no line. */
 export function stderrLogger(level: LogLevel): Logger {
-  return streamLogger(level, pino.destination({ dest: 2, sync: true }));
+  const destination = pino.destination({ dest: 2, sync: true, maxLength: unwrittenBytesMax });
+  // A log that cannot be written must not end the process, and there is nowhere to report it.
+  destination.on('error', nothing);
+  // A dropped line does not retry the waiting ones, but an empty one does.
+  destination.on('drop', () => destination.write(''));
+  return streamLogger(level, destination);
 }
 
 const nothing = (): void => {};

@@ -69,6 +69,11 @@ export class DependencyStore {
     return this.#saving;
   }
 
+  /** Whether there are changes that `save` has not written. */
+  get isOutdated(): boolean {
+    return this.#isChanged && this.#saved !== undefined;
+  }
+
   /** Call when the node has a new key: what is on disk is encrypted with the old one. */
   saveAgain(): Promise<void> {
     this.#isChanged = true;

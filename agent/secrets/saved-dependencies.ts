@@ -26,6 +26,8 @@ const header = Buffer.from('shoal dependencies 1\n');
 export class SavedDependencies {
   readonly #path: string;
   readonly #deps: SavedDependenciesDeps;
+  /** Failed writes are repeated, and only the first is logged. */
+  #isFailing = false;
 
   /** The file lies beside the task file. */
   constructor(dataRoot: string, deps: SavedDependenciesDeps) {
@@ -61,8 +63,11 @@ export class SavedDependencies {
         const sealed = this.#deps.sealing.seal(AssignmentsMessage.encode(message));
         await writeDurable(this.#path, Buffer.concat([header, sealed]));
       }
+      this.#isFailing = false;
       return true;
     } catch (error) {
+      if (this.#isFailing) return false;
+      this.#isFailing = true;
       this.#deps.log.warn('secrets and configs were not saved: after a restart, they are missing', {
         err: explain(error),
         path: this.#path,

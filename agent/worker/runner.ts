@@ -11,7 +11,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
 import { printable } from '#lib/text/printable';
-import type { Task, TaskStatus } from '#proto/gen/swarm';
+import type { NodeCondition, Task, TaskStatus } from '#proto/gen/swarm';
 import {
   createContainerStatus,
   createPortStatus,
@@ -21,6 +21,7 @@ import {
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
+import type { NodeDisk } from '../conditions/disk-watch.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
 import { nextStep } from '../task/next-step.ts';
@@ -38,6 +39,9 @@ const retryCapMs = 10_000;
  */
 const temporaryFailuresMs = 60_000;
 
+/** How often a task that waits for the disk looks at its state, which is in memory. */
+const diskWaitMs = 1_000;
+
 const restartedMessage = 'restarted after a reboot';
 
 export interface RunnerDeps {
@@ -53,6 +57,7 @@ export interface RunnerDeps {
   managersDueMs(): number | undefined;
   /** The network tables of this node. */
   readonly tables: Pick<NodeTables, 'setHealthy'>;
+  readonly disk?: NodeDisk;
   onStatus(taskId: string, status: TaskStatus): void;
   /** The task was removed and nothing is left of it. */
   onForgotten(taskId: string): void;
@@ -204,9 +209,33 @@ export class Runner {
       case 'rest':
         await this.#pause(undefined);
         return;
-      default:
-        await this.#operate(step.kind);
+      default: {
+        const problem = this.#isNewWork(step.kind) ? this.#deps.disk?.problem : undefined;
+        if (problem === undefined) await this.#operate(step.kind);
+        else this.#waitForDisk(problem);
+      }
     }
+  }
+
+  /** A container that ran before a reboot is not new work, and tries to start on any disk. */
+  #isNewWork(kind: OperationKind): boolean {
+    return isSetup(kind) && this.#container.kind !== 'lost';
+  }
+
+  /**
+   * Waits without a time limit. A failure would count as an attempt of the restart policy or of an
+   * update, although the task is not at fault. The leader moves the task if it can run elsewhere.
+   */
+  #waitForDisk({ summary }: NodeCondition): void {
+    this.#failing = undefined;
+    this.#retryAtMs = this.#deps.clock.monotonic() + diskWaitMs;
+    this.#explainDelay(`waiting for the node: ${summary}`);
+  }
+
+  /** Users can read the reason in the status while the task waits. */
+  #explainDelay(err: string): void {
+    const { state, message } = this.#status;
+    if (this.#status.err !== err) this.#report({ state, message, err });
   }
 
   #messageOf({ state, message }: Extract<Step, { kind: 'report' }>): string {
@@ -227,7 +256,13 @@ export class Runner {
     } catch (error) {
       if (error instanceof AssertionError) throw error;
       this.#container = { kind: 'unknown' };
-      if (!operation.abort.signal.aborted) this.#handleFailure(kind, error);
+      if (operation.abort.signal.aborted) return;
+      // The error does not tell: programs word a full or read-only disk in many ways.
+      const problem = await this.#deps.disk?.check();
+      if (problem !== undefined && kind === 'remove') await this.#deps.disk?.makeRoom();
+      if (operation.abort.signal.aborted) return;
+      if (problem !== undefined && isSetup(kind)) this.#waitForDisk(problem);
+      else this.#handleFailure(kind, error);
     } finally {
       this.#operation = undefined;
     }
@@ -311,7 +346,7 @@ export class Runner {
   /** Cleanup is retried for ever; preparing and starting are not. */
   #handleFailure(kind: OperationKind, error: unknown): void {
     const now = this.#deps.clock.monotonic();
-    const mayGiveUp = kind === 'prepare' || kind === 'start';
+    const mayGiveUp = isSetup(kind);
     if (this.#failing?.kind !== kind || error instanceof AwaitedError) {
       this.#failing = { kind, sinceMs: now };
     }
@@ -331,10 +366,7 @@ export class Runner {
       step: kind,
       err: explain(error),
     });
-    // Users can read the reason in the status while the task waits.
-    if (mayGiveUp && this.#status.err !== err) {
-      this.#report({ state: this.#status.state, message: this.#status.message, err });
-    }
+    if (mayGiveUp) this.#explainDelay(err);
   }
 
   #report(change: Pick<TaskStatus, 'state' | 'message' | 'err'>): void {
@@ -388,6 +420,10 @@ export class Runner {
     }
     this.#wake = new AbortController();
   }
+}
+
+function isSetup(kind: OperationKind): boolean {
+  return kind === 'prepare' || kind === 'start';
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

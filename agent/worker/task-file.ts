@@ -5,6 +5,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { withPath } from '#lib/disk/problem';
 import { readIfExists, syncDirectory, writeDurable } from '#lib/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -27,6 +28,8 @@ export class TaskFile {
   #compactedBytes = 0;
   #pending: TaskChange[] = [];
   #flushed: Deferred<void> = deferred();
+  /** Whether a caller waits for `#flushed`. */
+  #isWanted = false;
   #writer: Promise<void> | undefined;
 
   private constructor(path: string, tasks: Map<string, StoredTask>, log: Logger) {
@@ -37,7 +40,8 @@ export class TaskFile {
 
   /**
    * Reads the file, or creates an empty one. A damaged file is renamed and reported in the log: the
-   * next complete assignment brings the tasks back, and their containers are found by label.
+   * next complete assignment brings the tasks back, and their containers are found by label. A disk
+   * that takes no writes is not an error here: the file is then out of date until a write succeeds.
    */
   static async open(path: string, log: Logger): Promise<TaskFile> {
     const bytes = await readIfExists(path);
@@ -45,12 +49,24 @@ export class TaskFile {
     if (bytes !== undefined) {
       const decoded = decodeFile(bytes);
       reportDefects(decoded, path, log);
-      if (decoded.kind === 'damaged') await setAside(path);
+      if (decoded.kind === 'damaged') await setAside(path, log);
       else applyChanges(tasks, decoded.changes);
     }
     const file = new TaskFile(path, tasks, log);
-    await file.#compact();
+    await file.#compact().catch((error: unknown) => {
+      log.warn('the task file was not written', { err: explain(error) });
+    });
     return file;
+  }
+
+  /** Whether the last write has failed. The next one then writes the whole file. */
+  get isOutdated(): boolean {
+    return this.#handle === undefined && this.#writer === undefined;
+  }
+
+  /** Writes the whole file if it is out of date. Rejects if it cannot be written. */
+  async catchUp(): Promise<void> {
+    if (this.isOutdated) await this.append([]);
   }
 
   /** The tasks that were in the file, with all changes appended since. */
@@ -62,6 +78,7 @@ export class TaskFile {
   append(changes: readonly TaskChange[]): Promise<void> {
     applyChanges(this.#tasks, changes);
     this.#pending.push(...changes);
+    this.#isWanted = true;
     const { promise } = this.#flushed;
     this.#writer ??= this.#write();
     return promise;
@@ -76,10 +93,11 @@ export class TaskFile {
   async #write(): Promise<void> {
     // Begin asynchronously, so that changes made at the same time share one write.
     await Promise.resolve();
-    while (this.#pending.length > 0) {
+    do {
       const changes = this.#pending;
       const flushed = this.#flushed;
       this.#pending = [];
+      this.#isWanted = false;
       this.#flushed = deferred();
       try {
         await this.#writeBatch(changes);
@@ -91,9 +109,9 @@ export class TaskFile {
         await handle?.close().catch((cause: unknown) => {
           this.#log.warn('the task file was not closed', { err: explain(cause) });
         });
-        flushed.reject(error);
+        flushed.reject(withPath(error, this.#path));
       }
-    }
+    } while (this.#isWanted);
     this.#writer = undefined;
   }
 
@@ -104,6 +122,7 @@ export class TaskFile {
       await this.#compact();
       return;
     }
+    if (changes.length === 0) return;
     const frame = encodeFrame(changes);
     const { bytesWritten } = await this.#handle.write(frame, 0, frame.length, this.#bytes);
     if (bytesWritten < frame.length) throw new Error(`${this.#path}: incomplete write`);
@@ -146,7 +165,11 @@ function damagedPath(path: string): string {
   return `${path}.damaged`;
 }
 
-async function setAside(path: string): Promise<void> {
-  await rename(path, damagedPath(path));
-  await syncDirectory(dirname(path));
+async function setAside(path: string, log: Logger): Promise<void> {
+  try {
+    await rename(path, damagedPath(path));
+    await syncDirectory(dirname(path));
+  } catch (error) {
+    log.warn('the damaged task file was not kept', { err: explain(error) });
+  }
 }

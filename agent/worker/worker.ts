@@ -2,6 +2,7 @@
  * The tasks of this node. Each assigned task is saved on disk and has its own runner. Tasks
  * continue without managers; assignments only add, change and remove them.
  */
+import type { Timer } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
@@ -16,7 +17,7 @@ import type { Reporter } from './reporter.ts';
 import type { RunnerDeps } from './runner.ts';
 import { Runner } from './runner.ts';
 import type { TaskFile } from './task-file.ts';
-import type { StoredTask } from './task-record.ts';
+import type { StoredTask, TaskChange } from './task-record.ts';
 
 /** Holds the secrets and configs that tasks refer to. */
 export interface DependencyStore {
@@ -26,8 +27,10 @@ export interface DependencyStore {
   removeConfig(id: string): void;
   /** Drops everything that is not listed. */
   retain(secretIds: ReadonlySet<string>, configIds: ReadonlySet<string>): void;
-  /** Resolves when all changes are on disk. Never rejects. */
+  /** Writes the changes to disk. Never rejects. */
   save(): Promise<void>;
+  /** Whether there are changes that `save` has not written. */
+  readonly isOutdated: boolean;
 }
 
 /**
@@ -35,6 +38,9 @@ export interface DependencyStore {
  * agent. Then they start again without one. An attempt at a manager that does not answer takes 5 s.
  */
 export const managersWaitMs = 20_000;
+
+/** How soon a failed write of the tasks and their secrets is repeated. */
+export const saveRetryMs = 2_000;
 
 type OwnRunnerDeps = 'executor' | 'managersDueMs' | 'onStatus' | 'onForgotten';
 
@@ -67,6 +73,8 @@ export class Worker {
   #isComplete = false;
   /** Until when restarts wait for a manager; undefined once one has sent all tasks. */
   #managersDueMs: number | undefined;
+  /** Set from a failed write until a write succeeds. */
+  #saveRetry: Timer | undefined;
 
   constructor(deps: WorkerDeps) {
     this.#deps = deps;
@@ -76,9 +84,13 @@ export class Worker {
   start(): void {
     this.#managersDueMs = this.#deps.clock.monotonic() + managersWaitMs;
     for (const stored of this.#deps.file.tasks.values()) this.#startRunner(stored);
+    this.#retryIfOutdated();
   }
 
-  /** Applies one message of the assignments stream. Resolves when it is durable. */
+  /**
+   * Applies one message of the assignments stream. Resolves when it is durable or the disk has
+   * refused it: a failed write is repeated later, and must not cost the node its session.
+   */
   async apply(message: AssignmentsMessage): Promise<void> {
     const isComplete = message.type === AssignmentsMessageType.COMPLETE;
     // The message wakes every runner: each task is in it, or is removed.
@@ -102,6 +114,7 @@ export class Worker {
       saved.push(isRemoval ? this.#remove(task.id) : this.#assign(task));
     }
     await Promise.all([...saved, this.#deps.dependencies.save()]);
+    this.#retryIfOutdated();
     if (isComplete) this.#isComplete = true;
   }
 
@@ -145,9 +158,10 @@ export class Worker {
   /** Stops the runners; containers keep running. */
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#saveRetry?.cancel();
     for (const runner of this.#runners.values()) runner.stop();
     await Promise.all(this.#loops);
-    await this.#deps.dependencies.save();
+    await this.#catchUp();
     await this.#deps.file.close();
   }
 
@@ -188,10 +202,10 @@ export class Worker {
     const runner = this.#runners.get(task.id);
     if (runner === undefined) {
       this.#startRunner({ task, status: undefined, isRemoved: false });
-      return this.#deps.file.append([{ kind: 'assign', task }]);
+      return this.#save({ kind: 'assign', task });
     }
     runner.update(task);
-    return this.#deps.file.append([{ kind: 'assign', task: runner.task }]);
+    return this.#save({ kind: 'assign', task: runner.task });
   }
 
   async #remove(taskId: string): Promise<void> {
@@ -199,7 +213,7 @@ export class Worker {
     if (runner === undefined || runner.isRemoved) return;
     runner.remove();
     this.#deps.reporter.forget(taskId);
-    await this.#deps.file.append([{ kind: 'removing', taskId }]);
+    await this.#save({ kind: 'removing', taskId });
   }
 
   #startRunner({ task, status, isRemoved }: StoredTask): void {
@@ -222,23 +236,47 @@ export class Worker {
 
   #saveStatus(taskId: string, status: TaskStatus): void {
     if (this.#runners.get(taskId)?.isRemoved !== true) this.#deps.reporter.offer(taskId, status);
-    this.#save({ kind: 'status', taskId, status });
+    void this.#save({ kind: 'status', taskId, status });
   }
 
   #forget(taskId: string): void {
     this.#runners.delete(taskId);
     this.#deps.reporter.forget(taskId);
-    this.#save({ kind: 'forget', taskId });
+    void this.#save({ kind: 'forget', taskId });
   }
 
-  /**
-   * Writes in the background: after a crash, the containers show what the file does not. A failed
-   * write is logged, and the next batch writes the whole file again.
-   */
-  #save(change: Parameters<TaskFile['append']>[0][number]): void {
+  /** Never rejects. After a crash, the containers and the managers show what the file does not. */
+  async #save(change: TaskChange): Promise<void> {
     if (this.#isStopped) return;
-    this.#deps.file.append([change]).catch((error: unknown) => {
-      this.#deps.log.error('task status could not be saved', { err: explain(error) });
+    try {
+      await this.#deps.file.append([change]);
+    } catch (error) {
+      if (this.#saveRetry !== undefined) return;
+      this.#deps.log.error('the tasks were not saved; retrying', { err: explain(error) });
+      void this.#deps.disk?.check();
+      this.#retryLater();
+    }
+  }
+
+  #retryIfOutdated(): void {
+    const { file, dependencies } = this.#deps;
+    const isOutdated = file.isOutdated || dependencies.isOutdated;
+    if (isOutdated && this.#saveRetry === undefined) this.#retryLater();
+  }
+
+  #retryLater(): void {
+    if (this.#isStopped) return;
+    this.#saveRetry = this.#deps.clock.schedule(saveRetryMs, async () => {
+      await this.#catchUp();
+      this.#saveRetry = undefined;
+      this.#retryIfOutdated();
+    });
+  }
+
+  async #catchUp(): Promise<void> {
+    await this.#deps.dependencies.save();
+    await this.#deps.file.catchUp().catch((error: unknown) => {
+      this.#deps.log.debug('the tasks were not saved', { err: explain(error) });
     });
   }
 }

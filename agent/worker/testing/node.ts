@@ -24,6 +24,7 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import { FakeDisk } from '../../conditions/testing/fake-disk.ts';
 import { noCopies } from '../../images/testing/no-copies.ts';
 import { DependencyStore } from '../../secrets/dependency-store.ts';
 import { SavedDependencies, type Sealing } from '../../secrets/saved-dependencies.ts';
@@ -68,6 +69,7 @@ export function taskOf(id: string, desiredState: TaskState = TaskState.RUNNING):
 export class Node {
   readonly clock: FakeClock;
   readonly runtime: NodeRuntime;
+  readonly disk: FakeDisk;
   readonly network = new FakeNetwork();
   /** The standalone containers, and whether they are up. */
   readonly standalone = new Map<string, boolean>();
@@ -98,6 +100,7 @@ export class Node {
     this.directory = directory;
     this.clock = clock;
     this.runtime = runtime;
+    this.disk = new FakeDisk(clock);
   }
 
   /** Starts a node with an empty disk. Containers of `runtime`, if given, run there already. */
@@ -215,7 +218,7 @@ export class Node {
       else this.unhealthy.add(id);
     };
     const isRefused = (): boolean => this.isRefused;
-    const stores = { file, dependencies, tables: { setHealthy } };
+    const stores = { file, dependencies, disk: this.disk.watch, tables: { setHealthy } };
     const parts = { ...stores, containers, executorOf, reporter, isRefused, onBroken };
     this.#worker = new Worker({ ...shared, ...parts });
     this.#worker.start();

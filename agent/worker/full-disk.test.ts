@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { mkdir, readFile, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ShoalError } from '#lib/errors';
+import { TaskState } from '#proto/gen/swarm';
+import { decodeFile, type TaskChange } from './task-record.ts';
+import { type Node, onNode, taskOf } from './testing/node.ts';
+
+const waiting = 'waiting for the node: disk full: /data';
+
+function runs(node: Node, id: string): Promise<void> {
+  return node.until(`${id} runs`, () => node.stateOf(id) === TaskState.RUNNING);
+}
+
+async function waitsThenRuns(node: Node, id: string, repair: () => void): Promise<void> {
+  await node.until('reason', () => node.reports.some(({ status }) => status.err === waiting));
+  const endMs = node.clock.monotonic() + 120_000;
+  await node.until('two minutes', () => node.clock.monotonic() > endMs);
+  assert.equal(node.stateOf(id), TaskState.PREPARING);
+  repair();
+  await node.disk.watch.check();
+  await runs(node, id);
+}
+
+test('worker: a task arrives on a full disk → it waits without failing, and the others run on', () =>
+  onNode(async (node) => {
+    await node.complete([taskOf('a')]);
+    await runs(node, 'a');
+    node.disk.freeBytes = 0;
+    await node.disk.watch.check();
+    await node.change([taskOf('b')], []);
+    await waitsThenRuns(node, 'b', () => {
+      node.disk.freeBytes = 1e9;
+    });
+    assert.deepEqual([...node.runtime.starts.values()], [1, 1]);
+  }));
+
+test('worker: a step fails in any words before the watch has seen the full disk → it waits', () =>
+  onNode(async (node) => {
+    node.disk.freeBytes = 0;
+    node.network.refusal = new ShoalError('unknown', 'mkdir: no such file or directory');
+    await node.complete([taskOf('a')]);
+    await waitsThenRuns(node, 'a', () => {
+      node.disk.freeBytes = 1e9;
+      node.network.refusal = undefined;
+    });
+  }));
+
+test('worker: the task file cannot be written → starts, takes assignments, and saves them later', () =>
+  onNode(async (node) => {
+    await node.complete([taskOf('a')]);
+    await runs(node, 'a');
+    // A directory in place of the temporary file makes each rewrite fail, also for root.
+    const path = join(node.directory, 'tasks-1');
+    await mkdir(`${path}.tmp`);
+    await node.crash();
+    await node.complete([taskOf('a'), taskOf('b')]);
+    await runs(node, 'b');
+    await rmdir(`${path}.tmp`);
+    await node.until('saved', async () => {
+      const decoded = decodeFile(await readFile(path));
+      return decoded.kind === 'whole' && decoded.changes.filter(isAssign).length === 2;
+    });
+    assert.deepEqual([...node.runtime.starts.values()], [1, 1]);
+  }));
+
+function isAssign({ kind }: TaskChange): boolean {
+  return kind === 'assign';
+}
