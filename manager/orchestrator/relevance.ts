@@ -41,7 +41,8 @@ function taskMatters(change: Change & { table: 'task' }, isUpdating: () => boole
     if (isTerminal(state)) return true;
     return state === TaskState.RUNNING && isUpdating();
   }
-  return errOf(task) !== errOf(previous) && isUpdating();
+  // A task that cannot start may have to leave its node.
+  return errOf(task) !== errOf(previous) && (state === TaskState.STARTING || isUpdating());
 }
 
 function errOf(task: Task): string {

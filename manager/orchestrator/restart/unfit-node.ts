@@ -1,0 +1,55 @@
+/** What a node that takes no new tasks, for example because its disk is full, means for a plan. */
+import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
+import { refusalOf } from '#proto/model/node/conditions';
+import { observedState } from '#proto/model/task-state';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import type { Draft } from '../draft.ts';
+import { placementCheck } from '../placement.ts';
+import { activeTasks, type SlotKey } from '../slot.ts';
+import { mustDrain } from '../task.ts';
+
+/** Whether the task has reached a node that refuses to start it. */
+function isStranded(draft: Draft, task: Task): boolean {
+  const state = observedState(task);
+  // Without an error, a STARTING task has a running container that is not healthy yet.
+  const isWaiting =
+    state === TaskState.STARTING ? task.status?.err !== '' : state < TaskState.STARTING;
+  const node = draft.info.nodeOf(task.nodeId);
+  return state >= TaskState.ASSIGNED && isWaiting && refusalOf(node) !== undefined;
+}
+
+/**
+ * Hands the slot's stranded tasks back to the scheduler. They are removed, so that they count neither
+ * as restarts nor as attempts of an update. A task of a global service waits on its node.
+ */
+export function moveStrandedTasks(draft: Draft, key: SlotKey): void {
+  if (key.nodeId !== '') return;
+  for (const task of activeTasks(draft.slotAt(key))) {
+    // The new task is held until the node has given up the old one.
+    if (isStranded(draft, task)) draft.replace([task], TaskState.REMOVE, key, TaskState.READY);
+  }
+}
+
+function takesTasks(node: Node): boolean {
+  const isPaused = node.spec?.availability === NodeSpecAvailability.PAUSE;
+  return !isPaused && !mustDrain(node) && refusalOf(node) === undefined;
+}
+
+/**
+ * Why an update must not stop the slot's running task now: its replacement could start neither on
+ * the same node nor on another. Empty if there is no such reason.
+ */
+export function blockingNode(draft: Draft, key: SlotKey): string {
+  const { nodeOf, nodes } = draft.info;
+  const spec = draft.service.spec?.task;
+  for (const task of activeTasks(draft.slotAt(key))) {
+    const node = nodeOf(task.nodeId);
+    const refusal = refusalOf(node);
+    if (refusal === undefined || observedState(task) !== TaskState.RUNNING) continue;
+    const fits = placementCheck(spec?.placement);
+    const isBound = key.nodeId !== '' || nodeBoundSources(spec).length > 0;
+    if (!isBound && nodes().some((other) => takesTasks(other) && fits(other))) continue;
+    return `node ${node?.description?.hostname || task.nodeId} takes no new tasks (${refusal.summary})`;
+  }
+  return '';
+}
