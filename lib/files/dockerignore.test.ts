@@ -3,7 +3,10 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { keptPaths, parseIgnoreFile } from './dockerignore.ts';
+import dockerignore from '@balena/dockerignore';
+import fc from 'fast-check';
+import { runs } from '#test/support/runs';
+import { ignoreRulesMax, keptPaths, parseIgnoreFile } from './dockerignore.ts';
 
 test('.dockerignore: patterns and exceptions → only the kept files and their parents', async (t) => {
   const root = await mkdtemp(join(tmpdir(), 'shoal-ignore-'));
@@ -26,4 +29,31 @@ test('.dockerignore: patterns and exceptions → only the kept files and their p
 
 test('.dockerignore: a malformed pattern → refused with its line', () => {
   assert.throws(() => parseIgnoreFile('a\n[b'), /line 2: invalid pattern \[b/);
+});
+
+test('.dockerignore: any pattern and path → the answer of a port of Docker’s matcher', () => {
+  const parts = fc.constantFrom('a', 'b', '/', '.', '*', '?', '**', '**/', '[ab]', '[^a]', '\\*');
+  const patterns = fc.array(parts, { minLength: 1, maxLength: 6 }).map((each) => each.join(''));
+  const names = fc.array(fc.constantFrom('a', 'b', 'ab', 'a.b', '*'), {
+    minLength: 1,
+    maxLength: 4,
+  });
+  const property = fc.property(patterns, names, (pattern, path) => {
+    fc.pre(join('/', pattern) !== '/');
+    const matcher = dockerignore.default({ ignorecase: false }).add(join('/', pattern));
+    const expected = path.some((_, at) => matcher.ignores(path.slice(0, at + 1).join('/')));
+    assert.equal(parseIgnoreFile(pattern).ignores(path.join('/')), expected);
+  });
+  fc.assert(property, { seed: 1, numRuns: runs(20_000) });
+});
+
+test('.dockerignore: a pattern on which a RegExp backtracks for years → answered', () => {
+  assert.equal(parseIgnoreFile(`${'*?'.repeat(40)}x`).ignores('a'.repeat(200)), false);
+});
+
+test('.dockerignore: too many patterns or wildcards → refused with the limit', () => {
+  assert.throws(() => parseIgnoreFile('a\n'.repeat(ignoreRulesMax + 1)), /more than 5000 patterns/);
+  assert.throws(() => parseIgnoreFile('*?'.repeat(20_000)), /line 1: .* more than 32768 bytes/);
+  const rules = parseIgnoreFile('*?*?*?*x\n'.repeat(1_000));
+  assert.throws(() => rules.ignores('a'.repeat(200)), /more than 300000 steps/);
 });

@@ -1,14 +1,36 @@
 /** Applies the patterns of a .dockerignore file to a build context. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import dockerignore from '@balena/dockerignore';
+import { Budget, BudgetError, type BudgetLimits } from '../budget/budget.ts';
 import { ShoalError } from '../errors.ts';
+import { filterInTurns } from '../pace/slices.ts';
+import { printable } from '../text/printable.ts';
+import { Glob } from './glob.ts';
 import { fromBytes, toBytes } from './walk.ts';
 
 export const ignoreFileName = '.dockerignore';
 
+/** Generated files may list every file that the build needs. */
+export const ignoreRulesMax = 5_000;
+
+/** A step compares one character of a path with one part of a pattern. */
+const pathLimits: BudgetLimits = {
+  subject: `the patterns of ${ignoreFileName} for one path`,
+  stepsMax: 300_000,
+  bytesMax: 0,
+  advice: 'use fewer patterns with wildcards',
+};
+
+/** Only the part of a pattern from its first wildcard on is compiled. */
+const fileLimits: BudgetLimits = {
+  ...pathLimits,
+  subject: `the wildcards of ${ignoreFileName}`,
+  stepsMax: 0,
+  bytesMax: 32 * 1024,
+};
+
 export interface IgnoreRules {
-  /** `path` is relative to the context. */
+  /** `path` is relative to the context. Errors: invalid_argument. */
   ignores(path: string): boolean;
   /** Whether an exception may bring back a file below this ignored directory. */
   mayKeepBelow(path: string): boolean;
@@ -18,40 +40,48 @@ interface Rule {
   readonly isException: boolean;
   /** The pattern as an absolute path, up to its first wildcard. */
   readonly start: string;
-  matches(path: string): boolean;
+  /** Whether the pattern matches an absolute path or one of its parents. */
+  covers(path: string, budget: Budget): boolean;
 }
 
-function ruleOf(line: string, index: number): readonly Rule[] {
-  if (line.startsWith('#') || line.trim() === '') return [];
-  const pattern = join('/', line.trim().replace(/^!\s*/, ''));
-  const matcher = dockerignore.default({ ignorecase: false }).add(pattern);
-  const matches = (path: string): boolean => {
-    // The library's own cache grows without a limit, and has an answer for the name `constructor`.
-    return Object.assign(matcher, { _cache: Object.create(null) }).ignores(path);
-  };
+function ruleOf(line: string, number: number, budget: Budget): Rule {
+  const pattern = join('/', line.replace(/^!\s*/, '')).replace(/(?<=.)\/$/, '');
+  const [start = ''] = pattern.split(/[*?[\\]/, 1);
   try {
-    // Compiles the pattern.
-    matches(ignoreFileName);
-  } catch {
-    const message = `${ignoreFileName}, line ${index + 1}: invalid pattern ${line.trim()}`;
+    budget.chargeBytes(pattern.length - start.length);
+    const glob = new Glob(pattern.slice(start.length));
+    const covers: Rule['covers'] = (path, ofPath) =>
+      path.startsWith(start) && glob.covers(path.slice(start.length), ofPath);
+    return { isException: line.startsWith('!'), start, covers };
+  } catch (error) {
+    if (!(error instanceof SyntaxError || error instanceof BudgetError)) throw error;
+    const problem = error instanceof SyntaxError ? `invalid pattern ${line}` : error.message;
+    const message = `${ignoreFileName}, line ${number}: ${printable(problem)}`;
     throw new ShoalError('invalid_argument', message);
   }
-  const [start = ''] = pattern.split(/[*?[\\]/);
-  return [{ isException: line.trim().startsWith('!'), start, matches }];
+}
+
+function rulesOf(text: string): readonly Rule[] {
+  const budget = new Budget(fileLimits);
+  const rules: Rule[] = [];
+  text.split(/\r\n?|\n/).forEach((line, index) => {
+    if (line.startsWith('#') || line.trim() === '') return;
+    if (rules.push(ruleOf(line.trim(), index + 1, budget)) <= ignoreRulesMax) return;
+    const message = `${ignoreFileName} has more than ${ignoreRulesMax} patterns: use wildcards`;
+    throw new ShoalError('invalid_argument', message);
+  });
+  return rules;
 }
 
 /** The last rule that matches a path or one of its parents decides. Errors: invalid_argument. */
 export function parseIgnoreFile(text: string): IgnoreRules {
-  const rules = text.split(/\r\n?|\n/).flatMap(ruleOf);
+  const rules = rulesOf(text);
   const starts = rules.filter(({ isException }) => isException).map(({ start }) => start);
   return {
     ignores: (path) => {
-      // The library alone misses parents that a pattern with `**` matches.
-      const paths = path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/'));
-      const last = rules.findLast(
-        ({ start, matches }) => `/${path}/`.startsWith(start) && paths.some(matches),
-      );
-      return last?.isException === false;
+      const budget = new Budget(pathLimits);
+      const absolute = `/${path}`;
+      return rules.findLast(({ covers }) => covers(absolute, budget))?.isException === false;
     },
     mayKeepBelow: (path) =>
       starts.some((start) => start.startsWith(`/${path}/`) || `/${path}/`.startsWith(start)),
@@ -63,12 +93,17 @@ export async function keptPaths(root: string, rules: IgnoreRules): Promise<strin
   const kept: string[] = [];
   const visit = async (directory: string): Promise<void> => {
     const absolute = Buffer.from(join(toBytes(root), directory), 'latin1');
-    for (const entry of await readdir(absolute, { withFileTypes: true, encoding: 'latin1' })) {
+    const entries = await readdir(absolute, { withFileTypes: true, encoding: 'latin1' });
+    const ignored = new Set(
+      await filterInTurns(entries, ({ name }) => rules.ignores(fromBytes(join(directory, name)))),
+    );
+    for (const entry of entries) {
       const path = join(directory, entry.name);
-      const isIgnored = rules.ignores(fromBytes(path));
+      const isIgnored = ignored.has(entry);
       const count = kept.push(path);
-      const descends = !isIgnored || rules.mayKeepBelow(fromBytes(path));
-      if (entry.isDirectory() && descends) await visit(path);
+      if (entry.isDirectory() && (!isIgnored || rules.mayKeepBelow(fromBytes(path)))) {
+        await visit(path);
+      }
       if (isIgnored && kept.length === count) kept.pop();
     }
   };
