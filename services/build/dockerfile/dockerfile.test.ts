@@ -78,6 +78,11 @@ describe('Dockerfile', () => {
       ['FROM a b', /line 1: want FROM IMAGE/],
       ['FROM $A', /line 1: \$A is empty/],
       ['FROM a\nCOPY --from=0 a b', /line 2: there is no stage 0/],
+      [`ARG a=xxxxxxxx\n${'ARG a=$a$a\n'.repeat(24)}FROM b$a`, /line 19: .* than 4194304 bytes/],
+      [`ARG a=xxxxxxxx\n${'ARG a=$a$a\n'.repeat(10)}FROM b$a`, /line 12: .* 1024 characters$/],
+      [`FROM a\nARG a=${'x'.repeat(99_000)}\n${'ENV b=$a\n'.repeat(99)}`, /line \d+: .* bytes/],
+      [`FROM a\n${'RUN a\n'.repeat(5_000)}`, /line \d+: .* more than 100000 steps/],
+      [`FROM a\nCOPY ${'--link '.repeat(101)}a b`, /line 2: more than 100 flags/],
       ['#'.repeat(instructionsBytesMax + 1), /larger than/],
     ];
     for (const [text, message] of cases) await assert.rejects(planOf(text), message);

@@ -1,22 +1,10 @@
 /** Splits a Dockerfile into stages and instructions. buildah interprets the instructions. */
-import type { Arg, ModifiableInstruction, Instruction as Parsed } from 'dockerfile-ast';
+import { Budget, type BudgetLimits } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
+import { nextTurn } from '#lib/pace/slices';
+import { type Instruction, lineError, splitDockerfile } from './split.ts';
 
-export interface Instruction {
-  /** In upper case. */
-  readonly keyword: string;
-  readonly line: number;
-  /** As written, with continuation lines and here-documents. */
-  readonly source: string;
-  /** On one line, for display. */
-  readonly title: string;
-  /** Such as `--from=build`. */
-  readonly flags: readonly string[];
-  /** The arguments after the flags. */
-  readonly words: readonly string[];
-  /** The variables that an ARG declares, with their defaults. */
-  readonly declared: readonly (readonly [name: string, value: string | undefined])[];
-}
+export { type Instruction, lineError };
 
 export interface Stage {
   readonly from: Instruction;
@@ -30,47 +18,29 @@ export interface Dockerfile {
   /** The ARG instructions before the first stage. */
   readonly globals: readonly Instruction[];
   readonly stages: readonly Stage[];
+  /** All work on this file draws on it. */
+  readonly budget: Budget;
 }
 
 /** The daemon parses the file on its only thread. Real ones have a few kilobytes. */
 export const instructionsBytesMax = 256 * 1024;
 
-export function lineError({ line }: Instruction, problem: string): ShoalError {
-  return new ShoalError('invalid_argument', `dockerfile parse error on line ${line}: ${problem}`);
-}
+/** Enough for about 2,000 instructions. An image can have only some hundred layers. */
+export const dockerfileLimits: BudgetLimits = {
+  subject: 'the instructions and arguments of one Dockerfile',
+  stepsMax: 100_000,
+  bytesMax: 4 * 1024 * 1024,
+  advice: 'use fewer instructions, or shorter values',
+};
 
-/**
- * The library takes `echo "a <<b"` for a here-document and the rest of the file for its content. So
- * this hides each `<<` that no line ends behind a zero byte, which text does not contain.
- */
-function mask(text: string): string {
-  const lines = text.split(/\r\n?|\n/);
-  const ends = new Set(lines.map((line) => line.trim()));
-  return lines
-    .join('\n')
-    .replaceAll(/<<(?=-?["']?([\w.-]*))/g, (all, name: string) =>
-      name && ends.has(name) ? all : '\0',
-    );
-}
+const instructionsPerTurn = 200;
 
-function unmask(text: string): string {
-  return text.replaceAll('\0', '<<');
-}
-
-function instructionOf(parsed: Parsed): Instruction {
-  const keyword = parsed.getKeyword();
-  const flags = 'getFlags' in parsed ? (parsed as ModifiableInstruction).getFlags() : [];
-  const properties = keyword === 'ARG' ? (parsed as Arg).getProperties() : [];
-  return {
-    keyword,
-    line: parsed.getRange().start.line + 1,
-    source: unmask(parsed.getTextContent()),
-    title: [keyword, ...flags, unmask(parsed.getArgumentsContent() ?? '')].join(' ').trim(),
-    flags: flags.map((flag) => flag.toString()),
-    words: parsed.getArguments().map((word) => word.getValue()),
-    declared: properties.map((each) => [each.getName(), each.getValue() ?? undefined]),
-  };
-}
+const keywords: ReadonlySet<string> = new Set(
+  (
+    'ADD ARG CMD COPY ENTRYPOINT ENV EXPOSE FROM HEALTHCHECK LABEL MAINTAINER ONBUILD RUN SHELL ' +
+    'STOPSIGNAL USER VOLUME WORKDIR'
+  ).split(' '),
+);
 
 function stageOf(from: Instruction): Stage {
   const [, as = '', name = ''] = from.words;
@@ -91,14 +61,15 @@ export async function parseDockerfile(text: string): Promise<Dockerfile> {
     const message = `the Dockerfile is larger than ${instructionsBytesMax} bytes`;
     throw new ShoalError('invalid_argument', message);
   }
-  // Loaded with the first build, to save memory on nodes that never build.
-  const { DockerfileParser, Keyword } = await import('dockerfile-ast');
-  const parsed = DockerfileParser.parse(mask(text));
+  const budget = new Budget(dockerfileLimits);
+  const parsed = splitDockerfile(text, budget);
   const globals: Instruction[] = [];
   const stages: Stage[] = [];
-  for (const instruction of parsed.getInstructions().map(instructionOf)) {
+  let count = 0;
+  for (const instruction of parsed.instructions) {
+    if (++count % instructionsPerTurn === 0) await nextTurn();
     const { keyword, title } = instruction;
-    if (!Object.hasOwn(Keyword, keyword)) {
+    if (!keywords.has(keyword)) {
       throw lineError(instruction, `unknown instruction: ${keyword}`);
     }
     if (title === keyword) throw lineError(instruction, `${keyword} requires an argument`);
@@ -111,7 +82,9 @@ export async function parseDockerfile(text: string): Promise<Dockerfile> {
   if (stages.length === 0) {
     throw new ShoalError('invalid_argument', 'the Dockerfile has no FROM instruction');
   }
-  return { escape: parsed.getEscapeCharacter(), globals, stages };
+  // Planning follows at once, and may take as long as parsing.
+  await nextTurn();
+  return { escape: parsed.escape, globals, stages, budget };
 }
 
 export function hasHereDocument({ keyword, words, source }: Instruction): boolean {

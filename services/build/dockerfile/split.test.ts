@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { DockerfileParser } from 'dockerfile-ast';
+import fc from 'fast-check';
+import { unlimitedBudget } from '#lib/budget/budget';
+import { runs } from '#test/support/runs';
+import { type Instruction, splitDockerfile } from './split.ts';
+
+function split(text: string): Instruction[] {
+  return [...splitDockerfile(text, unlimitedBudget()).instructions];
+}
+
+describe('splitDockerfile', () => {
+  test('any usual file → the same instructions as dockerfile-ast finds', () => {
+    const gap = fc.constantFrom(' ', '  ', '\t', ' \\\n', ' \\  \n  ', ' \\\n# why \\\n\n ');
+    const word = fc.constantFrom('a', '"b"', '$c', 'd=e', 'f#', '&&', '["g"]', 'h\\i');
+    const words = fc.array(fc.tuple(gap, word), { minLength: 1, maxLength: 4 });
+    const start = fc.constantFrom('RUN', '  run', 'COPY --from=a --link', 'ONBUILD RUN', 'USER');
+    const instruction = fc.oneof(
+      fc.tuple(start, words).map((parts) => parts.flat(2).join('')),
+      fc.constantFrom('', '# note', 'RUN <<E\nFROM b\nE', 'COPY <<-"A" <<B /\n\t#\n\tA\nA\nB'),
+    );
+    const property = fc.property(fc.array(instruction), (lines) => {
+      const text = `FROM a\n${lines.join('\n')}\n`;
+      const expected = DockerfileParser.parse(text)
+        .getInstructions()
+        .map((each) => [each.getKeyword(), each.getRange().start.line + 1, each.getTextContent()]);
+      const found = split(text).map(({ keyword, line, source }) => [keyword, line, source]);
+      assert.deepEqual(found, expected);
+    });
+    fc.assert(property, { seed: 1, numRuns: runs(1_000) });
+  });
+
+  test('flags with quotes, and another escape character → whole flags and words', () => {
+    const [run] = split('# syntax=a\n# escape=`\nRUN --mount=src="a b" `\n --network=none c\\ d');
+    assert.deepEqual(run?.flags, ['--mount=src="a b"', '--network=none']);
+    assert.deepEqual(run?.words, ['c\\', 'd']);
+    assert.equal(run?.title, 'RUN --mount=src="a b" --network=none c\\ d');
+  });
+
+  test('ARG → names with their defaults', () => {
+    assert.deepEqual(Object.fromEntries(split('ARG a b= c="d e" f=g\\ h=i')[0]?.declared ?? []), {
+      a: undefined,
+      b: '',
+      c: 'd e',
+      f: 'g h=i',
+    });
+  });
+});
