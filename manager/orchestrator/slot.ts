@@ -3,7 +3,8 @@
  * (global services), oldest first. Only a start-first update or a move has two active tasks in a slot.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { createdAtMs, isActive } from './task.ts';
+import { compareCreation } from '#proto/model/clocks/creation-order';
+import { isActive } from './task.ts';
 
 /** Identifies a slot: by a number from 1 in replicated services, by the node in global ones. */
 export interface SlotKey {
@@ -35,9 +36,7 @@ export function compareSlotKeys(left: SlotKey, right: SlotKey): number {
 }
 
 export function compareAge(left: Task, right: Task): number {
-  const byTime = createdAtMs(left, Infinity) - createdAtMs(right, Infinity);
-  // For two tasks without a time the difference is NaN.
-  return byTime || compareText(left.id, right.id);
+  return compareCreation(left, right) || compareText(left.id, right.id);
 }
 
 export function groupSlots(tasks: readonly Task[], grouping: Grouping): Map<string, Slot> {
