@@ -42,7 +42,8 @@ function taskMatters(change: Change & { table: 'task' }, isUpdating: () => boole
     return state === TaskState.RUNNING && isUpdating();
   }
   // A task that cannot start may have to leave its node.
-  return errOf(task) !== errOf(previous) && (state === TaskState.STARTING || isUpdating());
+  if (errOf(task) !== errOf(previous)) return state === TaskState.STARTING || isUpdating();
+  return !deepEqual(task.status?.ranFor, previous.status?.ranFor) && isUpdating();
 }
 
 function errOf(task: Task): string {
