@@ -6,6 +6,9 @@
 import { chown } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import type { Bridges } from '#agent/bridge/bridges';
+import { DiskWatch } from '#agent/conditions/disk-watch';
+import { NodeConditions } from '#agent/conditions/node-conditions';
+import { Reserve } from '#agent/conditions/reserve';
 import { NodeContainers } from '#agent/container/containers';
 import { ContainerdRuntime } from '#agent/containerd/containerd';
 import { nodePlatform } from '#agent/containerd/registry/platform';
@@ -23,6 +26,7 @@ import { VolumeArchives } from '#agent/volumes/volume-archives';
 import { LocalVolumes } from '#agent/volumes/volumes';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
+import { systemDisks } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -63,7 +67,7 @@ export interface DaemonDeps {
 
 export class Daemon {
   readonly #flags: Flags;
-  readonly #deps: DaemonDeps;
+  readonly #deps: DaemonDeps & { readonly conditions: NodeConditions; readonly disk: DiskWatch };
   #runtime: ContainerdRuntime | undefined;
   #standalone: Standalone | undefined;
   #unmounter: VolumeUnmounter | undefined;
@@ -77,18 +81,22 @@ export class Daemon {
 
   constructor(flags: Flags, deps: DaemonDeps) {
     this.#flags = flags;
-    this.#deps = deps;
+    const conditions = new NodeConditions(deps);
+    const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
+    const disk = new DiskWatch(flags, { ...deps, disks: systemDisks, reserve, conditions });
+    this.#deps = { ...deps, conditions, disk };
   }
 
   /**
    * Serves the API before it resumes the membership, so that a node with problems can report them.
    */
   async start(): Promise<void> {
-    const { clock, random, log, onBroken } = this.#deps;
+    const { clock, random, log, conditions, disk } = this.#deps;
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
     await mountNetnsDirectory(netnsDirectory, { run: runCommand, log });
+    await disk.start();
     const version = await readVersion();
     const machine = await this.#readMachine(version);
     const runtime = await ContainerdRuntime.open(
@@ -132,16 +140,13 @@ export class Daemon {
         defaultAdvertiseAddr: this.#flags.defaultAdvertiseAddr,
       },
       {
-        clock,
-        random,
-        log,
+        ...this.#deps,
         runtime,
         volumes,
         standalone,
         localNetworks,
         files: new IdentityFiles(dataRoot, lock),
         lock,
-        onBroken,
         daemonCalls: this.#calls,
       },
     );
@@ -164,7 +169,7 @@ export class Daemon {
         version,
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },
-      { backend: { ...backend, archive: this.#archive }, clock, random, log },
+      { backend: { ...backend, archive: this.#archive, conditions, disk }, clock, random, log },
     );
     await this.#serveMetrics(version, runtime, swarm);
     await this.#api.start();
@@ -270,6 +275,7 @@ export class Daemon {
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
     await this.#runtime?.close();
+    await this.#deps.disk.stop();
   }
 
   /** The stop grace period of each container, by id. */
@@ -299,6 +305,7 @@ interface ContainerParts extends Pick<DaemonDeps, 'clock' | 'random' | 'log'> {
   readonly standalone: Standalone;
   readonly bridges: Bridges;
   readonly localRegistry: LocalRegistry;
+  readonly conditions: NodeConditions;
 }
 
 function openBuilds(flags: Flags, parts: ContainerParts): Builds {
@@ -313,7 +320,7 @@ function openBuilds(flags: Flags, parts: ContainerParts): Builds {
 
 function makeBackend(
   swarm: SwarmBackend,
-  { runtime, standalone, bridges, localRegistry, clock, random, log }: ContainerParts,
+  { runtime, standalone, bridges, localRegistry, conditions, clock, random, log }: ContainerParts,
   machine: EngineInfo,
   volumes: LocalVolumes,
   localNetworks: LocalNetworks,
@@ -360,7 +367,11 @@ function makeBackend(
     },
     machine: () => ({
       ...machine,
-      warnings: [...localNetworks.warnings, ...swarm.membership().warnings],
+      warnings: [
+        ...conditions.all.map(({ message }) => `WARNING: ${message}`),
+        ...localNetworks.warnings,
+        ...swarm.membership().warnings,
+      ],
     }),
     bridge: async () => {
       const subnet =
