@@ -15,9 +15,11 @@ import {
   stoppingTasks,
 } from './delay.ts';
 import { shouldRestart } from './policy.ts';
+import { moveStrandedTasks } from './unfit-node.ts';
 
 /** Retires tasks of the slot that have ended or must leave. Replaces them if `mayReplace`. */
 export function restartTasks(draft: Draft, key: SlotKey, mayReplace: boolean): void {
+  if (mayReplace) moveStrandedTasks(draft, key);
   const { nodeOf } = draft.info;
   for (const task of activeTasks(draft.slotAt(key))) {
     const leaves = task.nodeId !== '' && mustDrain(nodeOf(task.nodeId));

@@ -8,6 +8,7 @@ import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { replaceTasks } from '../restart/restart.ts';
+import { blockingNode } from '../restart/unfit-node.ts';
 import type { SlotKey } from '../slot.ts';
 import { isRollback, updateConfig } from './config.ts';
 import { assessSlots, type Failure, hasFailed } from './failure.ts';
@@ -132,6 +133,7 @@ function startPending(
   for (const { key, progress } of states) {
     if (busy >= slotsMax) return;
     if (progress.kind !== 'pending') continue;
+    if (!startFirst && blockingNode(draft, key) !== '') continue;
     // After an interrupted update a slot may have two old tasks, of which only one is needed.
     const stays = startFirst ? preferred(progress.old) : undefined;
     const retired = progress.old.filter((task) => task !== stays);
@@ -151,6 +153,7 @@ function reportWaiting(draft: Draft, states: readonly SlotState[], awaited: stri
     const err = progress.task.status?.err ?? '';
     if (err !== '') reason = `task ${progress.task.id}: ${err}`;
   }
+  for (const { key } of states.filter(isPending)) reason ||= blockingNode(draft, key);
   const patch = waitingPatch(draft.service, reason);
   if (patch !== undefined) draft.patchService(patch);
 }
