@@ -9,3 +9,13 @@ export function printable(text: string, lengthMax = 1_000): string {
   const cut = text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
   return visible(cut.trim());
 }
+
+/**
+ * Limits the length of a message that may quote huge input. It leaves out the middle, because the
+ * reason and the advice stand before and after the quote.
+ */
+export function shortened(message: string, lengthMax = 2_000): string {
+  if (message.length <= lengthMax) return message;
+  const half = lengthMax >> 1;
+  return `${message.slice(0, half)}…${message.slice(-half)}`;
+}

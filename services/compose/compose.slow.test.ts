@@ -15,6 +15,6 @@ test('aliases that multiply → refused before they fill the memory', () => {
   };
   assert.throws(() => loadCompose([{ name: '1.yml', text }], sources), {
     code: 'invalid_argument',
-    message: /limit of 100000 values/,
+    message: /more than 300000 steps/,
   });
 });

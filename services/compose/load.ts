@@ -1,5 +1,6 @@
 /** Reads and merges Compose files. Pure: files are text, everything else comes from `Outside`. */
 import { assemble } from './assembly/assemble.ts';
+import { projectBudget } from './document/budget.ts';
 import { entryOf, errorAt, isMap, type Node, type Source } from './document/node.ts';
 import { type Reader, textOrTexts } from './document/readers.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
@@ -21,6 +22,9 @@ export interface ComposeFile {
 }
 
 export type Outside = Pick<Source, 'resolvePath' | 'variable' | 'readFile'>;
+
+/** Ordering the services by their dependencies compares each with all others. */
+export const servicesMax = 2_000;
 
 export type ProjectService = Omit<Service, 'environment' | 'env_file'> & {
   readonly environment: Environment;
@@ -98,6 +102,7 @@ export function loadCompose(
     warnings: new Set<string>(),
     ignored: new Set<string>(),
     unset: new Set<string>(),
+    budget: projectBudget(),
   };
   const sources = files.map(({ name }): Source => ({ ...outside, ...shared, file: name }));
   const document = assemble(
@@ -105,6 +110,10 @@ export function loadCompose(
   );
   const services = objectsOf(document, 'services');
   if (services.size === 0) throw new Error(`${files[0]?.name}: there are no services`);
+  if (services.size > servicesMax) {
+    const problem = `has ${services.size} entries, ${servicesMax} are allowed: split the stack`;
+    throw errorAt(entryOf(document, 'services') ?? document, problem);
+  }
   const project = {
     services: readServices(services, profiles, shared.warnings),
     networks: readSection(document, 'networks', readNetwork),

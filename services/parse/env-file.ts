@@ -10,8 +10,8 @@ export function envEntry(text: string, lookup: Lookup): string {
   const name = text.split('=', 1)[0] ?? '';
   if (name === '')
     throw new Error('invalid environment variable: it has no name (write NAME=VALUE)');
-  const value = lookup(name);
-  return text.includes('=') || value === undefined ? text : `${name}=${value}`;
+  const value = text.includes('=') ? undefined : lookup(name);
+  return value === undefined ? text : `${name}=${value}`;
 }
 
 /** Parses a file with one variable per line; lines that start with `#` are comments. */

@@ -3,6 +3,7 @@
  * may contain an address of a node: `192.0.2.1:8080:80` or `host_ip=192.0.2.1`.
  */
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { portMax, portsMax } from '#proto/model/limits';
 import { splitFields } from './mount.ts';
 
 export interface PortJson {
@@ -13,8 +14,6 @@ export interface PortJson {
   /** Publishes on this address only. */
   HostIP?: string;
 }
-
-const portMax = 65_535;
 
 function portNumber(text: string, where: string): number {
   const port = /^\d+$/.test(text) ? Number(text) : 0;
@@ -37,12 +36,15 @@ export function addressOf(text: string, where: string): string {
   return formatIp(ip);
 }
 
-function range(text: string, where: string): number[] {
+function range(text: string, where: string, countMax: number): number[] {
   const [first = '', last = first, ...more] = text.split('-');
   if (more.length > 0) throw new Error(`invalid range "${text}" in "${where}"`);
   const from = portNumber(first, where);
   const to = portNumber(last, where);
   if (to < from) throw new Error(`invalid range "${text}" in "${where}"`);
+  if (to - from >= countMax) {
+    throw new Error(`the range "${text}" has ${to - from + 1} ports, ${countMax} are allowed`);
+  }
   return Array.from({ length: to - from + 1 }, (_, i) => from + i);
 }
 
@@ -72,6 +74,15 @@ function parseLong(text: string): PortJson {
 
 /** Returns one entry per port. A range of published ports may lead to a single target. */
 export function parsePublish(text: string): PortJson[] {
+  return parseUpTo(text, portMax);
+}
+
+/** Like `parsePublish`, but refuses a range with more ports than a service may have. */
+export function parseServicePorts(text: string): PortJson[] {
+  return parseUpTo(text, portsMax);
+}
+
+function parseUpTo(text: string, countMax: number): PortJson[] {
   if (text.includes('=')) return [parseLong(text)];
   const [ports = '', protocol = 'tcp', ...more] = text.split('/');
   const [, hostIp, rest = ports] = /^(\[[^\]]*\]|[^:]*):([^:]*:[^:]*)$/.exec(ports) ?? [];
@@ -80,8 +91,8 @@ export function parsePublish(text: string): PortJson[] {
     throw new Error(`invalid publish "${text}" (write 8080:80/tcp)`);
   }
   const bound = hostIp === undefined ? {} : { HostIP: addressOf(hostIp, text) };
-  const targets = range(parts.at(-1) ?? '', text);
-  const published = parts.length === 2 ? range(parts[0] ?? '', text) : [];
+  const targets = range(parts.at(-1) ?? '', text, countMax);
+  const published = parts.length === 2 ? range(parts[0] ?? '', text, countMax) : [];
   const Protocol = protocolOf(protocol, text);
   const entry = (TargetPort: number, PublishedPort: number): PortJson => ({
     Protocol,

@@ -3,19 +3,19 @@ import type { Node } from '../document/node.ts';
 import { withExtensions } from './extends.ts';
 import { type NamedText, withIncludes } from './include.ts';
 import { mergeFiles, withoutResets } from './merge.ts';
-import type { Budget } from './reading.ts';
+import type { FileCount } from './reading.ts';
 import { sectionsOf } from './sections.ts';
 
 function assembleFiles(
   files: readonly NamedText[],
-  budget: Budget,
+  count: FileCount,
   chain: readonly string[],
 ): Node {
   const complete = files.map(({ text, source }) => {
     const { content, include } = sectionsOf(text, source);
     const here = [...chain, source.file];
-    const whole = withIncludes(content, include, assembleFiles, budget, here);
-    return withExtensions(whole, budget);
+    const whole = withIncludes(content, include, assembleFiles, count, here);
+    return withExtensions(whole, count);
   });
   return withoutResets(complete.reduce(mergeFiles));
 }

@@ -1,8 +1,9 @@
 /** `extends`: a service takes over the options of another one, from its own file or another. */
-import { entryOf, errorAt, isMap, type Node } from '../document/node.ts';
+import { chargeCopy, charging } from '../document/budget.ts';
+import { entryOf, errorAt, isMap, type Node, type Source } from '../document/node.ts';
 import { shape, text } from '../document/readers.ts';
 import { mergeServices } from './merge.ts';
-import { type Budget, readNamedFile, sourceIn } from './reading.ts';
+import { type FileCount, readNamedFile, sourceIn } from './reading.ts';
 import { sectionsOf } from './sections.ts';
 
 type Services = ReadonlyMap<string, Node>;
@@ -18,10 +19,12 @@ function servicesOf(content: Node): Services {
 }
 
 class Extension {
-  readonly #budget: Budget;
+  readonly #count: FileCount;
+  /** By the file that names them and their path, because many services may extend one file. */
+  readonly #files = new Map<Source, Map<string, Services>>();
 
-  constructor(budget: Budget) {
-    this.#budget = budget;
+  constructor(count: FileCount) {
+    this.#count = count;
   }
 
   /** `chain` has the services that lead here, as `NAME (FILE)`. */
@@ -41,21 +44,30 @@ class Extension {
     if (chain.length > chainMax) throw errorAt(node, `is a chain of over ${chainMax} services`);
     const own = new Map(service.value);
     own.delete('extends');
-    return mergeServices(this.complete(base, others, steps), { ...service, value: own });
+    const whole = this.complete(base, others, steps);
+    charging(node, (budget) => chargeCopy(whole, budget));
+    return mergeServices(whole, { ...service, value: own });
   }
 
   #read(node: Node, file: string): Services {
-    const text = readNamedFile(node, file, this.#budget);
+    const known = this.#files.get(node.source) ?? new Map<string, Services>();
+    const services = known.get(file) ?? this.#parse(node, file);
+    this.#files.set(node.source, known.set(file, services));
+    return services;
+  }
+
+  #parse(node: Node, file: string): Services {
+    const text = readNamedFile(node, file, this.#count);
     const source = sourceIn(node.source, node.source.resolvePath(file));
     return servicesOf(sectionsOf(text, source).content);
   }
 }
 
 /** Returns the sections with complete services. */
-export function withExtensions(content: Node, budget: Budget): Node {
+export function withExtensions(content: Node, count: FileCount): Node {
   const services = entryOf(content, 'services');
   if (services === undefined || !isMap(services.value) || !isMap(content.value)) return content;
-  const extension = new Extension(budget);
+  const extension = new Extension(count);
   const all = services.value;
   const complete = [...all].map(([name, service]): [string, Node] => {
     const start = `${name} (${service.source.file})`;

@@ -1,10 +1,11 @@
 /** `include`: the services and other objects of another project join this one. */
 import { dirname } from 'node:path';
+import { chargeAt } from '../document/budget.ts';
 import { parseDotEnv } from '../document/dot-env.ts';
 import { errorAt, isList, isMap, type Node, parsedAt, type Source } from '../document/node.ts';
 import { shape, text, textOrTexts } from '../document/readers.ts';
 import { fingerprint } from './merge.ts';
-import { type Budget, readNamedFile, sourceIn } from './reading.ts';
+import { type FileCount, readNamedFile, sourceIn } from './reading.ts';
 
 export interface NamedText {
   readonly text: string;
@@ -12,16 +13,16 @@ export interface NamedText {
 }
 
 /** Merges files that belong together. `chain` has the files that lead here. */
-type Assemble = (files: readonly NamedText[], budget: Budget, chain: readonly string[]) => Node;
+type Assemble = (files: readonly NamedText[], count: FileCount, chain: readonly string[]) => Node;
 
 const longForm = shape({ path: textOrTexts, project_directory: text, env_file: textOrTexts });
 
 /** Gives the files of one item the variables of its env files, unless the user has them. */
-function withVariables(source: Source, item: Node, paths: readonly string[], budget: Budget) {
+function withVariables(source: Source, item: Node, paths: readonly string[], count: FileCount) {
   const values = new Map<string, string>();
   const variable = (name: string): string | undefined => source.variable(name) ?? values.get(name);
   for (const path of paths.filter((given) => given !== '/dev/null')) {
-    const content = readNamedFile(item, path, budget);
+    const content = readNamedFile(item, path, count);
     const file = item.source.resolvePath(path);
     const read = parsedAt(item, () => parseDotEnv(content, file, { ...source, variable }));
     for (const [name, value] of read) values.set(name, value);
@@ -38,7 +39,7 @@ function exists({ source }: Node, path: string): boolean {
   }
 }
 
-function includedFiles(item: Node, budget: Budget): NamedText[] {
+function includedFiles(item: Node, count: FileCount): NamedText[] {
   const given = isMap(item.value) ? longForm(item) : { path: [text(item)] };
   const { path = [], project_directory, env_file } = given as ReturnType<typeof longForm>;
   const [first] = path;
@@ -47,9 +48,9 @@ function includedFiles(item: Node, budget: Budget): NamedText[] {
   const directory = resolvePath(project_directory ?? dirname(resolvePath(first)));
   const usual = `${directory}/.env`;
   const envFiles = env_file ?? (exists(item, usual) ? [usual] : []);
-  const source = withVariables(item.source, item, envFiles, budget);
+  const source = withVariables(item.source, item, envFiles, count);
   return path.map((name) => ({
-    text: readNamedFile(item, name, budget),
+    text: readNamedFile(item, name, count),
     source: sourceIn(source, resolvePath(name), directory),
   }));
 }
@@ -66,6 +67,8 @@ function joined(content: Node, included: Node): Node {
   const sections = new Map(isMap(content.value) ? content.value : []);
   for (const [name, section] of isMap(included.value) ? included.value : []) {
     const own = sections.get(name)?.value ?? null;
+    // Copying an entry costs a fraction of reading one.
+    chargeAt(section, isMap(own) ? own.size >> 4 : 0, 0);
     const objects = new Map(isMap(own) ? own : []);
     for (const [key, node] of isMap(section.value) ? section.value : []) {
       const other = objects.get(key);
@@ -85,17 +88,17 @@ export function withIncludes(
   content: Node,
   include: Node | undefined,
   assemble: Assemble,
-  budget: Budget,
+  count: FileCount,
   chain: readonly string[],
 ): Node {
   if (include === undefined || include.value === null) return content;
   if (!isList(include.value)) throw errorAt(include, 'must be a list');
   return include.value.reduce((all, item) => {
-    const files = includedFiles(item, budget);
+    const files = includedFiles(item, count);
     for (const { source } of files) {
       if (!chain.includes(source.file)) continue;
       throw errorAt(item, `leads in a circle: ${[...chain, source.file].join(' → ')}`);
     }
-    return joined(all, assemble(files, budget, chain));
+    return joined(all, assemble(files, count, chain));
   }, content);
 }

@@ -7,17 +7,17 @@ import { errorAt, type Node, parsedAt, type Source } from '../document/node.ts';
 export const filesMax = 1000;
 
 /** Counts the files of one project. */
-export interface Budget {
+export interface FileCount {
   files: number;
 }
 
 /** Returns the text of the file that `node` names. Errors name the place of `node`. */
-export function readNamedFile(node: Node, path: string, budget: Budget): string {
+export function readNamedFile(node: Node, path: string, count: FileCount): string {
   if (/^\w+:\/\/|^git@/.test(path)) {
     throw errorAt(node, `names the remote file ${path}: download it, and name the local file`);
   }
-  budget.files++;
-  if (budget.files > filesMax) throw errorAt(node, `is beyond the limit of ${filesMax} files`);
+  count.files++;
+  if (count.files > filesMax) throw errorAt(node, `is beyond the limit of ${filesMax} files`);
   const whole = node.source.resolvePath(path);
   let bytes: Uint8Array;
   try {

@@ -3,6 +3,8 @@
  * quotes, escapes and `${OTHER}`. Files of `env_file` in a service are simpler: see
  * `parse/env-file.ts`.
  */
+import { explain } from '#lib/errors';
+import { chargeText, lineBreak, projectBudget } from './budget.ts';
 import { substitute, type Variables } from './interpolate.ts';
 
 const blankLines = /(?:\s|#[^\n]*(?:\n|$))*/y;
@@ -56,16 +58,22 @@ function readValue(reader: Reader, variables: Variables): string {
 }
 
 /**
- * Variables of `outer` win. Later lines may use variables of earlier ones; `NAME` alone stands for
- * the variable of `outer`.
+ * Variables of `given` win. Later lines may use variables of earlier ones; `NAME` alone stands for
+ * the variable of `given`. Without a budget, the file gets one of its own.
  */
 export function parseDotEnv(
   text: string,
   file: string,
-  outer: Variables,
+  given: Omit<Variables, 'budget'> & Partial<Variables>,
 ): ReadonlyMap<string, string> {
+  const outer = { budget: projectBudget(), ...given };
   const result = new Map<string, string>();
   const variable = (name: string): string | undefined => outer.variable(name) ?? result.get(name);
+  try {
+    chargeText(text, lineBreak, outer.budget);
+  } catch (error) {
+    throw new Error(`${file}: ${explain(error)}`);
+  }
   const reader = new Reader(text.replace(/\r\n?/g, '\n'));
   for (reader.take(blankLines); !reader.isAtEnd; reader.take(blankLines)) {
     try {

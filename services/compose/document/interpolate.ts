@@ -1,4 +1,5 @@
 /** Replaces variables: `$X`, `${X}`, `${X:-default}`, `${X:?message}`, `${X:+other}`, `$$`. */
+import { charging, depthMax } from './budget.ts';
 import { errorAt, isList, isMap, type Node, type Source, type Value } from './node.ts';
 
 const namePattern = /^[_a-zA-Z][_a-zA-Z0-9]*/;
@@ -6,14 +7,22 @@ const operatorPattern = /^:?[-?+]/;
 
 class FormatError extends Error {}
 class OpenBraceError extends FormatError {}
-class MissingError extends Error {}
+class FillError extends Error {}
 
-export type Variables = Pick<Source, 'variable' | 'unset'>;
+export type Variables = Pick<Source, 'variable' | 'unset' | 'budget'>;
+
+/** Returns the value of a variable, and charges for one use of it. */
+export function lookUp(name: string, { variable, budget }: Variables): string | undefined {
+  const value = variable(name);
+  budget.chargeSteps(1);
+  budget.chargeBytes(value?.length ?? 0);
+  return value;
+}
 
 /** A variable without a value counts as empty. */
-function valueOrEmpty(name: string, { variable, unset }: Variables): string {
-  const value = variable(name);
-  if (value === undefined) unset.add(name);
+function valueOrEmpty(name: string, variables: Variables): string {
+  const value = lookUp(name, variables);
+  if (value === undefined) variables.unset.add(name);
   return value ?? '';
 }
 
@@ -24,6 +33,7 @@ function endOfBraces(text: string, from: number): number {
     if (text.startsWith('${', at)) depth++;
     else if (text[at] === '}') depth--;
     if (depth === 0) return at;
+    if (depth > depthMax) throw new FillError(`variables are nested over ${depthMax} levels deep`);
   }
   throw new OpenBraceError();
 }
@@ -34,14 +44,14 @@ function expression(inner: string, variables: Variables): string {
   const rest = inner.slice(name.length);
   const operator = operatorPattern.exec(rest)?.[0] ?? '';
   if (operator === '' && rest !== '') throw new FormatError();
-  const value = variables.variable(name);
+  const value = lookUp(name, variables);
   const isGiven = value !== undefined && (value !== '' || !operator.startsWith(':'));
   const argument = rest.slice(operator.length);
   if (operator.endsWith('+')) return isGiven ? argumentText(argument, variables) : '';
   if (isGiven) return value;
   if (operator === '') return valueOrEmpty(name, variables);
   if (operator.endsWith('-')) return argumentText(argument, variables);
-  throw new MissingError(
+  throw new FillError(
     `required variable ${name} is missing a value: ${argumentText(argument, variables)}`,
   );
 }
@@ -51,6 +61,8 @@ function expression(inner: string, variables: Variables): string {
  * stack files have password hashes there.
  */
 function argumentText(text: string, variables: Variables): string {
+  // Each level of nesting reads its text once more.
+  variables.budget.chargeBytes(text.length);
   let result = '';
   let from = 0;
   for (let at = text.indexOf('${'); at !== -1; at = text.indexOf('${', from)) {
@@ -91,9 +103,9 @@ const nameCharsMax = 1000;
 function textOf(node: Node, text: string): string {
   if (!text.includes('$')) return text;
   try {
-    return substitute(text, node.source);
+    return charging(node, () => substitute(text, node.source));
   } catch (error) {
-    if (error instanceof MissingError) throw errorAt(node, `cannot be filled in: ${error.message}`);
+    if (error instanceof FillError) throw errorAt(node, `cannot be filled in: ${error.message}`);
     if (!(error instanceof FormatError)) throw error;
     const problem = `has an invalid interpolation format: ${JSON.stringify(text)}`;
     const advice =

@@ -1,5 +1,7 @@
 /** A value in a Compose file, with the place that error messages name. */
+import type { Budget } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
+import { shortened } from '#lib/text/printable';
 
 /** What the reader of a file needs from outside, and what it has to say about the file. */
 export interface Source {
@@ -10,6 +12,8 @@ export interface Source {
   readonly variable: (name: string) => string | undefined;
   /** Throws if the file cannot be read. */
   readonly readFile: (path: string) => Uint8Array;
+  /** Shared by all files of the project. */
+  readonly budget: Budget;
   readonly warnings: Set<string>;
   /** Names of options that have no effect in a swarm. */
   readonly ignored: Set<string>;
@@ -33,8 +37,8 @@ export interface Node {
 }
 
 export function errorAt({ source, path, line }: Node, problem: string): ShoalError {
-  const where = `${source.file}, line ${line}: ${path}`.trimEnd();
-  return new ShoalError('invalid_argument', `${where} ${problem}`);
+  const where = `${source.file}, line ${line}: ${shortened(path, 200)}`.trimEnd();
+  return new ShoalError('invalid_argument', `${where} ${shortened(problem)}`);
 }
 
 /** Runs a parser of values and adds the place to its error. */

@@ -12,6 +12,8 @@ import {
   type YAMLParseError,
 } from 'yaml';
 import { ShoalError } from '#lib/errors';
+import { shortened } from '#lib/text/printable';
+import { chargeAt, chargeText, charging, depthMax } from './budget.ts';
 import {
   errorAt,
   isList,
@@ -23,9 +25,8 @@ import {
   type Value,
 } from './node.ts';
 
-/** Aliases can make a small file huge. The largest published stack file has about 3,000 values. */
-export const valuesMax = 100_000;
-export const depthMax = 100;
+/** What starts a value in YAML. The parser needs a kilobyte of memory for each. */
+const valueStart = /[\n,[{]|[-?:] /g;
 
 const nullPattern = /^(?:~|null|Null|NULL)?$/;
 const tags: ReadonlyMap<string, Tag> = new Map([
@@ -41,6 +42,9 @@ interface Problem {
 /** Names causes that the parser's own words hide. */
 function explained({ code, message, pos }: YAMLParseError, text: string, at: LineCounter): Problem {
   const { line } = at.linePos(pos[0]);
+  if (code === 'RESOURCE_EXHAUSTION') {
+    return { line, problem: `Values are nested more than ${depthMax} levels deep` };
+  }
   if (code === 'MULTIPLE_DOCS') return { line, problem: 'A second YAML document starts here' };
   if (text.trimStart().startsWith('```')) {
     return { line: 1, problem: 'Remove the lines with ``` around the file' };
@@ -55,6 +59,8 @@ function explained({ code, message, pos }: YAMLParseError, text: string, at: Lin
 export function parseYaml(text: string, source: Source): Node {
   const lines = new LineCounter();
   const unified = text.replaceAll('\r\n', '\n').replaceAll('\r', '\n');
+  const top: Node = { source, path: '', line: 1, value: null };
+  charging(top, (budget) => chargeText(unified, valueStart, budget));
   const document = parseDocument(unified, {
     schema: 'failsafe',
     // The parser compares each key with all others of its mapping; the walk below needs no time.
@@ -65,9 +71,8 @@ export function parseYaml(text: string, source: Source): Node {
   const [error] = document.errors;
   if (error !== undefined) {
     const { line, problem } = explained(error, unified, lines);
-    throw new ShoalError('invalid_argument', `${source.file}, line ${line}: ${problem}`);
+    throw new ShoalError('invalid_argument', `${source.file}, line ${line}: ${shortened(problem)}`);
   }
-  const top: Node = { source, path: '', line: 1, value: null };
   return new Walk(lines).nodeOf(document.contents, top, 0);
 }
 
@@ -76,7 +81,6 @@ class Walk {
   /** An alias means the last anchor of its name above it, so the walk collects them in order. */
   readonly #anchors = new Map<string, ParsedNode>();
   #openAliases = 0;
-  #values = 0;
 
   constructor(lines: LineCounter) {
     this.#lines = lines;
@@ -88,8 +92,8 @@ class Walk {
     const line =
       parsed?.range == null ? parent.line : Math.max(1, this.#lines.linePos(parsed.range[0]).line);
     const node: Node = { source: parent.source, path: parent.path, line, value: null };
-    this.#values++;
-    if (this.#values > valuesMax) throw errorAt(node, `is beyond the limit of ${valuesMax} values`);
+    const isCopy = this.#openAliases > 0 && isScalar(parsed);
+    chargeAt(node, 1, isCopy ? String(parsed.value).length : 0);
     if (depth > depthMax) throw errorAt(node, `is nested more than ${depthMax} levels deep`);
     if (isAlias(parsed)) return this.#aliasOf(parsed.source, node, depth);
     const name = parsed?.tag ?? '';
@@ -138,7 +142,7 @@ class Walk {
       if (seen.has(key.value)) throw errorAt(key, `has ${key.value} twice: keys must be unique`);
       seen.add(key.value);
       const isMerge = key.value === '<<';
-      const path = isMerge ? node.path : `${node.path}.${key.value}`.replace(/^\./, '');
+      const path = isMerge ? node.path : pathOf(node, key.value);
       const value = this.nodeOf(pair.value, { ...key, path }, depth + 1);
       if (isMerge) addMerged(merged, value);
       // Errors name the line of the key, also if the value begins below.
@@ -147,6 +151,11 @@ class Walk {
     for (const [key, value] of merged) if (!own.has(key)) own.set(key, value);
     return own;
   }
+}
+
+/** Paths are only for messages. A long key must not be copied into the path of each value. */
+function pathOf({ path }: Node, key: string): string {
+  return shortened(path === '' ? key : `${path}.${key}`, 200);
 }
 
 /** `<<` takes one mapping or a list of them; the first one with a key wins. */

@@ -1,6 +1,8 @@
 /** Environment variables of a service: its files first, then its own, then the user's. */
 import { decodeText } from '#lib/text/text-file';
 import { envFileWarnings, parseEnvFile } from '../../parse/env-file.ts';
+import { chargeText, charging, lineBreak } from '../document/budget.ts';
+import { lookUp } from '../document/interpolate.ts';
 import { errorAt, isList, isMap, type Node, parsedAt } from '../document/node.ts';
 import { flag, pairs, type Reader, shape, text } from '../document/readers.ts';
 
@@ -19,16 +21,18 @@ function readFile(node: Node, path: string, isRequired: boolean): Environment {
     if (isMissing && !isRequired) return {};
     throw errorAt(node, `cannot be read: ${(error as Error).message}`);
   }
+  const variable = (name: string): string | undefined => charging(node, () => lookUp(name, source));
   const lines = parsedAt(node, () => {
     const content = decodeText(bytes, file);
+    chargeText(content, lineBreak, source.budget);
     for (const warning of envFileWarnings(content, file)) source.warnings.add(warning);
-    return parseEnvFile(content, file, source.variable);
+    return parseEnvFile(content, file, (name) => lookUp(name, source));
   });
   return Object.fromEntries(
     lines.map((line) => {
       const at = line.indexOf('=');
       const [name, value] = [line.slice(0, at), line.slice(at + 1)];
-      return [name, value || (source.variable(name) ?? value)];
+      return [name, value || (variable(name) ?? value)];
     }),
   );
 }
@@ -44,7 +48,7 @@ export const environmentFiles: Reader<Environment> = (node) => {
     if (format !== undefined && format !== 'raw') throw errorAt(item, 'has an unknown format');
     return readFile(item, path, required);
   });
-  return Object.assign({}, ...files);
+  return Object.fromEntries(files.flatMap((file) => Object.entries(file)));
 };
 
 const readPairs = pairs(null);
@@ -53,8 +57,8 @@ const readPairs = pairs(null);
 export const environment: Reader<Environment> = (node) => {
   const sources = isMap(node.value) ? node.value : new Map<string, Node>();
   const entries = Object.entries(readPairs(node)).map(([name, value]) => {
-    const { variable } = (sources.get(name) ?? node).source;
-    return [name, value || (variable(name) ?? value)];
+    const at = sources.get(name) ?? node;
+    return [name, value || (charging(at, () => lookUp(name, at.source)) ?? value)];
   });
   return Object.fromEntries(entries);
 };

@@ -1,5 +1,7 @@
 /** Reads a service: long and short forms lead to the same value. */
+
 import { parseDuration } from '#lib/text/duration';
+import { portsMax } from '#proto/model/limits';
 import { splitCommand } from '../../parse/command-line.ts';
 import { addressOf } from '../../parse/port.ts';
 import { parseBytes, parseCpus } from '../../parse/units.ts';
@@ -46,14 +48,17 @@ const longPort = shape(
   { ignored: ['name', 'app_protocol'] },
 );
 
-const ports: Reader<Port[]> = (node) =>
-  list((item): Port[] => {
+const ports: Reader<Port[]> = (node) => {
+  const all = list((item): Port[] => {
     if (!isMap(item.value)) return shortPorts(item);
     const { host_ip, ...port } = longPort(item);
     if (port.target === undefined) throw errorAt(item, 'has no target');
     const address = portAddress(host_ip);
     return [address === undefined ? port : { ...port, host_ip: address }];
   })(node).flat();
+  if (all.length <= portsMax) return all;
+  throw errorAt(node, `has ${all.length} ports, a service may have ${portsMax}`);
+};
 
 const longVolume: Reader<Volume> = shape({
   type: oneOf('volume', 'bind', 'tmpfs', 'cluster', 'image', 'npipe'),

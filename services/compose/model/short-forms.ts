@@ -1,5 +1,6 @@
 /** The short forms of ports and volumes: `8080:80/udp`, `data:/var/lib/data:ro`. */
-import { parsePublish } from '../../parse/port.ts';
+import { parseServicePorts } from '../../parse/port.ts';
+import { chargeAt } from '../document/budget.ts';
 import { errorAt, type Node, parsedAt } from '../document/node.ts';
 import { text } from '../document/readers.ts';
 
@@ -35,7 +36,8 @@ export function portAddress(address: string | undefined): string | undefined {
 /** Returns one entry per port of a range. */
 export function shortPorts(node: Node): Port[] {
   const given = text(node);
-  const ports = parsedAt(node, () => parsePublish(given));
+  const ports = parsedAt(node, () => parseServicePorts(given));
+  chargeAt(node, ports.length, 0);
   return ports.map(({ TargetPort, PublishedPort, Protocol, HostIP }) => ({
     mode: 'ingress',
     target: TargetPort,
