@@ -28,7 +28,6 @@ import { readUnderlayMtu } from './network/overlay/underlay.ts';
 import { type ProbeReport, probeOncePerBoot } from './network/probe/probe.ts';
 import { NodeResolver } from './network/resolver/node-resolver.ts';
 import { planDns } from './network/resolver/render-dns.ts';
-import { parseResolvConf } from './network/resolver/resolv-conf.ts';
 import { keyPath, loadKey, type WireguardKey } from './network/wireguard/key.ts';
 import { wireguardLink } from './network/wireguard/numbers.ts';
 import { Relay } from './relay/relay.ts';
@@ -312,24 +311,14 @@ export class Agent {
       isRefused,
     };
     const worker = new Worker({ ...deps, ...parts });
+    const tasks = (): Task[] => worker.tasks().map(({ task }) => task);
     const names = new NodeResolver(
       {},
-      {
-        ...deps,
-        sockets: networks.gateway.resolverSockets,
-        // Include containers of an earlier run, which may ask for names before they are attached.
-        attachments: () =>
-          networks.gateway.attachments().map((found) => networks.find(found.containerId) ?? found),
-        attachmentsVersion: () => networks.attachmentsVersion,
-        tasks: () => worker.tasks().map(({ task }) => task),
-        containerIdOf,
-        nodeResolvConf: () => parseResolvConf(deps.readResolvConf()),
-        tables: this.#tables,
-      },
+      { ...deps, networks: networks.forResolver, tasks, containerIdOf, tables },
     );
-    names.start();
     await dependencies.load();
     worker.start();
+    names.start();
     return { networks, names, executor, reporter, worker };
   }
 

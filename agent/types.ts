@@ -12,6 +12,7 @@ import type { EngineSettings, MachineResources } from './description/node-descri
 import type { ImageCopier } from './images/image-copier.ts';
 import type { RunCommand, StartDetached, WatchCommand } from './network/command.ts';
 import type { ReadProcNet } from './network/listeners.ts';
+import type { ResolverProcessSettings } from './network/resolver/process/placement.ts';
 import type { RelayClient } from './relay/relay.ts';
 import type { Sealing } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
@@ -64,6 +65,8 @@ export interface AgentDeps {
   readonly startDetached: StartDetached;
   /** Reports changes of the node's network; without it, the agent polls more often. */
   readonly watchCommand?: WatchCommand;
+  /** The process that resolves names while the daemon is away; without it, the agent does. */
+  readonly resolverProcess?: ResolverProcessSettings;
   readonly readProcNet: ReadProcNet;
   readMachine(): MachineResources;
   /** The address where this node's tunnels end; empty if it is the one that managers see. */
@@ -72,7 +75,7 @@ export interface AgentDeps {
   tlsInfo?(): NodeTLSInfo;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
   readKernelFile(path: string): string;
-  /** Reads the node's own resolv.conf. The file is short and read when names are indexed. */
+  /** Reads the node's own resolv.conf. The file is short. */
   readResolvConf(): string;
   /** Saves the list for the next start. The agent logs a failure. */
   saveManagers(managers: readonly ManagerAddress[]): Promise<void>;

@@ -1,5 +1,5 @@
 /**
- * Bundles shoald and shoal with the npm packages that they use, into one file each below dist/.
+ * Bundles shoald, its resolver and shoal with their npm packages, into one file each below dist/.
  * The programs then need only Node.js, and start faster than from hundreds of modules. Collects the
  * licenses of the packages, which a copy of their code must include.
  */
@@ -39,7 +39,7 @@ function licenseOf(folder: string): string {
 const { outputFiles, metafile } = await build({
   ...bundleOptions,
   absWorkingDir: root,
-  entryPoints: ['services/daemon/main.ts', 'services/cli/main.ts'],
+  entryPoints: ['services/daemon/main.ts', 'services/cli/main.ts', 'services/resolver/main.ts'],
   outbase: root,
   outdir: dist,
   metafile: true,

@@ -62,7 +62,7 @@ fetch_node() {
 # fill_lib DIR: the programs, with the same layout as the npm package.
 fill_lib() {
   local program
-  for program in cli daemon; do
+  for program in cli daemon resolver; do
     mkdir -p "$1/dist/services/$program"
     # Without "#!/usr/bin/env node", because only infra/commands/ starts these files.
     sed '1s/^#!.*//' "$ROOT/dist/services/$program/main.js" >"$1/dist/services/$program/main.js"

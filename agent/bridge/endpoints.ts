@@ -116,7 +116,7 @@ type NamedEndpoint = Pick<
   'containerId' | 'containerName' | 'aliases' | 'addresses'
 >;
 
-interface NamedNetwork extends Pick<BridgeNetwork, 'name' | 'isInternal' | 'pools'> {
+interface NamedNetwork extends Pick<BridgeNetwork, 'id' | 'name' | 'isInternal' | 'pools'> {
   readonly endpoints: readonly NamedEndpoint[];
 }
 
@@ -127,6 +127,7 @@ export function tableOf(network: NamedNetwork): NetworkTable {
   const table =
     tables.get(network) ??
     NetworkTable.create({
+      networkId: network.id,
       name: network.name,
       internal: network.isInternal,
       subnets: network.pools.map(({ subnet }) => subnet),

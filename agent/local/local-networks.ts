@@ -4,7 +4,7 @@
  * when the node leaves, this class takes it back.
  */
 import { join } from 'node:path';
-import { type Clock, within } from '#lib/clock';
+import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
@@ -20,8 +20,8 @@ import { sandboxName } from '../network/names.ts';
 import { listNamespaces } from '../network/observe.ts';
 import { type ProbeReport, probeOncePerBoot } from '../network/probe/probe.ts';
 import { NodeResolver } from '../network/resolver/node-resolver.ts';
+import type { ResolverProcessSettings } from '../network/resolver/process/placement.ts';
 import { planDns } from '../network/resolver/render-dns.ts';
-import { parseResolvConf } from '../network/resolver/resolv-conf.ts';
 import { wireguardLink } from '../network/wireguard/numbers.ts';
 import type { Standalone } from '../standalone/standalone.ts';
 import { noTables } from '../tables/types.ts';
@@ -31,8 +31,6 @@ import { ensureLocalBlock } from './saved-block.ts';
 
 /** Ethernet's MTU, because nothing here goes through a tunnel. */
 const mtuBytes = 1_500;
-/** After this time a container starts even if the resolver cannot listen. */
-const namesWaitMs = 2_000;
 /** Leftovers are removed once after the start. A failed attempt is repeated much sooner. */
 const tidyPeriodMs = 3_600_000;
 
@@ -54,6 +52,7 @@ export interface LocalNetworksDeps {
   readonly startDetached: StartDetached;
   readonly watchCommand?: WatchCommand;
   readonly readProcNet: ReadProcNet;
+  readonly resolverProcess?: ResolverProcessSettings;
   /** Reads the node's own resolv.conf. */
   readResolvConf(): string;
 }
@@ -114,13 +113,7 @@ export class LocalNetworks {
     return {
       isMember: false,
       network: {
-        attach: async (id, place) => {
-          const { networks, names } = await this.#requireParts();
-          const attachment = await networks.attach(id, place);
-          // The resolver starts with the first container, which may look up a name at once.
-          await within(this.#deps.clock, namesWaitMs, names.waitUntilReady());
-          return attachment;
-        },
+        attach: async (id, place) => (await this.#requireParts()).networks.attach(id, place),
         publish: async (...requested) =>
           (await this.#requireParts()).networks.publish(...requested),
         // Without networks there is nothing to detach.
@@ -228,12 +221,9 @@ export class LocalNetworks {
       {},
       {
         ...this.#deps,
-        sockets: networks.gateway.resolverSockets,
-        attachments: () => networks.attachments(),
-        attachmentsVersion: () => networks.attachmentsVersion,
+        networks: networks.forResolver,
         tasks: () => [],
         containerIdOf,
-        nodeResolvConf: () => parseResolvConf(this.#deps.readResolvConf()),
         tables: noTables,
       },
     );

@@ -2,64 +2,38 @@
  * Connects this node's containers to their networks: the gateway network, overlays and the node's
  * LANs. Applies the managers' tables, repairs what breaks and reports the result.
  */
-import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import type { NetworkReport, NodeTables } from '../tables/tables.ts';
+import type { NetworkReport } from '../tables/tables.ts';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
 import { waitForDrain } from './attachment/draining.ts';
+import type {
+  ContainerNetworksDeps,
+  ContainerNetworksOptions,
+} from './attachment/networks-deps.ts';
 import { TablePace } from './attachment/table-pace.ts';
 import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
-import type { RunCommand, StartDetached, WatchCommand } from './command.ts';
 import { NetworkExecutor } from './executor.ts';
 import type { PortRequest } from './host-ports.ts';
 import type { LanLink } from './lan/desired.ts';
 import { ContainerLans } from './lan/lans.ts';
-import type { ReadProcNet } from './listeners.ts';
 import { NodeMesh } from './mesh/mesh.ts';
 import { NodeProbes } from './mesh/node-probes.ts';
-import type { OpenProbe } from './mesh/prober.ts';
 import { connectedInterface, containerNamespace, shortId } from './names.ts';
-import { type Attachment, NodeNetwork, type NodeNetworkOptions } from './network.ts';
+import { type Attachment, NodeNetwork } from './network.ts';
 import type { ContainerLink } from './overlay/overlays.ts';
 import { Overlays } from './overlay/overlays.ts';
+import type { ResolverNetworks } from './resolver/node-resolver.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
 import type { AddressPair, PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';
-import type { WireguardOptions } from './wireguard/wireguard.ts';
 import { NodeWireguard } from './wireguard/wireguard.ts';
 
 /** The loop also wakes on changes; only processes that use published ports need this period. */
 const reconcilePeriodMs = 30_000;
-
-export interface ContainerNetworksOptions extends NodeNetworkOptions {
-  readonly tunnelPort: number;
-  readonly hasEgressHook: boolean;
-  readonly encryption: WireguardOptions;
-}
-
-export type TablesClient = Pick<
-  NodeTables,
-  'table' | 'tables' | 'onChange' | 'isDrained' | 'forgetDrained' | 'reportChanged'
->;
-
-export interface ContainerNetworksDeps {
-  readonly run: RunCommand;
-  readonly startDetached: StartDetached;
-  readonly readProcNet: ReadProcNet;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly tables: TablesClient;
-  readonly openProbe: OpenProbe;
-  /** Without it, the networks are compared with the kernel more often. */
-  readonly watchCommand?: WatchCommand;
-}
 
 export class ContainerNetworks {
   readonly #options: ContainerNetworksOptions;
@@ -79,7 +53,7 @@ export class ContainerNetworks {
   readonly #networking = new Map<string, ContainerNetworking>();
   /** By short container id: networks that were connected after the container got its own. */
   readonly #connections = new Map<string, readonly ContainerNetwork[]>();
-  #attachmentsVersion = 0;
+  #updateResolver: () => Promise<void> = async () => undefined;
   #stopWatching: () => void = () => undefined;
 
   constructor(options: ContainerNetworksOptions, deps: ContainerNetworksDeps) {
@@ -192,7 +166,7 @@ export class ContainerNetworks {
   async attach(containerId: string, networking: ContainerNetworking): Promise<TaskAttachment> {
     const attachment = await this.#attach(containerId, networking);
     this.#networking.set(shortId(containerId), networking);
-    this.#attachmentsChanged();
+    await this.#attachmentsChanged();
     return { ...attachment, networking: this.#withConnections(containerId, networking) };
   }
 
@@ -220,7 +194,7 @@ export class ContainerNetworks {
     const others = this.#connections.get(shortId(containerId)) ?? [];
     this.#connections.set(shortId(containerId), [...others, network]);
     await this.#overlays.linkSettled({ containerId, networkId });
-    this.#attachmentsChanged();
+    await this.#attachmentsChanged();
   }
 
   /** Disconnects the container from the network. Idempotent. */
@@ -233,17 +207,22 @@ export class ContainerNetworks {
     if (others.length === 0) this.#connections.delete(id);
     else this.#connections.set(id, others);
     await this.#overlays.linkSettled({ containerId, networkId });
-    this.#attachmentsChanged();
+    await this.#attachmentsChanged();
   }
 
-  #attachmentsChanged(): void {
-    this.#attachmentsVersion++;
+  #attachmentsChanged(): Promise<void> {
     this.#deps.tables.reportChanged();
+    return this.#updateResolver();
   }
 
-  /** Changes whenever a container is attached, detached, or gets other networks. */
-  get attachmentsVersion(): number {
-    return this.#attachmentsVersion;
+  get forResolver(): ResolverNetworks {
+    return {
+      sockets: this.#gateway.resolverSockets,
+      attachments: () => this.#gateway.attachments().map((a) => this.find(a.containerId) ?? a),
+      onChange: (listener) => {
+        this.#updateResolver = listener;
+      },
+    };
   }
 
   isConnected(containerId: string, networkId: string): boolean {
@@ -251,12 +230,13 @@ export class ContainerNetworks {
     return connections.some((network) => network.networkId === networkId);
   }
 
-  /** Changes what an attached container may reach. Idempotent. */
+  /** Call when the networks of a standalone container have changed. Idempotent. */
   async setReach(containerId: string, reach: Reach): Promise<void> {
     const networking = this.#networking.get(shortId(containerId));
     if (networking?.kind !== 'own') return;
     await this.#gateway.setReach(containerId, reach);
     this.#networking.set(shortId(containerId), { ...networking, ...reach });
+    await this.#updateResolver();
   }
 
   publish(
@@ -286,7 +266,7 @@ export class ContainerNetworks {
     if (networking !== undefined) this.#deps.tables.forgetDrained(networking.taskId);
     this.#networking.delete(shortId(containerId));
     this.#connections.delete(shortId(containerId));
-    this.#attachmentsChanged();
+    await this.#attachmentsChanged();
   }
 
   #withConnections(containerId: string, networking: ContainerNetworking): ContainerNetworking {

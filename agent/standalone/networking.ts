@@ -240,7 +240,6 @@ export class Networking {
   async #attach(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
     const { kind, dns, defaultEndpoint } = record.place;
     const { bridges, records } = this.#deps;
-    const addressOf = (id: string): string | undefined => node.network.find(id)?.address.v4;
     await node.network.attach(record.id, {
       taskId: '',
       kind,
@@ -248,7 +247,7 @@ export class Networking {
       ...this.#reachOf(record, node),
       nameservers: dns.nameservers,
       hardware: defaultEndpoint?.hardware,
-      localNames: () => {
+      localNames: (addressOf) => {
         const now = records.get(record.id);
         return now && localNamesOf(now, { bridges, addressOf, records: () => records.all() });
       },

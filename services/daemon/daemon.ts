@@ -18,6 +18,7 @@ import { loadLocalBlock, savedLocalBlock } from '#agent/local/saved-block';
 import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import { hostAddress } from '#agent/network/names';
 import { mountNetnsDirectory } from '#agent/network/probe/netns-directory';
+import { endResolverProcess, resolverFiles } from '#agent/network/resolver/process/files';
 import { bridgesOf } from '#agent/standalone/networks/on-bridges';
 import { Standalone } from '#agent/standalone/standalone';
 import { syncFileSystem } from '#agent/volumes/archive/sync';
@@ -45,6 +46,7 @@ import { IdentityFiles } from '../node/identity/files.ts';
 import { readKernelFile, readProcNet, readResolvConf } from '../node/kernel-files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
+import { resolverProcessOf } from '../node/resolver-program.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
 import { LocalRegistry } from '../registry/local-registry.ts';
 import { openArchive } from './open-archive.ts';
@@ -123,11 +125,8 @@ export class Daemon {
         ...this.#deps,
         runtime,
         standalone,
-        runCommand,
-        startDetached,
-        watchCommand,
-        readProcNet,
-        readResolvConf,
+        ...{ runCommand, startDetached, watchCommand, readProcNet, readResolvConf },
+        resolverProcess: resolverProcessOf(execRoot),
       },
     );
     this.#localNetworks = localNetworks;
@@ -272,6 +271,7 @@ export class Daemon {
     if (containersEndWithinMs !== undefined && this.#runtime !== undefined) {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
       await stopContainers(options, { runtime: this.#runtime, log: this.#deps.log });
+      await endResolverProcess(resolverFiles(this.#flags.execRoot), this.#deps.clock);
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
     await this.#runtime?.close();

@@ -3,6 +3,8 @@
  * The entry point of shoald: reads the options, creates the real clock and random source, and runs
  * the daemon until a signal ends it.
  */
+import { resolve } from 'node:path';
+import { recordDaemon, resolverFiles } from '#agent/network/resolver/process/files';
 import { systemClock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { stderrLogger } from '#lib/log';
@@ -56,6 +58,10 @@ async function run(flags: Flags): Promise<void> {
   process.on('unhandledRejection', onBroken);
   const sockets = takeSockets(process.env, process.pid);
   const manager = new ServiceManager(process.env, askSystemd);
+  const known = { pid: process.pid, pidfile: resolve(flags.pidfile) };
+  await recordDaemon(resolverFiles(flags.execRoot), known).catch((error: unknown) => {
+    log.warn("the resolver's process was not told of this daemon", { reason: explain(error) });
+  });
   await claimPidfile(flags.pidfile, process.pid);
   await claimDataRoot(flags.dataRoot, await readVersion(), log);
   const deps = { clock: systemClock, random: systemRandom, log, onBroken, sockets };

@@ -53,6 +53,7 @@ import { removeFolder } from './membership/remove-folder.ts';
 import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import { namespacePrefix, netnsDirectory, type Paths } from './paths.ts';
+import { resolverProcessOf } from './resolver-program.ts';
 import { sessionClients } from './session-clients.ts';
 
 /** The gateway network does not leave the machine, so it can use Ethernet's standard MTU. */
@@ -358,6 +359,7 @@ export class SwarmNode {
       runCommand,
       startDetached,
       watchCommand,
+      resolverProcess: resolverProcessOf(paths.execRoot),
       readProcNet,
       readMachine,
       tlsInfo: () => tlsInfoOf(this.material),

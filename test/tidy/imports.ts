@@ -58,6 +58,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   agent: ['lib', 'proto/gen', 'proto/model', 'agent/*', 'node'],
   services: ['*'],
   'services/daemon': ['*'],
+  'services/resolver': ['lib', 'agent/network', 'services/node'],
   'services/api': [
     'lib',
     'proto/gen',
@@ -217,7 +218,14 @@ const publicFiles = new Set([
   'agent/standalone/networks/on-bridges.ts',
 ]);
 /** These put a node together from the parts of the agent, or use its probes. */
-const wiring = ['agent', 'agent/local', 'services/daemon', 'services/doctor', 'services/node'];
+const wiring = [
+  'agent',
+  'agent/local',
+  'services/daemon',
+  'services/doctor',
+  'services/node',
+  'services/resolver',
+];
 
 function isPrivate(path: string, area: string): boolean {
   if (path.startsWith('agent/')) {

@@ -38,8 +38,11 @@ export interface ContainerNetworking {
   readonly isBridged?: boolean;
   /** DNS servers of a standalone container. Those of a task are in its spec. */
   readonly nameservers?: readonly string[];
-  /** The names that a standalone container knows at the moment, besides those of the swarm. */
-  readonly localNames?: () => LocalNames | undefined;
+  /**
+   * The names that a standalone container knows at the moment, besides those of the swarm.
+   * `addressOf` gives a container's address on the gateway network.
+   */
+  readonly localNames?: (addressOf: (id: string) => string | undefined) => LocalNames | undefined;
   /** The MAC address that a standalone container wants on the gateway network. */
   readonly hardware?: string | undefined;
 }

@@ -101,6 +101,7 @@ table ip gateway {
   chain output {
     type filter hook output priority 0; policy accept;
     oifname "v-*" icmp type destination-unreachable icmp code port-unreachable @th,240,16 10053 drop
+    oifname "v-*" tcp sport 10053 tcp sequence 0 tcp flags rst drop
   }
   chain forward {
     type filter hook forward priority 0; policy accept;

@@ -256,8 +256,8 @@ const refusedPort = '@th,240,16';
 
 /**
  * Queries go to the resolver, which listens in this namespace, where the node's firewall does not
- * filter. While the daemon restarts, the errors "port unreachable" are dropped: clients would fail
- * at once instead of asking again.
+ * filter. While no resolver listens, the kernel's refusals are dropped: clients would fail at once
+ * instead of asking again. The reset that refuses a connection has the sequence number 0.
  */
 const resolverChains: Chains = {
   resolver: [
@@ -269,6 +269,7 @@ const resolverChains: Chains = {
     'type filter hook output priority 0; policy accept;',
     'oifname "v-*" icmp type destination-unreachable icmp code port-unreachable ' +
       `${refusedPort} ${resolverPort} drop`,
+    `oifname "v-*" tcp sport ${resolverPort} tcp sequence 0 tcp flags rst drop`,
   ],
 };
 

@@ -39,11 +39,8 @@ describe('AnswerCache', () => {
     }
   });
 
-  test('client with local names, or a large message → not remembered', () => {
+  test('a large message → not remembered', () => {
     const { cache, client } = setUp();
-    const standalone = makeClient({ localNames: () => undefined });
-    cache.add(standalone, message('01web'), message('01answer'));
-    assert.equal(cache.find(standalone, message('01web')), undefined);
     cache.add(client, message('01db'), Buffer.alloc(cachedMessageBytesMax + 1));
     assert.equal(cache.find(client, message('01db')), undefined);
   });

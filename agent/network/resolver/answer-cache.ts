@@ -39,8 +39,6 @@ export class AnswerCache {
 
   /** The answer must follow from the query, the client and the current tables alone. */
   add(client: DnsClient, query: Buffer, answer: Buffer): void {
-    // Local names have no version, so their answers could become stale.
-    if (client.localNames !== undefined) return;
     if (Math.max(query.length, answer.length) > cachedMessageBytesMax) return;
     if (this.#added === cachedAnswersMax) {
       this.#clients = new WeakMap();

@@ -31,8 +31,7 @@ export function resolve(
 ): Resolution {
   const known = client.networkIds.flatMap((id) => tables.table(id) ?? []);
   const isComplete = known.length === client.networkIds.length;
-  const local = client.localNames?.();
-  const networks = [...known, ...(local?.tables ?? [])]
+  const networks = known
     .filter(({ gateway }) => !gateway)
     .sort(byName)
     .map((table) => ({ table, names: namesOf(table) }));
@@ -47,7 +46,7 @@ export function resolve(
       ? outside
       : answer(isType(question, 'SRV') ? portRecords(service[1] ?? '', found, random) : []);
   }
-  const linked = local?.links.get(name);
+  const linked = client.links?.findLast(({ alias }) => alias === name)?.name;
   const found =
     (linked === undefined ? undefined : findName(linked, client, networks)) ??
     findName(name, client, networks);

@@ -49,6 +49,9 @@ export const connectionsPerContainerMax = 32;
 /** Time between two queries on a connection; longer than three upstreams may take to answer. */
 export const idleConnectionMs = 10_000;
 
+/** After a hand-over, the old server closes connections that are idle for this long. */
+export const drainingIdleMs = 1_000;
+
 /** Holds a burst of some thousand queries while the daemon is busy. */
 export const receiveBufferBytes = 1_048_576;
 

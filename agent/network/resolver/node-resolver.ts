@@ -1,201 +1,105 @@
 /**
- * Runs the resolver in the agent: starts it as soon as the node has the address that containers
- * send queries to, and finds the container behind each client address.
+ * Keeps the node's resolver running and up to date: it sends every change of the containers and of
+ * their networks' tables.
  */
-
-import { isDeepStrictEqual } from 'node:util';
-import type { Clock } from '#lib/clock';
+import { within } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
+import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { deferred } from '#lib/signal';
+import { type Deferred, deferred } from '#lib/signal';
 import type { Task } from '#proto/gen/swarm';
-import { isNodeLocal } from '#proto/model/network';
-import { isActive } from '#proto/model/task-state';
-import type { ContainerNetworking } from '../attachment/container-networking.ts';
-import { gatewayAddress, shortId } from '../names.ts';
-import type { ResolvConf } from './resolv-conf.ts';
-import { Resolver, type ResolverOptions } from './resolver.ts';
+import type { NetworkTablesView } from '../../tables/types.ts';
+import { type ClientAttachment, clientsOf, type NodeClients } from './directory/clients.ts';
+import { type PlacementDeps, ResolverPlacement } from './process/placement.ts';
+import type { ResolverOptions } from './resolver.ts';
 import type { GatewaySockets } from './sockets/gateway-sockets.ts';
-import type { DnsClient, ResolverCounters, TablesView } from './types.ts';
+import type { ResolverCounters } from './types.ts';
 
 /** How often to try to listen. The gateway network exists soon after the node has joined. */
 const retryPeriodMs = 500;
-/** How often to check that it still listens in the right namespace. */
-const idlePeriodMs = 30_000;
-/** The index may be this old: far less than the time that an address rests before its next use. */
-const indexAgeMaxMs = 1_000;
+/** How often to check that the resolver answers, and listens in the right namespace. */
+export const checkPeriodMs = 15_000;
+/** After this time a container starts even if the resolver does not know it yet. */
+const updateWaitMs = 2_000;
 
-/** A container on the gateway network. */
-export interface ClientAttachment {
-  /** Only the short id for a container of an earlier run that is not attached again yet. */
-  readonly containerId: string;
-  readonly address: { readonly v4: string };
-  /** For a standalone container, whose `taskId` is empty: its DNS servers and local names. */
-  readonly networking?:
-    | Pick<ContainerNetworking, 'taskId' | 'nameservers' | 'localNames'>
-    | undefined;
+/** The node's networks as the resolver sees them. */
+export interface ResolverNetworks {
+  readonly sockets: Pick<GatewaySockets, 'open' | 'namespaceId' | 'onNamespaceRemoved'>;
+  /** Includes containers of an earlier run, which ask for names before they are attached again. */
+  attachments(): readonly ClientAttachment[];
+  /** Sets the function that is awaited after a container got or lost a network. */
+  onChange(listener: () => Promise<void>): void;
 }
 
-export interface NodeResolverDeps {
-  readonly sockets: Pick<GatewaySockets, 'open' | 'isCurrent' | 'onNamespaceRemoved'>;
-  readonly attachments: () => readonly ClientAttachment[];
-  /** Changes whenever the attachments change. */
-  readonly attachmentsVersion: () => number;
+export interface NodeResolverDeps extends Omit<PlacementDeps, 'sockets' | 'wake'> {
+  readonly networks: ResolverNetworks;
   readonly tasks: () => readonly Task[];
   readonly containerIdOf: (taskId: string) => string;
-  /** The current content of the node's own resolv.conf. */
-  readonly nodeResolvConf: () => ResolvConf;
-  readonly tables: TablesView;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
-/**
- * The task as a client of the resolver. Its networks are in the order of the spec, without the
- * gateway network and the node's predefined networks, which have no names. Its servers are those of
- * the spec or the node's own, even if only the node can reach them.
- */
-export function clientOfTask(task: Task, node: ResolvConf): DnsClient {
-  const container = task.spec?.container;
-  const nameservers = container?.dnsConfig?.nameservers ?? [];
-  const hostname = container?.hostname ?? '';
-  return {
-    taskId: task.id,
-    networkIds: task.networks.flatMap(({ network }) =>
-      network === undefined || network.spec?.ingress === true || isNodeLocal(network)
-        ? []
-        : [network.id],
-    ),
-    // Hostnames with placeholders are in the network tables, expanded.
-    aliases: hostname === '' || hostname.includes('{{') ? [] : [hostname],
-    upstreams: nameservers.length > 0 ? nameservers : node.nameservers,
-  };
-}
-
-/** A standalone container as a client of the resolver. `connectedTo` finds its networks. */
-export function clientWithoutTask(nameservers: readonly string[], node: ResolvConf): DnsClient {
-  const upstreams = nameservers.length > 0 ? nameservers : node.nameservers;
-  return { taskId: '', networkIds: [], aliases: [], upstreams };
-}
-
-/** Networks that the container was connected to beside those of its own task. */
-function connectedTo(tasks: readonly Task[], containerId: string): string[] {
-  return tasks
-    .filter(({ spec, desiredState }) => {
-      const connected = spec?.attachment?.containerId ?? '';
-      return shortId(connected) === shortId(containerId) && isActive(desiredState);
-    })
-    .flatMap(({ networks }) => networks.flatMap(({ network }) => network?.id ?? []));
+  readonly tables: Pick<NetworkTablesView, 'table' | 'onChange'>;
 }
 
 export class NodeResolver {
   readonly #deps: NodeResolverDeps;
-  readonly #resolver: Resolver;
-  readonly #listenLoop: ReconcileLoop;
-  /** By address on the gateway network. */
-  #clients: ReadonlyMap<string, DnsClient> = new Map();
-  #indexedAtMs = Number.NEGATIVE_INFINITY;
-  #indexedVersion = -1;
-  readonly #ready = deferred<void>();
+  readonly #placement: ResolverPlacement;
+  readonly #turns = new Limiter(1);
+  readonly #loop: ReconcileLoop;
+  /** Undefined after a change of the containers. */
+  #clients: NodeClients | undefined;
+  /** Resolves when the next round has ended. */
+  #nextRound: Deferred<void> | undefined;
+  #stopWatching: (() => void) | undefined;
   #hasFailed = false;
-  #lastResolvConf: ResolvConf = { nameservers: [], search: [], options: [] };
-  #isResolvConfMissing = false;
 
   constructor(options: ResolverOptions, deps: NodeResolverDeps) {
     this.#deps = deps;
-    const lookupContainer = (address: string): DnsClient | undefined => this.find(address);
-    const { open } = deps.sockets;
-    this.#resolver = new Resolver(
-      { address: gatewayAddress, ...options },
-      { ...deps, lookupContainer, open },
-    );
-    this.#listenLoop = new ReconcileLoop({ ...deps, round: () => this.#listen() });
-    deps.sockets.onNamespaceRemoved(async () => {
-      await this.#resolver.stop();
-      this.#listenLoop.wake();
+    const { sockets } = deps.networks;
+    const wake = (): void => this.#loop.wake();
+    this.#placement = new ResolverPlacement(options, { ...deps, sockets, wake });
+    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
+    deps.networks.onChange(() => this.#containersChanged());
+    sockets.onNamespaceRemoved(async () => {
+      await this.#turns.run(() => this.#placement.end());
+      wake();
     });
   }
 
+  /** The counters as of the last round, which is at most `checkPeriodMs` ago. */
   get counters(): Readonly<ResolverCounters> {
-    return this.#resolver.counters;
+    return this.#placement.counters;
   }
 
-  /** Starts to listen as soon as the node has the address. */
+  /** Starts to listen as soon as the gateway network exists. */
   start(): void {
-    this.#listenLoop.start();
+    this.#stopWatching = this.#deps.tables.onChange(() => this.#loop.wake());
+    this.#loop.start();
   }
 
-  /** Resolves when the resolver has started. Tries at once instead of at the next attempt. */
-  waitUntilReady(): Promise<void> {
-    this.#listenLoop.wake();
-    return this.#ready.promise;
-  }
-
+  /** If the node has containers, the resolver's process goes on answering them. */
   async stop(): Promise<void> {
-    await this.#listenLoop.stop();
-    await this.#resolver.stop();
+    this.#stopWatching?.();
+    this.#stopWatching = undefined;
+    await this.#loop.stop();
+    this.#nextRound?.resolve();
+    await this.#turns.run(() => this.#placement.leave());
   }
 
-  /** The container with this address, if there is one. */
-  find(address: string): DnsClient | undefined {
-    const age = this.#deps.clock.monotonic() - this.#indexedAtMs;
-    // A container may send queries as soon as it starts, just after it got its last network.
-    const isOld = age > indexAgeMaxMs || this.#indexedVersion !== this.#deps.attachmentsVersion();
-    if (isOld || !this.#clients.has(address)) this.#buildIndex();
-    return this.#clients.get(address);
+  /** Resolves when the resolver knows the change: a container may ask as soon as it has started. */
+  async #containersChanged(): Promise<void> {
+    this.#clients = undefined;
+    if (this.#stopWatching === undefined) return;
+    this.#nextRound ??= deferred();
+    this.#loop.wake();
+    await within(this.#deps.clock, updateWaitMs, this.#nextRound.promise);
   }
 
-  #buildIndex(): void {
-    const { attachments, tasks, containerIdOf, clock } = this.#deps;
-    const version = this.#deps.attachmentsVersion();
-    const node = this.#nodeResolvConf();
-    const all = tasks();
-    const byContainer = new Map(all.map((task) => [shortId(containerIdOf(task.id)), task]));
-    const entries = attachments().flatMap(({ containerId, address, networking }) => {
-      const task = byContainer.get(shortId(containerId));
-      if (task === undefined && networking?.taskId !== '') return [];
-      const client =
-        task === undefined
-          ? clientWithoutTask(networking?.nameservers ?? [], node)
-          : clientOfTask(task, node);
-      const networkIds = [...client.networkIds, ...connectedTo(all, containerId)];
-      const localNames = networking?.localNames;
-      const now: DnsClient = { ...client, networkIds, ...(localNames && { localNames }) };
-      // Keep the same object if possible: it is the key of the cached answers.
-      const before = this.#clients.get(address.v4);
-      return [[address.v4, before && isDeepStrictEqual(before, now) ? before : now] as const];
-    });
-    this.#clients = new Map(entries);
-    this.#indexedAtMs = clock.monotonic();
-    this.#indexedVersion = version;
-  }
-
-  /** Uses the last content while the file is missing, as when the node's own resolver starts. */
-  #nodeResolvConf(): ResolvConf {
+  async #round(): Promise<number> {
+    const { clock, log } = this.#deps;
+    const round = this.#nextRound;
+    this.#nextRound = undefined;
     try {
-      this.#lastResolvConf = this.#deps.nodeResolvConf();
-      this.#isResolvConfMissing = false;
-    } catch (error) {
-      if (!this.#isResolvConfMissing) {
-        const err = explain(error);
-        this.#deps.log.warn('cannot read the DNS servers of the node', { err });
-      }
-      this.#isResolvConfMissing = true;
-    }
-    return this.#lastResolvConf;
-  }
-
-  async #listen(): Promise<number> {
-    const { clock, log, sockets } = this.#deps;
-    try {
-      if (!(await sockets.isCurrent())) await this.#resolver.stop();
-      await this.#resolver.start();
-      this.#ready.resolve();
+      await this.#turns.run(() => this.#sync());
       this.#hasFailed = false;
-      return clock.now() + idlePeriodMs;
+      return clock.now() + Math.min(checkPeriodMs, this.#placement.startInMs);
     } catch (error) {
       if (!isShoalError(error, 'unavailable')) throw error;
       // Log it once: every attempt fails until the node has its address block.
@@ -203,6 +107,19 @@ export class NodeResolver {
         log.info('containers cannot resolve names yet', { reason: explain(error) });
       this.#hasFailed = true;
       return clock.now() + retryPeriodMs;
+    } finally {
+      round?.resolve();
     }
+  }
+
+  #sync(): Promise<void> {
+    const { networks, tasks, containerIdOf, tables } = this.#deps;
+    // Nothing announces the task of a container that an earlier run left, so look for it each time.
+    const isKnown = this.#clients?.clients.size === this.#clients?.addresses.length;
+    const known = isKnown ? this.#clients : undefined;
+    const clients = known ?? clientsOf(networks.attachments(), tasks(), containerIdOf);
+    this.#clients = clients;
+    const hasContainers = clients.addresses.length > 0;
+    return this.#placement.sync(hasContainers, (updates) => updates.next(clients, tables));
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { createSocket, Socket } from 'node:dgram';
+import { createSocket, type RemoteInfo, Socket } from 'node:dgram';
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { type DecodedPacket, decode, encode, type RecordType } from 'dns-packet';
@@ -7,6 +8,7 @@ import { systemClock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { FakeClock } from '#lib/testing/fake-clock';
 import { frame, readFrames } from './frames.ts';
 import { Resolver } from './resolver.ts';
 import { makeClient, makeTable, makeTables, webTask } from './testing/tables.ts';
@@ -182,6 +184,31 @@ describe('Resolver', { timeout: 20_000 }, () => {
     await askUdp(bytes, address, asked.port);
     assert.equal(asked.counters.malformed, 1);
     await asked.stop();
+  });
+
+  test('hand-over while a query waits for its upstream → the answer is passed on', async (t) => {
+    const upstream = createSocket('udp4');
+    await new Promise<void>((resolve) => upstream.bind({ address }, resolve));
+    t.after(() => upstream.close());
+    const old = new Resolver(
+      { address, port: 0, upstreamPort: upstream.address().port },
+      {
+        ...deps,
+        clock: new FakeClock(),
+        lookupContainer: () => makeClient(),
+        nodeServers: () => [address],
+        tables: makeTables(table),
+      },
+    );
+    await old.start();
+    const reply = askUdp(questionBytes('example.com'), address, old.port);
+    const [query, from] = (await once(upstream, 'message')) as [Buffer, RemoteInfo];
+    const released = old.release(async (answer) => resolver.sendLate(answer));
+    const answers = [{ name: 'example.com', type: 'A', data: '192.0.2.7' }] as const;
+    const answer = encode({ ...decode(query), type: 'response', answers: [...answers] });
+    upstream.send(answer, from.port, address);
+    assert.deepEqual(dataOf(await reply), ['192.0.2.7']);
+    await released;
   });
 
   test('start on a missing address → unavailable, can be repeated', async () => {

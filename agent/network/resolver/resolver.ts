@@ -3,7 +3,9 @@
  * query tells which container asks, and so which names it may resolve.
  */
 import type { RemoteInfo, Socket } from 'node:dgram';
-import type { Clock } from '#lib/clock';
+import { setMaxListeners } from 'node:events';
+import type { Server } from 'node:net';
+import { type Clock, within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -12,10 +14,10 @@ import { resolve as resolveName } from './answer.ts';
 import { AnswerCache } from './answer-cache.ts';
 import { makeExchange } from './exchange.ts';
 import { Forwarder } from './forwarder.ts';
-import { receiveBufferBytes } from './limits.ts';
+import { idleConnectionMs, receiveBufferBytes } from './limits.ts';
 import { type Query, readQuery, renderAnswer, responseCodes, type Transport } from './packet.ts';
 import { resolverAddress } from './render-dns.ts';
-import { type OpenSockets, openHere } from './sockets/open.ts';
+import { openHere, type ResolverSockets } from './sockets/open.ts';
 import { TcpListener } from './tcp-listener.ts';
 import { type DnsClient, newCounters, type ResolverCounters, type TablesView } from './types.ts';
 
@@ -31,14 +33,28 @@ export interface ResolverDeps {
   /** The container with this address on the gateway network. */
   readonly lookupContainer: (address: string) => DnsClient | undefined;
   readonly tables: TablesView;
-  /** By default, sockets are opened in the namespace of this process. */
-  readonly open?: OpenSockets;
+  /** The servers for clients that name none. The node asks them, so they may be on its loopback. */
+  readonly nodeServers?: () => readonly string[];
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
 }
 
+/** The answer to a datagram that came before a hand-over. The new server sends it. */
+export interface LateAnswer {
+  readonly base64: string;
+  readonly address: string;
+  readonly port: number;
+}
+
 const dnsPort = 53;
+
+/** Every forwarded query listens to the signal. */
+function newStopping(): AbortController {
+  const stopping = new AbortController();
+  setMaxListeners(0, stopping.signal);
+  return stopping;
+}
 
 export class Resolver {
   readonly #address: string;
@@ -47,9 +63,12 @@ export class Resolver {
   readonly #forwarder: Forwarder;
   readonly #cache: AnswerCache;
   readonly #counters = newCounters();
-  #stopping = new AbortController();
+  #stopping = newStopping();
   #udp: Socket | undefined;
   #tcp: TcpListener | undefined;
+  /** The datagrams whose answers are not sent yet. */
+  readonly #answering = new Set<Promise<void>>();
+  #passOn: ((answer: LateAnswer) => Promise<void>) | undefined;
 
   constructor(options: ResolverOptions, deps: ResolverDeps) {
     this.#address = options.address ?? resolverAddress;
@@ -65,20 +84,58 @@ export class Resolver {
   }
 
   /**
-   * Resolves when the resolver listens. Throws `unavailable` when the address does not exist or the
-   * port is taken. Can be called again after that, and after `stop`.
+   * Listens in the namespace of this process. Throws `unavailable` when the address does not exist
+   * or the port is taken. Can be called again after that, and after `stop`.
    */
   async start(): Promise<void> {
     if (this.#udp !== undefined) return;
-    this.#stopping = new AbortController();
-    const { udp, tcp } = await (this.#deps.open ?? openHere)(this.#address, this.#port);
+    this.#stopping = newStopping();
+    const { udp, tcp } = await openHere(this.#address, this.#port);
+    this.serveUdp(udp);
+    this.serveTcp(tcp);
+  }
+
+  /** Answers on a socket that is bound already. */
+  serveUdp(udp: Socket): void {
     udp.setRecvBufferSize(receiveBufferBytes);
-    const respond = (message: Buffer, from: string): Promise<Buffer | undefined> =>
-      this.#respond(message, this.#deps.lookupContainer(from), 'tcp');
     udp.on('message', (message, remote) => this.#serve(udp, message, remote));
     udp.on('error', (error) => this.#failed(error));
     this.#udp = udp;
+  }
+
+  /** Answers on a server that listens already. */
+  serveTcp(tcp: Server): void {
+    const respond = (message: Buffer, from: string): Promise<Buffer | undefined> =>
+      this.#respond(message, this.#deps.lookupContainer(from), 'tcp');
     this.#tcp = new TcpListener(tcp, respond, this.#deps);
+  }
+
+  /** Undefined unless it answers on both. */
+  get sockets(): ResolverSockets | undefined {
+    return this.#udp && this.#tcp && { udp: this.#udp, tcp: this.#tcp.server };
+  }
+
+  /** Continues the counts of the server before this one. */
+  continueFrom(counters: Readonly<ResolverCounters>): void {
+    Object.assign(this.#counters, counters);
+  }
+
+  /**
+   * Leaves the sockets to another process that has them, too. Resolves when the queries and
+   * connections that came before have ended. `passOn` gets the answers to those datagrams.
+   */
+  async release(passOn: (answer: LateAnswer) => Promise<void>): Promise<void> {
+    this.#passOn = passOn;
+    this.#udp?.close();
+    this.#udp = undefined;
+    const ends = Promise.all([this.#tcp?.drain(), ...this.#answering]);
+    await within(this.#deps.clock, idleConnectionMs, ends);
+    await this.stop();
+  }
+
+  /** Sends an answer of the server that had the sockets before. */
+  sendLate(answer: LateAnswer): void {
+    this.#send(Buffer.from(answer.base64, 'base64'), answer);
   }
 
   /** The port that it listens on, once started. */
@@ -112,11 +169,19 @@ export class Resolver {
       socket.send(known, remote.port, remote.address);
       return;
     }
-    void this.#respond(message, client, 'udp').then((answer) => {
-      if (answer === undefined || this.#udp !== socket) return;
-      socket.send(answer, remote.port, remote.address, (error) => {
-        if (error !== null) this.#failed(error);
-      });
+    const answering = this.#respond(message, client, 'udp').then(async (answer) => {
+      const { address, port } = remote;
+      if (answer !== undefined && this.#passOn !== undefined) {
+        await this.#passOn({ base64: answer.toString('base64'), address, port });
+      } else if (answer !== undefined) this.#send(answer, remote);
+      this.#answering.delete(answering);
+    });
+    this.#answering.add(answering);
+  }
+
+  #send(answer: Buffer, { address, port }: Pick<RemoteInfo, 'address' | 'port'>): void {
+    this.#udp?.send(answer, port, address, (error) => {
+      if (error !== null) this.#failed(error);
     });
   }
 
@@ -168,7 +233,9 @@ export class Resolver {
         return renderAnswer(query, responseCodes.serverFailure);
       case 'forward': {
         const { signal } = this.#stopping;
-        const answer = await this.#forwarder.ask(query, transport, client, signal);
+        const { taskId, upstreams: own } = client;
+        const upstreams = own.length > 0 ? own : (this.#deps.nodeServers?.() ?? []);
+        const answer = await this.#forwarder.ask(query, transport, { taskId, upstreams }, signal);
         if (answer !== undefined) {
           this.#counters.forwarded++;
           return answer;

@@ -4,7 +4,12 @@ import type { Clock, Timer } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { frame, readFrames } from './frames.ts';
-import { connectionsMax, connectionsPerContainerMax, idleConnectionMs } from './limits.ts';
+import {
+  connectionsMax,
+  connectionsPerContainerMax,
+  drainingIdleMs,
+  idleConnectionMs,
+} from './limits.ts';
 
 /** Resolves to undefined for no answer. */
 type Respond = (message: Buffer, from: string) => Promise<Buffer | undefined>;
@@ -13,9 +18,10 @@ export class TcpListener {
   readonly #respond: Respond;
   readonly #clock: Clock;
   readonly #log: Logger;
-  readonly #server: Server;
+  readonly server: Server;
   /** Open connections, by the client's address. */
   readonly #sockets = new Map<string, Set<Socket>>();
+  #idleMs = idleConnectionMs;
 
   /** `server` must be listening already. */
   constructor(
@@ -23,7 +29,7 @@ export class TcpListener {
     respond: Respond,
     deps: { readonly clock: Clock; readonly log: Logger },
   ) {
-    this.#server = server;
+    this.server = server;
     this.#respond = respond;
     this.#clock = deps.clock;
     this.#log = deps.log;
@@ -37,8 +43,14 @@ export class TcpListener {
   /** Resolves when all connections are closed. */
   close(): Promise<void> {
     for (const sockets of this.#sockets.values()) for (const socket of sockets) socket.destroy();
+    return this.drain();
+  }
+
+  /** Accepts no more connections. Resolves when the open ones have ended. */
+  drain(): Promise<void> {
+    this.#idleMs = drainingIdleMs;
     return new Promise((resolve) => {
-      this.#server.close(() => resolve());
+      this.server.close(() => resolve());
     });
   }
 
@@ -53,11 +65,11 @@ export class TcpListener {
     let idle = this.#endWhenIdle(socket);
     try {
       for await (const message of readFrames(socket)) {
+        idle.cancel();
         const answer = await this.#respond(message, from);
         if (answer === undefined) break;
-        await write(socket, frame(answer));
-        idle.cancel();
         idle = this.#endWhenIdle(socket);
+        await write(socket, frame(answer));
       }
     } catch (error) {
       // The client has disconnected.
@@ -71,7 +83,7 @@ export class TcpListener {
   }
 
   #endWhenIdle(socket: Socket): Timer {
-    return this.#clock.schedule(idleConnectionMs, () => socket.destroy());
+    return this.#clock.schedule(this.#idleMs, () => socket.destroy());
   }
 }
 

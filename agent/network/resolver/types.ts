@@ -8,18 +8,23 @@ export interface DnsClient {
   readonly networkIds: readonly string[];
   /** Further names of the container, such as its hostname, in any case. */
   readonly aliases: readonly string[];
-  /** Addresses of the servers for all other names, in order. */
+  /** Addresses of the servers for all other names, in order. Empty for those of the node. */
   readonly upstreams: readonly string[];
-  /** Only for standalone containers. Called for each question. */
-  readonly localNames?: () => LocalNames | undefined;
+  /** Only for standalone containers. */
+  readonly links?: readonly NameLink[];
+}
+
+/** The alias of a link and the name that it stands for, in lower case. */
+export interface NameLink {
+  readonly alias: string;
+  readonly name: string;
 }
 
 /** Names that the node keeps itself. */
 export interface LocalNames {
-  /** Of the container's bridge networks. */
+  /** Of the container's bridge networks. Tables with the same network id are equal. */
   readonly tables: readonly NetworkTable[];
-  /** From the alias of a link to the name that it stands for, in lower case. */
-  readonly links: ReadonlyMap<string, string>;
+  readonly links: readonly NameLink[];
 }
 
 /** The node's newest tables. A table is immutable; a new one replaces it. */

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import { bridgeSpec } from '../../bridge/testing/fake-bridges.ts';
 import { resolve } from '../../network/resolver/answer.ts';
-import { noTables } from '../../tables/types.ts';
+import { clientsOf } from '../../network/resolver/directory/clients.ts';
 import { onNetworks } from '../testing/records.ts';
 import { inWorld, type World } from '../testing/world.ts';
 import type { NetworkSettings, WantedNetwork } from '../types.ts';
@@ -18,10 +19,14 @@ function on(...networks: readonly WantedNetwork[]): NetworkSettings {
 
 /** What the resolver tells the container about each name. */
 function lookUp({ node }: World, id: string, ...names: readonly string[]): string[] {
-  const localNames = () => node.network.attached.get(id)?.networking.localNames?.();
-  const client = { taskId: '', networkIds: [], aliases: [], upstreams: [], localNames };
+  const { clients, localTables } = clientsOf([...node.network.attached.values()], [], String);
+  const client = must(
+    clients.get(node.network.attached.get(id)?.address.v4 ?? ''),
+    'it is a client',
+  );
+  const tables = { table: (networkId: string) => localTables.get(networkId) };
   return names.map((name) => {
-    const found = resolve({ name, type: 'A' }, client, noTables, seededRandom(1));
+    const found = resolve({ name, type: 'A' }, client, tables, seededRandom(1));
     return found.kind === 'answer' ? found.records.map(({ data }) => data).join() : found.kind;
   });
 }

@@ -12,20 +12,29 @@ export interface LocalNamesDeps {
   addressOf(id: string): string | undefined;
 }
 
-const defaultBridge = { name: defaultBridgeName, isInternal: false, pools: [], endpoints: [] };
+const defaultBridge = {
+  id: defaultBridgeName,
+  name: defaultBridgeName,
+  isInternal: false,
+  pools: [],
+  endpoints: [],
+};
 
 export function localNamesOf({ id, place }: StandaloneRecord, deps: LocalNamesDeps): LocalNames {
   const tables = deps.bridges.networksOf(id).map(tableOf);
-  if (isOnBridge(place)) tables.push(linkedTable(place.defaultEndpoint?.links ?? [], deps));
+  if (isOnBridge(place)) tables.push(linkedTable(id, place.defaultEndpoint?.links ?? [], deps));
   const links = [...(place.bridges ?? []), ...place.networks].flatMap((each) => each.links ?? []);
   return {
     tables,
-    links: new Map(links.map(({ alias, name }) => [alias.toLowerCase(), name.toLowerCase()])),
+    links: links.map(({ alias, name }) => ({
+      alias: alias.toLowerCase(),
+      name: name.toLowerCase(),
+    })),
   };
 }
 
 /** On the predefined network, a container knows only the containers that it links to. */
-function linkedTable(links: readonly Link[], deps: LocalNamesDeps): NetworkTable {
+function linkedTable(id: string, links: readonly Link[], deps: LocalNamesDeps): NetworkTable {
   if (links.length === 0) return tableOf(defaultBridge);
   const endpoints = links.map(({ name, alias }) => {
     const linked = deps.records().find((each) => each.name === name && isOnBridge(each.place));
@@ -37,5 +46,5 @@ function linkedTable(links: readonly Link[], deps: LocalNamesDeps): NetworkTable
       addresses: address === undefined ? [] : [address],
     };
   });
-  return tableOf({ ...defaultBridge, endpoints });
+  return tableOf({ ...defaultBridge, id: `links-${id}`, endpoints });
 }

@@ -96,12 +96,10 @@ class NodeAgent {
       {},
       {
         ...deps,
-        sockets: this.#networks.gateway.resolverSockets,
-        attachments: () => this.#networks.attachments(),
-        attachmentsVersion: () => this.#networks.attachmentsVersion,
+        networks: this.#networks.forResolver,
         tasks: () => this.#tasks,
         containerIdOf: (taskId) => this.#containers.get(taskId) ?? '',
-        nodeResolvConf: () => ({ nameservers: [], search: [], options: [] }),
+        readResolvConf: () => '',
         tables,
       },
     );

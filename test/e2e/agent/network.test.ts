@@ -10,6 +10,7 @@ import { NodeNetwork } from '#agent/network/network';
 import { probeNetwork } from '#agent/network/probe/probe';
 import { NodeResolver } from '#agent/network/resolver/node-resolver';
 import { planDns } from '#agent/network/resolver/render-dns';
+import { noTables } from '#agent/tables/types';
 import { systemClock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
@@ -203,14 +204,16 @@ test(
       {},
       {
         ...networkDeps,
-        sockets: network.resolverSockets,
-        attachments: () =>
-          network.attachments().map((each) => ({ ...each, networking: { taskId: '' } })),
-        attachmentsVersion: () => 1,
+        networks: {
+          sockets: network.resolverSockets,
+          attachments: () =>
+            network.attachments().map((each) => ({ ...each, networking: { taskId: '' } })),
+          onChange: () => undefined,
+        },
         tasks: () => [],
         containerIdOf: (taskId) => taskId,
-        nodeResolvConf: () => ({ nameservers: [], search: [], options: [] }),
-        tables: { table: () => undefined },
+        readResolvConf: () => '',
+        tables: noTables,
       },
     );
     const wall =

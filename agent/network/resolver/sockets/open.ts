@@ -95,7 +95,7 @@ export function openInNamespace(netnsPath: string): OpenSockets {
 }
 
 /** The message of the error whose stack Node.js has printed. */
-function errorLine(text: string): string {
+export function errorLine(text: string): string {
   const lines = text.split('\n').map((line) => line.trim());
   return lines.find((line) => line.startsWith('Error: ')) ?? lines.find((line) => line) ?? '';
 }

@@ -1,0 +1,34 @@
+/** What the networks of a node need from the agent. */
+import type { Clock } from '#lib/clock';
+import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
+import type { NodeTables } from '../../tables/tables.ts';
+import type { RunCommand, StartDetached, WatchCommand } from '../command.ts';
+import type { ReadProcNet } from '../listeners.ts';
+import type { OpenProbe } from '../mesh/prober.ts';
+import type { NodeNetworkOptions } from '../network.ts';
+import type { WireguardOptions } from '../wireguard/wireguard.ts';
+
+export interface ContainerNetworksOptions extends NodeNetworkOptions {
+  readonly tunnelPort: number;
+  readonly hasEgressHook: boolean;
+  readonly encryption: WireguardOptions;
+}
+
+export type TablesClient = Pick<
+  NodeTables,
+  'table' | 'tables' | 'onChange' | 'isDrained' | 'forgetDrained' | 'reportChanged'
+>;
+
+export interface ContainerNetworksDeps {
+  readonly run: RunCommand;
+  readonly startDetached: StartDetached;
+  readonly readProcNet: ReadProcNet;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly tables: TablesClient;
+  readonly openProbe: OpenProbe;
+  /** Without it, the networks are compared with the kernel more often. */
+  readonly watchCommand?: WatchCommand;
+}

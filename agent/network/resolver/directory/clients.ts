@@ -1,0 +1,91 @@
+/** Describes the node's containers as clients of the resolver: their networks and servers. Pure. */
+import type { NetworkTable } from '#proto/gen/shoal';
+import type { Task } from '#proto/gen/swarm';
+import { isNodeLocal } from '#proto/model/network';
+import { isActive } from '#proto/model/task-state';
+import type { ContainerNetworking } from '../../attachment/container-networking.ts';
+import { shortId } from '../../names.ts';
+import type { DnsClient } from '../types.ts';
+
+/** A container on the gateway network. */
+export interface ClientAttachment {
+  /** Only the short id for a container of an earlier run that is not attached again yet. */
+  readonly containerId: string;
+  readonly address: { readonly v4: string };
+  /** For a standalone container, whose `taskId` is empty: its DNS servers and local names. */
+  readonly networking?:
+    | Pick<ContainerNetworking, 'taskId' | 'nameservers' | 'localNames'>
+    | undefined;
+}
+
+export interface NodeClients {
+  /** The addresses of all containers on the gateway network. */
+  readonly addresses: readonly string[];
+  /** By address. A container of an earlier run is missing until the agent knows what it is. */
+  readonly clients: ReadonlyMap<string, DnsClient>;
+  /** The tables that the node makes itself, by network id. */
+  readonly localTables: ReadonlyMap<string, NetworkTable>;
+}
+
+export function clientsOf(
+  attachments: readonly ClientAttachment[],
+  tasks: readonly Task[],
+  containerIdOf: (taskId: string) => string,
+): NodeClients {
+  const byContainer = new Map(tasks.map((task) => [shortId(containerIdOf(task.id)), task]));
+  const addresses = new Map(
+    attachments.map((each) => [shortId(each.containerId), each.address.v4]),
+  );
+  const connected = connectedNetworks(tasks);
+  const clients = new Map<string, DnsClient>();
+  const localTables = new Map<string, NetworkTable>();
+  for (const { containerId, address, networking } of attachments) {
+    const task = byContainer.get(shortId(containerId));
+    if (task === undefined && networking?.taskId !== '') continue;
+    const own: DnsClient =
+      task === undefined
+        ? { taskId: '', networkIds: [], aliases: [], upstreams: networking?.nameservers ?? [] }
+        : clientOfTask(task);
+    const local = networking?.localNames?.((id) => addresses.get(shortId(id)));
+    for (const table of local?.tables ?? []) localTables.set(table.networkId, table);
+    const networkIds = [
+      ...own.networkIds,
+      ...(connected.get(shortId(containerId)) ?? []),
+      ...(local?.tables.map(({ networkId }) => networkId) ?? []),
+    ];
+    clients.set(address.v4, { ...own, networkIds, ...(local && { links: local.links }) });
+  }
+  return { addresses: [...addresses.values()], clients, localTables };
+}
+
+/**
+ * The task as a client of the resolver. Its networks are in the order of the spec, without the
+ * gateway network and the node's predefined networks, which have no names.
+ */
+function clientOfTask(task: Task): DnsClient {
+  const container = task.spec?.container;
+  const hostname = container?.hostname ?? '';
+  return {
+    taskId: task.id,
+    networkIds: task.networks.flatMap(({ network }) =>
+      network === undefined || network.spec?.ingress === true || isNodeLocal(network)
+        ? []
+        : [network.id],
+    ),
+    // Hostnames with placeholders are in the network tables, expanded.
+    aliases: hostname === '' || hostname.includes('{{') ? [] : [hostname],
+    upstreams: container?.dnsConfig?.nameservers ?? [],
+  };
+}
+
+/** By short container id: the networks that it was connected to beside those of its own task. */
+function connectedNetworks(tasks: readonly Task[]): Map<string, string[]> {
+  const connected = new Map<string, string[]>();
+  for (const { spec, desiredState, networks } of tasks) {
+    if (spec?.attachment === undefined || !isActive(desiredState)) continue;
+    const id = shortId(spec.attachment.containerId);
+    const networkIds = networks.flatMap(({ network }) => network?.id ?? []);
+    connected.set(id, [...(connected.get(id) ?? []), ...networkIds]);
+  }
+  return connected;
+}

@@ -1,0 +1,55 @@
+/** A resolver that answers from a directory. It runs in the daemon or in the resolver's process. */
+import type { Clock } from '#lib/clock';
+import { explain } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
+import { parseResolvConf } from '../resolv-conf.ts';
+import { Resolver, type ResolverOptions } from '../resolver.ts';
+import { Directory } from './directory.ts';
+
+/** The node's resolv.conf is read again for a query that comes this long after the last reading. */
+const resolvConfAgeMaxMs = 1_000;
+
+export interface NameServerDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  /** Reads the node's own resolv.conf. */
+  readResolvConf(): string;
+}
+
+export class NameServer {
+  readonly directory = new Directory();
+  readonly resolver: Resolver;
+  readonly #deps: NameServerDeps;
+  #nodeServers: readonly string[] = [];
+  #readAtMs = Number.NEGATIVE_INFINITY;
+  #isResolvConfMissing = false;
+
+  constructor(options: ResolverOptions, deps: NameServerDeps) {
+    this.#deps = deps;
+    this.resolver = new Resolver(options, {
+      ...deps,
+      tables: this.directory,
+      lookupContainer: (address) => this.directory.client(address),
+      nodeServers: () => this.nodeServers(),
+    });
+  }
+
+  /** The node's DNS servers. While its resolv.conf is missing, these are the last known ones. */
+  nodeServers(): readonly string[] {
+    const { clock, log, readResolvConf } = this.#deps;
+    if (clock.monotonic() - this.#readAtMs <= resolvConfAgeMaxMs) return this.#nodeServers;
+    this.#readAtMs = clock.monotonic();
+    try {
+      this.#nodeServers = parseResolvConf(readResolvConf()).nameservers;
+      this.#isResolvConfMissing = false;
+    } catch (error) {
+      if (!this.#isResolvConfMissing) {
+        log.warn('cannot read the DNS servers of the node', { err: explain(error) });
+      }
+      this.#isResolvConfMissing = true;
+    }
+    return this.#nodeServers;
+  }
+}

@@ -1,0 +1,73 @@
+/** The files by which daemons and the resolver's process find each other, in one folder of /run. */
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Clock, sleep } from '#lib/clock';
+import { identify, isAlive, readIdentity } from '#lib/process-identity';
+
+/** A killed process ends within milliseconds, unless the machine is overloaded. */
+const endWaitMsMax = 5_000;
+const endPollMs = 10;
+
+export interface ResolverFiles {
+  readonly folder: string;
+  readonly socket: string;
+  /** The identity of the process that listens on `socket`. */
+  readonly process: string;
+  /** Names the last daemon that was of a version with a resolver's process. */
+  readonly daemon: string;
+}
+
+interface KnownDaemon {
+  readonly pid: number;
+  readonly pidfile: string;
+}
+
+export function resolverFiles(execRoot: string): ResolverFiles {
+  const folder = join(execRoot, 'resolver');
+  return {
+    folder,
+    socket: join(folder, 'control.sock'),
+    process: join(folder, 'process.json'),
+    daemon: join(folder, 'daemon.json'),
+  };
+}
+
+/** Only root may enter the folder, because its socket controls the process. */
+export async function makeFolder({ folder }: ResolverFiles): Promise<void> {
+  await mkdir(join(folder, '..'), { recursive: true, mode: 0o711 });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+}
+
+/** Ends the resolver's process, if there is one, and removes its files. */
+export async function endResolverProcess(files: ResolverFiles, clock: Clock): Promise<void> {
+  const identity = await readIdentity(files.process);
+  if (identity === undefined) return;
+  if (await isAlive(identity)) process.kill(identity.pid, 'SIGKILL');
+  const endMs = clock.monotonic() + endWaitMsMax;
+  while ((await isAlive(identity)) && clock.monotonic() < endMs) await sleep(clock, endPollMs);
+  await rm(files.socket, { force: true });
+  await rm(files.process, { force: true });
+}
+
+/** A daemon calls this before it writes its PID file; see `isOlderDaemonRunning`. */
+export async function recordDaemon(files: ResolverFiles, daemon: KnownDaemon): Promise<void> {
+  await makeFolder(files);
+  await writeFile(files.daemon, JSON.stringify(daemon));
+}
+
+/**
+ * Whether the node went back to version 0.2.0 or older. Such a daemon does not know the resolver's
+ * process and needs its port. It writes the PID file without calling `recordDaemon`.
+ */
+export async function isOlderDaemonRunning(files: ResolverFiles): Promise<boolean> {
+  const readKnown = async (): Promise<KnownDaemon> =>
+    JSON.parse(await readFile(files.daemon, 'utf8')) as KnownDaemon;
+  try {
+    const pid = Number(await readFile((await readKnown()).pidfile, 'utf8'));
+    // Read the record again: a daemon may have written both files meanwhile.
+    return pid !== (await readKnown()).pid && (await identify(pid)) !== undefined;
+  } catch {
+    // No daemon runs, or one is writing the files. Neither shows an older daemon.
+    return false;
+  }
+}

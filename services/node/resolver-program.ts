@@ -1,0 +1,28 @@
+/** Finds the program of the resolver's process, beside the daemon's own bundle or sources. */
+import { statSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { resolverFiles } from '#agent/network/resolver/process/files';
+import type { ResolverProgram } from '#agent/network/resolver/process/messages';
+import type { ResolverProcessSettings } from '#agent/network/resolver/process/placement';
+
+/** The process keeps little and has one thread of work, so a small heap and pool save memory. */
+const memoryFlags = ['--max-semi-space-size=1', '--v8-pool-size=1'];
+
+export function resolverProcessOf(execRoot: string): ResolverProcessSettings {
+  return { files: resolverFiles(execRoot), program: () => installedProgram(execRoot) };
+}
+
+function installedProgram(execRoot: string): ResolverProgram {
+  const isSource = import.meta.url.endsWith('.ts');
+  const main = new URL(`../resolver/main.${isSource ? 'ts' : 'js'}`, import.meta.url);
+  const path = fileURLToPath(main);
+  const loader = isSource ? ['--conditions=source', `--import=${import.meta.resolve('tsx')}`] : [];
+  const stamps = [process.execPath, path].map((file) => {
+    const { size, mtimeMs } = statSync(file);
+    return `${file} ${size} ${mtimeMs}`;
+  });
+  return {
+    command: [process.execPath, ...memoryFlags, ...loader, path, execRoot],
+    build: stamps.join(', '),
+  };
+}
