@@ -11,3 +11,6 @@ export class Exit extends Error {
     this.code = code;
   }
 }
+
+/** The exit code of a wait that Ctrl-C has ended, as a shell reports it for other programs. */
+export const interruptedCode = 130;

@@ -276,7 +276,7 @@ describe('service', () => {
     const names = await shoal(['service', 'ps', '--format', '{{.Name}}', 'web'], { answers });
     assert.equal(names.out, 'web.1\nweb.1\n');
   });
-  test('scale: services that are unknown, paused and converging → waits for all, reports each', async () => {
+  test('scale: services that are unknown, paused and converging → stops waiting, reports each', async () => {
     const paused = service({ ID: 'id1', UpdateStatus: { State: 'paused', Message: 'failed' } });
     const other = service({ ID: 'id2' });
     const run = await shoal(['service', 'scale', 'nope=2', 'web=1', 'other=1'], {
@@ -289,10 +289,10 @@ describe('service', () => {
       },
     });
     assert.equal(run.code, 1);
-    assert.match(run.err, /Service id2 converged/);
+    assert.match(run.err, /: not waited for any longer: 1 of 1 tasks run\n/);
     assert.match(
       run.err,
-      /GET \/services\/nope not found\nError: service update paused: failed\n$/,
+      /GET \/services\/nope not found\nError: web: service update paused: failed\n$/,
     );
   });
   test('scale → updates each service; global ones are refused', async () => {
@@ -381,14 +381,14 @@ describe('service', () => {
     });
     assert.deepEqual([run.code, run.out, run.err], [0, 'web\n', '']);
   });
-  test('Ctrl-C while waiting → exit 0, and a note that the update continues', async () => {
+  test('Ctrl-C while waiting → exit 130, and a note that the update continues', async () => {
     const tasks = { 'GET /tasks': { body: [] } };
     const run = await shoal(['service', 'create', '--no-resolve-image', 'img'], {
       answers: { ...answers, ...tasks },
       interrupt: true,
     });
-    assert.equal(run.code, 0);
-    assert.match(run.err, /0 of 1 tasks run\nThe service goes on converging in the background: /);
+    assert.equal(run.code, 130);
+    assert.match(run.err, /0 of 1 tasks run\nThe managers go on in the background: /);
   });
 });
 

@@ -92,20 +92,25 @@ export function validateDependsOn(spec: ServiceSpec): void {
 const cache = new WeakMap<ServiceSpec, readonly Dependency[]>();
 
 /**
- * The dependencies of a stored service. None if the label is invalid: managers of older releases
- * store any label, and start such a service at once.
+ * The dependencies in the labels of a stored service. None if the label is invalid: managers of
+ * older releases store any label, and start such a service at once.
  */
-export function dependenciesOf(spec: ServiceSpec | undefined): readonly Dependency[] {
-  const text = spec?.annotations?.labels[dependsOnLabel];
-  if (spec === undefined || text === undefined) return [];
-  const known = cache.get(spec);
-  if (known !== undefined) return known;
-  let dependencies: readonly Dependency[] = [];
+export function dependenciesIn(
+  labels: Readonly<Record<string, string>> | undefined,
+): readonly Dependency[] {
+  const text = labels?.[dependsOnLabel];
   try {
-    dependencies = parseDependencies(text);
+    return text === undefined ? [] : parseDependencies(text);
   } catch (error) {
     if (!(error instanceof ShoalError)) throw error;
+    return [];
   }
+}
+
+export function dependenciesOf(spec: ServiceSpec | undefined): readonly Dependency[] {
+  const labels = spec?.annotations?.labels;
+  if (spec === undefined || labels?.[dependsOnLabel] === undefined) return [];
+  const dependencies = cache.get(spec) ?? dependenciesIn(labels);
   cache.set(spec, dependencies);
   return dependencies;
 }

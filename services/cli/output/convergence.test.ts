@@ -73,7 +73,19 @@ const table: [string, ServiceJson, string[], [number, number | undefined, boolea
     ['- running running a', '- running running down'],
     [1, 2, false],
   ],
-  ['global: only leftovers', global, ['- shutdown shutdown a'], [0, 1, false]],
+  ['global: only leftovers', global, ['- shutdown shutdown a'], [0, undefined, false]],
+  [
+    'global: a node was drained',
+    global,
+    ['- running running a', '- shutdown shutdown b'],
+    [1, 1, true],
+  ],
+  [
+    'global: the update has not reached all nodes',
+    serviceOf({ Global: {} }, 'updating'),
+    ['- running running a'],
+    [1, 1, false],
+  ],
 ];
 
 describe('checkConvergence', () => {

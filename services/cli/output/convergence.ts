@@ -2,7 +2,7 @@
  * Decides whether a service has converged, by the docker client's rule. A task counts if it runs
  * and should run; here also if it has completed and is not restarted. Of several tasks in one slot,
  * or on one node of a global service, the one with the earliest desired state counts, then the one
- * with the earliest state. Pure.
+ * with the earliest state; of those that have ended, the newest. Pure.
  */
 import type { ServiceJson, TaskJson } from '../../parse/json.ts';
 
@@ -54,18 +54,47 @@ export interface JobProgress {
   readonly isOver: boolean;
 }
 
-/** `tasks` are those of the current iteration (filter `_up-to-date`). */
-export function checkJob({ Spec }: ServiceJson, tasks: readonly TaskJson[]): JobProgress {
-  const job = Spec.Mode?.ReplicatedJob;
+/** Tasks follow each other by their number, or by their node in a global service or job. */
+export function slotOf(service: ServiceJson, task: TaskJson): string | number {
+  return isGlobal(service) ? (task.NodeID ?? '') : (task.Slot ?? 0);
+}
+
+function isGlobal({ Spec: { Mode } }: ServiceJson): boolean {
+  return (Mode?.Global ?? Mode?.GlobalJob) !== undefined;
+}
+
+function slotsOf(service: ServiceJson, tasks: readonly TaskJson[]): [TaskJson, ...TaskJson[]][] {
   const slots = new Map<string | number, [TaskJson, ...TaskJson[]]>();
-  for (const task of tasks) {
-    const key = job === undefined ? (task.NodeID ?? '') : (task.Slot ?? 0);
+  for (const task of tasks.filter(({ DesiredState }) => DesiredState !== 'remove')) {
+    const key = slotOf(service, task);
     slots.set(key, [task, ...(slots.get(key) ?? [])]);
   }
-  const open = [...slots.values()].filter((slot) => !slot.some(isCompleted));
-  const completed = slots.size - open.length;
+  const all = [...slots.values()];
+  return isGlobal(service) ? all.filter((slot) => !hasLeftNode(slot)) : all;
+}
+
+/** Whether the managers took the tasks from a node, which is down, drained or no longer suitable. */
+function hasLeftNode(slot: readonly [TaskJson, ...TaskJson[]]): boolean {
+  const last = newestOf(slot);
+  return !slot.some(isWanted) && !hasFailed(last) && !isCompleted(last);
+}
+
+/** Returns the last task of each replica that has ended without success and has no successor. */
+export function endedSlots(service: ServiceJson, tasks: readonly TaskJson[]): TaskJson[] {
+  return slotsOf(service, tasks)
+    .filter((slot) => slot.every((task) => hasEnded(task) && !isWanted(task)))
+    .map(newestOf)
+    .filter((task) => !(mayComplete(service) && isCompleted(task)));
+}
+
+/** `tasks` are those of the current iteration (filter `_up-to-date`). */
+export function checkJob(service: ServiceJson, tasks: readonly TaskJson[]): JobProgress {
+  const job = service.Spec.Mode?.ReplicatedJob;
+  const slots = slotsOf(service, tasks);
+  const open = slots.filter((slot) => !slot.some(isCompleted));
+  const completed = slots.length - open.length;
   const failed = open.filter((slot) => !slot.some(mayGoOn)).map(newestOf);
-  const total = job === undefined ? slots.size || undefined : (job.TotalCompletions ?? 1);
+  const total = job === undefined ? slots.length || undefined : (job.TotalCompletions ?? 1);
   return {
     running: open.filter((slot) => slot.some(isRunning)).length,
     completed,
@@ -83,9 +112,22 @@ function isRunning({ Status }: TaskJson): boolean {
   return Status.State === 'running';
 }
 
+export function hasFailed({ Status }: TaskJson): boolean {
+  return Status.State === 'failed' || Status.State === 'rejected';
+}
+
+export function hasEnded({ Status }: TaskJson): boolean {
+  return rank(Status.State) > runningRank || Status.State === 'orphaned';
+}
+
+/** Whether the task should run, now or after a wait. */
+function isWanted({ DesiredState }: TaskJson): boolean {
+  return DesiredState !== 'remove' && rank(DesiredState) <= rank('complete');
+}
+
 /** Whether the task should run, or was told to stop and has not ended. */
-function mayGoOn({ DesiredState, Status }: TaskJson): boolean {
-  return rank(DesiredState) <= rank('complete') || rank(Status.State) <= runningRank;
+function mayGoOn(task: TaskJson): boolean {
+  return isWanted(task) || !hasEnded(task);
 }
 
 function newestOf(tasks: readonly [TaskJson, ...TaskJson[]]): TaskJson {
@@ -95,6 +137,7 @@ function newestOf(tasks: readonly [TaskJson, ...TaskJson[]]): TaskJson {
 function isAhead(a: TaskJson, b: TaskJson): boolean {
   const desired = rank(a.DesiredState) - rank(b.DesiredState);
   if (desired !== 0) return desired < 0;
+  if (hasEnded(a) && hasEnded(b)) return a.CreatedAt > b.CreatedAt;
   return rank(a.Status.State) < rank(b.Status.State);
 }
 
@@ -135,13 +178,16 @@ export function checkConvergence(
   const { Replicated, Global } = service.Spec.Mode ?? {};
   if (Global !== undefined) {
     const perNode = newestBy(
-      tasks,
+      slotsOf(service, tasks).flat(),
       ({ NodeID = '' }) => NodeID,
       () => true,
     );
     const running = perNode.filter((task) => counts(task) && isUp(task)).length;
     if (perNode.length === 0) return { running, desired: undefined, converged: false };
-    return { running, desired: perNode.length, converged: running === perNode.length };
+    // Nodes that the update has not reached yet have no task of the current spec.
+    const isPartial = ['updating', 'rollback_started'].includes(service.UpdateStatus?.State ?? '');
+    const converged = running === perNode.length && !isPartial;
+    return { running, desired: perNode.length, converged };
   }
   const desired = Replicated?.Replicas ?? 1;
   const running = newestBy(tasks, ({ Slot = 0 }) => Slot, isUp).filter(counts).length;
@@ -153,7 +199,7 @@ export type Rollout =
   | { readonly kind: 'open' }
   /** The rollout has succeeded. */
   | { readonly kind: 'completed' }
-  /** The service is being rolled back, or was: wait for the end, then fail. */
+  /** The service is being rolled back, or was. */
   | { readonly kind: 'rolled back'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string };
 

@@ -11,6 +11,7 @@ import { ago, labelsText, timeText } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
+import { waitTimeoutOption } from '../../wait/wait.ts';
 import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import type { DataJson } from './data-json.ts';
@@ -147,6 +148,7 @@ function commandOf(context: Context, kind: ReferenceKind): Command {
     .argument('<file|->')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('-q, --quiet', 'Suppress progress output')
+    .addOption(waitTimeoutOption())
     .examples(`shoal ${kind} update ${kind}1 new.txt`)
     .action((name: string, file: string, flags: UpdateFlags) =>
       update(context, kind, name, file, flags),

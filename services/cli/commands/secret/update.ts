@@ -10,16 +10,13 @@ import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ApiError, type Client, filtersParameter, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
-import { follow } from '../../output/progress.ts';
-import { sendService, showWarnings } from '../service/change.ts';
+import { type WaitFlags, waitFor } from '../../wait/wait.ts';
+import { sendService, showWarnings, targetOf } from '../service/change.ts';
 import type { DataJson } from './data-json.ts';
 import { readData } from './read-data.ts';
 import { type DataReference, dataReferences, withDataIds } from './references.ts';
 
-export interface UpdateFlags {
-  readonly detach?: boolean;
-  readonly quiet?: boolean;
-}
+export type UpdateFlags = WaitFlags;
 
 /**
  * Returns the spec under this name. If an update of large data was interrupted, only replaced
@@ -76,15 +73,20 @@ export async function update(
   context.print(`${spec.Name}\n`);
   const follows = (reference: DataReference): boolean =>
     reference.kind === kind && reference.name === spec.Name && reference.id !== newId;
-  const users = (await client.get<ServiceJson[]>('/services')).filter(({ Spec }) =>
-    dataReferences(Spec).some(follows),
-  );
+  const all = await client.get<ServiceJson[]>('/services');
+  const users = all.filter(({ Spec }) => dataReferences(Spec).some(follows));
   for (const job of users.filter(runsOnUpdate)) {
     context.note(`${job.Spec.Name}: keeps the old version, because an update runs the job again\n`);
   }
   const change = (service: ServiceSpecJson): ServiceSpecJson =>
     withDataIds(service, (reference) => (follows(reference) ? newId : reference.id));
   const services = users.filter((service) => !runsOnUpdate(service));
+  // An earlier attempt may have given services the new data, and broken them.
+  const earlier = all
+    .filter((service) => !isJob(service) && !users.includes(service))
+    .filter(({ Spec }) => dataReferences(Spec).some(({ id }) => id === newId))
+    .map((service) => ({ ...targetOf(service, service.Spec), isUnchanged: true }));
+  await waitFor(context, earlier, flags);
   await updateServices(context, services, flags, change);
 }
 
@@ -102,12 +104,11 @@ async function updateServices(
       // Its version may have changed while the services before it were updated.
       const service = await client.get<ServiceJson>(path`/services/${ID}`);
       const query = { registryAuthFrom: 'spec' };
-      showWarnings(context, await sendService(client, service, change(service.Spec), query));
+      const body = change(service.Spec);
+      showWarnings(context, await sendService(client, service, body, query));
       waiting.shift();
       context.print(`${Spec.Name}\n`);
-      if (flags.detach !== true) {
-        await follow(context, ID, { quiet: flags.quiet === true, isRollback: false });
-      }
+      await waitFor(context, [targetOf(service, body)], flags);
     }
   } catch (error) {
     if (waiting.length > 0) context.note(`Not updated: ${waiting.join(', ')}\n`);

@@ -3,14 +3,16 @@ import type { Command } from 'commander';
 import { readTextFile } from '#lib/text/text-file';
 import { neededBy } from '#proto/model/host-access/policy';
 import { zeroTimeText } from '#proto/model/time';
+import { isSameService } from '#services/parse/history/compare';
 import { envEntry, envFileWarnings, parseEnvFile } from '../../../parse/env-file.ts';
 import type { ServiceJson, ServiceSpecJson, TaskJson } from '../../../parse/json.ts';
 import { parseInteger } from '../../../parse/units.ts';
 import { type Client, filtersParameter, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { Exit } from '../../exit.ts';
 import { checkJob, isJob } from '../../output/convergence.ts';
-import { follow } from '../../output/progress.ts';
+import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
 import { forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
@@ -27,19 +29,15 @@ interface Warnings {
   readonly Warnings?: readonly string[] | null;
 }
 
-export interface FollowFlags {
-  readonly detach?: boolean;
-  readonly quiet?: boolean;
+/** Whether sending `body` leaves a service with the spec that its last rollback restores. */
+export function continuesRollback(before: ServiceJson, body: ServiceSpecJson): boolean {
+  const isRollback = before.UpdateStatus?.State?.startsWith('rollback') === true;
+  return isRollback && isSameService(before.Spec, body);
 }
 
-export async function finish(
-  context: Context,
-  id: string,
-  flags: FollowFlags,
-  { isRollback = false, startsRun = false } = {},
-): Promise<void> {
-  if (flags.detach === true) return;
-  await follow(context, id, { quiet: flags.quiet === true, isRollback, startsRun });
+/** What to wait for after an update of `service` to `body`. */
+export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
+  return { id: service.ID, name: service.Spec.Name, isRollback: continuesRollback(service, body) };
 }
 
 /** Fills in the values that `--env NAME` and `--env-file` take from the user's machine. */
@@ -75,7 +73,7 @@ async function create(
     .post<{ ID: string } & Warnings>('/services/create', { body });
   showWarnings(context, answer);
   context.print(`${answer.ID}\n`);
-  await finish(context, answer.ID, flags);
+  await waitFor(context, [{ id: answer.ID, name: body.Name || answer.ID }], flags);
 }
 
 /** Returns the flags with environment files read and network names replaced by ids. */
@@ -116,12 +114,12 @@ export async function sendService(
   });
 }
 
-export async function rollback(context: Context, name: string, flags: FollowFlags): Promise<void> {
+export async function rollback(context: Context, name: string, flags: WaitFlags): Promise<void> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   showWarnings(context, await sendService(client, service, service.Spec, { rollback: 'previous' }));
   context.print(`${name}\n`);
-  await finish(context, service.ID, flags, { isRollback: true });
+  await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
 }
 
 async function update(context: Context, name: string, flags: ServiceFlags): Promise<void> {
@@ -138,7 +136,7 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const query = { registryAuthFrom: 'spec' };
   showWarnings(context, await sendService(client, service, body, query));
   context.print(`${name}\n`);
-  await finish(context, service.ID, flags, { startsRun: flags.force === true });
+  await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
 }
 
 /** Whether a run of the job has begun and not ended. */
@@ -150,7 +148,7 @@ async function isUnderWay(client: Client, service: ServiceJson): Promise<boolean
   return !checkJob(service, await client.get<TaskJson[]>('/tasks', { filters })).isOver;
 }
 
-async function runNow(context: Context, name: string, flags: FollowFlags): Promise<void> {
+async function runNow(context: Context, name: string, flags: WaitFlags): Promise<void> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   if (!isJob(service)) {
@@ -166,11 +164,11 @@ async function runNow(context: Context, name: string, flags: FollowFlags): Promi
   const query = { registryAuthFrom: 'spec' };
   showWarnings(context, await sendService(client, service, body, query));
   context.print(`${name}\n`);
-  await finish(context, service.ID, flags, { startsRun: true });
+  await waitFor(context, [{ id: service.ID, name, startsRun: true }], flags);
 }
 
 /** Flags that may be combined with `--rollback`, because they do not change the service. */
-const besideRollback = new Set(['rollback', 'detach', 'quiet']);
+const besideRollback = new Set(['rollback', 'detach', 'quiet', 'waitTimeout']);
 
 async function updateOrRollback(context: Context, command: Command, name: string): Promise<void> {
   const flags = readServiceFlags(command, true);
@@ -190,9 +188,9 @@ export function parseScale(text: string): { readonly name: string; readonly repl
   return { name: text.slice(0, at), replicas };
 }
 
-async function scale(context: Context, texts: readonly string[], flags: FollowFlags) {
+async function scale(context: Context, texts: readonly string[], flags: WaitFlags) {
   const client = context.client();
-  const ids: string[] = [];
+  const targets: Target[] = [];
   const wanted = new Map(texts.map(parseScale).map(({ name, replicas }) => [name, replicas]));
   const scaling = forEachName([...wanted.keys()], async (name) => {
     const service = await client.get<ServiceJson>(path`/services/${name}`);
@@ -204,14 +202,17 @@ async function scale(context: Context, texts: readonly string[], flags: FollowFl
     const body = { ...service.Spec, Mode: withReplicas(Mode, replicas) };
     showWarnings(context, await sendService(client, service, body));
     context.print(`${name} scaled to ${replicas}\n`);
-    ids.push(service.ID);
+    targets.push(targetOf(service, body));
   });
   const [scaled] = await Promise.allSettled([scaling]);
-  const following = forEachName(ids, (id) => finish(context, id, flags));
-  const [followed] = await Promise.allSettled([following]);
-  const failures = [scaled, followed].flatMap((end) =>
-    end.status === 'rejected' ? (end.reason as AggregateError).errors : [],
-  );
+  const failures: unknown[] = scaled.status === 'rejected' ? scaled.reason.errors : [];
+  try {
+    await waitFor(context, targets, flags);
+  } catch (error) {
+    if (failures.length === 0) throw error;
+    if (error instanceof AggregateError) failures.push(...error.errors);
+    else if (!(error instanceof Exit)) failures.push(error);
+  }
   if (failures.length > 0) throw new AggregateError(failures, 'not all could be done');
 }
 
@@ -229,6 +230,7 @@ function createCommand(context: Context): Command {
     )
     .passThroughOptions();
   addServiceOptions(command, false);
+  command.addOption(waitTimeoutOption());
   command.action((image: string, args: string[]) =>
     create(context, image, args, readServiceFlags(command, false)),
   );
@@ -245,6 +247,7 @@ function updateCommand(context: Context): Command {
       'shoal service update --force import',
     );
   addServiceOptions(command, true);
+  command.addOption(waitTimeoutOption());
   command.action((name: string) => updateOrRollback(context, command, name));
   return command;
 }
@@ -257,16 +260,18 @@ export function addChangeCommands(service: ShoalCommand, context: Context): void
     .description('Scale one or multiple replicated services')
     .argument('<service=replicas...>')
     .option('-d, --detach', 'Do not wait for the services to converge')
+    .addOption(waitTimeoutOption())
     .examples('shoal service scale web=10 worker=5')
-    .action((texts: string[], flags: FollowFlags) => scale(context, texts, flags));
+    .action((texts: string[], flags: WaitFlags) => scale(context, texts, flags));
   service
     .command('run-now')
     .description('Run a job now, whatever its schedule')
     .argument('<service>')
     .option('-d, --detach', 'Do not wait for the job to complete')
     .option('-q, --quiet', 'Suppress progress output')
+    .addOption(waitTimeoutOption())
     .examples('shoal service run-now backup')
-    .action((name: string, flags: FollowFlags) => runNow(context, name, flags));
+    .action((name: string, flags: WaitFlags) => runNow(context, name, flags));
   service
     .command('rm')
     .description('Remove one or more services')

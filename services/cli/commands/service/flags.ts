@@ -1,10 +1,11 @@
 /** Reads the flags of `service create` and `service update` from the parsed command line. */
 import type { Command } from 'commander';
+import type { WaitFlags } from '../../wait/wait.ts';
 import { type ListName, listFlagName, listNames } from './options.ts';
 import type { ScalingFlags } from './scaling/flags.ts';
 
 /** Values as typed: undefined when the flag was not given. */
-export interface ServiceFlags extends ScalingFlags {
+export interface ServiceFlags extends ScalingFlags, WaitFlags {
   readonly name?: string;
   readonly mode?: string;
   readonly replicas?: string;
@@ -14,8 +15,6 @@ export interface ServiceFlags extends ScalingFlags {
   readonly scheduleTimezone?: string;
   readonly scheduleOverlap?: string;
   readonly scheduleDeadline?: string;
-  readonly detach?: boolean;
-  readonly quiet?: boolean;
   readonly image?: string;
   readonly args?: string;
   readonly force?: boolean;

@@ -13,6 +13,9 @@ import {
 import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
 
+/** The registries' answers by image, so that a command asks once and uses one digest throughout. */
+export type KnownImages = Map<string, Promise<DistributionJson>>;
+
 /**
  * Returns `spec` unchanged, with a warning, if the registry does not answer. `headers` may hold
  * credentials for it.
@@ -21,15 +24,17 @@ export async function pinImage(
   context: Context,
   spec: ServiceSpecJson,
   headers: Readonly<Record<string, string>> = {},
+  known: KnownImages = new Map(),
 ): Promise<ServiceSpecJson> {
   const { Image } = spec.TaskTemplate.ContainerSpec;
   if (Image.includes('@')) return spec;
   const image = withTag(Image);
   try {
-    const found = await context
-      .client()
-      .get<DistributionJson>(distributionPath(image), undefined, headers);
-    return withPinnedImage(spec, found);
+    const found =
+      known.get(image) ??
+      context.client().get<DistributionJson>(distributionPath(image), undefined, headers);
+    known.set(image, found);
+    return withPinnedImage(spec, await found);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     context.note(

@@ -1,35 +1,33 @@
 /**
  * Secrets and configs of a stack. Other data in the file replaces the object under the same name, as
- * with `shoal config update`.
+ * with `shoal config update`, unless it belongs to another stack.
  */
-import { isDeepStrictEqual } from 'node:util';
 import type { DataSpecJson } from '#services/compose/specs/stack-specs';
+import { changeText, valueChanges } from '#services/parse/history/changes';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ApiError, filtersParameter, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import { humanSize } from '../../output/human.ts';
 import type { DataJson } from '../secret/data-json.ts';
 import { attempt } from './attempt.ts';
+import { otherStackOf, stackLabel } from './objects.ts';
 
 /** What the daemon answers to other data. */
 const otherData = 'only updates to Labels are allowed';
 
-async function create(context: Context, kind: ReferenceKind, body: DataSpecJson): Promise<void> {
-  context.print(`Creating ${kind} ${body.Name}\n`);
-  await attempt(`create ${kind} ${body.Name}`, () =>
-    context.client().post(`/${kind}s/create`, { body }),
-  );
-}
-
 /**
- * Sets the labels. Returns false if the stored data is different, which only the daemon knows for
- * secrets.
+ * Sets the labels if the data is the same, and returns whether it is. For secrets, only the daemon
+ * knows that.
  */
 async function updateLabels(
   context: Context,
   kind: ReferenceKind,
-  { ID, Version }: DataJson,
+  { ID, Version, Spec }: DataJson,
   body: DataSpecJson,
 ): Promise<boolean> {
+  if ((Spec.Templating?.Name ?? '') !== (body.Templating?.Name ?? '')) return false;
+  if (kind === 'config' && Spec.Data !== body.Data) return false;
+  if (kind === 'config' && valueChanges(Spec.Labels ?? {}, body.Labels).length === 0) return true;
   const query = { version: String(Version.Index) };
   try {
     await context.client().post(path`/${`${kind}s`}/${ID}/update`, { query, body });
@@ -40,25 +38,79 @@ async function updateLabels(
   }
 }
 
+function sizeText(base64: string | undefined): string {
+  return humanSize(Buffer.from(base64 ?? '', 'base64').length);
+}
+
+/** `isSame` says whether the daemon keeps the object. */
+function changesOf({ Spec }: DataJson, next: DataSpecJson, isSame: boolean): string[] {
+  const fields = valueChanges(
+    { Labels: Spec.Labels ?? {}, Templating: Spec.Templating?.Name },
+    { Labels: next.Labels, Templating: next.Templating?.Name },
+  ).map(changeText);
+  if (isSame || Spec.Data === next.Data) return fields;
+  const sizes = Spec.Data === undefined ? '' : `${sizeText(Spec.Data)} → ${sizeText(next.Data)}, `;
+  return [`Data: ${sizes}other content`, ...fields];
+}
+
+/** Returns what has changed; undefined if nothing has. */
+async function update(
+  context: Context,
+  kind: ReferenceKind,
+  stored: DataJson,
+  spec: DataSpecJson,
+): Promise<readonly string[] | undefined> {
+  const Labels = stored.Spec.Labels ?? {};
+  const owner = otherStackOf(Labels, spec.Labels);
+  if (owner !== undefined) {
+    const advice = 'give it another name, or declare it as external';
+    if (!(await updateLabels(context, kind, stored, { ...spec, Labels }))) {
+      throw new Error(`it belongs to stack ${owner} and has other data: ${advice}`);
+    }
+    context.note(`${kind} ${spec.Name} belongs to stack ${owner} and stays there: ${advice}\n`);
+    return undefined;
+  }
+  const isSame = await updateLabels(context, kind, stored, spec);
+  if (!isSame) {
+    await context.client().post(`/${kind}s/create`, { query: { replace: 'true' }, body: spec });
+  }
+  if (Labels[stackLabel] === undefined) {
+    const effect = 'it becomes part of this one, and "shoal stack rm" removes it';
+    context.note(`${kind} ${spec.Name} was created outside a stack: ${effect}\n`);
+  }
+  const changes = changesOf(stored, spec, isSame);
+  return isSame && changes.length === 0 ? undefined : changes;
+}
+
 export async function deployData(
   context: Context,
   kind: ReferenceKind,
   spec: DataSpecJson,
+  showsChanges: boolean,
 ): Promise<void> {
+  const client = context.client();
   const query = { filters: filtersParameter([`name=${spec.Name}`]) };
-  const found = await context.client().get<DataJson[]>(`/${kind}s`, query);
+  const found = await client.get<DataJson[]>(`/${kind}s`, query);
   const stored = found.find(({ Spec }) => Spec.Name === spec.Name);
-  if (stored === undefined) return create(context, kind, spec);
-  const { Labels, Templating, Data } = stored.Spec;
-  const isSameTemplate = (Templating?.Name ?? '') === (spec.Templating?.Name ?? '');
-  const mayBeSame = isSameTemplate && (kind === 'secret' || Data === spec.Data);
-  if (kind === 'config' && mayBeSame && isDeepStrictEqual(Labels, spec.Labels)) return;
-  const what = `update ${kind} ${spec.Name}`;
-  const isSame =
-    mayBeSame && (await attempt(what, () => updateLabels(context, kind, stored, spec)));
-  if (isSame) return;
-  context.print(`Updating ${kind} ${spec.Name}\n`);
-  await attempt(what, () =>
-    context.client().post(`/${kind}s/create`, { query: { replace: 'true' }, body: spec }),
-  );
+  const object = `${kind} ${spec.Name}`;
+  if (stored === undefined) {
+    await attempt(`create ${object}`, () => client.post(`/${kind}s/create`, { body: spec }));
+    context.print(`Creating ${object}\n`);
+    return;
+  }
+  const changes = await attempt(`update ${object}`, () => update(context, kind, stored, spec));
+  if (changes === undefined) return;
+  context.print(`Updating ${object}\n`);
+  if (showsChanges) for (const change of changes) context.print(`  ${change}\n`);
+}
+
+/** Two keys with one name would replace each other's data in every deployment. */
+export function refuseAmbiguousNames(kind: ReferenceKind, specs: readonly DataSpecJson[]): void {
+  const byName = new Map<string, DataSpecJson>();
+  for (const spec of specs) {
+    if (valueChanges({ ...(byName.get(spec.Name) ?? spec) }, { ...spec }).length > 0) {
+      throw new Error(`the files define ${kind} ${spec.Name} in two ways: rename one of them`);
+    }
+    byName.set(spec.Name, spec);
+  }
 }

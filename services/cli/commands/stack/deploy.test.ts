@@ -196,14 +196,15 @@ describe('stack deploy', () => {
     );
   });
 
-  test('a service is refused → names it, deploys the others; repeated with a mended file → finishes', async () => {
+  test('a service is refused → names it and changes nothing; repeated with a mended file → finishes', async () => {
     await write('compose.yml', compose.replace('8080:80', '8080:80", "8080:81'));
     const failed = await deploy();
     assert.equal(failed.code, 1);
-    assert.match(failed.err, /^Error: failed to create service shop_web: .*8080/);
+    assert.match(failed.err, /^Nothing was changed.\nError: failed to create service shop_web: .*8080/);
+    assert.equal(failed.out, '');
     await write('compose.yml', compose);
     const mended = await deploy();
-    assert.deepEqual([mended.code, mended.out], [0, 'Creating service shop_web\n'], mended.err);
+    assert.deepEqual([mended.code, mended.out.match(/^Creating /gm)?.length], [0, 7], mended.err);
   });
 
   test('external objects are missing → all are named, nothing is created', async () => {

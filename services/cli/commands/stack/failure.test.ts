@@ -34,7 +34,7 @@ test('stack deploy: a task cannot start yet → the progress says what to do, on
     input,
     interrupt: true,
   });
-  assert.match(err, /^s_web: 0 of 1 tasks run \(No such image: a:latest\)\ns_web: check the name/);
+  assert.match(err, /\ns_web: 0 of 1 tasks run \(No such image: a:latest\)\ns_web: check the name/);
   assert.equal(err.match(/check the name/g)?.length, 1);
 });
 

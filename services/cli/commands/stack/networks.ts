@@ -6,10 +6,12 @@ import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { attempt } from './attempt.ts';
+import { otherStackOf } from './objects.ts';
 
 interface NetworkJson {
   readonly Id: string;
   readonly Name: string;
+  readonly Labels?: Readonly<Record<string, string>> | null;
   readonly Driver?: string;
   readonly Scope?: string;
   readonly Internal?: boolean;
@@ -34,37 +36,53 @@ export async function findNetworks(context: Context): Promise<Map<string, Networ
   return new Map(networks.map((network) => [network.Name, network]));
 }
 
-/** Returns the ids of all networks of the swarm by name. */
-export async function deployNetworks(
-  context: Context,
-  specs: StackSpecs,
-): Promise<Map<string, string>> {
+export interface KnownNetworks {
+  /** Those that existed before the deployment, by name. */
+  readonly found: ReadonlyMap<string, NetworkJson>;
+  /** The ids of all networks that services can use, by name. */
+  readonly ids: Map<string, string>;
+}
+
+export async function knownNetworks(context: Context, specs: StackSpecs): Promise<KnownNetworks> {
   const found = await findNetworks(context);
   const ids = new Map([...found].map(([name, { Id }]) => [name, Id]));
   for (const name of specs.externalNetworks.filter((key) => nodeNetworks.includes(key))) {
     // The list has the node's own `host` network instead of the swarm's.
     ids.set(name, await networkIdOrName(context.client(), name));
   }
-  for (const body of specs.networks) {
-    const network = found.get(body.Name);
-    if (network === undefined) {
-      context.print(`Creating network ${body.Name}\n`);
-      // With the scope, the daemon refuses a bridge network, which no service could join.
-      const scope = body.Driver === 'bridge' ? { Scope: 'swarm' } : {};
-      const { Id } = await attempt(`create network ${body.Name}`, () =>
-        context.client().post<{ Id: string }>('/networks/create', { body: { ...body, ...scope } }),
-      );
-      ids.set(body.Name, Id);
-      continue;
-    }
-    const other = differences(network, body);
-    if (other.length === 0) continue;
-    context.note(
-      `network ${body.Name} exists with another value of ${other.join(', ')} and stays as it is: ` +
-        'to change it, remove the stack and deploy it again\n',
-    );
+  return { found, ids };
+}
+
+function noteDifferences(context: Context, network: NetworkJson, spec: NetworkSpecJson): void {
+  const owner = otherStackOf(network.Labels, spec.Labels);
+  if (owner !== undefined) {
+    const advice = 'give it another name, or declare it as external';
+    context.note(`network ${spec.Name} belongs to stack ${owner} and is shared: ${advice}\n`);
   }
-  return ids;
+  const other = differences(network, spec);
+  if (other.length === 0) return;
+  context.note(
+    `network ${spec.Name} exists with another value of ${other.join(', ')} and stays as it is: ` +
+      'to change it, remove the stack and deploy it again\n',
+  );
+}
+
+/** Creates the network unless it exists, and adds its id to `ids`. */
+export async function deployNetwork(
+  context: Context,
+  body: NetworkSpecJson,
+  { found, ids }: KnownNetworks,
+): Promise<void> {
+  const network = found.get(body.Name);
+  if (network !== undefined) noteDifferences(context, network, body);
+  if (ids.has(body.Name)) return;
+  // With the scope, the daemon refuses a bridge network, which no service could join.
+  const scope = body.Driver === 'bridge' ? { Scope: 'swarm' } : {};
+  const { Id } = await attempt(`create network ${body.Name}`, () =>
+    context.client().post<{ Id: string }>('/networks/create', { body: { ...body, ...scope } }),
+  );
+  context.print(`Creating network ${body.Name}\n`);
+  ids.set(body.Name, Id);
 }
 
 export function withNetworkIds(

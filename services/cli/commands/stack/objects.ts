@@ -22,6 +22,14 @@ export function stackFilter(stack: string): string {
   return `label=${stackLabel}=${stack}`;
 }
 
+type Labels = Readonly<Record<string, string>> | null | undefined;
+
+/** The stack that a stored object belongs to, if that is not the stack in the `wanted` labels. */
+export function otherStackOf(stored: Labels, wanted: Labels): string | undefined {
+  const owner = stored?.[stackLabel];
+  return owner === wanted?.[stackLabel] ? undefined : owner;
+}
+
 /** Throws for a name that Docker refuses, too: blank, or with quotes around it. */
 export function checkStackName(stack: string): void {
   if (stack.trim() === '' || /^['"]|['"]$/.test(stack)) {

@@ -5,12 +5,13 @@ import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { ServiceJson } from '../../../parse/json.ts';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import { compareNatural } from '../../output/natural.ts';
 import type { DataJson } from '../secret/data-json.ts';
 import { dataReferences } from '../secret/references.ts';
 import { attempt } from './attempt.ts';
 import type { StackObjects } from './objects.ts';
 
-interface Leftover {
+export interface Leftover {
   readonly kind: 'service' | 'network' | 'secret' | 'config';
   readonly id: string;
   readonly name: string;
@@ -19,7 +20,9 @@ interface Leftover {
 /** Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks. */
 export function leftoversOf(found: StackObjects, specs: StackSpecs): Leftover[] {
   const without = (list: readonly Leftover[], own: readonly { readonly Name: string }[]) =>
-    list.filter(({ name }) => !own.some(({ Name }) => Name === name));
+    list
+      .filter(({ name }) => !own.some(({ Name }) => Name === name))
+      .sort((a, b) => compareNatural(a.name, b.name));
   const data = (kind: 'secret' | 'config', list: readonly DataJson[]): Leftover[] =>
     list
       .filter(({ Spec }) => Spec.Labels?.[versionLabel] === undefined)

@@ -1,6 +1,7 @@
 /** `shoal stack rm`. */
 import { type Client, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import { Exit, interruptedCode } from '../../exit.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { findTasks } from '../tasks.ts';
 import { checkStackName, findStack, type StackObjects, stackFilter } from './objects.ts';
@@ -42,6 +43,7 @@ async function waitForTasks(context: Context, client: Client, stack: string): Pr
       if (tasks.every(({ Status }) => endedStates.has(Status.State))) return;
       await context.sleep(pollMs, interruption.signal);
     }
+    throw new Exit(interruptedCode);
   } finally {
     forget();
   }

@@ -1,11 +1,12 @@
 /** Creates or updates one service of a stack. */
 import { imageLabel } from '#services/compose/specs/scope';
+import { changeText, serviceChanges } from '#services/parse/history/changes';
 import { isSameService } from '#services/parse/history/compare';
 import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
-import { pinImage } from '../service/pin-image.ts';
+import { type KnownImages, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
 import { keepLiveReplicas } from '../service/scaling/replicas.ts';
 import type { DeployFlags } from './deploy.ts';
@@ -13,6 +14,14 @@ import { withNetworkIds } from './networks.ts';
 import { registryHeaders } from './registry-auth.ts';
 
 type Answer = { readonly ID?: string; readonly Warnings?: readonly string[] | null };
+
+export interface Deployed {
+  readonly id: string;
+  /** As the files have it. */
+  readonly spec: ServiceSpecJson;
+  /** The stored service, if it has that spec already. */
+  readonly unchanged?: ServiceJson;
+}
 
 /** Keeps the digest and the platforms that an earlier deployment found for the same tag. */
 function withImageOf(spec: ServiceSpecJson, before: ServiceSpecJson): ServiceSpecJson {
@@ -26,41 +35,49 @@ function withImageOf(spec: ServiceSpecJson, before: ServiceSpecJson): ServiceSpe
 export class ServiceDeployer {
   readonly #context: Context;
   readonly #flags: DeployFlags;
+  readonly #images: KnownImages;
   readonly #networkIds: ReadonlyMap<string, string>;
 
-  constructor(context: Context, flags: DeployFlags, networkIds: ReadonlyMap<string, string>) {
+  constructor(
+    context: Context,
+    { flags, images }: { readonly flags: DeployFlags; readonly images: KnownImages },
+    networkIds: ReadonlyMap<string, string>,
+  ) {
     this.#context = context;
     this.#flags = flags;
+    this.#images = images;
     this.#networkIds = networkIds;
   }
 
-  /** Returns the id of the service if it was created or updated. */
-  async deploy(
-    spec: ServiceSpecJson,
-    before: ServiceJson | undefined,
-  ): Promise<string | undefined> {
+  async deploy(spec: ServiceSpecJson, before: ServiceJson | undefined): Promise<Deployed> {
     const client = this.#context.client();
     const headers = await this.#headersFor(spec);
     const complete = await withReferenceIds(client, withNetworkIds(spec, this.#networkIds));
     const body = await this.#withImage(complete, before?.Spec, headers);
     if (before === undefined) {
-      this.#context.print(`Creating service ${spec.Name}\n`);
       const answer = await client.post<Answer>('/services/create', { body, headers });
+      this.#context.print(`Creating service ${spec.Name}\n`);
       showWarnings(this.#context, answer);
-      return answer.ID;
+      return { id: answer.ID ?? spec.Name, spec };
     }
     const { ForceUpdate } = before.Spec.TaskTemplate;
     if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
     keepLiveReplicas(before, body);
-    if (isSameService(body, before.Spec)) return undefined;
-    this.#context.print(`Updating service ${spec.Name} (id: ${before.ID})\n`);
+    if (isSameService(body, before.Spec)) return { id: before.ID, spec, unchanged: before };
     const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
     const options = { query, body: withAllAddresses(before.Spec, body), headers };
-    showWarnings(
-      this.#context,
-      await client.post<Answer>(path`/services/${before.ID}/update`, options),
-    );
-    return before.ID;
+    const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
+    this.#context.print(`Updating service ${spec.Name} (id: ${before.ID})\n`);
+    if (this.#flags.dryRun === true) this.#showChanges(before.Spec, body);
+    showWarnings(this.#context, answer);
+    return { id: before.ID, spec };
+  }
+
+  #showChanges(before: ServiceSpecJson, after: ServiceSpecJson): void {
+    const networkNames = new Map([...this.#networkIds].map(([name, id]) => [id, name]));
+    for (const change of serviceChanges(before, after, networkNames)) {
+      this.#context.print(`  ${changeText(change)}\n`);
+    }
   }
 
   async #headersFor(spec: ServiceSpecJson): Promise<Record<string, string>> {
@@ -76,7 +93,7 @@ export class ServiceDeployer {
     const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
     const { resolveImage } = this.#flags;
     const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
-    const pinned = mayAsk ? await pinImage(this.#context, spec, headers) : spec;
+    const pinned = mayAsk ? await pinImage(this.#context, spec, headers, this.#images) : spec;
     const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');
     return before !== undefined && isKnown && !isPinned ? withImageOf(pinned, before) : pinned;
   }

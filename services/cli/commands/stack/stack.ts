@@ -8,6 +8,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
+import { waitTimeoutOption } from '../../wait/wait.ts';
 import { findServices, printServices } from '../service/service.ts';
 import { findTasks, printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
@@ -103,7 +104,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .description('Deploy a new stack or update an existing stack')
     .argument('<stack>')
     .option('-d, --detach', 'Do not wait for the services to converge')
-    .option('--dry-run', 'Only print what would be created, changed and removed')
+    .option('--dry-run', 'Only check the files with the daemon, and print what would change')
     .option('--prune', 'Remove services and other objects that the files no longer contain')
     .option('-q, --quiet', 'Suppress progress output')
     .option(
@@ -111,6 +112,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
       'Ask the registry for the digests of images: "always", "changed" or "never"',
       'always',
     )
+    .addOption(waitTimeoutOption())
     .option('--with-registry-auth', 'Send the credentials of "docker login" to the nodes')
     .examples(
       'shoal stack deploy -c compose.yml shop',

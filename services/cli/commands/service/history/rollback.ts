@@ -6,9 +6,10 @@ import type { ServiceJson } from '#services/parse/json';
 import { path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
-import { type FollowFlags, finish, rollback } from '../change.ts';
+import { type WaitFlags, waitFor, waitTimeoutOption } from '../../../wait/wait.ts';
+import { rollback } from '../change.ts';
 
-interface RollbackFlags extends FollowFlags {
+interface RollbackFlags extends WaitFlags {
   readonly to?: string;
   readonly dryRun?: boolean;
   readonly keepReplicas?: boolean;
@@ -38,8 +39,10 @@ async function run(context: Context, name: string, flags: RollbackFlags): Promis
     for (const change of answer.Changes) context.print(`${visible(changeText(change))}\n`);
   } else {
     context.print(`${name}\n`);
-    await finish(context, ID, flags, { isRollback: true });
   }
+  if (dryRun) return;
+  const isUnchanged = answer.Unchanged === true;
+  await waitFor(context, [{ id: ID, name, isRollback: true, isUnchanged }], flags);
 }
 
 export function addRollbackCommand(service: ShoalCommand, context: Context): void {
@@ -53,6 +56,7 @@ export function addRollbackCommand(service: ShoalCommand, context: Context): voi
     .option('--replace-missing', 'With --to: find removed secrets, configs and networks by name')
     .option('-d, --detach', 'Do not wait for the service to converge')
     .option('-q, --quiet', 'Suppress progress output')
+    .addOption(waitTimeoutOption())
     .examples('shoal service rollback web', 'shoal service rollback --to 3 --keep-replicas web')
     .action((name: string, flags: RollbackFlags) => run(context, name, flags));
 }

@@ -6,6 +6,7 @@ import { parseInteger } from '../../../../parse/units.ts';
 import { type Client, path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
+import { Exit, interruptedCode } from '../../../exit.ts';
 import { Display } from '../../../output/progress.ts';
 import { renderTable } from '../../../output/table.ts';
 import { forEachName } from '../../each.ts';
@@ -108,7 +109,9 @@ async function start(
     }
   };
   await forEachName(names, (name) => wait(name).finally(() => display.leave())).finally(forget);
-  if (signal.aborted) context.note('Tasks go on moving in the background: --cancel stops that.\n');
+  if (!signal.aborted) return;
+  context.note('Tasks go on moving in the background: --cancel stops that.\n');
+  throw new Exit(interruptedCode);
 }
 
 function cancel(context: Context, names: readonly string[]): Promise<void> {

@@ -1,87 +1,72 @@
 /**
- * `stack deploy --dry-run`: the same steps against a client that reads and does not write. Below each
- * update it prints what would change.
+ * Clients for a dry run of a deployment, which takes the same steps as a real one. The daemon
+ * answers them from a copy of the cluster. With a daemon that cannot, the writes are left out.
  */
-
-import type { DataSpecJson, StackSpecs } from '#services/compose/specs/stack-specs';
-import { changeText, serviceChanges, valueChanges } from '#services/parse/history/changes';
-import type { FieldChangeJson } from '#services/parse/history/json';
-import type { ServiceJson, ServiceSpecJson } from '../../../../parse/json.ts';
-import { type CallOptions, Client, path } from '../../../client.ts';
-import type { Endpoint } from '../../../connection/endpoint.ts';
+import type { IncomingMessage } from 'node:http';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
+import { ApiError, type CallOptions, Client, path } from '../../../client.ts';
 import type { Context } from '../../../context.ts';
-import { humanSize } from '../../../output/human.ts';
-import type { DataJson } from '../../secret/data-json.ts';
 
-type Print = Context['print'];
+const coveredPaths = /^\/(services|networks|secrets|configs)(\/|$)/;
 
-function sizeText(base64: string | undefined): string {
-  return humanSize(Buffer.from(base64 ?? '', 'base64').length);
+/** Sends all writes, and the reads that they affect, to a dry run of the daemon. */
+export class DryRunClient extends Client {
+  readonly #real: Client;
+  readonly #path: string;
+
+  private constructor(real: Client, id: string) {
+    super(real.endpoint);
+    this.#real = real;
+    this.#path = path`/shoal/v1/dry-runs/${id}`;
+  }
+
+  /** Returns undefined if the daemon is a Docker Engine or an older Shoal. */
+  static async start(real: Client): Promise<DryRunClient | undefined> {
+    try {
+      const { ID } = await real.post<{ ID: string }>('/shoal/v1/dry-runs');
+      return new DryRunClient(real, ID);
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+
+  override open(method: string, target: string, options?: CallOptions): Promise<IncomingMessage> {
+    const isReal = method === 'GET' && !coveredPaths.test(target);
+    return this.#real.open(method, isReal ? target : this.#path + target, options);
+  }
+
+  async end(): Promise<void> {
+    // The daemon ends an unused run itself, and this error must not hide the result.
+    await this.#real.delete(this.#path).catch(() => undefined);
+  }
 }
 
-class ReadingClient extends Client {
-  readonly #print: Print;
+/** Reads from the daemon, and pretends that each write has succeeded. */
+export class ReadingClient extends Client {
   /** What would have been created, by the path of its list: services refer to it. */
   readonly #created = new Map<string, unknown[]>();
 
-  constructor(endpoint: Endpoint, print: Print) {
-    super(endpoint);
-    this.#print = print;
-  }
-
   override async get<T>(
-    path: string,
+    target: string,
     query?: CallOptions['query'],
     headers?: CallOptions['headers'],
   ): Promise<T> {
-    const found = await super.get<T>(path, query, headers);
-    return Array.isArray(found) ? ([...found, ...(this.#created.get(path) ?? [])] as T) : found;
+    const found = await super.get<T>(target, query, headers);
+    return Array.isArray(found) ? ([...found, ...(this.#created.get(target) ?? [])] as T) : found;
   }
 
-  override async post<T>(path: string, { body, query }: CallOptions = {}): Promise<T> {
-    const [, list = '', id = '', verb = ''] = /^(\/\w+)\/([^/]+)(?:\/(\w+))?$/.exec(path) ?? [];
-    if (verb === 'update' && list === '/services') {
-      await this.#showService(path.slice(0, -'/update'.length), body as ServiceSpecJson);
-    } else if (verb === 'update') await this.#showLabels(list, id, body as DataSpecJson);
-    else if (list === '/secrets' || list === '/configs') {
-      if (query?.replace !== undefined) await this.#showData(list, body as DataSpecJson);
-      const created = { ID: 'new', Spec: body };
-      this.#created.set(list, [...(this.#created.get(list) ?? []), created]);
+  override async post<T>(target: string, { body }: CallOptions = {}): Promise<T> {
+    const list = ['/secrets', '/configs'].find((one) => target === `${one}/create`);
+    if (list !== undefined) {
+      this.#created.set(list, [...(this.#created.get(list) ?? []), { ID: 'new', Spec: body }]);
     }
-    // Changes of services show the names of new networks instead of ids.
     const name = (body as { readonly Name?: string } | undefined)?.Name;
     return { ID: name, Id: name } as T;
   }
 
   override async delete<T>(): Promise<T> {
     return undefined as T;
-  }
-
-  #show(changes: readonly FieldChangeJson[]): void {
-    for (const change of changes) this.#print(`  ${changeText(change)}\n`);
-  }
-
-  async #showService(servicePath: string, after: ServiceSpecJson): Promise<void> {
-    const { Spec } = await super.get<ServiceJson>(servicePath);
-    const networks = await super.get<{ Id: string; Name: string }[]>('/networks');
-    this.#show(serviceChanges(Spec, after, new Map(networks.map(({ Id, Name }) => [Id, Name]))));
-  }
-
-  async #showLabels(list: string, id: string, after: DataSpecJson): Promise<void> {
-    const { Spec } = await super.get<DataJson>(`${list}/${id}`);
-    const changes = valueChanges({ Labels: Spec.Labels ?? {} }, { Labels: after.Labels });
-    if (changes.length > 0) this.#print(`Updating ${list.slice(1, -1)} ${after.Name}\n`);
-    this.#show(changes);
-  }
-
-  async #showData(list: string, after: DataSpecJson): Promise<void> {
-    const { Spec } = await super.get<DataJson>(path`/${list.slice(1)}/${after.Name}`);
-    const { Labels = {}, Data, Templating } = Spec;
-    if (list === '/configs' && Data !== after.Data) {
-      this.#print(`  Data: ${sizeText(Data)} → ${sizeText(after.Data)}, other content\n`);
-    }
-    const before = { Labels, Templating: Templating?.Name };
-    this.#show(valueChanges(before, { Labels: after.Labels, Templating: after.Templating?.Name }));
   }
 }
 
@@ -96,9 +81,4 @@ export async function planVolumes(context: Context, { services }: StackSpecs): P
     .get<{ Volumes: readonly { readonly Name: string }[] }>('/shoal/v1/volumes');
   for (const { Name } of Volumes) names.delete(Name);
   for (const name of [...names].sort()) context.print(`Creating volume ${name}\n`);
-}
-
-export function withoutWrites(context: Context): Context {
-  const client = new ReadingClient(context.client().endpoint, context.print);
-  return { ...context, client: () => client };
 }

@@ -1,0 +1,80 @@
+/** Waits for all services of a deployment, also for those that it has not changed. */
+import type { ServiceJson } from '../../../parse/json.ts';
+import { path } from '../../client.ts';
+import type { Context } from '../../context.ts';
+import { rolloutOf } from '../../output/convergence.ts';
+import { ServiceFailure, type Target, type WaitFlags, waitFor } from '../../wait/wait.ts';
+import { continuesRollback, sendService, showWarnings } from '../service/change.ts';
+import { adviceFor, explainFailure } from './failure.ts';
+import type { Deployed } from './service-deployer.ts';
+
+/** Prints progress with the name of the service, and once what to do about each problem. */
+function progressNotes(context: Context, name: string): Context['note'] {
+  const given = new Set<string>();
+  return (text) => {
+    context.note(`${name}: ${text}`);
+    const advice = adviceFor(String(text));
+    if (advice === undefined || given.has(advice)) return;
+    given.add(advice);
+    context.note(`${name}: ${advice}\n`);
+  };
+}
+
+function isPaused({ unchanged }: Deployed): boolean {
+  return unchanged !== undefined && rolloutOf(unchanged).kind === 'failed';
+}
+
+/** For a deployment that does not wait, and so cannot tell whether an update may go on. */
+export function notePaused(context: Context, services: readonly Deployed[]): void {
+  for (const { spec, unchanged } of services.filter(isPaused)) {
+    const advice = 'A deployment that waits resumes it once its new tasks run';
+    context.note(`${spec.Name}: ${unchanged?.UpdateStatus?.Message}. ${advice}.\n`);
+  }
+}
+
+/** An update with the same spec ends the pause. */
+async function resume(context: Context, id: string): Promise<void> {
+  const client = context.client();
+  const service = await client.get<ServiceJson>(path`/services/${id}`);
+  context.print(`Resuming the update of service ${service.Spec.Name} (id: ${id})\n`);
+  const query = { registryAuthFrom: 'spec' };
+  showWarnings(context, await sendService(client, service, service.Spec, query));
+}
+
+function targetOf(context: Context, deployed: Deployed): Target {
+  const { id, spec, unchanged } = deployed;
+  return {
+    id,
+    name: spec.Name,
+    note: progressNotes(context, spec.Name),
+    isUnchanged: unchanged !== undefined,
+    isRollback: unchanged !== undefined && continuesRollback(unchanged, unchanged.Spec),
+    ...(isPaused(deployed) ? { resume: () => resume(context, id) } : {}),
+  };
+}
+
+async function explained(context: Context, cause: unknown): Promise<unknown> {
+  if (!(cause instanceof ServiceFailure)) return cause;
+  const { target, problem } = cause;
+  // If the daemon does not answer any more, the first error is the one to show.
+  const why = await explainFailure(context, target.name, target.id).catch(() => '');
+  const reason = why.includes(problem.reason) ? '' : `: ${problem.reason}`;
+  const message = `failed to deploy service ${target.name}: ${problem.what}${reason}${why}`;
+  return new Error(message, { cause });
+}
+
+export async function waitForStack(
+  context: Context,
+  services: readonly Deployed[],
+  flags: WaitFlags,
+): Promise<void> {
+  const targets = services.map((deployed) => targetOf(context, deployed));
+  try {
+    await waitFor(context, targets, flags);
+  } catch (error) {
+    if (!(error instanceof AggregateError)) throw error;
+    const errors: unknown[] = [];
+    for (const cause of error.errors) errors.push(await explained(context, cause));
+    throw new AggregateError(errors, error.message);
+  }
+}

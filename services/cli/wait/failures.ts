@@ -1,0 +1,89 @@
+/** Counts the tasks of a service that fail while a command waits. Earlier failures prove nothing. */
+import type { TaskJson } from '../../parse/json.ts';
+import { hasFailed, isJob, slotOf } from '../output/convergence.ts';
+import type { Observation } from './observe.ts';
+import type { Problem } from './standing.ts';
+
+/** Fewer failures of a replica may be bad luck. */
+export const failuresMax = 3;
+/** The exit codes of a shell or an init program that cannot execute or find the command. */
+const notExecutedCodes = [126, 127];
+
+type EndedTask = TaskJson & {
+  readonly Status: { readonly ContainerStatus?: { readonly ExitCode?: number } };
+};
+
+function wasNotExecuted({ Status }: EndedTask): boolean {
+  return notExecutedCodes.includes(Status.ContainerStatus?.ExitCode ?? 0);
+}
+
+function problemOf(failures: readonly TaskJson[], what: string): Problem {
+  const { Err, State = '' } = failures.at(-1)?.Status ?? {};
+  return { what: `a replica ${what} ${failures.length} times`, reason: Err || State };
+}
+
+/** Whether the restart policy gives up by itself. */
+function hasLimitedAttempts({ service }: Observation): boolean {
+  const { MaxAttempts = 0, Window = 0 } = service.Spec.TaskTemplate.RestartPolicy ?? {};
+  return MaxAttempts > 0 && Window === 0;
+}
+
+/** Whether no attempt got as far as the program, and no other node is left to try. */
+function cannotStart({ service, nodes }: Observation, failures: readonly TaskJson[]): boolean {
+  if (failures.every(wasNotExecuted)) return true;
+  if (!failures.every(({ Status }) => Status.State === 'rejected')) return false;
+  const { Global, GlobalJob } = service.Spec.Mode ?? {};
+  if ((Global ?? GlobalJob) !== undefined) return true;
+  const tried = new Set(failures.map(({ NodeID }) => NodeID));
+  return nodes.every(
+    ({ ID, Status, Spec }) =>
+      tried.has(ID) || Status.State !== 'ready' || Spec.Availability !== 'active',
+  );
+}
+
+export interface News {
+  /** A task that has failed since the last look. */
+  readonly failure: TaskJson | undefined;
+  /** A replica has failed again and again, and did so since the last look. */
+  readonly loop: Problem | undefined;
+  /** The same, and its program was never executed. */
+  readonly cannotStart: Problem | undefined;
+}
+
+export class Failures {
+  #known: ReadonlySet<string> | undefined;
+  readonly #bySlot = new Map<string | number, TaskJson[]>();
+
+  /** Whether a replica has failed again and again. */
+  get hasLoop(): boolean {
+    return [...this.#bySlot.values()].some((failures) => failures.length >= failuresMax);
+  }
+
+  /** Forgets the failures so far, once the service runs. */
+  clear(): void {
+    this.#bySlot.clear();
+  }
+
+  add(seen: Observation): News {
+    const { service, tasks } = seen;
+    const { Condition = 'any' } = service.Spec.TaskTemplate.RestartPolicy ?? {};
+    // A program that should go on has also failed if it exits with code 0.
+    const mustGoOn = Condition === 'any' && !isJob(service);
+    const failed = tasks.filter((t) => hasFailed(t) || (mustGoOn && t.Status.State === 'complete'));
+    const fresh = failed.filter(({ ID }) => this.#known?.has(ID) === false);
+    this.#known = new Set([...(this.#known ?? []), ...failed.map(({ ID }) => ID)]);
+    const lists = fresh.map((task) => {
+      const failures = this.#bySlot.get(slotOf(service, task)) ?? [];
+      this.#bySlot.set(slotOf(service, task), failures);
+      failures.push(task);
+      return failures;
+    });
+    const loops = hasLimitedAttempts(seen) ? [] : lists.filter((l) => l.length >= failuresMax);
+    const hopeless = loops.find((failures) => cannotStart(seen, failures));
+    return {
+      failure: fresh[0],
+      loop: loops[0] && problemOf(loops[0], 'has failed'),
+      cannotStart: hopeless && problemOf(hopeless, 'could not be started'),
+    };
+  }
+}

@@ -1,0 +1,39 @@
+/** Reads what a waiting command needs to know about services. */
+import type { NodeJson, ServiceJson, TaskJson } from '../../parse/json.ts';
+import { type Client, filtersParameter, path } from '../client.ts';
+import { endedSlots, isJob } from '../output/convergence.ts';
+
+export interface Observation {
+  readonly service: ServiceJson;
+  /** The tasks that count: usually those of the current spec, or of a job's current run. */
+  readonly tasks: readonly TaskJson[];
+  /** All tasks. Only read if a replica seems to have ended; otherwise the same as `tasks`. */
+  readonly allTasks: readonly TaskJson[];
+  readonly nodes: readonly NodeJson[];
+}
+
+/** One look at the cluster. It reads the nodes once for all services. */
+export class Observer {
+  readonly #client: Client;
+  #nodes: readonly NodeJson[] | undefined;
+
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  /** With `anySpec`, tasks of earlier specs count, too. */
+  async observe(id: string, anySpec = false): Promise<Observation> {
+    const service = await this.#client.get<ServiceJson>(path`/services/${id}`);
+    const isFiltered = isJob(service) || !anySpec;
+    const tasks = await this.#tasks(service.ID, isFiltered);
+    const needsAll = isFiltered && !isJob(service) && endedSlots(service, tasks).length > 0;
+    const allTasks = needsAll ? await this.#tasks(service.ID, false) : tasks;
+    this.#nodes ??= await this.#client.get<NodeJson[]>('/nodes');
+    return { service, tasks, allTasks, nodes: this.#nodes };
+  }
+
+  #tasks(id: string, isUpToDate: boolean): Promise<TaskJson[]> {
+    const filters = [`service=${id}`, ...(isUpToDate ? ['_up-to-date=true'] : [])];
+    return this.#client.get<TaskJson[]>('/tasks', { filters: filtersParameter(filters) });
+  }
+}

@@ -1,0 +1,163 @@
+/** Says how a service stands at one moment, by its tasks. Pure; `watch.ts` adds what takes time. */
+import type { TaskJson } from '../../parse/json.ts';
+import {
+  checkConvergence,
+  checkJob,
+  endedSlots,
+  hasEnded,
+  isJob,
+  type JobProgress,
+} from '../output/convergence.ts';
+import type { Observation } from './observe.ts';
+
+/** Why a service does not run. */
+export interface Problem {
+  readonly what: string;
+  /** The error of a task; may be empty. */
+  readonly reason: string;
+  /** What to do, as a sentence. */
+  readonly advice?: string;
+}
+
+export interface Standing {
+  /** One line of progress. */
+  readonly line: string;
+  /** Tasks that run, or have completed and are not restarted. */
+  readonly count: number;
+  readonly isComplete: boolean;
+  /** Whether a task is starting or a job is running, which may be what other services need. */
+  readonly isBusy: boolean;
+  /** What waits for the services that this one depends on. */
+  readonly held: 'start' | 'update' | undefined;
+  /** The managers will not overcome it without another request. */
+  readonly deadEnd: Problem | undefined;
+  /** It may go away, for example when a node joins. */
+  readonly obstacle: Problem | undefined;
+}
+
+const noTasksText = 'waiting for tasks: no node takes any yet';
+const startingStates = ['assigned', 'accepted', 'preparing', 'starting'];
+
+/** Whether the task may start now. One that should be ready waits for a delay or a service. */
+function isReleased({ DesiredState }: TaskJson): boolean {
+  return DesiredState === 'running' || DesiredState === 'complete';
+}
+
+/**
+ * Returns the reason of the newest task that should run, does not and gives one. A task that should
+ * be ready is held back, and only an error says why.
+ */
+function reasonOf(tasks: readonly TaskJson[]): string {
+  const waiting = tasks
+    .filter((task) => isReleased(task) || task.DesiredState === 'ready')
+    .filter(({ Status }) => Status.State !== 'running' && Status.State !== 'complete')
+    .sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1))
+    .map((task) => task.Status.Err || (isReleased(task) ? task.Status.Message : '') || '');
+  return waiting.find((reason) => reason !== '') ?? '';
+}
+
+/** Returns what an update waits for before it replaces tasks, as its status says. */
+function updateReasonOf({ service }: Observation): string {
+  return /; (waiting for .*)/s.exec(service.UpdateStatus?.Message ?? '')?.[1] ?? '';
+}
+
+/** Returns the managers' text about the awaited service, and what waits for it. */
+function holdOf(seen: Observation): { held: Standing['held']; text: string } {
+  const isHold = (text: string): boolean => /^waiting for (service |itself)/.test(text);
+  const waiting = seen.tasks.filter(({ DesiredState }) => DesiredState === 'ready');
+  const ofTask = waiting.map(({ Status }) => Status.Err ?? '').find(isHold);
+  if (ofTask !== undefined) return { held: 'start', text: ofTask };
+  const text = updateReasonOf(seen);
+  return isHold(text) ? { held: 'update', text } : { held: undefined, text: '' };
+}
+
+function nodesThat(
+  { nodes }: Observation,
+  applies: (node: Observation['nodes'][number]) => boolean,
+): Set<string> {
+  return new Set(nodes.filter(applies).map(({ ID }) => ID));
+}
+
+function obstacleOf(seen: Observation, hasNoTasks: boolean, holdText: string): Problem | undefined {
+  const what = 'tasks cannot start';
+  if (holdText.endsWith('which does not exist')) return { what, reason: holdText };
+  if (holdText !== '') return undefined;
+  if (hasNoTasks) return { what, reason: 'no node takes any' };
+  const open = seen.tasks.filter((task) => !hasEnded(task));
+  const blocked = open.find(
+    (task) => isReleased(task) && task.Status.State !== 'running' && task.Status.Err,
+  );
+  if (blocked !== undefined) return { what, reason: blocked.Status.Err ?? '' };
+  const down = nodesThat(seen, ({ Status }) => Status.State === 'down');
+  const lost = open.find(({ NodeID = '' }) => down.has(NodeID));
+  const node = seen.nodes.find(({ ID }) => ID === lost?.NodeID);
+  return node && { what, reason: `node ${node.Description.Hostname} is down` };
+}
+
+function notRestarted(
+  failed: readonly TaskJson[],
+  total: number | undefined,
+  advice: string,
+): Problem | undefined {
+  const [first] = failed;
+  if (first === undefined) return undefined;
+  const what = `${failed.length} of ${total} tasks failed and are not restarted`;
+  return { what, reason: first.Status.Err || first.Status.State, advice };
+}
+
+type Counts = Pick<Standing, 'line' | 'count' | 'isComplete' | 'deadEnd'> & {
+  readonly total: number | undefined;
+};
+
+function jobCounts({ service }: Observation, job: JobProgress, reason: string): Counts {
+  const { running, completed, total, failed } = job;
+  const text = `${completed} of ${total} tasks completed, ${running} running`;
+  const line = running > 0 || reason === '' ? text : `${text} (${reason})`;
+  const advice = `"shoal service run-now ${service.Spec.Name}" runs the job again`;
+  return {
+    line: total === undefined ? noTasksText : line,
+    count: completed,
+    total,
+    isComplete: job.isOver && failed.length === 0,
+    deadEnd: notRestarted(failed, total, advice),
+  };
+}
+
+function serviceCounts(seen: Observation, reason: string): Counts {
+  const { service, tasks, allTasks } = seen;
+  const down = nodesThat(seen, ({ Status }) => Status.State === 'down');
+  const { running, desired, converged } = checkConvergence(service, tasks, down);
+  const text = desired === undefined ? noTasksText : `${running} of ${desired} tasks run`;
+  const current = new Set(tasks.map(({ ID }) => ID));
+  // An update replaces an ended task of an earlier spec, and a rollback any ended task.
+  const isRestored = converged || service.UpdateStatus?.State === 'rollback_started';
+  const failed = isRestored ? [] : endedSlots(service, allTasks).filter((t) => current.has(t.ID));
+  const advice = `"shoal service update --force ${service.Spec.Name}" starts them again`;
+  return {
+    line: converged || reason === '' ? text : `${text} (${reason})`,
+    count: running,
+    total: desired,
+    isComplete: converged,
+    deadEnd: notRestarted(failed, desired, advice),
+  };
+}
+
+export function standingOf(seen: Observation): Standing {
+  const { service, tasks } = seen;
+  const reason = reasonOf(tasks) || updateReasonOf(seen);
+  const job = isJob(service) ? checkJob(service, tasks) : undefined;
+  const { total, deadEnd, ...counts } =
+    job === undefined ? serviceCounts(seen, reason) : jobCounts(seen, job, reason);
+  const { held, text } = holdOf(seen);
+  const isCycle = text.startsWith('waiting for itself');
+  const isStarting = ({ Status }: TaskJson): boolean =>
+    startingStates.includes(Status.State) && !Status.Err;
+  const isBusy = (job?.running ?? 0) > 0 || tasks.filter(isReleased).some(isStarting);
+  return {
+    ...counts,
+    isBusy,
+    held,
+    deadEnd: deadEnd ?? (isCycle ? { what: 'tasks cannot start', reason: text } : undefined),
+    obstacle: counts.isComplete || isBusy ? undefined : obstacleOf(seen, total === undefined, text),
+  };
+}

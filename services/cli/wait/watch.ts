@@ -1,0 +1,134 @@
+/** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
+import { isDeepStrictEqual } from 'node:util';
+import type { ServiceJson } from '../../parse/json.ts';
+import { hasEnded, hasFailed, isJob, rolloutOf } from '../output/convergence.ts';
+import { nextRunText } from '../output/progress.ts';
+import { Failures, type News } from './failures.ts';
+import type { Observation } from './observe.ts';
+import { type Problem, type Standing, standingOf } from './standing.ts';
+
+const monitorDefaultMs = 5_000;
+const nsPerMs = 1e6;
+/** The managers may not have acted on a request yet when its tasks are first read. */
+export const deadEndMs = 2_000;
+
+/** What the command has asked of the service. */
+export interface Goal {
+  /** The spec is the one that a rollback restores, so a completed rollback is a success. */
+  readonly isRollback?: boolean;
+  /** The command starts a run of a job that has a schedule. */
+  readonly startsRun?: boolean;
+  /** The command has left the service as it was. */
+  readonly isUnchanged?: boolean;
+  /** The service's update is paused, and should go on if the tasks that it has made now run. */
+  readonly resumes?: boolean;
+  /** Another service waits for this one. Only its tasks matter, not how its update went. */
+  readonly isDependency?: boolean;
+}
+
+export interface Verdict {
+  readonly kind: 'done' | 'waiting' | 'resume' | 'failed';
+  readonly line: string;
+  /** Why it has failed. While it waits, a reason to give up if nothing else moves. */
+  readonly problem?: Problem | undefined;
+  /** Whether it is on its way or has come further, which may be what other services need. */
+  readonly moves?: boolean;
+  readonly held?: Standing['held'];
+}
+
+export class Watch {
+  readonly #goal: Goal;
+  /** Whether to go on although the restarts of a replica look hopeless. */
+  readonly #isPatient: boolean;
+  readonly #failures = new Failures();
+  #isPaused: boolean;
+  #template: ServiceJson['Spec']['TaskTemplate'] | undefined;
+  #countMax = 0;
+  #deadSinceMs: number | undefined;
+  #stable: { readonly ids: string; readonly sinceMs: number } | undefined;
+
+  constructor(goal: Goal, isPatient: boolean) {
+    this.#goal = goal;
+    this.#isPatient = isPatient;
+    this.#isPaused = goal.resumes === true;
+  }
+
+  judge(seen: Observation, nowMs: number): Verdict {
+    const { service } = seen;
+    const schedule = service.JobStatus?.Schedule;
+    if (schedule !== undefined && this.#goal.startsRun !== true) {
+      return { kind: 'done', line: `Job ${service.ID} ${nextRunText(schedule)}` };
+    }
+    const standing = standingOf(seen);
+    const news = this.#failures.add(seen);
+    const { line, held } = standing;
+    this.#isPaused &&= rolloutOf(service).kind === 'failed';
+    const failure =
+      this.#rolloutProblem(service, news) ??
+      this.#deadEnd(standing, nowMs) ??
+      (this.#isPatient ? undefined : news.cannotStart);
+    if (failure !== undefined) return { kind: 'failed', line, problem: failure };
+    if (this.#isStable(seen, standing, nowMs)) return this.#arrive(service, line);
+    const moves = standing.count > this.#countMax || (standing.isBusy && !this.#failures.hasLoop);
+    this.#countMax = Math.max(this.#countMax, standing.count);
+    return { kind: 'waiting', line, problem: news.loop ?? standing.obstacle, moves, held };
+  }
+
+  #arrive(service: ServiceJson, line: string): Verdict {
+    this.#failures.clear();
+    if (!this.#isPaused) {
+      const end = isJob(service)
+        ? `Job ${service.ID} completed`
+        : `Service ${service.ID} converged`;
+      return { kind: 'done', line: `${line}\n${end}` };
+    }
+    this.#isPaused = false;
+    this.#stable = undefined;
+    return { kind: 'resume', line, moves: true };
+  }
+
+  #rolloutProblem(service: ServiceJson, { failure }: News): Problem | undefined {
+    if (this.#goal.isDependency === true) return undefined;
+    const rollout = rolloutOf(service);
+    if (rollout.kind === 'failed') {
+      const fails = failure !== undefined || !this.#isPaused;
+      return fails ? { what: rollout.message, reason: '' } : undefined;
+    }
+    if (rollout.kind === 'rolled back' && this.#goal.isRollback !== true) {
+      return { what: `service update rolled back: ${rollout.message}`, reason: '' };
+    }
+    this.#template ??= service.Spec.TaskTemplate;
+    if (isDeepStrictEqual(this.#template, service.Spec.TaskTemplate)) return undefined;
+    const advice = `"shoal service history ${service.Spec.Name}" shows who made it`;
+    return { what: 'another update has replaced this one', reason: '', advice };
+  }
+
+  #deadEnd({ deadEnd }: Standing, nowMs: number): Problem | undefined {
+    this.#deadSinceMs = deadEnd && (this.#deadSinceMs ?? nowMs);
+    return nowMs - (this.#deadSinceMs ?? nowMs) >= deadEndMs ? deadEnd : undefined;
+  }
+
+  /** Whether the same tasks have been running for long enough. */
+  #isStable(seen: Observation, standing: Standing, nowMs: number): boolean {
+    if (isJob(seen.service)) return standing.isComplete;
+    const live = seen.tasks.filter((task) => !hasEnded(task) && task.DesiredState !== 'shutdown');
+    // If the update went on while its tasks still fail, it would stop more of the old ones.
+    const isReady = this.#isPaused
+      ? standing.deadEnd === undefined && live.every(({ Status }) => Status.State === 'running')
+      : standing.isComplete;
+    const ids = live.map(({ ID }) => ID).join();
+    const sinceMs = this.#stable?.ids === ids ? this.#stable.sinceMs : nowMs;
+    this.#stable = isReady ? { ids, sinceMs } : undefined;
+    return isReady && nowMs - sinceMs >= this.#holdMs(seen);
+  }
+
+  #holdMs({ service, tasks }: Observation): number {
+    const hasFailures = tasks.some(hasFailed);
+    // The update's own monitoring has watched these tasks already.
+    if (rolloutOf(service).kind === 'completed' && !hasFailures) return 0;
+    const monitorMs = (service.Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
+    const isOld = this.#goal.isUnchanged === true && this.#goal.resumes !== true;
+    const isSettled = isOld && service.UpdateStatus?.State !== 'updating';
+    return isSettled ? Math.min(monitorMs, monitorDefaultMs) : monitorMs;
+  }
+}
