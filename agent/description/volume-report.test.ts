@@ -5,9 +5,10 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NodeDescription } from '#proto/gen/swarm';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
+import { volumeReportPeriodMs } from '#proto/model/volumes/report';
 import { anonymousLabel, type Volume } from '../volumes/volumes.ts';
 import { Describer } from './describer.ts';
-import { reportedVolumes, volumeReportPeriodMs } from './volume-report.ts';
+import { reportedVolumes, VolumeReport } from './volume-report.ts';
 
 const volume = (name: string, changes: Partial<Volume> = {}): Volume => ({
   name,
@@ -24,13 +25,17 @@ test('volume report: → named volumes, oldest first; shares and memory are not 
   const share = { type: 'nfs', device: ':/x', o: 'addr=nas' };
   const memory = { type: 'tmpfs', device: 'tmpfs' };
   const directory = { type: 'none', device: '/srv', o: 'bind' };
-  const reported = reportedVolumes([
-    volume('young', { createdAt: '2026-02-01T10:00:00Z' }),
-    volume('share', { options: share }),
-    volume('memory', { options: memory }),
-    volume('directory', { options: directory }),
-    volume('0123', { labels: { [anonymousLabel]: '' } }),
-  ]);
+  const { volumes: reported, hasUnlistedVolumes } = reportedVolumes(
+    [
+      volume('young', { createdAt: '2026-02-01T10:00:00Z' }),
+      volume('share', { options: share }),
+      volume('memory', { options: memory }),
+      volume('directory', { options: directory }),
+      volume('0123', { labels: { [anonymousLabel]: '' } }),
+    ],
+    [],
+  );
+  assert.equal(hasUnlistedVolumes, false);
   assert.deepEqual(
     reported.map(({ name, driver, nodeBound }) => [name, driver, nodeBound]),
     [
@@ -43,12 +48,56 @@ test('volume report: → named volumes, oldest first; shares and memory are not 
   assert.deepEqual(reported[0]?.createdAt, { seconds: 1_767_261_600, nanos: 0 });
 });
 
-test('volume report: more volumes than fit → the youngest are missing, and managers accept it', () => {
+test('volume report: more than fit → says so, keeps those that may have options, and is accepted', () => {
   const many = Array.from({ length: 5000 }, (_, index) => volume(`volume-${10_000 + index}`));
-  const volumes = reportedVolumes(many);
-  assert.ok(volumes.length > 300 && volumes.length < 5000);
-  assert.equal(volumes[0]?.name, 'volume-10000');
-  validateNodeDescription(NodeDescription.create({ volumes }));
+  const young = {
+    createdAt: '2026-03-01T10:00:00Z',
+    options: { type: 'none', device: '/', o: 'bind' },
+  };
+  const special = [
+    volume('bound', young),
+    volume('broken', { createdAt: '', damage: 'is empty' }),
+    volume('nameless', { ...young, labels: { [anonymousLabel]: '' } }),
+  ];
+  const removals = ['bound', ...many.map(({ name }) => `old-${name}`)].map((name) => ({
+    name,
+    atMs: 5,
+  }));
+  const reported = reportedVolumes([...many, ...special], removals);
+  const { volumes, removedVolumes, hasUnlistedVolumes } = reported;
+  assert.ok(volumes.length > 300 && hasUnlistedVolumes);
+  assert.deepEqual(
+    volumes.slice(0, 4).map(({ name }) => name),
+    ['broken', 'bound', 'nameless', 'volume-10000'],
+  );
+  assert.equal(removedVolumes[0]?.name, 'old-volume-10000');
+  validateNodeDescription(NodeDescription.create(reported));
+});
+
+test('volume report: the list cannot be read → keeps the last one, says so, and tries again', async () => {
+  const clock = new FakeClock();
+  let all: Volume[] | undefined = [volume('a')];
+  let listener = (): void => {};
+  const volumes = {
+    list: async () => all ?? Promise.reject(new Error('EIO')),
+    removals: async () => [],
+    watch: (added: () => void) => {
+      listener = added;
+      return () => {};
+    },
+  };
+  const report = new VolumeReport({ volumes, clock, log: nullLogger, onChange: () => {} });
+  const read = async (): Promise<unknown> => {
+    clock.advance(60_000);
+    await report.refresh();
+    return [report.reported.volumes.length, report.reported.hasUnlistedVolumes];
+  };
+  await report.start();
+  all = undefined;
+  listener();
+  assert.deepEqual(await read(), [1, true]);
+  all = [volume('a'), volume('b')];
+  assert.deepEqual(await read(), [2, false]);
 });
 
 test('node description: volumes change → one new description for all; no change → none', async () => {
@@ -66,6 +115,7 @@ test('node description: volumes change → one new description for all; no chang
         reads++;
         return all;
       },
+      removals: async () => [],
       watch: (added) => {
         listener = added;
         return () => {

@@ -5,46 +5,94 @@
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { createNodeVolume, NodeVolume } from '#proto/gen/swarm';
+import { createNodeVolume, type NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
 import { isNodeBound } from '#proto/model/volumes/node-bound';
-import { anonymousLabel, type LocalVolumes, type Volume } from '../volumes/volumes.ts';
+import {
+  mayHaveOptions,
+  optionsDigest,
+  reportedRemovalsBytesMax,
+  volumeReportPeriodMs,
+} from '#proto/model/volumes/report';
+import {
+  anonymousLabel,
+  type LocalVolumes,
+  type Removal,
+  type Volume,
+} from '../volumes/volumes.ts';
 
 /** A deployment creates several volumes at once. They are reported together. */
 const reportDelayMs = 200;
-/** A leader accepts only a few descriptions per node within a few seconds. */
-export const volumeReportPeriodMs = 2_000;
+/** After a failed read. */
+const retryMs = 10_000;
 /** Tag and length of an entry in the description. */
 const entryBytes = 4;
 
+export type ReportedVolumes = Pick<
+  NodeDescription,
+  'volumes' | 'removedVolumes' | 'hasUnlistedVolumes'
+>;
+
 /**
- * The named volumes, oldest first. If they exceed the limit, the youngest are missing, so that
- * another volume does not change what the managers know about those in use.
+ * Volumes with options come first, because managers refuse them to operators, who could otherwise
+ * push them out of the list. The others follow, oldest first, so that another volume does not change
+ * what the managers know about those in use.
  */
-export function reportedVolumes(volumes: readonly Volume[]): readonly NodeVolume[] {
-  const named = volumes.filter(({ labels }) => !Object.hasOwn(labels, anonymousLabel));
-  const all = named.map(({ name, driver, options, createdAt }) =>
-    createNodeVolume({
-      name,
-      driver: driver === 'local' ? '' : driver,
-      nodeBound: isNodeBound(driver, options),
-      hasOptions: Object.keys(options).length > 0,
-      createdAt: timestampOfMs(Math.floor((Date.parse(createdAt) || 0) / 1000) * 1000),
-    }),
-  );
+export function reportedVolumes(
+  volumes: readonly Volume[],
+  removals: readonly Removal[],
+): ReportedVolumes {
+  const all = volumes.filter(isReported).map(nodeVolumeOf);
   const secondsOf = ({ createdAt }: NodeVolume): number => createdAt?.seconds ?? 0;
-  all.sort((a, b) => secondsOf(a) - secondsOf(b) || (a.name < b.name ? -1 : 1));
-  let bytes = 0;
-  const end = all.findIndex((volume) => {
-    bytes += NodeVolume.encode(volume).length + entryBytes;
-    return bytes > reportedVolumesBytesMax;
+  all.sort(
+    (a, b) =>
+      Number(mayHaveOptions(b)) - Number(mayHaveOptions(a)) ||
+      secondsOf(a) - secondsOf(b) ||
+      (a.name < b.name ? -1 : 1),
+  );
+  const listed = fitting(all, reportedVolumesBytesMax);
+  const present = new Set(volumes.map(({ name }) => name));
+  const removed = removals
+    .filter(({ name }) => !present.has(name))
+    .map(({ name, atMs }) => createNodeVolume({ name, createdAt: timestampOfMs(atMs) }));
+  return {
+    volumes: listed,
+    removedVolumes: fitting(removed, reportedRemovalsBytesMax),
+    hasUnlistedVolumes: listed.length < all.length,
+  };
+}
+
+/** `volume create` without a name makes an anonymous volume, too, which a service can mount. */
+function isReported({ labels, options, ownerTaskId }: Volume): boolean {
+  if (!Object.hasOwn(labels, anonymousLabel)) return true;
+  return ownerTaskId === '' && Object.keys(options).length > 0;
+}
+
+function nodeVolumeOf({ name, driver, options, createdAt, damage }: Volume): NodeVolume {
+  const createdMs = Date.parse(createdAt);
+  return createNodeVolume({
+    name,
+    driver: driver === 'local' ? '' : driver,
+    nodeBound: isNodeBound(driver, options),
+    hasOptions: Object.keys(options).length > 0,
+    optionsDigest: optionsDigest(options),
+    isDamaged: damage !== undefined,
+    createdAt: createdMs > 0 ? timestampOfMs(Math.floor(createdMs / 1000) * 1000) : undefined,
   });
-  return end === -1 ? all : all.slice(0, end);
+}
+
+function fitting(volumes: readonly NodeVolume[], bytesMax: number): readonly NodeVolume[] {
+  let bytes = 0;
+  const end = volumes.findIndex((volume) => {
+    bytes += NodeVolume.encode(volume).length + entryBytes;
+    return bytes > bytesMax;
+  });
+  return end === -1 ? volumes : volumes.slice(0, end);
 }
 
 export interface VolumeReportDeps {
-  readonly volumes: Pick<LocalVolumes, 'list' | 'watch'>;
+  readonly volumes: Pick<LocalVolumes, 'list' | 'removals' | 'watch'>;
   readonly clock: Clock;
   readonly log: Logger;
   /** Called when `refresh` has work to do. */
@@ -53,7 +101,7 @@ export interface VolumeReportDeps {
 
 export class VolumeReport {
   readonly #deps: VolumeReportDeps;
-  #current: readonly NodeVolume[] = [];
+  #current: ReportedVolumes = { volumes: [], removedVolumes: [], hasUnlistedVolumes: true };
   /** When to read the volumes again; Infinity if none has changed. */
   #dueAtMs = Number.POSITIVE_INFINITY;
   #readAtMs = Number.NEGATIVE_INFINITY;
@@ -64,14 +112,19 @@ export class VolumeReport {
   }
 
   get current(): readonly NodeVolume[] {
+    return this.#current.volumes;
+  }
+
+  get reported(): ReportedVolumes {
     return this.#current;
   }
 
   async start(): Promise<void> {
     const { volumes, clock, onChange } = this.#deps;
     this.#unwatch = volumes.watch(() => {
-      if (this.#dueAtMs !== Number.POSITIVE_INFINITY) return;
-      this.#dueAtMs = Math.max(clock.now() + reportDelayMs, this.#readAtMs + volumeReportPeriodMs);
+      const dueAtMs = Math.max(clock.now() + reportDelayMs, this.#readAtMs + volumeReportPeriodMs);
+      if (this.#dueAtMs <= dueAtMs) return;
+      this.#dueAtMs = dueAtMs;
       onChange();
     });
     await this.#read();
@@ -93,12 +146,14 @@ export class VolumeReport {
   }
 
   async #read(): Promise<void> {
-    const { volumes, log } = this.#deps;
+    const { volumes, clock, log } = this.#deps;
     try {
       const all = await volumes.list();
-      this.#current = reportedVolumes(all);
+      this.#current = reportedVolumes(all, await volumes.removals());
     } catch (error) {
       log.error('the managers do not get the list of volumes', { err: explain(error) });
+      this.#current = { ...this.#current, hasUnlistedVolumes: true };
+      this.#dueAtMs = Math.min(this.#dueAtMs, clock.now() + retryMs);
     }
   }
 }

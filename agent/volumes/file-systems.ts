@@ -30,6 +30,12 @@ export interface FileSystemsDeps {
   readonly resolveHost?: (name: string) => Promise<string>;
 }
 
+/**
+ * Makes mount(8) use mount(2), as Docker does. From version 2.39 on it prefers a newer interface of
+ * the kernel, which refuses an NFS share whose options name no version.
+ */
+const classicMountCall = 'LIBMOUNT_FORCE_MOUNT2=always';
+
 const refuseCommands: RunCommand = async () => {
   throw new ShoalError('unimplemented', 'volumes with options cannot be mounted here');
 };
@@ -57,6 +63,10 @@ export class FileSystems {
     );
   }
 
+  async isMounted(path: string): Promise<boolean> {
+    return (await this.mountPoints(path)).includes(path);
+  }
+
   /** The mount that has `path`; undefined if the kernel's table does not tell. */
   async mountContaining(path: string): Promise<ContainingMount | undefined> {
     return mountContaining(await this.#readMounts(), await realpath(path));
@@ -78,11 +88,11 @@ export class FileSystems {
   /** Mounts what the options describe, unless it is mounted or they describe nothing. */
   async mount(options: VolumeOptions, target: string): Promise<void> {
     const wanted = fileSystemOf(options);
-    if (wanted === undefined || (await this.mountPoints(target)).includes(target)) return;
+    if (wanted === undefined || (await this.isMounted(target))) return;
     const resolved = await this.#resolve(wanted, target);
     // `-i`: the kernel alone mounts it, as for Docker, so that the options mean the same.
-    const args = ['-i', '-T', '/dev/stdin', target];
-    const { code, stderr } = await this.#runCommand('mount', args, fstabLine(resolved, target));
+    const args = [classicMountCall, 'mount', '-i', '-T', '/dev/stdin', target];
+    const { code, stderr } = await this.#runCommand('env', args, fstabLine(resolved, target));
     if (code === 0) return;
     throw new ShoalError('failed_precondition', mountFailure(wanted, target, stderr));
   }

@@ -3,7 +3,10 @@
  * ever overwritten, and only what this node has copied is removed.
  */
 import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { syncDirectory } from '#lib/durable-file';
+import { syncFileSystem } from '#lib/files/sync';
+import { hasEntries } from './records/records.ts';
 import { removeTrees } from './remove-tree.ts';
 
 const stagingPrefix = '.shoal-new-';
@@ -31,8 +34,10 @@ export async function fillInPlace(
   const name = basename(await mkdtemp(join(notes, stagingPrefix)));
   const staging = join(mountpoint, name);
   try {
+    for (const directory of [notes, dirname(notes)]) await syncDirectory(directory);
     await mkdir(staging, { mode: 0o755 });
     if (!(await gather(staging))) return;
+    await syncFilling(staging);
     // Gathering takes time: a container, here or on another node, may have written in the meantime.
     if ((await readdir(mountpoint)).length > 1 || (await isUsed())) return;
     const { uid, gid, mode } = await stat(staging);
@@ -42,9 +47,19 @@ export async function fillInPlace(
     for (const entry of await readdir(staging, { encoding: 'buffer' })) {
       await rename(pathOf(staging, entry), pathOf(mountpoint, entry));
     }
+    await syncDirectory(mountpoint);
   } finally {
     await removeUnfinished(places);
   }
+}
+
+/**
+ * Makes the first content of a volume durable before it gets its place, so that a power cut leaves
+ * no empty files. Most images have an empty directory there, which needs no sync of the whole disk.
+ */
+export async function syncFilling(staging: string): Promise<void> {
+  if (await hasEntries(staging)) await syncFileSystem(staging, "the volume's first content");
+  else await syncDirectory(staging);
 }
 
 function pathOf(directory: string, name: Buffer): Buffer {

@@ -47,7 +47,9 @@ class Bench {
     return new LocalVolumes({ directory }, { ...deps, resolveHost: async () => '192.0.2.1' });
   }
 
-  readonly #run: RunCommand = async (program, args, input) => {
+  readonly #run: RunCommand = async (command, args, input) => {
+    const program = command === 'env' ? args[1] : command;
+    if (program === 'mount') assert.equal(args[0], 'LIBMOUNT_FORCE_MOUNT2=always');
     const target = args.at(-1) ?? '';
     this.commands.push(`${program} ${input.split(' ')[3] ?? ''}`.trim());
     if (this.refusal !== '') return { code: 32, stdout: '', stderr: this.refusal };

@@ -6,7 +6,7 @@ import type { Runtime } from '../containerd/types.ts';
 import { workspacePrefix } from './archive/replacement.ts';
 import { noteSockets, removeDevices } from './archive/special-files.ts';
 import { pack, unpack } from './archive/tar.ts';
-import { usersOf } from './volume-users.ts';
+import { containersWith, usersOf } from './volume-users.ts';
 import type { LocalVolumes } from './volumes.ts';
 
 /** A part of the archive or, before and after the archive, something to tell the user. */
@@ -28,8 +28,8 @@ export interface VolumeArchivesDeps {
   readonly runtime: { readonly containers: Pick<Runtime['containers'], 'list'> };
   /** The tasks of this node. */
   tasks(): readonly Task[];
-  /** Makes everything on the directory's file system durable. */
-  sync(directory: string): Promise<void>;
+  /** Makes everything on the directory's file system durable. `what` is for errors. */
+  sync(directory: string, what: string): Promise<void>;
 }
 
 export class VolumeArchives {
@@ -74,30 +74,20 @@ export class VolumeArchives {
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<readonly string[]> {
-    const { volumes, sync } = this.#deps;
-    const isNew = (await volumes.find(name)) === undefined;
-    const { mountpoint } = await volumes.create({
-      name,
-      labels: {},
-      options: {},
-      ownerTaskId: '',
-    });
-    const check = async (): Promise<void> => {
-      signal.throwIfAborted();
-      if (!force) await this.#refuseOverwriting(name, mountpoint);
-    };
+    const { volumes, runtime, sync } = this.#deps;
     let notes: readonly string[] = [];
-    try {
-      await volumes.replace(name, check, async (directory) => {
+    await volumes.replace(name, {
+      check: async ({ mountpoint }) => {
+        signal.throwIfAborted();
+        if (!force) await this.#refuseOverwriting(name, mountpoint);
+      },
+      write: async (directory) => {
         notes = await unpack(archive, directory, signal);
         notes = [...notes, ...(await removeDevices(directory, signal))];
-        await sync(directory);
-      });
-    } catch (error) {
-      // If a container has started to use the new volume, it stays, empty.
-      if (isNew) await volumes.remove(name, await this.#usersOf(name)).catch(() => undefined);
-      throw error;
-    }
+        await sync(directory, 'the restored files');
+      },
+      isUsed: async () => containersWith(await runtime.containers.list(), name).length > 0,
+    });
     return notes;
   }
 

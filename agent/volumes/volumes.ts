@@ -2,44 +2,69 @@
  * The local volumes of this node: a directory each, with the data and a small metadata file. The
  * directories are authoritative; nothing is cached.
  */
-import { mkdir, readdir, realpath, rename, rm } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { mkdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { readIfExists, writeDurable } from '#lib/durable-file';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { syncDirectory } from '#lib/durable-file';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { treeBytes } from '#lib/files/tree-bytes';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import { type Logger, nullLogger } from '#lib/log';
 import {
   hasFileSystem,
   haveSameOptions,
   type VolumeOptions,
   volumeOptionsProblem,
 } from '#proto/model/validate/volume-options';
+import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
 import type { ContainingMount } from './file-system.ts';
 import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
-import { fillInPlace } from './fill-in-place.ts';
+import { fillInPlace, syncFilling } from './fill-in-place.ts';
 import { dockerVolumes, resolveNodePath } from './node-paths.ts';
+import {
+  anonymousLabel,
+  dataDirectory,
+  hasEntries,
+  ignoreMissing,
+  namePattern,
+  type Volume,
+  VolumeRecords,
+} from './records/records.ts';
+import { type Removal, Removals } from './records/removals.ts';
 import { removeTrees } from './remove-tree.ts';
-import { treeBytes } from './tree-bytes.ts';
 
-export interface Volume {
-  readonly name: string;
-  readonly driver: 'local';
-  readonly labels: Readonly<Record<string, string>>;
-  readonly options: Readonly<Record<string, string>>;
-  /** ISO 8601. */
-  readonly createdAt: string;
-  /** The task that the volume is removed with; empty for a named volume. */
-  readonly ownerTaskId: string;
-  /** The path of the data on the node. */
-  readonly mountpoint: string;
-}
+export { anonymousLabel, type Removal, type Volume };
 
 export interface VolumeRequest {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly options: Readonly<Record<string, string>>;
   readonly ownerTaskId: string;
+}
+
+/** What the leader demands of the volume of a task. */
+export interface VolumeDemands {
+  /** The volume has the data of the task's replica, so it must exist. */
+  readonly isExpected: boolean;
+  /** No admin has approved the mount, so the volume must not have driver options. */
+  readonly isUnapproved: boolean;
+}
+
+/** The steps of replacing the content of a volume. */
+export interface Replacing {
+  /** Throws if the volume must stay as it is. Called before `write`, and before the exchange. */
+  check(volume: Volume): Promise<void>;
+  /** Durably writes the new content into an empty directory. */
+  write(directory: string): Promise<void>;
+  /** Whether a container has the volume. */
+  isUsed(): Promise<boolean>;
+}
+
+export interface LocalVolumesDeps extends FileSystemsDeps {
+  readonly clock: Clock;
+  readonly log?: Logger;
+  readonly conditions?: Pick<NodeConditions, 'set'>;
 }
 
 export interface LocalVolumesOptions {
@@ -49,21 +74,18 @@ export interface LocalVolumesOptions {
   readonly apiSocket?: string;
 }
 
-const metadataFile = 'volume.json';
-const dataDirectory = '_data';
 /** The first content of a volume is collected here, where no container can see it. */
 const stagingDirectory = '_data.new';
 /** Notes about unfinished replacements of the content, and their files. */
 const replacementDirectory = '_restore';
-/** Marks the volumes that a container got without naming them, as in Docker. */
-export const anonymousLabel = 'com.docker.volume.anonymous';
-/** The characters and lengths that Docker accepts; path separators are not among them. */
-const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
 
 export class LocalVolumes {
   readonly #directory: string;
   readonly #apiSocket: string;
   readonly #clock: Clock;
+  readonly #log: Logger;
+  readonly #records: VolumeRecords;
+  readonly #removals: Removals;
   /** Serializes creating and removing a volume, by name. */
   readonly #mutex = new KeyedMutex();
   readonly #fileSystems: FileSystems;
@@ -75,14 +97,24 @@ export class LocalVolumes {
   /** The volumes whose content is being replaced, by name. */
   readonly #replaced = new Set<string>();
 
-  constructor(options: LocalVolumesOptions, deps: { readonly clock: Clock } & FileSystemsDeps) {
+  constructor(options: LocalVolumesOptions, deps: LocalVolumesDeps) {
     this.#directory = options.directory;
     this.#apiSocket = options.apiSocket ?? '';
     this.#clock = deps.clock;
     this.#fileSystems = new FileSystems(options.directory, deps);
+    this.#log = deps.log ?? nullLogger;
+    this.#removals = new Removals(options.directory, deps.clock);
+    this.#records = new VolumeRecords(options.directory, {
+      log: this.#log,
+      isMounted: (path) => this.#fileSystems.isMounted(path),
+      onChange: () => {
+        deps.conditions?.set('volumes', this.#records.condition);
+        this.#changed();
+      },
+    });
   }
 
-  /** Calls `listener` after a volume was created or removed, until the result is called. */
+  /** Calls `listener` after a volume was created, removed or found damaged, until the result is called. */
   watch(listener: () => void): () => void {
     this.#watchers.add(listener);
     return () => this.#watchers.delete(listener);
@@ -97,7 +129,7 @@ export class LocalVolumes {
     return resolveNodePath(source, {
       apiSocket: this.#apiSocket,
       volumes: this.#directory,
-      hasDockerVolumes: (await namesIn(dockerVolumes)).length > 0,
+      hasDockerVolumes: await hasEntries(dockerVolumes),
     });
   }
 
@@ -106,27 +138,17 @@ export class LocalVolumes {
     return this.#fileSystems.mountContaining(path);
   }
 
-  async list(): Promise<readonly Volume[]> {
-    const names = await namesIn(this.#directory);
-    const volumes = await Promise.all(names.map((name) => this.find(name)));
-    return volumes.filter((volume) => volume !== undefined);
+  list(): Promise<readonly Volume[]> {
+    return this.#records.list();
   }
 
-  async find(name: string): Promise<Volume | undefined> {
-    if (!namePattern.test(name)) return undefined;
-    const bytes = await readIfExists(join(this.#directory, name, metadataFile));
-    if (bytes === undefined) return undefined;
-    const info = JSON.parse(bytes.toString()) as Partial<Volume>;
-    const isOwned = (info.ownerTaskId ?? '') !== '';
-    return {
-      name,
-      driver: 'local',
-      labels: { ...info.labels, ...(isOwned ? { [anonymousLabel]: '' } : {}) },
-      options: info.options ?? {},
-      createdAt: info.createdAt ?? '',
-      ownerTaskId: info.ownerTaskId ?? '',
-      mountpoint: join(this.#directory, name, dataDirectory),
-    };
+  find(name: string): Promise<Volume | undefined> {
+    return this.#records.find(name);
+  }
+
+  /** The named volumes that users have removed, newest first. */
+  removals(): Promise<readonly Removal[]> {
+    return this.#removals.list();
   }
 
   /** Throws `not_found` with Docker's text. */
@@ -137,12 +159,57 @@ export class LocalVolumes {
   }
 
   /**
-   * Returns the volume of that name, and creates it if there is none. Throws `already_exists` if
-   * there is one with other options.
+   * Returns the volume of that name. Creates it if there is none, and gives a damaged one a new
+   * record. Throws `already_exists` if there is one with other options.
    */
   async create(request: VolumeRequest): Promise<Volume> {
     // Replicas of one service create their volume at the same time.
     return this.#mutex.run(request.name, () => this.#create(request));
+  }
+
+  /**
+   * Like `create`, for a container that is to mount the volume. A damaged record stays, because a
+   * mount need not name the options of its volume. Throws if the volume does not meet the `demands`.
+   */
+  async provide(request: VolumeRequest, demands?: VolumeDemands): Promise<Volume> {
+    const { name } = request;
+    return this.#mutex.run(name, async () => {
+      if (demands !== undefined && this.#replaced.has(name)) {
+        throw new ShoalError('unavailable', `volume ${name} is being restored`);
+      }
+      const present = await this.find(name);
+      if (demands?.isExpected === true) await this.#requireData(name, present);
+      if (present?.damage !== undefined) {
+        const isPlain = !hasFileSystem(request.options) && (await this.#hasOwnFiles(present));
+        if (isPlain) return present;
+        throw new ShoalError('failed_precondition', present.damage);
+      }
+      if (demands?.isUnapproved === true) refuseOptions(present ?? request);
+      return this.#create(request);
+    });
+  }
+
+  /** Throws unless the volume exists, with the directory for its data. */
+  async #requireData(name: string, present: Volume | undefined): Promise<void> {
+    if (present !== undefined) {
+      if (hasFileSystem(present.options)) return;
+      if ((await stat(present.mountpoint).catch(ignoreMissing)) !== undefined) return;
+    } else if (namePattern.test(name) && (await this.#removals.has(name))) {
+      // The newest removals are always reported. The leader then stops expecting the volume.
+      await this.#removals.add(name);
+      this.#changed();
+      throw new ShoalError('unavailable', `volume ${name} was removed: waiting for the leader`);
+    }
+    throw new ShoalError(
+      'failed_precondition',
+      `volume ${name} had the data of this replica, but ${join(this.#directory, name, dataDirectory)} is missing: ` +
+        `put it back, or run "docker volume create ${name}" on the node to start with an empty volume`,
+    );
+  }
+
+  /** Files in the volume's own directory show that it has no file system, even without a record. */
+  async #hasOwnFiles({ mountpoint }: Volume): Promise<boolean> {
+    return !(await this.#fileSystems.isMounted(mountpoint)) && (await hasEntries(mountpoint));
   }
 
   async #create(request: VolumeRequest): Promise<Volume> {
@@ -160,18 +227,29 @@ export class LocalVolumes {
       throw new ShoalError('invalid_argument', `create ${name}: ${problem}`);
     }
     const present = await this.find(name);
-    if (present !== undefined) refuseOtherOptions(present, options);
-    // Create the data directory first, because an interrupted removal leaves only the metadata.
-    // Write the metadata last, because only a directory with metadata counts as a volume.
-    await mkdir(join(this.#directory, name, dataDirectory), { recursive: true, mode: 0o755 });
-    const existing = await this.find(name);
-    if (existing !== undefined) return existing;
+    const isWhole = present !== undefined && present.damage === undefined;
+    if (isWhole) refuseOtherOptions(present, options);
+    else if (present !== undefined) await this.#refuseWrongRepair(present, options);
+    // Create the data directory first, because an interrupted removal leaves only the record.
+    await this.#records.makeDirectory(name);
+    if (isWhole) return present;
     const { labels, ownerTaskId } = request;
     const createdAt = new Date(this.#clock.now()).toISOString();
-    const info = JSON.stringify({ labels, options, createdAt, ownerTaskId });
-    await writeDurable(join(this.#directory, name, metadataFile), info);
+    await this.#records.write(name, { labels, options, createdAt, ownerTaskId });
+    await this.#removals.forget(name);
     this.#changed();
     return this.inspect(name);
+  }
+
+  /** Refuses options that contradict what the damaged volume's directory shows. */
+  async #refuseWrongRepair(volume: Volume, options: VolumeOptions): Promise<void> {
+    const refusal = (reason: string): ShoalError =>
+      new ShoalError('already_exists', `create ${volume.name}: the damaged volume ${reason}`);
+    if (hasFileSystem(options)) {
+      if (await this.#hasOwnFiles(volume)) throw refusal('has files that these options would hide');
+    } else if (await this.#fileSystems.isMounted(volume.mountpoint)) {
+      throw refusal('has a file system mounted: repeat the options that it had');
+    }
   }
 
   /**
@@ -203,7 +281,7 @@ export class LocalVolumes {
     gather: (directory: string) => Promise<boolean>,
   ): Promise<void> {
     const isTaken = async (): Promise<boolean> =>
-      (await namesIn(mountpoint)).length > 0 || (await isUsed());
+      (await hasEntries(mountpoint)) || (await isUsed());
     const staging = join(this.#directory, name, stagingDirectory);
     if (hasFileSystem(options)) {
       return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
@@ -212,8 +290,12 @@ export class LocalVolumes {
     await removeTrees([staging]);
     await mkdir(staging, { mode: 0o755 });
     try {
+      if (!(await gather(staging))) return;
+      await syncFilling(staging);
       // Gathering takes time: a container may have mounted the directory in the meantime.
-      if ((await gather(staging)) && !(await isTaken())) await rename(staging, mountpoint);
+      if (await isTaken()) return;
+      await rename(staging, mountpoint);
+      await syncDirectory(join(this.#directory, name));
     } finally {
       await removeTrees([staging]);
     }
@@ -229,24 +311,33 @@ export class LocalVolumes {
    * `not_found`, or `already_exists` with Docker's text if there are any.
    */
   async remove(name: string, usedBy: readonly string[]): Promise<void> {
-    return this.#mutex.run(name, () => this.#remove(name, usedBy));
+    return this.#mutex.run(name, async () => {
+      const { labels } = await this.inspect(name);
+      const isNeeded = (this.#users.get(name) ?? 0) > 0;
+      if (usedBy.length > 0 || isNeeded) {
+        const users = usedBy.length > 0 ? usedBy.join(', ') : 'a container that is being created';
+        throw new ShoalError('already_exists', `remove ${name}: volume is in use - [${users}]`);
+      }
+      await this.#delete(name, !Object.hasOwn(labels, anonymousLabel));
+    });
   }
 
-  async #remove(name: string, usedBy: readonly string[]): Promise<void> {
-    await this.inspect(name);
-    const isNeeded = (this.#users.get(name) ?? 0) > 0;
-    if (usedBy.length > 0 || isNeeded) {
-      const users = usedBy.length > 0 ? usedBy.join(', ') : 'a container that is being created';
-      throw new ShoalError('already_exists', `remove ${name}: volume is in use - [${users}]`);
-    }
+  /** `isNoted`: the managers are told that a user has given the data up. */
+  async #delete(name: string, isNoted: boolean): Promise<void> {
     const folder = join(this.#directory, name);
     // What is mounted here is not data of this volume alone, and must not be deleted.
     await this.#fileSystems.unmount(folder);
-    // The metadata goes last, so that after a failure the volume still exists and can be removed
+    // The record goes last, so that after a failure the volume still exists and can be removed
     // again.
     const contents = [dataDirectory, stagingDirectory, replacementDirectory];
     await removeTrees(contents.map((name) => join(folder, name)));
+    // A full disk must not prevent the removal. Without the note, the volume counts as missing.
+    const warn = (error: unknown): void =>
+      this.#log.warn('the removal of a volume is not noted', { volume: name, err: explain(error) });
+    if (isNoted) await this.#removals.add(name).catch(warn);
     await rm(folder, { recursive: true, force: true });
+    await syncDirectory(this.#directory);
+    this.#records.forget(name);
     this.#changed();
   }
 
@@ -281,6 +372,12 @@ export class LocalVolumes {
   async #mount(name: string): Promise<void> {
     const volume = await this.find(name);
     if (volume === undefined) return;
+    if (volume.damage !== undefined) {
+      if (await this.#fileSystems.isMounted(volume.mountpoint)) return;
+      // An empty directory may be the place of a share, whose options are lost.
+      const hasFiles = await hasEntries(volume.mountpoint);
+      if (!hasFiles) throw new ShoalError('failed_precondition', volume.damage);
+    }
     await this.#fileSystems.mount(volume.options, volume.mountpoint);
     if (!this.#replaced.has(name)) await finishReplacements(this.#placeOf(volume));
   }
@@ -291,40 +388,47 @@ export class LocalVolumes {
   }
 
   /**
-   * Replaces the content of a volume by what `write` writes into an empty directory. `check` throws
-   * if that is not allowed; it is called before `write` and again before the exchange. If anything
-   * fails, the volume keeps its content.
+   * Durably replaces the content of a volume, and creates the volume if there is none. After a
+   * failure, a volume that existed has its former content, and one that did not exist is gone.
    */
-  async replace(
-    name: string,
-    check: () => Promise<void>,
-    write: (directory: string) => Promise<void>,
-  ): Promise<void> {
+  async replace(name: string, steps: Replacing): Promise<void> {
     if (this.#replaced.has(name)) {
       throw new ShoalError('already_exists', `volume ${name} is already being restored`);
     }
     this.#replaced.add(name);
+    let isNew = false;
     try {
-      await this.use([name], async () => {
-        await check();
-        await this.#replace(await this.inspect(name), check, write);
-      });
+      isNew = (await this.find(name)) === undefined;
+      const volume = await this.provide({ name, labels: {}, options: {}, ownerTaskId: '' });
+      await this.use([name], () => this.#replace(volume, steps));
+    } catch (error) {
+      if (isNew) await this.#discard(name, steps);
+      throw error;
     } finally {
       this.#replaced.delete(name);
     }
   }
 
-  async #replace(
-    volume: Volume,
-    check: () => Promise<void>,
-    write: (directory: string) => Promise<void>,
-  ): Promise<void> {
+  /** Removes the volume that a failed restore has created, unless a container has taken it. */
+  async #discard(name: string, { isUsed }: Replacing): Promise<void> {
+    try {
+      await this.#mutex.run(name, async () => {
+        if ((await this.find(name)) === undefined || (this.#users.get(name) ?? 0) > 0) return;
+        if (!(await isUsed())) await this.#delete(name, false);
+      });
+    } catch (error) {
+      this.#log.warn('a failed restore leaves its volume', { volume: name, err: explain(error) });
+    }
+  }
+
+  async #replace(volume: Volume, { check, write }: Replacing): Promise<void> {
+    await check(volume);
     const replacement = await Replacement.begin(this.#placeOf(volume));
     try {
       await write(replacement.directory);
       // Containers that are being started wait for the mutex.
       await this.#mutex.run(volume.name, async () => {
-        await check();
+        await check(volume);
         await replacement.commit();
       });
     } finally {
@@ -364,40 +468,15 @@ export class LocalVolumes {
       if (ownerTaskId === taskId && !(await isUsed?.(name))) await this.remove(name, []);
     }
   }
+}
 
-  /** Returns a directory of the volume's data. Throws if it does not exist or leads elsewhere. */
-  async subpath(volume: Volume, path: string): Promise<string> {
-    if (path === '') return volume.mountpoint;
-    const refused = (cause?: unknown): ShoalError =>
-      new ShoalError(
-        'invalid_argument',
-        `volume ${volume.name} has no folder "${path}" inside it`,
-        { cause },
-      );
-    try {
-      const root = await realpath(volume.mountpoint);
-      const target = await realpath(join(root, path));
-      if (target !== root && !target.startsWith(root + sep)) throw refused();
-      return target;
-    } catch (error) {
-      throw isShoalError(error) ? error : refused(error);
-    }
-  }
-
-  /**
-   * Throws if `source`, which `subpath` returned earlier, would now lead elsewhere: a container with
-   * the same volume may have put a symbolic link there meanwhile.
-   */
-  async requireUnmoved(name: string, source: string): Promise<void> {
-    const volume = await this.find(name);
-    if (volume === undefined || source === volume.mountpoint) return;
-    if ((await realpath(source).catch(() => undefined)) === source) return;
-    throw new ShoalError(
-      'failed_precondition',
-      `volume ${name}: ${source} is gone or has become a symbolic link: restore it, or create the ` +
-        'container again',
-    );
-  }
+function refuseOptions({ name, options }: Pick<Volume, 'name' | 'options'>): void {
+  if (Object.keys(options).length === 0) return;
+  throw new ShoalError(
+    'permission_denied',
+    `volume ${name} has driver options on this node, and no admin has approved its mount: ask an ` +
+      `admin to add the mount, or to share the volume (--share-add volume:${name}) before you deploy again`,
+  );
 }
 
 /** A request without options takes the volume as it is. */
@@ -408,13 +487,4 @@ function refuseOtherOptions({ name, options }: Volume, wanted: VolumeOptions): v
     `create ${name}: volume name must be unique: volume ${name} exists with other options, which ` +
       'cannot change: remove it first or choose another name',
   );
-}
-
-async function namesIn(directory: string): Promise<string[]> {
-  try {
-    return (await readdir(directory)).sort();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }

@@ -14,6 +14,7 @@ import {
   createMountTmpfsOptions,
   createMountVolumeOptions,
   createTask,
+  createTaskVolumes,
   MountBindOptionsPropagation,
   MountType,
 } from '#proto/gen/swarm';
@@ -324,4 +325,27 @@ test('volumes: in use → not removed, with the container in the error; unknown 
     await volumes.remove('v1', []);
     await assert.rejects(volumes.remove('v1', []), /get v1: no such volume/);
     await assert.rejects(volumes.inspect('../../etc'), /no such volume/);
+  }));
+
+test('a task whose mount no admin has approved → refused if the volume has options, also by template', () =>
+  inDirectory(async ({ volumes }) => {
+    const options = { type: 'none', device: '/srv', o: 'bind' };
+    await volumes.create({ name: 'data-2', labels: {}, options, ownerTaskId: '' });
+    const prepare = (...sources: string[]): Promise<unknown> =>
+      prepareMounts(
+        {
+          mounts: sources.map((source) =>
+            createMount({ type: MountType.VOLUME, source, target: '/v' }),
+          ),
+          localVolumes: createTaskVolumes({ unapproved: sources }),
+          context: templateContextOf(createTask({ slot: 2 }), undefined),
+          ...{ imageVolumes: [], taskId: 'task1' },
+        },
+        { volumes, fill: async () => {}, findImage: () => assert.fail('no image is mounted') },
+      );
+    await prepare('plain');
+    await assert.rejects(
+      prepare('data-{{.Task.Slot}}'),
+      /volume data-2 has driver options .* ask an admin/,
+    );
   }));

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, stat } from 'node:fs/promises';
 import { isAbsolute, posix } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import type { Mount } from '#proto/gen/swarm';
+import type { Mount, TaskVolumes } from '#proto/gen/swarm';
 import { createMount, MountType } from '#proto/gen/swarm';
 import type { TemplateContext } from '#proto/model/template';
 import { expandTemplate } from '#proto/model/template';
@@ -14,7 +14,8 @@ import {
 } from '#proto/model/validate/mount';
 import type { ImageInfo, MountRequest, Runtime } from '../../containerd/types.ts';
 import { isSocketPath } from '../../volumes/node-paths.ts';
-import type { LocalVolumes, Volume } from '../../volumes/volumes.ts';
+import { requireUnmoved, subpathOf } from '../../volumes/subpaths.ts';
+import type { LocalVolumes, Volume, VolumeDemands } from '../../volumes/volumes.ts';
 import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
 
 /** The mounts to prepare, and the context that they need. */
@@ -25,6 +26,8 @@ export interface MountInput {
   readonly taskId: string;
   /** Values for the templates in the mounts; undefined if there are no templates. */
   readonly context: TemplateContext | undefined;
+  /** What the leader says about the volumes of a task. */
+  readonly localVolumes?: TaskVolumes | undefined;
 }
 
 export interface MountDeps {
@@ -65,7 +68,35 @@ export function mountDepsOf(
 export async function prepareMounts(input: MountInput, deps: MountDeps): Promise<MountRequest[]> {
   const expanded = input.mounts.map((mount) => expandMount(mount, input.context));
   const all = [...expanded, ...missingVolumes(expanded, input.imageVolumes)];
-  return Promise.all(all.map((mount) => prepareMount(mount, input, deps)));
+  const demands = demandsOf(input, expanded);
+  return Promise.all(
+    all.map((mount) => prepareMount(mount, { ...input, demands: demands.get(mount.source) }, deps)),
+  );
+}
+
+interface OneMountInput extends MountInput {
+  readonly demands: VolumeDemands | undefined;
+}
+
+/** By the names of the volumes. The leader names them by their sources, which may be templates. */
+function demandsOf(
+  { mounts, localVolumes }: MountInput,
+  expanded: readonly Mount[],
+): ReadonlyMap<string, VolumeDemands> {
+  if (localVolumes === undefined) return new Map();
+  const namesOf = (sources: readonly string[]): ReadonlySet<string> => {
+    const wanted = new Set(sources);
+    const chosen = expanded.filter((_, index) => wanted.has(mounts[index]?.source ?? ''));
+    return new Set(chosen.map(({ source }) => source));
+  };
+  const [expected, unapproved] = [namesOf(localVolumes.expected), namesOf(localVolumes.unapproved)];
+  const named = expanded.filter(({ source }) => source !== '');
+  return new Map(
+    named.map(({ source }) => [
+      source,
+      { isExpected: expected.has(source), isUnapproved: unapproved.has(source) },
+    ]),
+  );
 }
 
 /** The image's volumes, except where the spec mounts something at the same path. */
@@ -84,7 +115,7 @@ function expandMount(mount: Mount, context: TemplateContext | undefined): Mount 
 
 async function prepareMount(
   mount: Mount,
-  input: MountInput,
+  input: OneMountInput,
   deps: MountDeps,
 ): Promise<MountRequest> {
   const { target } = mount;
@@ -158,7 +189,7 @@ async function exists(path: string): Promise<boolean> {
 
 async function prepareVolume(
   mount: Mount,
-  { taskId, context }: MountInput,
+  { taskId, context, demands }: OneMountInput,
   { volumes, fill }: MountDeps,
 ): Promise<{ readonly source: string; readonly volume: string }> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
@@ -176,16 +207,17 @@ async function prepareVolume(
         context === undefined ? value : expandTemplate(value, context),
       ]),
     );
-  const volume = await volumes.create({
+  const request = {
     name: isAnonymous ? anonymousVolumeName(taskId, mount.target) : mount.source,
     labels: expanded(labels),
     options: expanded(driverConfig?.options ?? {}),
     ownerTaskId: isAnonymous ? taskId : '',
-  });
+  };
+  const volume = await volumes.provide(request, demands);
   return volumes.use([volume.name], async () => {
     // A subpath can only be mounted if the volume has content already.
     if (!nocopy && subpath === '') await fill(volume, mount.target);
-    return { source: await volumes.subpath(volume, subpath), volume: volume.name };
+    return { source: await subpathOf(volume, subpath), volume: volume.name };
   });
 }
 
@@ -201,7 +233,8 @@ export async function startWithVolumes<T>(
   );
   const names = mounted.map(({ volume }) => volume);
   return volumes.use(names, async () => {
-    for (const { volume, source } of mounted) await volumes.requireUnmoved(volume, source);
+    for (const { volume, source } of mounted)
+      await requireUnmoved(await volumes.find(volume), source);
     return start();
   });
 }

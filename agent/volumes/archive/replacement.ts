@@ -4,8 +4,10 @@
  * the volume finishes the exchange; if it dies earlier, the former content stays.
  */
 import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat, utimes } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { syncDirectory } from '#lib/durable-file';
 import { explain, ShoalError } from '#lib/errors';
+import { namesIn } from '../records/records.ts';
 import { removeTrees } from '../remove-tree.ts';
 
 /** Entries of a volume with this prefix are never part of its content. */
@@ -25,6 +27,7 @@ export interface ReplaceablePlace {
  * - next: the new content is complete, and the former one is being moved out
  * - last: the former content is out, and the new one is being moved in
  * - old-…: former content
+ * Each of these steps is durable before the next one begins.
  */
 
 export class Replacement {
@@ -39,6 +42,7 @@ export class Replacement {
   static async begin(place: ReplaceablePlace): Promise<Replacement> {
     await mkdir(place.notes, { recursive: true, mode: 0o700 });
     const name = basename(await mkdtemp(join(place.notes, workspacePrefix)));
+    for (const directory of [place.notes, dirname(place.notes)]) await syncDirectory(directory);
     const replacement = new Replacement(place, workspaceOf(place, name));
     await mkdir(replacement.#workspace, { recursive: true, mode: 0o700 });
     await mkdir(replacement.directory, { mode: 0o755 });
@@ -93,8 +97,11 @@ function workspaceOf({ mountpoint, notes, isMounted }: ReplaceablePlace, name: s
 async function exchange(mountpoint: string, workspace: string): Promise<void> {
   const [next, last] = [join(workspace, 'next'), join(workspace, 'last')];
   if ((await namesIn(workspace)).includes('next')) {
+    await syncDirectory(workspace);
     await moveOut(mountpoint, workspace);
+    await syncDirectory(mountpoint);
     await rename(next, last);
+    await syncDirectory(workspace);
   }
   try {
     const old = await mkdtemp(join(workspace, 'old-'));
@@ -105,11 +112,13 @@ async function exchange(mountpoint: string, workspace: string): Promise<void> {
     await chown(mountpoint, uid, gid);
     await chmod(mountpoint, mode & 0o7777);
     await utimes(mountpoint, atime, mtime);
+    await syncDirectory(mountpoint);
   } catch (cause) {
     const message = `the volume is only partly restored: ${explain(cause)}: restore it again`;
     throw new ShoalError('data_loss', message, { cause });
   }
   await rename(last, await mkdtemp(join(workspace, 'old-')));
+  await syncDirectory(workspace);
 }
 
 /** Moves the former content into the workspace. After a failure, it is back in the volume. */
@@ -151,13 +160,4 @@ async function moveOver(source: Buffer, target: Buffer, aside: Buffer): Promise<
 /** Names need not be valid UTF-8. */
 function pathOf(directory: string, name: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`${directory}/`), name]);
-}
-
-async function namesIn(directory: string): Promise<readonly string[]> {
-  try {
-    return await readdir(directory);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }

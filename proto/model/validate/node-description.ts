@@ -2,8 +2,9 @@
  * Validates what a node reports about itself. The description is stored, copied to all managers and
  * printed on terminals, so its size and characters are limited.
  */
-import { NodeDescription } from '#proto/gen/swarm';
+import { NodeDescription, type NodeVolume } from '#proto/gen/swarm';
 import { reportedVolumesBytesMax } from '../limits.ts';
+import { reportedRemovalsBytesMax } from '../volumes/report.ts';
 import { invalid } from './common.ts';
 
 /** The limit of DNS; the kernel allows 64. */
@@ -29,7 +30,8 @@ export function validateNodeDescription(
   if (control.test(hostname)) {
     throw invalid('Description.Hostname', 'the hostname has control characters');
   }
-  validateVolumes(description);
+  validateVolumes('Volumes', description.volumes, reportedVolumesBytesMax);
+  validateVolumes('RemovedVolumes', description.removedVolumes, reportedRemovalsBytesMax);
   const length = lengthOf(description);
   if (length <= descriptionBytesMax) return;
   if (before !== undefined && lengthOf(before) > descriptionBytesMax) return;
@@ -42,17 +44,17 @@ export function validateNodeDescription(
 
 /** Without the volumes, which have a limit of their own. */
 function lengthOf(description: NodeDescription): number {
-  return NodeDescription.encode({ ...description, volumes: [] }).length;
+  return NodeDescription.encode({ ...description, volumes: [], removedVolumes: [] }).length;
 }
 
-function validateVolumes({ volumes }: NodeDescription): void {
+function validateVolumes(field: string, volumes: readonly NodeVolume[], bytesMax: number): void {
   if (volumes.length === 0) return;
   const { length } = NodeDescription.encode(NodeDescription.create({ volumes }));
-  if (length > reportedVolumesBytesMax) {
-    const reason = `${length} bytes, ${reportedVolumesBytesMax} are allowed`;
-    throw invalid('Description.Volumes', reason);
+  if (length > bytesMax) {
+    const reason = `${length} bytes, ${bytesMax} are allowed`;
+    throw invalid(`Description.${field}`, reason);
   }
   if (volumes.some(({ name, driver }) => control.test(name + driver))) {
-    throw invalid('Description.Volumes', 'the name of a volume has control characters');
+    throw invalid(`Description.${field}`, 'the name of a volume has control characters');
   }
 }
