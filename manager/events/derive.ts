@@ -3,6 +3,7 @@ import type { Change, Commit, ReadTx } from '#manager/store/types';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
 import { stackOfLabels } from '#proto/model/events/stack';
 import { msOfTimestamp } from '#proto/model/time';
+import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
 
 function stackOf({ table, object }: Change): string {
@@ -10,6 +11,27 @@ function stackOf({ table, object }: Change): string {
   if (table === 'resource' || table === 'extension' || table === 'node' || table === 'cluster')
     return '';
   return stackOfLabels(object.spec?.annotations?.labels);
+}
+
+/** The event about a task that starts without the data of its replica, if the change has one. */
+function volumeReset(change: Change, view: ReadTx): StoreRecord | undefined {
+  if (change.table !== 'resource' || change.object.kind !== replicaVolumesKind) return undefined;
+  const { lastReset } = replicaVolumesOf(change.object);
+  const before = change.previous && replicaVolumesOf(change.previous).lastReset;
+  const task = view.task.get(lastReset?.taskId ?? '');
+  if (lastReset === undefined || task === undefined || before?.taskId === task.id) return undefined;
+  const { volume, message } = lastReset;
+  const attributes = {
+    name: volume,
+    message,
+    'service.id': task.serviceId,
+    'service.name': task.serviceAnnotations?.name ?? '',
+    'task.id': task.id,
+    'node.id': task.nodeId,
+    'node.name': view.node.get(task.nodeId)?.description?.hostname ?? '',
+  };
+  const stack = stackOfLabels(task.serviceAnnotations?.labels);
+  return { type: 'volume', action: 'reset', id: volume, attributes, stack };
 }
 
 /** Older leaders put their time only into the objects that they write. */
@@ -44,6 +66,8 @@ export function eventsOf(commit: Commit, view: ReadTx, nowMs: number): StoreEven
     });
   };
   for (const [index, change] of changes.entries()) {
+    const reset = volumeReset(change, view);
+    if (reset !== undefined) add(reset, index);
     const attributes = attributesOf(change, view);
     if (attributes === undefined) continue;
     const { table: type, kind: action, object } = change;

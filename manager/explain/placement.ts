@@ -4,8 +4,8 @@ import { must } from '#lib/assert';
 import { slices } from '#lib/pace/slices';
 import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
 import { revisionOf } from '#manager/scheduler/plan';
-import { readSlotHistory } from '#manager/scheduler/volumes/slot-history';
-import { awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
+import { hostnameOf } from '#manager/scheduler/volumes/places';
+import { type AwaitedVolume, awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { awayLabel } from '#proto/model/volumes/away';
@@ -24,7 +24,7 @@ export interface Explained {
 export async function explainPending(scope: Scope, pending: readonly Task[]): Promise<Explained[]> {
   const groups = new Map<string, Task[]>();
   for (const task of pending) {
-    const key = `${revisionOf(task)} ${awaitedVolume(task) ?? ''}`;
+    const key = `${revisionOf(task)} ${awaitedVolume(task)?.reason ?? ''}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [task]);
     else group.push(task);
@@ -72,8 +72,8 @@ function explainGroup(
   };
   const volume = awaitedVolume(task);
   if (volume !== undefined) {
-    const home = readSlotHistory(scope.view).lastNodeOf(task) ?? '';
-    return volumeFinding(scope, task, volume, judge([home]));
+    const homes = [...nodes.values()].filter(({ node }) => hostnameOf(node) === volume.hostname);
+    return volumeFinding(scope, task, volume, judge(homes.map(({ id }) => id)));
   }
   const isBound = task.nodeId !== '';
   const { fits, refusals, hints } = judge(
@@ -90,9 +90,10 @@ function explainGroup(
   return { kind: 'placement', needsAction: true, reason, refusals, hints: [...hints, ...more] };
 }
 
-function volumeFinding(scope: Scope, task: Task, reason: string, home: Verdict): Finding {
+function volumeFinding(scope: Scope, task: Task, volume: AwaitedVolume, home: Verdict): Finding {
+  const { reason, isBrief } = volume;
   const { refusals, hints } = home;
-  if (refusals.length === 0) return { kind: 'volume', needsAction: false, reason };
+  if (isBrief) return { kind: 'volume', needsAction: false, reason };
   // The label of the container wins over that of the service.
   const isOwn = task.spec?.container?.labels[awayLabel] !== undefined;
   const flags = [isOwn ? '--container-label-add' : '--label-add', `${awayLabel}=move`];

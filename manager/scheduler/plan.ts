@@ -11,7 +11,7 @@ import { assign, type Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { makePicker } from './spread.ts';
-import { noHistory, type SlotHistory } from './volumes/slot-history.ts';
+import { type Homes, noHomes } from './volumes/homes.ts';
 import { planByVolumes } from './volumes/volume-plan.ts';
 
 /** The revision of the task's service, or the task's id if it has no service. */
@@ -32,19 +32,13 @@ function planPreassigned(task: Task, nodes: NodeSet): Decision {
   return { kind: 'explain', task, reason: pipeline.explain() };
 }
 
-function planGroup(
-  all: readonly Task[],
-  nodes: NodeSet,
-  now: number,
-  history: SlotHistory,
-): Decision[] {
+function planGroup(all: readonly Task[], nodes: NodeSet, now: number, homes: Homes): Decision[] {
   const [first] = all;
   if (first === undefined) return [];
   const pipeline = new Pipeline(first);
   const group = { serviceId: first.serviceId, revision: revisionOf(first), now };
-  const sources = nodeBoundSources(first.spec);
-  if (sources.length === 0) return planAnywhere(all, group, pipeline, nodes);
-  const { decisions, left } = planByVolumes(all, { group, pipeline, nodes, history, sources });
+  if (nodeBoundSources(first.spec).length === 0) return planAnywhere(all, group, pipeline, nodes);
+  const { decisions, left } = planByVolumes(all, { group, pipeline, nodes, homes });
   return [...decisions, ...planAnywhere(left, group, pipeline, nodes)];
 }
 
@@ -74,13 +68,13 @@ function planAnywhere(
 
 /**
  * Decides about all `pending` tasks. `now` is in ms and determines which failures are recent.
- * `history` is asked only about tasks with volumes. `allowed` is the cluster's policy.
+ * `homes` is asked only about tasks with volumes. `allowed` is the cluster's policy.
  */
 export function planSchedule(
   pending: Iterable<Task>,
   nodes: NodeSet,
   now: number,
-  history: SlotHistory = noHistory,
+  homes: Homes = noHomes,
   allowed: readonly Permission[] = [],
 ): Decision[] {
   const decisions: Decision[] = [];
@@ -100,6 +94,6 @@ export function planSchedule(
     if (group === undefined) groups.set(revision, [task]);
     else group.push(task);
   }
-  for (const group of groups.values()) decisions.push(...planGroup(group, nodes, now, history));
+  for (const group of groups.values()) decisions.push(...planGroup(group, nodes, now, homes));
   return decisions;
 }

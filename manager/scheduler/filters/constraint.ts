@@ -1,6 +1,6 @@
 /** The node must satisfy all placement constraints. */
 import { isShoalError } from '#lib/errors';
-import type { Task } from '#proto/gen/swarm';
+import type { Node, Task } from '#proto/gen/swarm';
 import { type Constraint, nodeMatches, parseConstraint } from '#proto/model/constraint';
 import { countNodes, type Filter } from './filter.ts';
 
@@ -19,14 +19,24 @@ function parsedConstraint(text: string): ParsedConstraint {
   }
 }
 
+function firstUnmet(wanted: readonly ParsedConstraint[], node: Node): string | undefined {
+  return wanted.find(
+    ({ constraint }) => constraint === undefined || !nodeMatches([constraint], node),
+  )?.text;
+}
+
+/** The first of these constraints that the node does not meet. */
+export function unmetConstraint(texts: readonly string[], node: Node): string | undefined {
+  return firstUnmet(texts.map(parsedConstraint), node);
+}
+
 export function constraintFilter(task: Task): Filter | undefined {
   const texts = task.spec?.placement?.constraints ?? [];
   if (texts.length === 0) return undefined;
   const wanted = texts.map(parsedConstraint);
   return {
-    lacks: ({ node }) =>
-      wanted.find(({ constraint }) => constraint === undefined || !nodeMatches([constraint], node))
-        ?.text,
+    lacks: ({ node }) => firstUnmet(wanted, node),
     explain: (nodes) => `scheduling constraints not satisfied on ${countNodes(nodes)}`,
+    awaited: (text) => `which does not meet the constraint ${text}`,
   };
 }

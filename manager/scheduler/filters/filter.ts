@@ -13,11 +13,8 @@ export interface Filter {
   lacks(info: NodeInfo): string | undefined;
   /** Why `nodes` nodes were refused, in Swarm's words. `docker service ps` shows it. */
   explain(nodes: number): string;
-  /**
-   * Set if the refusal may end by itself. A task whose volumes are on the refused node then waits,
-   * and the result completes the explanation "volume … is on node …". Undefined if it must not wait.
-   */
-  readonly awaited?: (lacking: string, info: NodeInfo, task: Task) => string | undefined;
+  /** Completes "volume … is on node …" for a task that waits for the refused node. */
+  readonly awaited?: (lacking: string, info: NodeInfo, task: Task) => string;
 }
 
 /** `1 node`, `3 nodes`. */

@@ -2,7 +2,6 @@
 import type { Task } from '#proto/gen/swarm';
 import { isActive } from '../node-info.ts';
 import type { Filter } from './filter.ts';
-import { readyFilter } from './ready.ts';
 
 export function maxReplicasFilter(task: Task): Filter | undefined {
   const max = task.spec?.placement?.maxReplicas ?? 0;
@@ -11,15 +10,12 @@ export function maxReplicasFilter(task: Task): Filter | undefined {
     lacks: (info) => (info.activeOf(task.serviceId) < max ? undefined : ''),
     // Swarm's exact wording, because scripts look for it.
     explain: () => 'max replicas per node limit exceed',
-    // Other replicas may stay forever, but the predecessor in a start-first update does not.
     awaited: (_, info, { slot }) => {
-      // The tasks on such a node are about to be replaced.
-      if (readyFilter.lacks(info) !== undefined) return 'which has too many replicas';
       const isPredecessor = (other: Task): boolean =>
         other.serviceId === task.serviceId && other.slot === slot && isActive(other);
       return [...info.tasks()].some(isPredecessor)
         ? 'where the task that it replaces still runs'
-        : undefined;
+        : 'which has as many replicas as are allowed on one node';
     },
   };
 }

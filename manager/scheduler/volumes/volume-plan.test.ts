@@ -24,6 +24,7 @@ import {
   Placement,
   PortConfig,
   PortConfigPublishMode,
+  ReplicaVolumes,
   ResourceRequirements,
   Resources,
   Service,
@@ -39,7 +40,8 @@ import { runs } from '#test/support/runs';
 import { NodeSet } from '../node-set.ts';
 import { planSchedule } from '../plan.ts';
 import { Scheduler } from '../scheduler.ts';
-import { noHistory, type SlotHistory } from './slot-history.ts';
+import { type Homes, noHomes } from './homes.ts';
+import { lastingSources, namesOn, placeOn } from './places.ts';
 
 interface NodeInit {
   readonly volumes?: readonly (string | Partial<NodeVolume>)[];
@@ -110,7 +112,7 @@ function makeTask(id: string, init: TaskInit = {}): Task {
   });
 }
 
-/** The node ids or the reasons, by task id. */
+/** The node ids or the reasons without their advice, by task id. */
 function plan(
   pending: readonly Task[],
   nodes: readonly Node[],
@@ -121,13 +123,20 @@ function plan(
   const set = new NodeSet();
   for (const node of nodes) set.setNode(node);
   for (const task of running) set.setTask(task);
-  const history: SlotHistory = {
-    lastNodeOf: ({ slot }) => homes[slot],
-    mayMove: () => mayMove,
+  const recordOf = (task: Task): ReplicaVolumes => {
+    const id = homes[task.slot];
+    if (id === undefined) return ReplicaVolumes.create();
+    const node = set.get(id)?.node ?? makeNode(id);
+    const places = namesOn(task, lastingSources(task), node).map((name) => placeOn(node, name));
+    return ReplicaVolumes.create({ places, maxReplicas: task.spec?.placement?.maxReplicas ?? 0 });
   };
-  const decisions = planSchedule(pending, set, 0, history);
+  const known: Homes = { ...noHomes, recordOf, mayMove: () => mayMove };
+  const decisions = planSchedule(pending, set, 0, known);
   return Object.fromEntries(
-    decisions.map((made) => [made.task.id, made.kind === 'assign' ? made.nodeId : made.reason]),
+    decisions.map((made) => [
+      made.task.id,
+      made.kind === 'assign' ? made.nodeId : made.reason.replace(/\): the task waits .*/, ')'),
+    ]),
   );
 }
 
@@ -162,16 +171,23 @@ describe('volumes: a replica that had a container', () => {
     });
   }
 
-  test('its node is gone, has lost the volume or never reported any → any node', () => {
+  test('its node is gone, or has the volume as a share → any node', () => {
     const pending = [makeTask('t')];
-    const down = { state: NodeStatusState.DOWN };
     assert.deepEqual(plan(pending, [free], { 1: 'a' }), { t: 'b' });
-    assert.deepEqual(plan(pending, [makeNode('a', down), free], { 1: 'a' }), { t: 'b' });
-    const other = makeNode('a', { ...down, volumes: ['other'] });
-    assert.deepEqual(plan(pending, [other, free], { 1: 'a' }), { t: 'b' });
+    const share = makeNode('a', {
+      state: NodeStatusState.DOWN,
+      volumes: [{ name: 'db', nodeBound: false }],
+    });
+    assert.deepEqual(plan(pending, [share, free], { 1: 'a' }), { t: 'b' });
   });
 
-  test('constraints exclude its node → another node, even while that node is down', () => {
+  test('its node has the wrong platform → it waits and says so', () => {
+    const placement = { platforms: [{ architecture: 'riscv64', os: 'linux' }] };
+    const { t = '' } = plan([makeTask('t', { placement })], [withData, free], { 1: 'a' });
+    assert.match(t, /is on node host-a, which cannot run the task/);
+  });
+
+  test('new constraints exclude its node → another node, even while that node is down', () => {
     const pending = [makeTask('t', { placement: { constraints: ['node.id==b'] } })];
     assert.deepEqual(plan(pending, [withData, free], { 1: 'a' }), { t: 'b' });
     const down = makeNode('a', { volumes: ['db'], state: NodeStatusState.DOWN });
@@ -203,10 +219,13 @@ describe('volumes: a replica that had a container', () => {
     assert.deepEqual(plan([held], nodes, { 1: 'a' }, running), { t: 'a' });
   });
 
-  test('another replica has taken the only place on its node → another node', () => {
+  test('another replica has taken the only place on its node → it waits', () => {
     const running = [makeTask('x', { slot: 2, nodeId: 'a', state: TaskState.RUNNING })];
     const pending = [makeTask('t', { placement: { maxReplicas: 1 } })];
-    assert.deepEqual(plan(pending, [withData, free], { 1: 'a' }, running), { t: 'b' });
+    assert.match(
+      plan(pending, [withData, free], { 1: 'a' }, running).t ?? '',
+      /host-a, which has as many replicas as are allowed/,
+    );
   });
 
   test('the name is a template → it counts as expanded on that node', () => {
@@ -216,10 +235,10 @@ describe('volumes: a replica that had a container', () => {
     const crowd = ['x', 'y'].map((id) =>
       makeTask(id, { slot: 9, nodeId: 'a', state: TaskState.RUNNING }),
     );
-    assert.deepEqual(plan(pending, [node, free], { 1: 'a', 2: 'a' }, crowd), { t1: 'b', t2: 'a' });
+    assert.deepEqual(plan(pending, [node, free], { 2: 'a' }, crowd), { t1: 'b', t2: 'a' });
   });
 
-  test('any load, state and resources → at home, waiting for home, or home has no volume', () => {
+  test('any load, state, resources and reports → at home, or waiting for home', () => {
     const node = fc.record({
       hasVolume: fc.boolean(),
       state: fc.constantFrom(NodeStatusState.READY, NodeStatusState.DOWN),
@@ -236,7 +255,7 @@ describe('volumes: a replica that had a container', () => {
         const placed = plan(pending, nodes, homeOf);
         for (const [slot, home] of homes.entries()) {
           const result = placed[`t${slot}`] ?? '';
-          if (inits[home]?.hasVolume !== true) continue;
+          if (inits[home] === undefined) continue;
           const expected = [`n${home}`, `volume "db" is on node host-n${home}, which`];
           assert.ok(
             expected.some((text) => result.includes(text)),
@@ -290,14 +309,15 @@ describe('volumes: a new replica', () => {
     );
   });
 
-  test('the node with the volume is down, or keeps failing → any node', () => {
+  test('the node with the volume is down → waits, unless it may move; keeps failing → stays', () => {
     const down = makeNode('a', { volumes: ['db'], state: NodeStatusState.DOWN });
-    assert.deepEqual(plan([makeTask('t')], [down, free]), { t: 'b' });
+    assert.match(plan([makeTask('t')], [down, free]).t ?? '', /is on node host-a, which is down/);
+    assert.deepEqual(plan([makeTask('t')], [down, free], {}, [], true), { t: 'b' });
     const set = new NodeSet();
     for (const node of [withData, free]) set.setNode(node);
     for (let i = 0; i < 5; i++) set.get('a')?.recordFailure('web@1', 0);
-    const [made] = planSchedule([makeTask('t')], set, 0, noHistory);
-    assert.equal(made?.kind === 'assign' && made.nodeId, 'b');
+    const [made] = planSchedule([makeTask('t')], set, 0, noHomes);
+    assert.equal(made?.kind === 'assign' && made.nodeId, 'a');
   });
 
   test('a volume was removed, or its node → does not count any more', () => {

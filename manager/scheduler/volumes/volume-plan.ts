@@ -1,29 +1,23 @@
 /**
- * Places the tasks of a group by their node-bound volumes. A replica returns to the node of its last
- * container, and waits if that node cannot run it now. A replica without a past goes to a node that
- * has its volumes, if there is one.
+ * Places the tasks of a group by their node-bound volumes. A replica goes to the node that has its
+ * data, and waits if that node cannot run it now. It goes elsewhere only if a user has asked for
+ * that: by the label, by a new placement, or by removing the volume or the node.
  */
-import { isShoalError } from '#lib/errors';
-import { type Task, TaskState } from '#proto/gen/swarm';
-import { expandNames, templateContextOf } from '#proto/model/template';
+import {
+  type ReplicaVolumes,
+  type Task,
+  TaskState,
+  type VolumePlace,
+  VolumePlaceState,
+} from '#proto/gen/swarm';
+import { awayLabel } from '#proto/model/volumes/away';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import type { Group } from '../candidates.ts';
 import { assign, type Decision } from '../decision.ts';
+import { unmetConstraint } from '../filters/constraint.ts';
 import { isActive, type NodeInfo } from '../node-info.ts';
-import type { NodeSet } from '../node-set.ts';
-import type { Pipeline } from '../pipeline.ts';
-import type { SlotHistory } from './slot-history.ts';
-import { VolumeFinder } from './volume-finder.ts';
+import { homeOf, hostnameOf, type NodeLookup, namesOn, volumesOf } from './places.ts';
+import { type Found, type Seeker, VolumeFinder, type VolumeFinderInput } from './volume-finder.ts';
 import { volumeOn } from './volume-index.ts';
-
-export interface VolumePlanInput {
-  readonly group: Group;
-  readonly pipeline: Pipeline;
-  readonly nodes: NodeSet;
-  readonly history: SlotHistory;
-  /** The names of the group's volumes, which may be templates. */
-  readonly sources: readonly string[];
-}
 
 export interface VolumePlan {
   readonly decisions: readonly Decision[];
@@ -31,57 +25,105 @@ export interface VolumePlan {
   readonly left: readonly Task[];
 }
 
-export function planByVolumes(tasks: readonly Task[], input: VolumePlanInput): VolumePlan {
-  const { sources } = input;
+export function planByVolumes(tasks: readonly Task[], input: VolumeFinderInput): VolumePlan {
   const decisions: Decision[] = [];
-  const newcomers: Task[] = [];
+  const seekers: Seeker[] = [];
   const left: Task[] = [];
   for (const task of tasks) {
-    const decision = returnHome(task, input);
-    if (decision === undefined) newcomers.push(task);
-    else decisions.push(decision);
+    const outcome = returnHome(task, input);
+    if ('kind' in outcome) decisions.push(outcome);
+    else seekers.push(outcome);
   }
-  const finder = new VolumeFinder({ ...input, namesOf: (task) => namesOn(task, sources) });
-  for (const task of newcomers) {
-    const info = finder.find(task);
-    if (info === undefined) left.push(task);
-    else decisions.push(join(task, info, input));
+  const finder = new VolumeFinder(input);
+  for (const seeker of seekers) {
+    const found = finder.find(seeker);
+    if (found === undefined) left.push(seeker.task);
+    else decisions.push(join(seeker.task, found, input));
   }
   return { decisions, left };
 }
 
-/** Undefined if no node has data of the task, or if the task may leave it behind. */
-function returnHome(task: Task, input: VolumePlanInput): Decision | undefined {
-  const { pipeline, nodes, history, sources } = input;
-  const home = nodes.get(history.lastNodeOf(task) ?? '');
-  if (home === undefined || volumeAt(home, task, sources) === undefined) return undefined;
-  if (pipeline.allows(home)) return join(task, home, input);
-  const reason = history.mayMove(task) ? undefined : pipeline.awaited(home, task);
-  return reason === undefined ? undefined : explain(task, home, sources, reason);
+/** Returns a seeker if no node has data of the replica, or if it may leave that behind. */
+function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
+  const { pipeline, nodes, homes } = input;
+  const nodeOf: NodeLookup = (id) => nodes.get(id)?.node;
+  const record = homes.recordOf(task);
+  const volumes = volumesOf(task, record.places, nodeOf);
+  const mayMove = homes.mayMove(task);
+  const tied = volumes.flatMap((volume): Found[] => {
+    const place = homeOf(volume, nodeOf);
+    const info = nodes.get(place?.nodeId ?? '');
+    if (place === undefined || info === undefined) return [];
+    const leaves = isPlacedElsewhere(task, record, info) || (mayMove && !pipeline.allows(info));
+    return leaves ? [] : [{ info, name: place.name }];
+  });
+  const countAt = ({ info }: Found): number => tied.filter((other) => other.info === info).length;
+  const [home] = tied.toSorted((a, b) => countAt(b) - countAt(a));
+  if (home !== undefined) {
+    const apart = tied.find(({ info, name }) => info !== home.info && !volumeOn(home.info, name));
+    if (apart === undefined || mayMove) return join(task, home, input);
+    return wait(task, home, `but volume "${apart.name}" is on node ${hostnameOf(apart.info.node)}`);
+  }
+  // The replica has left each of these nodes, or has written nothing there.
+  const places = volumes.flatMap(({ places }) => places);
+  const isPassed = ({ state }: VolumePlace): boolean => state !== VolumePlaceState.REMOVED;
+  const passed = new Set(places.filter(isPassed).map(({ nodeId }) => nodeId));
+  return {
+    task,
+    hasPast: places.some(({ state }) => state !== VolumePlaceState.UNUSED),
+    waitsFor: (nodeId) => !mayMove && !passed.has(nodeId),
+  };
 }
 
-/** Assigns the task to a node with its volumes, unless its predecessor still writes to them. */
-function join(task: Task, info: NodeInfo, { nodes, sources }: VolumePlanInput): Decision {
-  return isBeingLeft(info, task, sources)
-    ? explain(task, info, sources, 'where the task that it replaces is still being stopped')
-    : assign(task, info, nodes);
+/**
+ * Whether a user has changed the placement so that it excludes the replica's node. A node that has
+ * changed, or that other replicas have filled, is not a reason to leave data behind.
+ */
+function isPlacedElsewhere(task: Task, record: ReplicaVolumes, info: NodeInfo): boolean {
+  const { constraints = [], maxReplicas = 0 } = task.spec?.placement ?? {};
+  const added = constraints.filter((text) => !record.constraints.includes(text));
+  if (unmetConstraint(added, info.node) !== undefined) return true;
+  const isLowered =
+    maxReplicas > 0 && (record.maxReplicas === 0 || maxReplicas < record.maxReplicas);
+  if (!isLowered) return false;
+  const isSibling = (other: Task): boolean =>
+    other.serviceId === task.serviceId && other.slot !== task.slot && isActive(other);
+  return [...info.tasks()].filter(isSibling).length >= maxReplicas;
 }
 
-function explain(task: Task, info: NodeInfo, sources: readonly string[], reason: string): Decision {
-  const name = volumeAt(info, task, sources) ?? '';
-  const where = info.node.description?.hostname || info.id;
-  const text = `no suitable node (volume "${name}" is on node ${where}, ${reason})`;
-  return { kind: 'explain', task, reason: text };
+const beingStopped = 'where the task that it replaces is still being stopped';
+
+/** Assigns the task to the node with its volumes, or says why it waits for that node. */
+function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput): Decision {
+  const { info } = found;
+  if (!pipeline.allows(info)) {
+    return wait(task, found, pipeline.awaited(info, task) ?? 'which cannot run the task');
+  }
+  return isBeingLeft(info, task) ? wait(task, found, beingStopped) : assign(task, info, nodes);
 }
 
-/** What `explain` said about the task's volume; undefined if the task does not wait for one. */
-export function awaitedVolume({ status }: Task): string | undefined {
-  return /^no suitable node \((volume ".*)\)$/.exec(status?.err ?? '')?.[1];
+const remedy = `: the task waits for its data; to start without it, set the label ${awayLabel}=move`;
+
+function wait(task: Task, { info, name }: Found, reason: string): Decision {
+  const text = `no suitable node (volume "${name}" is on node ${hostnameOf(info.node)}, ${reason})`;
+  return { kind: 'explain', task, reason: reason === beingStopped ? text : `${text}${remedy}` };
 }
 
-/** The name of the task's first volume that the node has. */
-function volumeAt(info: NodeInfo, task: Task, sources: readonly string[]): string | undefined {
-  return namesOn(task, sources, info).find((name) => volumeOn(info, name) !== undefined);
+export interface AwaitedVolume {
+  readonly reason: string;
+  /** The host name of the volume's node or, if it has none, its id. */
+  readonly hostname: string;
+  /** Whether the wait ends by itself. */
+  readonly isBrief: boolean;
+}
+
+/** What `wait` said about the task's volume; undefined if the task does not wait for one. */
+export function awaitedVolume({ status }: Task): AwaitedVolume | undefined {
+  const text = status?.err.replace(remedy, '') ?? '';
+  const [, reason, hostname] =
+    /^no suitable node \((volume "[^"]*" is on node ([^,]*), .*)\)$/.exec(text) ?? [];
+  if (reason === undefined || hostname === undefined) return undefined;
+  return { reason, hostname, isBrief: reason.endsWith(beingStopped) };
 }
 
 /**
@@ -89,31 +131,17 @@ function volumeAt(info: NodeInfo, task: Task, sources: readonly string[]): strin
  * that was lost and has returned, and after a service was removed and created again. In updates, the
  * orchestrator holds the new task in READY.
  */
-function isBeingLeft(info: NodeInfo, task: Task, sources: readonly string[]): boolean {
+function isBeingLeft(info: NodeInfo, task: Task): boolean {
   if (task.desiredState <= TaskState.READY) return false;
-  const names = namesOn(task, sources, info);
+  const namesOf = (one: Task): readonly string[] =>
+    namesOn(one, nodeBoundSources(one.spec), info.node);
+  const names = namesOf(task);
   const isPredecessor = (other: Task): boolean => {
     if (other.serviceId === task.serviceId) return other.slot === task.slot;
     // Which replica of the former service had the volume does not matter.
     if (other.serviceAnnotations?.name !== task.serviceAnnotations?.name) return false;
-    const former = namesOn(other, nodeBoundSources(other.spec), info);
-    return former.some((name) => names.includes(name));
+    return namesOf(other).some((name) => names.includes(name));
   };
   for (const other of info.tasks()) if (!isActive(other) && isPredecessor(other)) return true;
   return false;
-}
-
-/**
- * The names that the volumes have on a node. None if a template cannot be expanded: the node will
- * reject the task with the reason.
- */
-function namesOn(task: Task, sources: readonly string[], info?: NodeInfo): readonly string[] {
-  if (!sources.some((source) => source.includes('{{'))) return sources;
-  const context = templateContextOf({ ...task, nodeId: info?.id ?? '' }, info?.node.description);
-  try {
-    return expandNames(sources, context);
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return [];
-    throw error;
-  }
 }

@@ -3,7 +3,7 @@
  * the node that has it.
  */
 import { MountType, type Task, type TaskSpec } from '#proto/gen/swarm';
-import { msOfTimestamp } from '../time.ts';
+import { compareCreation } from '../clocks/creation-order.ts';
 import type { VolumeOptions } from '../validate/volume-options.ts';
 
 /** File systems whose data is on a server, so that every node sees it, or is lost with the mount. */
@@ -41,11 +41,7 @@ export function lastWithContainer(slot: readonly Task[]): Task | undefined {
   let last: Task | undefined;
   for (const task of slot) {
     const hadContainer = (task.status?.container?.containerId ?? '') !== '';
-    if (hadContainer && (last === undefined || createdMs(task) >= createdMs(last))) last = task;
+    if (hadContainer && (last === undefined || compareCreation(task, last) >= 0)) last = task;
   }
   return last;
-}
-
-function createdMs({ meta }: Task): number {
-  return msOfTimestamp(meta?.createdAt);
 }

@@ -2,6 +2,7 @@
 import { type Task, TaskSpec, type TaskStatus } from '#proto/gen/swarm';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { rfc3339 } from '#proto/model/time';
+import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { networkAttachmentJson } from './network.ts';
@@ -15,7 +16,7 @@ function statusJson(task: Task, status: TaskStatus | undefined) {
     Timestamp: rfc3339(status?.timestamp),
     State: taskStateText(observedState(task)),
     ...ifSet('Message', status?.message),
-    ...ifSet('Err', status?.err),
+    ...ifSet('Err', errorWithVolumeNote(task)),
     ...(container === undefined
       ? {}
       : {

@@ -1,0 +1,143 @@
+/**
+ * Keeps the records of replicas' volumes up to date. Runs on the leader. It also learns the places
+ * of tasks that a leader of an older version has assigned, and removes records that are of no use.
+ */
+import type { Planner } from '#manager/loop/leader-loop';
+import { checkCost } from '#manager/loop/leader-loop';
+import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
+import { type ReplicaVolumes, type Task, TaskState } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
+import { observedState } from '#proto/model/task-state';
+import { unapprovedId, unapprovedKind } from '#proto/model/volumes/approval';
+import {
+  type ReplicaKey,
+  replicaVolumesId,
+  replicaVolumesKind,
+  replicaVolumesOf,
+} from '#proto/model/volumes/replica-volumes';
+import { isActive } from '../node-info.ts';
+import { claim } from './claim.ts';
+import { mayHaveData, type NodeLookup } from './places.ts';
+import { allRecords, currentRecord, isSlot, putRecord, replicaOf, tasksOf } from './records.ts';
+
+/** Records of removed services, of about 150 bytes each. They stay as long as their volumes. */
+export const orphanRecordsMax = 10_000;
+
+interface Check {
+  readonly key: ReplicaKey;
+  /** The service of the task that has changed. It may be removed by now. */
+  readonly serviceId: string;
+}
+
+export class VolumeKeeper implements Planner {
+  readonly #store: Store;
+  /** By the id of the record. */
+  readonly #checks = new Map<string, Check>();
+  /** Nodes that are gone, or whose volumes have changed. */
+  readonly #nodeIds = new Set<string>();
+  /** Ids of resources to remove. */
+  #surplus: string[] = [];
+
+  constructor({ store }: { readonly store: Store }) {
+    this.#store = store;
+  }
+
+  follow({ changes }: Commit): boolean {
+    for (const change of changes) {
+      if (change.table === 'task') this.#noteTask(change.object);
+      else if (change.table === 'node' && changesVolumes(change))
+        this.#nodeIds.add(change.object.id);
+    }
+    return this.#checks.size > 0 || this.#nodeIds.size > 0;
+  }
+
+  #noteTask(task: Task): void {
+    const key = task.nodeId === '' ? undefined : replicaOf(this.#store.view, task);
+    if (key !== undefined)
+      this.#checks.set(replicaVolumesId(key), { key, serviceId: task.serviceId });
+  }
+
+  collect(_nowMs: number, isFull: boolean): void {
+    if (!isFull && this.#nodeIds.size === 0) return;
+    const { view } = this.#store;
+    for (const record of allRecords(view)) {
+      const isDue = isFull || record.places.some(({ nodeId }) => this.#nodeIds.has(nodeId));
+      const id = replicaVolumesId(record);
+      const key = { serviceName: record.serviceName, replica: record.replica };
+      if (isDue && !this.#checks.has(id)) this.#checks.set(id, { key, serviceId: '' });
+    }
+    this.#nodeIds.clear();
+    if (!isFull) return;
+    for (const task of view.task.all()) this.#noteTask(task);
+    this.#surplus = surplusResources(view);
+  }
+
+  get hasWork(): boolean {
+    return this.#checks.size > 0 || this.#surplus.length > 0;
+  }
+
+  fill(tx: WriteTx, changesMax: number): void {
+    if (this.#surplus.length > 0) {
+      const ids = this.#surplus.splice(0, changesMax);
+      for (const id of ids) if (tx.resource.get(id) !== undefined) tx.remove('resource', id);
+      return;
+    }
+    let left = changesMax;
+    for (const [id, check] of this.#checks) {
+      this.#checks.delete(id);
+      update(tx, check);
+      left -= checkCost;
+      if (left <= 0) return;
+    }
+  }
+}
+
+function changesVolumes({ kind, object, previous }: Change & { table: 'node' }): boolean {
+  const [now, before] = [object.description, previous?.description];
+  if (kind === 'remove') return true;
+  if (now === before) return false;
+  return !deepEqual([now?.volumes, now?.removedVolumes], [before?.volumes, before?.removedVolumes]);
+}
+
+function update(tx: WriteTx, { key, serviceId }: Check): void {
+  const nodeOf: NodeLookup = (id) => tx.node.get(id);
+  const [service] = tx.service.where('name', key.serviceName);
+  const own = service === undefined ? [] : tasksOf(tx, key, service.id);
+  const tasks = own.length > 0 ? own : tasksOf(tx, key, serviceId);
+  let record = currentRecord(tx, key, tasks);
+  for (const task of tasks) record = release(tx, record, task);
+  const isOver = service === undefined || (!isSlot(key) && nodeOf(key.replica) === undefined);
+  // Data that a user has given up is worth a note only to a replica that still exists.
+  const isKept = !isOver || tasks.length > 0;
+  const places = record.places.filter((place) => isKept || mayHaveData(place, nodeOf));
+  putRecord(tx, { ...record, places });
+}
+
+/**
+ * Lets a task start that waits on its node for a volume which a user has removed. This happens if
+ * the task was assigned before the node had reported the removal. Returns the new record.
+ */
+function release(tx: WriteTx, record: ReplicaVolumes, task: Task): ReplicaVolumes {
+  const { localVolumes } = task;
+  const node = tx.node.get(task.nodeId);
+  if (localVolumes === undefined || node === undefined) return record;
+  if (!isActive(task) || observedState(task) >= TaskState.READY) return record;
+  const again = claim(record, task, node, (id) => tx.node.get(id));
+  const expected = localVolumes.expected.filter((source) => again.expected.includes(source));
+  if (expected.length === localVolumes.expected.length) return record;
+  tx.update('task', { ...task, localVolumes: { ...localVolumes, expected, note: again.note } });
+  return again.record;
+}
+
+/** The approvals of removed services, and the oldest records of such services beyond the limit. */
+function surplusResources(view: ReadTx): string[] {
+  const approvals = view.resource.where('kind', unapprovedKind).filter(({ id }) => {
+    const serviceId = id.slice(unapprovedId('').length);
+    return !view.service.get(serviceId) && view.task.where('service', serviceId).length === 0;
+  });
+  const orphans = view.resource
+    .where('kind', replicaVolumesKind)
+    .filter((one) => view.service.where('name', replicaVolumesOf(one).serviceName).length === 0)
+    .sort((a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0));
+  return [...approvals, ...orphans.slice(orphanRecordsMax)].map(({ id }) => id);
+}

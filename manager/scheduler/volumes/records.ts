@@ -1,0 +1,78 @@
+/** Reads and writes the records of replicas' volumes in the store. */
+
+import { type ReadTx, slotKey, type WriteTx } from '#manager/store/types';
+import { type Node, ReplicaVolumes, type Task, TaskVolumes } from '#proto/gen/swarm';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+import { unapprovedOf } from '#proto/model/volumes/approval';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import {
+  type ReplicaKey,
+  replicaVolumesId,
+  replicaVolumesKind,
+  replicaVolumesOf,
+} from '#proto/model/volumes/replica-volumes';
+import { putResource } from '#proto/model/volumes/resources';
+import { claim } from './claim.ts';
+import { learn } from './learn.ts';
+
+/** Undefined for a task that has no service, or no volume on its node. */
+export function replicaOf(view: ReadTx, task: Task): ReplicaKey | undefined {
+  if (task.serviceId === '' || nodeBoundSources(task.spec).length === 0) return undefined;
+  const service = view.service.get(task.serviceId);
+  const isGlobal =
+    service === undefined
+      ? task.slot === 0 && task.jobIteration === undefined
+      : serviceModeOf(service.spec).startsWith('global');
+  const serviceName = task.serviceAnnotations?.name.toLowerCase() ?? '';
+  return { serviceName, replica: isGlobal ? task.nodeId : String(task.slot) };
+}
+
+/** False for a replica of a global service, which is named by its node. */
+export function isSlot({ replica }: ReplicaKey): boolean {
+  return /^\d{1,15}$/.test(replica);
+}
+
+export function tasksOf(view: ReadTx, key: ReplicaKey, serviceId: string): readonly Task[] {
+  if (isSlot(key)) return view.task.where('slot', slotKey(serviceId, Number(key.replica)));
+  return view.task.where('node', key.replica).filter((task) => task.serviceId === serviceId);
+}
+
+/** The stored record, and what these tasks of the replica add to it. */
+export function currentRecord(
+  view: ReadTx,
+  key: ReplicaKey,
+  tasks: readonly Task[],
+): ReplicaVolumes {
+  const resource = view.resource.get(replicaVolumesId(key));
+  const stored = resource === undefined ? ReplicaVolumes.create(key) : replicaVolumesOf(resource);
+  // Such a task may belong to an earlier service of the same name.
+  const named = stored.places.flatMap(({ taskId }) => view.task.get(taskId) ?? []);
+  return learn(stored, [...new Set([...tasks, ...named])], (id) => view.node.get(id));
+}
+
+export function allRecords(view: ReadTx): readonly ReplicaVolumes[] {
+  return view.resource.where('kind', replicaVolumesKind).map(replicaVolumesOf);
+}
+
+/** Removes a record that has no places. */
+export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
+  const payload = record.places.length === 0 ? undefined : ReplicaVolumes.encode(record);
+  putResource(tx, { id: replicaVolumesId(record), kind: replicaVolumesKind }, payload);
+}
+
+/**
+ * Notes that the task is sent to the node. Call this in the transaction that assigns it, so that no
+ * task can write to a volume that the store does not know. Returns what to tell the node.
+ */
+export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes | undefined {
+  const sources = new Set(namedVolumeMounts(task.spec).map(({ source }) => source));
+  if (sources.size === 0) return undefined;
+  const unapproved = unapprovedOf(tx, task.serviceId).filter((source) => sources.has(source));
+  const key = replicaOf(tx, task);
+  if (key === undefined) return TaskVolumes.create({ unapproved });
+  const before = currentRecord(tx, key, tasksOf(tx, key, task.serviceId));
+  const { record, expected, note } = claim(before, task, node, (id) => tx.node.get(id));
+  putRecord(tx, record);
+  return TaskVolumes.create({ expected, unapproved, note });
+}

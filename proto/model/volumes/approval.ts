@@ -1,0 +1,57 @@
+/**
+ * Which volume mounts of a service no admin has approved. A volume with driver options can be any
+ * directory of its node, and only the node knows for sure whether it has some. So the leader names
+ * the unapproved mounts in each task, and the node refuses those that have options.
+ *
+ * The list is a resource, because an older leader drops unknown fields of services. A service
+ * without one has only approved mounts.
+ */
+import {
+  type Resource,
+  type TaskSpec,
+  UnapprovedVolumes,
+  type VolumeRights,
+} from '#proto/gen/swarm';
+import { changedMounts, namedVolumeMounts } from './mounts.ts';
+
+export const unapprovedKind = 'shoal.unapproved-volumes';
+
+export function unapprovedId(serviceId: string): string {
+  return `${unapprovedKind}/${serviceId}`;
+}
+
+/** The sources of the service's unapproved mounts, also of those in its earlier specs. */
+export function unapprovedOf(
+  view: { readonly resource: { get(id: string): Resource | undefined } },
+  serviceId: string,
+): readonly string[] {
+  const value = view.resource.get(unapprovedId(serviceId))?.payload?.value;
+  return value === undefined ? [] : UnapprovedVolumes.decode(value).sources;
+}
+
+export interface SpecChange {
+  readonly before: TaskSpec | undefined;
+  readonly after: TaskSpec | undefined;
+  /** Undefined for an admin. */
+  readonly rights: VolumeRights | undefined;
+  readonly isRollback: boolean;
+}
+
+/**
+ * The unapproved sources after a change. An admin approves a mount by adding it or changing its
+ * driver options, but not by chance, for example by scaling. An operator who changes what the
+ * service does loses the approvals, except for shared volumes.
+ */
+export function unapprovedAfter(sources: readonly string[], change: SpecChange): readonly string[] {
+  const { rights, isRollback } = change;
+  if (rights !== undefined) {
+    const added = rights.keepsSpec
+      ? []
+      : namedVolumeMounts(change.after).map(({ source }) => source);
+    const shared = new Set(rights.shared);
+    return [...new Set([...sources, ...added])].filter((source) => !shared.has(source));
+  }
+  if (isRollback) return sources;
+  const approved = new Set(changedMounts(change.after, change.before).map(({ source }) => source));
+  return sources.filter((source) => !approved.has(source));
+}
