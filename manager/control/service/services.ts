@@ -18,6 +18,7 @@ import {
   Service,
   type ServiceSpec,
   type TaskSpec,
+  type VolumeRights,
 } from '#proto/gen/swarm';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { newJobStatus } from '#proto/model/schedule/status';
@@ -35,6 +36,8 @@ import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
 import { listStatusesInTurns } from './status.ts';
 import { refuseUnsupported } from './supported.ts';
+import { recordApprovals } from './volume-approvals.ts';
+import { awaitVolumeReports, refuseChangedVolumeOptions } from './volume-options.ts';
 
 type ServiceMethods =
   | 'getService'
@@ -62,7 +65,8 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       const spec = withName(request.spec, store.view, random);
       validateServiceSpec(spec);
       refuseUnsupported(spec);
-      const service = await createService(deps, request.spec ?? spec);
+      await awaitVolumeReports(deps, spec);
+      const service = await createService(deps, request.spec ?? spec, request.volumeRights);
       return CreateServiceResponse.create({ service: redactService(service) });
     },
     removeService: async ({ serviceId }) => {
@@ -85,7 +89,11 @@ function withName<T extends ServiceSpec | undefined>(spec: T, view: ReadTx, rand
   return { ...spec, annotations: { ...(spec.annotations ?? Annotations.create()), name } };
 }
 
-function createService({ store, random, clock }: ControlDeps, sent: ServiceSpec): Promise<Service> {
+function createService(
+  { store, random, clock }: ControlDeps,
+  sent: ServiceSpec,
+  rights: VolumeRights | undefined,
+): Promise<Service> {
   const id = newId(random);
   return store.update((tx) => {
     // Choose the name in the transaction, so that concurrent requests get different ones.
@@ -95,6 +103,8 @@ function createService({ store, random, clock }: ControlDeps, sent: ServiceSpec)
     refuseMissingLogDriver(tx, spec);
     refuseTunnelPorts(tx, spec);
     refusePortConflicts(tx, id, spec);
+    refuseChangedVolumeOptions(tx, spec);
+    recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };
     const jobStatus = newJobStatus(spec, clock.now());

@@ -1,0 +1,38 @@
+/** Stores which volume mounts of a service no admin has approved. */
+
+import type { WriteTx } from '#manager/store/types';
+import { TaskState, UnapprovedVolumes } from '#proto/gen/swarm';
+import { observedState } from '#proto/model/task-state';
+import {
+  type SpecChange,
+  unapprovedAfter,
+  unapprovedId,
+  unapprovedKind,
+  unapprovedOf,
+} from '#proto/model/volumes/approval';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { putResource } from '#proto/model/volumes/resources';
+
+/** Call in the transaction that changes the spec. */
+export function recordApprovals(tx: WriteTx, serviceId: string, change: SpecChange): void {
+  const all = unapprovedAfter(unapprovedOf(tx, serviceId), change);
+  const sources = all.length === 0 ? all : stillMounted(tx, serviceId, change, all);
+  const payload = sources.length === 0 ? undefined : UnapprovedVolumes.encode({ sources });
+  putResource(tx, { id: unapprovedId(serviceId), kind: unapprovedKind }, payload);
+}
+
+/** A rollback can restore the former specs, and a task of any earlier one may still get a node. */
+function stillMounted(
+  tx: WriteTx,
+  serviceId: string,
+  { before, after }: SpecChange,
+  sources: readonly string[],
+): readonly string[] {
+  const waiting = tx.task
+    .where('service', serviceId)
+    .filter((task) => observedState(task) < TaskState.ASSIGNED);
+  const previous = tx.service.get(serviceId)?.previousSpec?.task;
+  const specs = new Set([previous, before, after, ...waiting.map(({ spec }) => spec)]);
+  const mounted = new Set([...specs].flatMap(namedVolumeMounts).map(({ source }) => source));
+  return sources.filter((source) => mounted.has(source));
+}
