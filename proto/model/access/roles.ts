@@ -36,6 +36,13 @@ export function isSharedWith({ shared }: UserSpec, kind: SharedKind, name: strin
   return shared.includes(`${kind}:${name}`);
 }
 
+export function sharedNames({ shared }: UserSpec, kind: SharedKind): readonly string[] {
+  const prefix = `${kind}:`;
+  return shared
+    .filter((entry) => entry.startsWith(prefix))
+    .map((entry) => entry.slice(prefix.length));
+}
+
 /** For example `operator of shop, blog`. */
 export function roleText({ role, stacks }: UserSpec): string {
   return stacks.length === 0 ? role : `${role} of ${stacks.join(', ')}`;

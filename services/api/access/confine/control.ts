@@ -5,7 +5,14 @@
 
 import type { Service as RpcService } from '#lib/rpc/service';
 import type { CallOptions } from '#lib/rpc/types';
-import { type Cluster, ControlService, type Node, type Task, TaskState } from '#proto/gen/swarm';
+import {
+  type Cluster,
+  ControlService,
+  type Node,
+  type Task,
+  TaskState,
+  VolumeRights,
+} from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
@@ -47,6 +54,7 @@ function readFilters(scope: Scope): ReadFilters {
     description: description && {
       ...description,
       volumes: description.volumes.filter(({ name }) => seesVolume(user, name)),
+      removedVolumes: description.removedVolumes.filter(({ name }) => seesVolume(user, name)),
     },
   });
   const ofService = async <T>(
@@ -86,8 +94,13 @@ export function confinedControl(scope: Scope): Control {
   const call = async (name: string, ...args: unknown[]): Promise<unknown> => {
     const [filter, check] = [filters[name], checks[name]];
     if ((filter ?? check) === undefined) throw refusal(scope.user, `call ${name}`, 'ask an admin');
-    await check?.(...args);
-    const response = await (scope.control as unknown as AnyFunctions)[name]?.(...args);
+    const checked = await check?.(...args);
+    const [request, ...others] = args;
+    const setsSpec = name === 'createService' || name === 'updateService';
+    const sent = setsSpec
+      ? { ...(request as object), volumeRights: checked ?? VolumeRights.create() }
+      : request;
+    const response = await (scope.control as unknown as AnyFunctions)[name]?.(sent, ...others);
     return filter === undefined ? response : filter(response, ...args);
   };
   const { methods }: RpcService = ControlService;
@@ -110,6 +123,7 @@ export function enteringControl(scope: Scope, control: Control): Control {
       const keyOf = (task: Task): string => JSON.stringify([task.serviceId, task.spec]);
       const distinct = new Map(running.map((task) => [keyOf(task), task]));
       for (const task of distinct.values()) await scope.requireEntry(task, options);
+      for (const task of running) scope.requireVerifiedVolumes(task);
       return response;
     },
   };

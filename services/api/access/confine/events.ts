@@ -9,7 +9,10 @@ const stackTypes = ['service', 'task', 'network', 'secret', 'config', 'container
 
 function sees(user: UserSpec, { Type, Actor, stack }: ApiEvent): boolean {
   if (Type === 'node' || Type === 'cluster') return true;
-  if (Type === 'volume') return seesVolume(user, Actor.ID);
+  // An event about the volume of a task names the task's service, too.
+  const isOfTask = Actor.Attributes['task.id'] !== undefined;
+  if (Type === 'volume')
+    return isOfTask ? coversStack(user, stack ?? '') : seesVolume(user, Actor.ID);
   return (
     stackTypes.includes(Type) && coversStack(user, stack ?? Actor.Attributes[stackLabel] ?? '')
   );

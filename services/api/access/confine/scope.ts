@@ -13,13 +13,16 @@ import {
   type ServiceSpec,
   type Task,
   type UserSpec,
+  type VolumeRights,
 } from '#proto/gen/swarm';
-import { coversStack, stackLabel, stackOf } from '#proto/model/access/roles';
+import { coversStack, sharedNames, stackLabel, stackOf } from '#proto/model/access/roles';
 import { isPredefined, predefinedLabel } from '#proto/model/network';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
+import { labelObjections } from './service-labels.ts';
 import { mayUse, nodeObjections, onlyScalesOrRestarts, taskObjections } from './service-spec.ts';
+import { unverifiedVolumes } from './volumes.ts';
 
 export interface Labelled {
   readonly spec: { readonly annotations: Annotations | undefined } | undefined;
@@ -39,6 +42,10 @@ async function annotationsOf(
     if (isShoalError(read.reason, 'not_found')) return [];
     throw read.reason;
   });
+}
+
+function entryAction({ serviceAnnotations }: Task): string {
+  return `enter the tasks of ${serviceAnnotations?.name}`;
 }
 
 export class Scope {
@@ -137,27 +144,39 @@ export class Scope {
     });
   }
 
-  /** Throws `permission_denied` unless the user may give a service this spec. */
+  /**
+   * Throws `permission_denied` unless the user may give a service this spec. Returns what the leader
+   * must know so that the nodes can check its volumes.
+   */
   async requireSpec(
     spec: ServiceSpec,
     before: ServiceSpec | undefined,
     options?: CallOptions,
-  ): Promise<void> {
+  ): Promise<VolumeRights> {
+    const shared = sharedNames(this.user, 'volume');
     if (before === undefined) this.requireCreatable('service', spec.annotations);
-    else if (onlyScalesOrRestarts(spec, before)) return;
+    else if (onlyScalesOrRestarts(spec, before)) return { shared, keepsSpec: true };
     else this.requireOwn('update service', spec.annotations);
     const action = `${before ? 'update' : 'create'} service ${spec.annotations?.name}`;
     this.refuseUse(action, [
       ...(await this.objections(spec, options)),
       ...nodeObjections(spec, before, this.#nodePorts),
+      ...labelObjections({ user: this.user, spec, before, view: this.view }),
     ]);
+    return { shared, keepsSpec: false };
   }
 
   /** A command in a task has all that the task has. */
-  async requireEntry({ spec, serviceAnnotations }: Task, options?: CallOptions): Promise<void> {
-    const service = { task: spec, annotations: serviceAnnotations, networks: [] };
-    const action = `enter the tasks of ${serviceAnnotations?.name}`;
-    this.refuseUse(action, await this.objections(service, options));
+  async requireEntry(task: Task, options?: CallOptions): Promise<void> {
+    const service = { task: task.spec, annotations: task.serviceAnnotations, networks: [] };
+    this.refuseUse(entryAction(task), await this.objections(service, options));
+    this.requireVerifiedVolumes(task);
+  }
+
+  /** The part of `requireEntry` that depends on the task's node. */
+  requireVerifiedVolumes(task: Task): void {
+    const node = this.view.node.get(task.nodeId);
+    this.refuseUse(entryAction(task), unverifiedVolumes(this.user, task, node));
   }
 
   refuseUse(action: string, objections: readonly string[]): void {

@@ -136,15 +136,27 @@ export function nodeObjections(
   ];
 }
 
+/** The fields of a spec that are maps. A key counts even if its value is empty. */
+const mapFields: ReadonlySet<string> = new Set([
+  'labels',
+  'sysctls',
+  'options',
+  'driverAttachmentOpts',
+]);
+
 /** Undefined for a value without content. Clients add and drop empty objects as they like. */
 function withoutZeros(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value || undefined;
   if (value instanceof Uint8Array) return value.length === 0 ? undefined : value;
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutZeros);
   const entries = Object.entries(value)
-    .map(([key, field]) => [key, withoutZeros(field)])
+    .map(([key, field]) => [key, isFilledMap(key, field) ? field : withoutZeros(field)])
     .filter(([, field]) => field !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+function isFilledMap(key: string, field: unknown): boolean {
+  return mapFields.has(key) && Object.keys(field ?? {}).length > 0;
 }
 
 /** The labels of the service count, too: templates put them into mounts and the environment. */
@@ -153,8 +165,6 @@ export function onlyScalesOrRestarts(spec: ServiceSpec, before: ServiceSpec): bo
     withoutZeros({
       ...others,
       replicated: undefined,
-      // A label counts even if its value is empty.
-      labelNames: Object.keys(others.annotations?.labels ?? {}).sort(),
       task: { ...task, forceUpdate: 0, container: { ...task?.container, pullOptions: undefined } },
     });
   return deepEqual(rest(spec), rest(before));

@@ -8,9 +8,12 @@ import {
   MountType,
   type Node,
   type Service,
+  type Task,
   type UserSpec,
 } from '#proto/gen/swarm';
 import { coversStack, isSharedWith, stackOf } from '#proto/model/access/roles';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { mayHaveOptions } from '#proto/model/volumes/report';
 
 export interface VolumeView {
   readonly service: { all(): readonly Service[] };
@@ -45,7 +48,34 @@ export function seesVolume(user: UserSpec, name: string): boolean {
   return user.stacks.some((stack) => name.startsWith(`${stack}_`));
 }
 
-/** Names the volume and says why it needs an admin; undefined if the user may mount it. */
+/**
+ * Names the volumes of a task that may have driver options although no report says so: the node has
+ * not checked them for this task, and its report cannot tell.
+ */
+export function unverifiedVolumes(
+  user: UserSpec,
+  task: Task,
+  node: Node | undefined,
+): readonly string[] {
+  const { volumes = [], hasUnlistedVolumes = false } = node?.description ?? {};
+  // A report begins with the volumes that have options.
+  const hidesOptions = hasUnlistedVolumes && volumes.every(mayHaveOptions);
+  const isUnknown = (names: Names): boolean =>
+    hidesOptions ||
+    volumes.some(
+      ({ name, isDamaged }) => isDamaged && overlap(names, { start: name, isOpen: false }),
+    );
+  const checked = new Set(task.localVolumes?.unapproved);
+  return namedVolumeMounts(task.spec)
+    .filter(({ source }) => !checked.has(source) && !isSharedWith(user, 'volume', source))
+    .filter((mount) => isUnknown(namesOf(mount, task.serviceAnnotations)))
+    .map(({ source }) => `the volume ${source}, whose driver options are not known`);
+}
+
+/**
+ * Names the volume and says why it needs an admin; undefined if the user may mount it. This refuses
+ * early what the managers know. The node decides, see `proto/model/volumes/approval.ts`.
+ */
 export function volumeObjection(
   user: UserSpec,
   service: Annotations | undefined,

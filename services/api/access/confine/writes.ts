@@ -17,6 +17,7 @@ import {
   UpdateServiceRequestRegistryAuthFrom,
   UpdateServiceRequestRollback,
   type Version,
+  type VolumeRights,
 } from '#proto/gen/swarm';
 import { parseImageReference } from '#proto/model/image-reference';
 import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
@@ -55,18 +56,19 @@ async function checkUpdate(
   scope: Scope,
   request: UpdateServiceRequest,
   options?: CallOptions,
-): Promise<void> {
+): Promise<VolumeRights | undefined> {
   const service = await scope.service(request.serviceId, options);
   requireRead(service, request.serviceVersion);
   const isRollback = request.rollback === UpdateServiceRequestRollback.PREVIOUS;
   const spec = isRollback ? service.previousSpec : request.spec;
   // The leader refuses this itself.
-  if (spec === undefined) return;
-  await scope.requireSpec(spec, service.spec, options);
-  if (isRollback) return;
+  if (spec === undefined) return undefined;
+  const rights = await scope.requireSpec(spec, service.spec, options);
+  if (isRollback) return rights;
   const stored = scope.view.service.get(service.id);
   const isOld = request.registryAuthFrom === UpdateServiceRequestRegistryAuthFrom.PREVIOUS_SPEC;
   refuseMovedCredentials(scope, spec, isOld ? stored?.previousSpec : stored?.spec);
+  return rights;
 }
 
 function requireOverlay({ user }: Scope, verb: string, spec: NetworkSpec | undefined): void {
@@ -139,6 +141,7 @@ function dataChecks(scope: Scope): WriteChecks {
   };
 }
 
+/** The checks of `createService` and `updateService` return the `volumeRights` of the request. */
 export function writeChecks(scope: Scope): WriteChecks {
   return {
     ...dataChecks(scope),
