@@ -1,4 +1,5 @@
 /** `GET /shoal/v1/volumes`: the named volumes of all nodes, as the nodes last reported them. */
+import { filterInTurns } from '#lib/pace/slices';
 import { ListNodesRequest, type Node, type NodeVolume } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
 import { nodeStateText } from '../../convert/node.ts';
@@ -10,7 +11,7 @@ import { callOptions } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
-function volumeJson(node: Node, { name, driver, createdAt }: NodeVolume) {
+function volumeJson(node: Node, { name, driver, createdAt, isDamaged }: NodeVolume) {
   return {
     Name: name,
     Driver: driver || 'local',
@@ -18,23 +19,34 @@ function volumeJson(node: Node, { name, driver, createdAt }: NodeVolume) {
     NodeID: node.id,
     Hostname: node.description?.hostname ?? '',
     NodeState: nodeStateText(node.status),
+    ...(isDamaged ? { Damaged: true } : {}),
   };
+}
+
+function unlistedWarning({ description }: Node): readonly string[] {
+  if (description?.hasUnlistedVolumes !== true) return [];
+  return [
+    `node ${description.hostname} may have more volumes: list them there with "volume ls --local"`,
+  ];
 }
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const filters = request.filters(filterKeys);
+  const isNamed = filters.patterns('name');
   const { nodes } = await control.listNodes(ListNodesRequest.create(), callOptions(request));
   const all = nodes.flatMap((node) =>
     (node.description?.volumes ?? []).map((volume) => volumeJson(node, volume)),
   );
-  const volumes = all.filter(
+  const volumes = await filterInTurns(
+    all,
     ({ Name, Driver, NodeID, Hostname }) =>
-      filters.allows('name', (value) => Name.includes(value)) &&
+      isNamed(Name) &&
       filters.allows('driver', (value) => Driver === value) &&
       filters.allows('node', (value) => Hostname === value || NodeID.startsWith(value)),
   );
-  return json({ Volumes: volumes });
+  const Warnings = nodes.flatMap(unlistedWarning);
+  return json({ Volumes: volumes, ...(Warnings.length === 0 ? {} : { Warnings }) });
 }
 
 export function clusterVolumeRoutes(deps: RouteDeps): readonly Route[] {

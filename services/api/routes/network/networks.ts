@@ -1,5 +1,6 @@
 /** `/networks`: swarm networks, and the node's bridge networks and predefined networks. */
 import { ShoalError } from '#lib/errors';
+import { filterInTurns } from '#lib/pace/slices';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
@@ -21,7 +22,6 @@ const filterKeys = ['dangling', 'driver', 'id', 'label', 'name', 'scope', 'type'
 
 function matchesFilters(network: NetworkJson, filters: Filters): boolean {
   return (
-    filters.allows('name', (value) => network.Name.includes(value)) &&
     filters.allows('id', (value) => network.Id.startsWith(value)) &&
     filters.allows('driver', (value) => network.Driver === value) &&
     filters.allows('scope', (value) => network.Scope === value) &&
@@ -46,16 +46,16 @@ function checkType(filters: Filters): void {
 async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(filterKeys);
   checkType(filters);
+  const isNamed = filters.patterns('name');
   const dangling = filters.flag('dangling');
   const needsSwarm = filters.allows('scope', (value) => value === 'swarm');
   const swarm = needsSwarm ? (await swarmNetworks(deps, request)).map(networkJson) : [];
   const locals = localNetworks(deps.backend).map((each) => withSubnet(deps.backend, each));
   const { bridges } = deps.backend;
-  const all = [
-    ...(await Promise.all(locals)),
-    ...bridges.list().map(bridgeNetworkJson),
-    ...swarm,
-  ].filter((each) => matchesFilters(each, filters));
+  const all = await filterInTurns(
+    [...(await Promise.all(locals)), ...bridges.list().map(bridgeNetworkJson), ...swarm],
+    (each) => matchesFilters(each, filters) && isNamed(each.Name),
+  );
   if (dangling === undefined) return json(all);
   const used = new Set([
     ...bridges.list().flatMap((each) => (bridges.activeEndpoints(each).length > 0 ? each.id : [])),

@@ -56,6 +56,28 @@ describe('volumes', () => {
     assert.deepEqual((await create({ Name: 'data' })).value, made.value);
   });
 
+  test('list: the filter name → a regular expression, as in Docker', async () => {
+    for (const Name of ['live', 'live2', 'alive']) await create({ Name });
+    assert.deepEqual(await names({ name: ['^live$'] }), ['live']);
+    assert.deepEqual(await names({ name: ['ive2', '^a'] }), ['live2', 'alive']);
+    assert.equal((await harness.call('GET', `/volumes?${filters({ name: ['('] })}`)).status, 400);
+    const networks = await harness.get(`/networks?${filters({ name: ['^ho.t$'] })}`);
+    assert.deepEqual(
+      networks.map(({ Name }: Loose) => Name),
+      ['host'],
+    );
+  });
+
+  test('a damaged volume → named in list and inspect, and not pruned', async () => {
+    await create({ Name: 'db' });
+    const damage = 'volume db is damaged';
+    harness.backend.volumeFacts = harness.backend.volumeFacts.map((one) => ({ ...one, damage }));
+    assert.deepEqual((await harness.get('/volumes')).Warnings, [damage]);
+    assert.deepEqual((await harness.get('/volumes/db')).Status, { Damaged: damage });
+    await harness.call('POST', `/volumes/prune?${filters({ all: ['true'] })}`);
+    assert.deepEqual(await names(), ['db']);
+  });
+
   test('create: without a name → an anonymous volume with a name of 64 digits', async () => {
     const { Name, Labels } = (await create({})).value as Loose;
     assert.match(Name, /^[0-9a-f]{64}$/);

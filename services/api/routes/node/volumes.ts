@@ -1,8 +1,9 @@
 /** `/volumes`: the local volumes of this node. */
 import type { ContainerInfo } from '#agent/containerd/types';
 import { containersWith, usersOf } from '#agent/volumes/volume-users';
-import { anonymousLabel } from '#agent/volumes/volumes';
+import { anonymousLabel, type Volume } from '#agent/volumes/volumes';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { filterInTurns } from '#lib/pace/slices';
 import type { Backend, VolumeInfo } from '../../backend.ts';
 import { inputOf } from '../../convert/codec.ts';
 import { textMap } from '../../convert/values.ts';
@@ -17,7 +18,9 @@ const pruneFilterKeys = ['all', 'label', 'label!'] as const;
 /** Since this API version, `prune` keeps volumes with a name unless the filter `all` is given. */
 const pruneAnonymousVersion = '1.42';
 
-export function volumeJson(volume: VolumeInfo) {
+type ListedVolume = VolumeInfo & Pick<Volume, 'damage'>;
+
+export function volumeJson(volume: ListedVolume) {
   return {
     CreatedAt: volume.createdAt,
     Driver: volume.driver,
@@ -26,6 +29,7 @@ export function volumeJson(volume: VolumeInfo) {
     Name: volume.name,
     Options: Object.keys(volume.options).length === 0 ? null : volume.options,
     Scope: 'local',
+    ...(volume.damage === undefined ? {} : { Status: { Damaged: volume.damage } }),
   };
 }
 
@@ -34,9 +38,17 @@ export function volumeUsers(containers: readonly ContainerInfo[]): (name: string
   return (name) => containersWith(containers, name).length;
 }
 
+/** Whether the volume is known to have no options. */
+function isPlain({ options, damage }: ListedVolume): boolean {
+  return Object.keys(options).length === 0 && damage === undefined;
+}
+
 /** The size of a volume; -1 if it is on another file system, whose size says nothing about it. */
-export async function volumeBytes({ localVolumes }: Backend, volume: VolumeInfo): Promise<number> {
-  if (Object.keys(volume.options).length > 0) return -1;
+export async function volumeBytes(
+  { localVolumes }: Backend,
+  volume: ListedVolume,
+): Promise<number> {
+  if (!isPlain(volume)) return -1;
   return localVolumes.bytes({ ...volume, driver: 'local', ownerTaskId: '' });
 }
 
@@ -44,14 +56,20 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const filters = request.filters(filterKeys);
   const dangling = filters.flag('dangling');
   const users = volumeUsers(dangling === undefined ? [] : await backend.runtime.containers.list());
-  const volumes = (await backend.volumes()).filter(
+  const isNamed = filters.patterns('name');
+  const volumes = await filterInTurns<ListedVolume>(
+    await backend.volumes(),
     (volume) =>
-      filters.allows('name', (value) => volume.name.includes(value)) &&
+      isNamed(volume.name) &&
       filters.allows('driver', (value) => volume.driver === value) &&
       (dangling === undefined || dangling === (users(volume.name) === 0)) &&
       filters.allowsLabels(volume.labels),
   );
-  return json({ Volumes: volumes.map(volumeJson), Warnings: null });
+  const warnings = volumes.flatMap(({ damage }) => damage ?? []);
+  return json({
+    Volumes: volumes.map(volumeJson),
+    Warnings: warnings.length === 0 ? null : warnings,
+  });
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -114,16 +132,19 @@ async function remove({ backend, events }: RouteDeps, request: ApiRequest): Prom
   return empty(204);
 }
 
-/** Removes unused volumes without options: the data of the others is not on this node. */
+/**
+ * Removes unused volumes without options: the data of the others is not on this node. A damaged
+ * volume stays, because the labels that would protect it are not known.
+ */
 async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(pruneFilterKeys);
   const withNamed = filters.flag('all') ?? !request.speaks(pruneAnonymousVersion);
   const chosen = (await backend.volumes()).filter(
-    ({ labels, options }) =>
-      Object.keys(options).length === 0 &&
-      (withNamed || Object.hasOwn(labels, anonymousLabel)) &&
-      filters.allowsLabels(labels) &&
-      !(filters.has('label!') && filters.allowsLabels(labels, 'label!')),
+    (volume) =>
+      isPlain(volume) &&
+      (withNamed || Object.hasOwn(volume.labels, anonymousLabel)) &&
+      filters.allowsLabels(volume.labels) &&
+      !(filters.has('label!') && filters.allowsLabels(volume.labels, 'label!')),
   );
   const VolumesDeleted: string[] = [];
   let SpaceReclaimed = 0;

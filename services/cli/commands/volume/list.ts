@@ -10,6 +10,7 @@ interface LocalVolumeJson {
   readonly Scope: string;
   readonly Mountpoint: string;
   readonly Labels?: Readonly<Record<string, string>> | null;
+  readonly Status?: { readonly Damaged?: string } | null;
 }
 
 /** A volume as its node has reported it to the managers. */
@@ -20,11 +21,26 @@ interface NodeVolumeJson {
   readonly NodeID: string;
   readonly Hostname: string;
   readonly NodeState: string;
+  readonly Damaged?: boolean;
+}
+
+interface VolumesJson<T> {
+  readonly Volumes?: T[] | null;
+  readonly Warnings?: readonly string[] | null;
+}
+
+function nameShown(name: string, isDamaged: boolean): string {
+  return isDamaged ? `${name} (damaged)` : name;
 }
 
 const localColumns: readonly Column<LocalVolumeJson>[] = [
   { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
-  { head: 'VOLUME NAME', name: 'Name', cell: ({ Name }) => Name },
+  {
+    head: 'VOLUME NAME',
+    name: 'Name',
+    cell: ({ Name }) => Name,
+    shown: ({ Name, Status }) => nameShown(Name, Status?.Damaged !== undefined),
+  },
   { head: 'SCOPE', name: 'Scope', cell: ({ Scope }) => Scope, hidden: true },
   { head: 'MOUNTPOINT', name: 'Mountpoint', cell: ({ Mountpoint }) => Mountpoint, hidden: true },
   { head: 'LABELS', name: 'Labels', cell: labelsText, hidden: true },
@@ -32,7 +48,12 @@ const localColumns: readonly Column<LocalVolumeJson>[] = [
 
 const clusterColumns: readonly Column<NodeVolumeJson>[] = [
   { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
-  { head: 'VOLUME NAME', name: 'Name', cell: ({ Name }) => Name },
+  {
+    head: 'VOLUME NAME',
+    name: 'Name',
+    cell: ({ Name }) => Name,
+    shown: ({ Name, Damaged }) => nameShown(Name, Damaged === true),
+  },
   {
     head: 'NODE',
     name: 'Node',
@@ -60,10 +81,15 @@ export interface ListFlags extends ListOptions {
 export async function listVolumes(context: Context, flags: ListFlags): Promise<void> {
   const client = context.client();
   const query = { filters: filtersParameter(flags.filter) };
+  const read = async <T>(path: string): Promise<T[]> => {
+    const { Volumes, Warnings } = await client.get<VolumesJson<T>>(path, query);
+    for (const warning of Warnings ?? []) context.note(`WARNING: ${warning}\n`);
+    return Volumes ?? [];
+  };
   const isLocal = flags.local === true || !(await isManager(context));
   if (isLocal) {
-    const { Volumes } = await client.get<{ Volumes?: LocalVolumeJson[] | null }>('/volumes', query);
-    const sorted = (Volumes ?? []).sort((a, b) => compareNatural(a.Name, b.Name));
+    const volumes = await read<LocalVolumeJson>('/volumes');
+    const sorted = volumes.sort((a, b) => compareNatural(a.Name, b.Name));
     context.print(renderList(sorted, localColumns, ({ Name }) => Name, flags));
     return;
   }
@@ -71,8 +97,8 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
   if (local !== undefined) {
     throw new Error(`the filter "${local}" only works for the volumes of this node: add --local`);
   }
-  const { Volumes } = await client.get<{ Volumes: NodeVolumeJson[] }>('/shoal/v1/volumes', query);
-  const sorted = Volumes.sort(
+  const volumes = await read<NodeVolumeJson>('/shoal/v1/volumes');
+  const sorted = volumes.sort(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
   );
   context.print(renderList(sorted, clusterColumns, ({ Name }) => Name, flags));
