@@ -1,4 +1,6 @@
 /** The calls that a node answers for managers: archives, images, logs, exec and verification. */
+
+import { syncFileSystem } from '#lib/files/sync';
 import type { Handlers } from '#lib/rpc/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { isTerminal } from '#proto/model/task-state';
@@ -13,7 +15,6 @@ import type { NodeTables } from './tables/tables.ts';
 import { containerIdOf } from './task/executor/container-request.ts';
 import type { AgentDeps } from './types.ts';
 import { archiveCalls } from './volumes/archive/archive-calls.ts';
-import { syncFileSystem } from './volumes/archive/sync.ts';
 import { VolumeArchives } from './volumes/volume-archives.ts';
 import type { LocalVolumes } from './volumes/volumes.ts';
 import type { AssignedTask } from './worker/worker.ts';

@@ -70,7 +70,7 @@ export class Describer {
     const conditions = this.#deps.conditions?.all ?? [];
     // A manager of version 0.2.0 drops `conditions`, but shows `lacks`.
     const lacks = [...conditions.map(({ message }) => message), ...description.lacks];
-    return { ...description, conditions, lacks, volumes: this.#volumes.current };
+    return { ...description, conditions, lacks, ...this.#volumes.reported };
   }
 
   async #round(): Promise<number> {

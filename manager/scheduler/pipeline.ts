@@ -67,20 +67,15 @@ export class Pipeline {
     return this.#filters.every((filter) => filter.lacks(info) === undefined);
   }
 
-  /**
-   * Whether the task must wait for this node, which has its volumes. Returns the reason, or undefined
-   * if a filter refuses the node for good.
-   */
+  /** Why the task must wait for this node, which has its volumes; undefined if it can run there. */
   awaited(info: NodeInfo, task: Task): string | undefined {
-    let reason: string | undefined;
     for (const filter of this.#filters) {
       const lacking = filter.lacks(info);
       if (lacking === undefined) continue;
-      const awaited = filter.awaited?.(lacking, info, task);
-      if (awaited === undefined) return undefined;
-      reason ??= awaited;
+      const general = `which cannot run the task: ${filter.explain(1)}${detail([[lacking, 1]])}`;
+      return filter.awaited?.(lacking, info, task) ?? general;
     }
-    return reason;
+    return undefined;
   }
 
   /** `no suitable node (…)`, with the reasons that refused most nodes first. */

@@ -23,7 +23,9 @@ import { timestampOfMs } from '#proto/model/time';
 import type { Decision } from './decision.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { planSchedule } from './plan.ts';
-import { readSlotHistory } from './volumes/slot-history.ts';
+import { readHomes } from './volumes/homes.ts';
+import { VolumeKeeper } from './volumes/keeper.ts';
+import { claimVolumes } from './volumes/records.ts';
 
 export interface SchedulerDeps {
   readonly store: Store;
@@ -37,6 +39,7 @@ type Step = Decision | { readonly kind: 'shut-down'; readonly task: Task };
 export class Scheduler implements Planner {
   readonly #deps: SchedulerDeps;
   readonly #loop: LeaderLoop;
+  readonly #keeper: LeaderLoop;
   /** Undefined before the first round and after a failed one. */
   #mirror: Mirror | undefined;
   #steps: readonly Step[] = [];
@@ -47,14 +50,16 @@ export class Scheduler implements Planner {
   constructor(deps: SchedulerDeps) {
     this.#deps = deps;
     this.#loop = new LeaderLoop(this, deps);
+    this.#keeper = new LeaderLoop(new VolumeKeeper(deps), deps);
   }
 
   start(): void {
+    this.#keeper.start();
     this.#loop.start();
   }
 
   async stop(): Promise<void> {
-    await this.#loop.stop();
+    await Promise.all([this.#loop.stop(), this.#keeper.stop()]);
   }
 
   follow(commit: Commit): boolean {
@@ -74,7 +79,7 @@ export class Scheduler implements Planner {
           mirror.pending.values(),
           mirror.nodes,
           this.#deps.clock.monotonic(),
-          readSlotHistory(view),
+          readHomes(view),
           allowedIn(view),
         )
       : [];
@@ -130,6 +135,7 @@ export class Scheduler implements Planner {
       nodeId: step.nodeId,
       assignedGenericResources: step.generic,
       hostAccessAllowed: grantHostAccess(tx, task),
+      localVolumes: claimVolumes(tx, task, node),
       status: this.#status(task, {
         state: TaskState.ASSIGNED,
         message: 'scheduler assigned task to node',

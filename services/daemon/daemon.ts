@@ -21,7 +21,6 @@ import { mountNetnsDirectory } from '#agent/network/probe/netns-directory';
 import { endResolverProcess, resolverFiles } from '#agent/network/resolver/process/files';
 import { bridgesOf } from '#agent/standalone/networks/on-bridges';
 import { Standalone } from '#agent/standalone/standalone';
-import { syncFileSystem } from '#agent/volumes/archive/sync';
 import { VolumeUnmounter } from '#agent/volumes/unmounter';
 import { VolumeArchives } from '#agent/volumes/volume-archives';
 import { LocalVolumes } from '#agent/volumes/volumes';
@@ -29,6 +28,7 @@ import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { systemDisks } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
+import { syncFileSystem } from '#lib/files/sync';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
@@ -115,7 +115,7 @@ export class Daemon {
     const sockets = await this.#chooseSockets(groupId);
     const volumes = new LocalVolumes(
       { directory: `${dataRoot}/volumes`, apiSocket: sockets.forContainers },
-      { clock, runCommand },
+      { ...this.#deps, runCommand },
     );
     const { standalone, bridges } = await this.#openStandalone(runtime, volumes);
     this.#unmounter = VolumeUnmounter.start({ clock, random, log, runtime, volumes });

@@ -143,7 +143,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const waiter = { taskId: task.id, signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[]]> => {
       const found = await this.#images.ensure(spec.image, auth, waiter);
-      const input = { mounts: spec.mounts, imageVolumes: found.volumes, taskId: task.id, context };
+      const input = {
+        mounts: spec.mounts,
+        imageVolumes: found.volumes,
+        taskId: task.id,
+        context,
+        localVolumes: task.localVolumes,
+      };
       const findImage = (reference: string): Promise<ImageInfo> =>
         this.#images.ensure(
           reference,

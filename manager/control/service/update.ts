@@ -36,6 +36,8 @@ import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
 import { isRepetition } from './repetition.ts';
 import { refuseUnsupported } from './supported.ts';
+import { recordApprovals } from './volume-approvals.ts';
+import { awaitVolumeReports, refuseChangedVolumeOptions } from './volume-options.ts';
 
 /** Rejects with `aborted` ("update out of sequence") if the caller has read an older spec. */
 export async function updateService(
@@ -45,19 +47,21 @@ export async function updateService(
   const id = requireId('service', request.serviceId);
   const meta = requireVersion('service', request.serviceVersion);
   const service = await (request.rollback === UpdateServiceRequestRollback.PREVIOUS
-    ? rollBack(deps, id, meta)
+    ? rollBack(deps, id, meta, request)
     : replaceSpec(deps, id, meta, request));
   return UpdateServiceResponse.create({ service: redactService(service) });
 }
 
-function replaceSpec(
+async function replaceSpec(
   deps: ControlDeps,
   id: string,
   meta: Meta,
   request: UpdateServiceRequest,
 ): Promise<Service> {
   const { spec, restoredRevision: restored } = request;
-  validateServiceSpec(spec, deps.store.view.service.get(id)?.spec);
+  const stored = deps.store.view.service.get(id)?.spec;
+  validateServiceSpec(spec, stored);
+  await awaitVolumeReports(deps, spec, stored);
   return deps.store.update((tx) => {
     const service = requireObject('service', id, tx.service.get(id));
     refuseIdentityChange(service, spec);
@@ -66,6 +70,13 @@ function replaceSpec(
     refuseMissingLogDriver(tx, spec, service.spec);
     refuseTunnelPorts(tx, spec);
     refusePortConflicts(tx, id, spec);
+    refuseChangedVolumeOptions(tx, spec, service.spec);
+    recordApprovals(tx, id, {
+      before: service.spec?.task,
+      after: spec.task,
+      rights: request.volumeRights,
+      isRollback: restored !== 0,
+    });
     const attached = withNetworkIds(tx, spec);
     refuseAgainstPolicy(tx, attached, service.spec);
     const next = withAuth(attached, service, request.registryAuthFrom);
@@ -86,7 +97,12 @@ function replaceSpec(
   });
 }
 
-function rollBack(deps: ControlDeps, id: string, meta: Meta): Promise<Service> {
+function rollBack(
+  deps: ControlDeps,
+  id: string,
+  meta: Meta,
+  { volumeRights: rights }: UpdateServiceRequest,
+): Promise<Service> {
   return deps.store.update((tx) => {
     const service = requireObject('service', id, tx.service.get(id));
     const { previousSpec } = service;
@@ -97,6 +113,13 @@ function rollBack(deps: ControlDeps, id: string, meta: Meta): Promise<Service> {
     refuseAgainstPolicy(tx, previousSpec, service.spec);
     refuseMissingData(tx, previousSpec);
     refusePortConflicts(tx, id, previousSpec);
+    refuseChangedVolumeOptions(tx, previousSpec, service.spec);
+    recordApprovals(tx, id, {
+      before: service.spec?.task,
+      after: previousSpec.task,
+      rights,
+      isRollback: true,
+    });
     const spec = withNetworkIds(tx, previousSpec);
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);
