@@ -78,7 +78,10 @@ export class Router {
       const match = expression.exec(path);
       if (match === null) continue;
       if (verbs.includes(route.verb)) return { route, params: paramsOf(match) };
-      others.add(route.verb);
+      // A wildcard matches nearly any path. `docker inspect team/app` first asks for a container of
+      // that name, and tries images only after a 404.
+      const spansParts = Object.values(match.groups ?? {}).some((part) => part.includes('/'));
+      if (!spansParts) others.add(route.verb);
     }
     if (others.size === 0) throw new HttpError(404, 'page not found');
     const allow = [...others].join(', ');

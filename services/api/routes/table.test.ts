@@ -59,3 +59,8 @@ test('unsupported routes: → a reason; a plugin → not found, so that a search
     /^not_found: plugin "a\/b:1" not found/,
   );
 });
+
+test('routes: a container with the name of an image → 404, so that `inspect` tries images', () => {
+  const router = new Router(routeTable({} as RouteDeps));
+  assert.throws(() => router.find('GET', '/containers/team/app:1/json'), { status: 404 });
+});
