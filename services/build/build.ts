@@ -1,4 +1,5 @@
 /** One build, from the client's context to an image on the node. */
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Platform } from '#agent/containerd/registry/platform';
 import type { Images } from '#agent/containerd/types';
@@ -6,14 +7,14 @@ import type { Standalone } from '#agent/standalone/standalone';
 import type { LentNetwork } from '#agent/standalone/types';
 import type { LocalRegistry } from '#services/registry/local-registry';
 import { findBaseImage } from './base-images.ts';
-import { buildArguments } from './buildah/arguments.ts';
+import { buildArguments, sharedPaths } from './buildah/arguments.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
 import { BuildContext } from './context/context.ts';
-import { mountKeys } from './context/mount-keys.ts';
 import { fetchContext, type RemoteDeps } from './context/remote.ts';
 import { hasHereDocument, parseDockerfile } from './dockerfile/parse.ts';
 import { type ImageSource, type Plan, planBuild } from './dockerfile/plan.ts';
 import { type BaseImage, type Rendered, renderDockerfile } from './dockerfile/render.ts';
+import { confineMounts } from './mounts/confine.ts';
 import type { BuildRequest, Report } from './types.ts';
 import type { Workspace } from './workspace.ts';
 
@@ -65,7 +66,7 @@ async function provideImages(
     const image = await findBaseImage(source, build.request, build, build.signal);
     const id = image.configDigest.replace('sha256:', '');
     await build.buildah.pull(id, endpoint, build.signal);
-    return { id, triggers: image.config.onBuild };
+    return { id, triggers: image.config.onBuild, env: image.config.env };
   };
   const known = new Map<string, BaseImage>();
   const images = new Map<ImageSource, BaseImage>();
@@ -97,14 +98,16 @@ async function runSteps(build: Build, context: BuildContext, file: Rendered): Pr
     cgroup: await workspace.reserveCgroup(request.cgroupParent || build.cgroupParent),
     secrets,
   };
+  await mkdir(places.runtimeState);
   const settings = {
     ...request,
     args: new Map([...request.args, ...file.args]),
     usesCache: await mayUseCache(build),
   };
   const run = (network?: LentNetwork): Promise<string> => {
-    const args = buildArguments(settings, { ...places, network });
-    return build.buildah.build(args, file.steps, build.report, build.signal);
+    const all = { ...places, network };
+    const call = { args: buildArguments(settings, all), shared: sharedPaths(all) };
+    return build.buildah.build(call, file.steps, build.report, build.signal);
   };
   if (!file.steps.some(({ title }) => /^(ONBUILD )?RUN\s/i.test(title))) return run();
   return build.standalone.withNetwork(`build-${workspace.id}`, request.network, run);
@@ -122,10 +125,12 @@ export async function runBuild(build: Build): Promise<string> {
     await buildah.requireVersion(hereDocumentsVersion, purpose, signal);
   }
   const endpoint = await openEndpoint(build);
-  const rendered = renderDockerfile(plan, {
-    images: await provideImages(build, plan, endpoint),
+  const bases = { images: await provideImages(build, plan, endpoint) };
+  const confined = await confineMounts(plan, { ...bases, context, unique: workspace.id, signal });
+  const rendered = renderDockerfile(confined.plan, {
+    ...bases,
+    ...confined,
     labels: request.labels,
-    mountKeys: await mountKeys(plan, context, workspace.id, signal),
   });
   const id = await runSteps(build, context, rendered);
   const digest = `sha256:${id}`;

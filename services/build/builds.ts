@@ -50,6 +50,7 @@ export class Builds {
   readonly #buildah: Buildah;
   readonly #mutex = new KeyedMutex();
   #running = 0;
+  #endedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether a killed buildah may have left its working containers in the cache. */
   #wasInterrupted = false;
 
@@ -86,6 +87,7 @@ export class Builds {
     } finally {
       await this.#close(workspace).catch((error: unknown) => this.#warn(error));
       this.#running--;
+      this.#endedAtMs = this.#deps.clock.monotonic();
       await this.sweep();
     }
   }
@@ -115,6 +117,11 @@ export class Builds {
       await removeTrees(names.map((name) => join(temporary, name)));
       this.#wasInterrupted = false;
     }).catch((error: unknown) => this.#warn(error));
+  }
+
+  /** The time since the last build ended: 0 while one runs, infinite if there was none. */
+  idleMs(): number {
+    return this.#running > 0 ? 0 : this.#deps.clock.monotonic() - this.#endedAtMs;
   }
 
   /** Undefined if there is no cache. */

@@ -2,6 +2,7 @@
 import { platformText } from '#agent/containerd/registry/platform';
 import type { LentNetwork } from '#agent/standalone/types';
 import type { BuildRequest, StepLimits } from '../types.ts';
+import type { SharedPath } from './sandbox.ts';
 
 /** Where the parts of one build are on the node. */
 export interface BuildPlaces {
@@ -56,6 +57,17 @@ function networkArguments(network: LentNetwork | undefined): readonly string[] {
     '--no-hosts',
     '--dns=none',
     ...['/etc/hosts', '/etc/resolv.conf'].map((path) => `--volume=${network.files[path]}:${path}`),
+  ];
+}
+
+/** What buildah must see of these places. */
+export function sharedPaths(places: BuildPlaces): readonly SharedPath[] {
+  const { context, dockerfile, secrets, network, runtimeState } = places;
+  const read = [context, dockerfile, ...secrets.values()];
+  const written = [runtimeState, network?.netnsPath || [], Object.values(network?.files ?? {})];
+  return [
+    ...read.map((path): SharedPath => ({ path, access: 'ro' })),
+    ...written.flat().map((path): SharedPath => ({ path, access: 'rw' })),
   ];
 }
 

@@ -1,10 +1,12 @@
-/** Calls buildah with a storage of its own, which is the build cache. */
+/** Calls buildah in a sandbox and with a storage of its own, which is the build cache. */
 import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import type { ShownStep } from '../dockerfile/render.ts';
 import { outputOf, type Program, type StartProgram } from '../program.ts';
 import type { Report } from '../types.ts';
 import { BuildOutput, linesOf } from './output.ts';
+import { type SharedPath, sandboxed } from './sandbox.ts';
 
 export interface BuildahPaths {
   readonly storage: string;
@@ -24,6 +26,9 @@ export interface CachedImage {
   readonly id: string;
   readonly createdMs: number;
 }
+
+/** Tells buildah which layers the node has, so that it does not compress and push them again. */
+const blobInfoPath = '/var/lib/containers/cache';
 
 export class Buildah {
   readonly #paths: BuildahPaths;
@@ -45,23 +50,23 @@ export class Buildah {
 
   /** Copies an image of the node into the cache. Only missing layers are read. */
   async pull(id: string, endpoint: Endpoint, signal: AbortSignal): Promise<void> {
-    await this.#call(['pull', ...accessTo(endpoint), `${endpoint.address}/sha256:${id}`], signal);
+    await this.#transfer(['pull', `${endpoint.address}/sha256:${id}`], endpoint, signal);
   }
 
   /** Copies an image to the node, without a name. */
   async push(id: string, endpoint: Endpoint, signal: AbortSignal): Promise<void> {
     const target = `docker://${endpoint.address}/sha256:${id}`;
-    await this.#call(['push', ...accessTo(endpoint), id, target], signal);
+    await this.#transfer(['push', id, target], endpoint, signal);
   }
 
   /** Returns the id of the image. */
   async build(
-    args: readonly string[],
+    { args, shared }: { readonly args: readonly string[]; readonly shared: readonly SharedPath[] },
     steps: readonly ShownStep[],
     report: Report,
     signal: AbortSignal,
   ): Promise<string> {
-    const program = await this.#start(args, signal);
+    const program = await this.#start(args, shared, signal);
     const output = new BuildOutput(steps);
     const forward = async (name: 'stdout' | 'stderr'): Promise<void> => {
       for await (const lines of linesOf(program[name])) {
@@ -92,22 +97,40 @@ export class Buildah {
   }
 
   async #call(args: readonly string[], signal: AbortSignal): Promise<string> {
-    return outputOf(await this.#start(args, signal));
+    return outputOf(await this.#start(args, [], signal));
   }
 
-  async #start(args: readonly string[], signal: AbortSignal): Promise<Program> {
+  async #transfer(
+    [verb = '', ...names]: readonly string[],
+    { authFile }: Endpoint,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const args = [verb, '--quiet', '--tls-verify=false', `--authfile=${authFile}`, ...names];
+    await outputOf(await this.#start(args, [{ path: authFile, access: 'ro' }], signal));
+  }
+
+  async #start(
+    args: readonly string[],
+    shared: readonly SharedPath[],
+    signal: AbortSignal,
+  ): Promise<Program> {
     const { storage, state, temporary } = this.#paths;
-    await mkdir(temporary, { recursive: true, mode: 0o700 });
+    const blobInfo = join(storage, 'blob-info');
+    const mountPoint = join(dirname(state), 'sandbox');
+    for (const path of [temporary, blobInfo, mountPoint]) {
+      await mkdir(path, { recursive: true, mode: 0o700 });
+    }
+    const own: readonly SharedPath[] = [
+      ...[storage, state, temporary].map((path): SharedPath => ({ path, access: 'rw' })),
+      { path: blobInfo, access: 'rw', target: blobInfoPath },
+    ];
     const common = [
       `--root=${storage}`,
       `--runroot=${state}`,
       '--storage-driver=overlay',
       '--cgroup-manager=cgroupfs',
     ];
-    return this.#startProgram(['buildah', ...common, ...args], { TMPDIR: temporary }, signal);
+    const command = sandboxed(['buildah', ...common, ...args], mountPoint, [...own, ...shared]);
+    return { ...this.#startProgram(command, { TMPDIR: temporary }, signal), name: 'buildah' };
   }
-}
-
-function accessTo({ authFile }: Endpoint): readonly string[] {
-  return ['--quiet', '--tls-verify=false', `--authfile=${authFile}`];
 }

@@ -42,7 +42,9 @@ function unusedWarning(names: readonly string[]): readonly string[] {
 
 export class BuildOutput {
   readonly #steps: readonly ShownStep[];
+  readonly #shownCount: number;
   #started = 0;
+  #shown = 0;
   /** The beginning of the id of the current step's result; empty while the step runs. */
   #result = '';
   #imageId = '';
@@ -51,6 +53,7 @@ export class BuildOutput {
 
   constructor(steps: readonly ShownStep[]) {
     this.#steps = steps;
+    this.#shownCount = steps.filter(({ copiedSource }) => copiedSource === undefined).length;
   }
 
   /** Messages of the builder are events of their own, because clients search them. */
@@ -83,7 +86,13 @@ export class BuildOutput {
   /** Returns the id of the image. Errors: failed_precondition, with the `exitCode` of a command. */
   finish(code: number): string {
     if (code === 0 && this.#imageId !== '') return this.#imageId;
-    const title = this.#steps[this.#started - 1]?.title ?? 'build';
+    const { title = 'build', copiedSource } = this.#steps[this.#started - 1] ?? {};
+    if (copiedSource !== undefined) {
+      // The rest of buildah's message is about its own processes.
+      const reason = (this.#failure || this.#lastError).split(': ').at(-1);
+      const message = `RUN failed: cannot mount ${copiedSource}: ${reason}`;
+      throw new ShoalError('failed_precondition', message);
+    }
     const exitCode = /^while running runtime: exit status (\d+)$/.exec(this.#failure)?.[1];
     if (exitCode !== undefined) {
       const message = `The command '${commandOf(title)}' returned a non-zero code: ${exitCode}`;
@@ -104,8 +113,9 @@ export class BuildOutput {
     if (step !== undefined && stepLine.test(line)) {
       this.#started++;
       this.#result = '';
+      if (step.copiedSource !== undefined) return [];
       const base = step.imageId ? ` ---> ${step.imageId.slice(0, shortIdLength)}\n` : '';
-      return [`Step ${this.#started}/${this.#steps.length} : ${step.title}`, '\n', base];
+      return [`Step ${++this.#shown}/${this.#shownCount} : ${step.title}`, '\n', base];
     }
     if (this.#result !== '' && line.startsWith(this.#result) && /^\w{64}\n$/.test(line)) {
       this.#imageId = line.trim();
@@ -117,8 +127,9 @@ export class BuildOutput {
     if (result !== null) {
       const [, cached, id = ''] = result;
       this.#result = id;
-      // A stage without steps: its image has been shown.
-      if (this.#steps[this.#started - 1]?.imageId !== undefined) return [];
+      const { imageId, copiedSource } = this.#steps[this.#started - 1] ?? {};
+      // The image of a stage without steps has been shown.
+      if (imageId !== undefined || copiedSource !== undefined) return [];
       return [line.slice(0, result.index), ` ---> ${cached?.trim() ?? id}\n`];
     }
     const commit = step === undefined ? commitLine.exec(line) : null;

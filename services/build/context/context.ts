@@ -57,6 +57,11 @@ export class BuildContext {
     });
   }
 
+  /** The path from the root of the context without links; undefined if it does not exist. */
+  resolve(path: string): Promise<string | undefined> {
+    return this.#at(path, true, async (place) => fromBytes(place.path));
+  }
+
   /** A digest of the names, modes and contents at a path; undefined if it does not exist. */
   digest(path: string, signal: AbortSignal): Promise<string | undefined> {
     return this.#at(path, true, (place) =>

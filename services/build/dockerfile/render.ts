@@ -18,6 +18,8 @@ export interface BaseImage {
   readonly id: string;
   /** Its ONBUILD instructions. */
   readonly triggers: readonly string[];
+  /** `NAME=value`. */
+  readonly env?: readonly string[];
 }
 
 export interface RenderInput {
@@ -25,6 +27,8 @@ export interface RenderInput {
   readonly labels: ReadonlyMap<string, string>;
   /** For steps that mount files: a text that changes when the files do. */
   readonly mountKeys: ReadonlyMap<PlannedStep, string>;
+  /** For each stage that only copies the source of a mount: that path. */
+  readonly copiedSources?: ReadonlyMap<PlannedStage, string>;
 }
 
 export interface ShownStep {
@@ -32,6 +36,8 @@ export interface ShownStep {
   readonly title: string;
   /** The id of the image that a FROM names. */
   readonly imageId?: string;
+  /** Set for the steps that copy the source of a mount, which the user does not see. */
+  readonly copiedSource?: string;
 }
 
 export interface Rendered {
@@ -49,11 +55,11 @@ function stageName({ index }: PlannedStage): string {
   return `stage-${index}`;
 }
 
-function imageOf(source: ImageSource, { images }: RenderInput): BaseImage {
+function imageOf(source: ImageSource, { images }: Pick<RenderInput, 'images'>): BaseImage {
   return must(images.get(source), 'every image of the plan is resolved');
 }
 
-function nameOf(source: Source, input: RenderInput): string {
+export function nameOf(source: Source, input: Pick<RenderInput, 'images'>): string {
   if (source.kind === 'image') return imageOf(source, input).id;
   return source.kind === 'stage' ? stageName(source.stage) : 'scratch';
 }
@@ -95,11 +101,17 @@ export function renderDockerfile(plan: Plan, input: RenderInput): Rendered {
     const { base, from } = stage;
     const name = nameOf(base, input);
     lines.push(['FROM', ...from.flags, name, 'AS', stageName(stage)].join(' '));
-    steps.push({ title: from.title, ...(base.kind === 'image' ? { imageId: name } : {}) });
+    const copiedSource = input.copiedSources?.get(stage);
+    const hidden = copiedSource === undefined ? {} : { copiedSource };
+    steps.push({
+      title: from.title,
+      ...hidden,
+      ...(base.kind === 'image' ? { imageId: name } : {}),
+    });
     for (const title of triggersOf(base, input)) steps.push({ title });
     for (const step of stage.steps) {
       lines.push(withArgumentKey(renderStep(step, input), step, stage));
-      steps.push({ title: step.title });
+      steps.push({ title: step.title, ...hidden });
     }
   }
   const args = new Map([...input.labels].join().includes('\n') ? [[lineFeedArg, '\n']] : []);

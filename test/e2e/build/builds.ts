@@ -1,7 +1,7 @@
 /** Builds with the real buildah. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { mustRun } from '../support/command.ts';
@@ -72,6 +72,22 @@ async function secretsAndNetwork(): Promise<void> {
   assert.equal(files, '/src/Dockerfile\n');
 }
 
+async function linksToTheNode(): Promise<void> {
+  // The context and the first stage have a directory at the same path as the node.
+  const outside = await contextWith('outside', { marker: 'node\n' });
+  const Dockerfile = `FROM busybox AS first
+    RUN mkdir -p ${outside} && echo stage >${outside}/marker && ln -s ${outside} /link
+    FROM busybox
+    RUN --mount=source=link,target=/a,rw --mount=from=first,source=/link,target=/b \\
+      --mount=type=cache,id=${'../'.repeat(20)}${outside},target=/c \\
+      cat /a/marker /b/marker && touch /a/written /c/written && ls /c`;
+  const context = await contextWith('links', { Dockerfile });
+  await contextWith(`links${outside}`, { marker: 'context\n' });
+  await symlink(outside, join(context, 'link'));
+  assert.match(await build(context), /^Step 4\/4 : RUN .*\ncontext\nstage\nwritten\n/m);
+  assert.deepEqual(await readdir(outside), ['marker']);
+}
+
 async function cancellation(): Promise<void> {
   const Dockerfile = 'FROM busybox\nRUN echo "in $(tail -1 /etc/hosts | cut -f2)"; sleep 86399';
   const context = await contextWith('cancel', { Dockerfile });
@@ -81,8 +97,15 @@ async function cancellation(): Promise<void> {
     output += chunk;
   });
   const started = waitFor('the step', deadlineMs, async () => /^in (\w{8})/m.exec(output)?.[1]);
-  const id = await started.finally(() => client.kill('SIGKILL'));
   const root = (await w1('info', '--format', '{{.DockerRootDir}}')).trim();
+  const seenByBuildah = started.then(() =>
+    lab.exec('w1', 'sh', '-c', `ls /proc/$(pgrep -ox buildah)/root${root}`),
+  );
+  assert.equal(
+    (await seenByBuildah.finally(() => client.kill('SIGKILL'))).stdout,
+    'build\ncontainers\n',
+  );
+  const id = await started;
   const storage = `${root}/build/cache/storage`;
   const script = `ps -eo args | grep '^sleep 86399'; ip netns | grep ${id}; ls ${root}/build/work
     grep ${storage} /proc/mounts; ls -d ${storage}/overlay-containers/*/`;
@@ -101,7 +124,11 @@ export function builds(): void {
     'shoal build → steps have secrets and their own network; the image has no secret',
     secretsAndNetwork,
   );
-  test('the client is killed → no process, mount, namespace or file is left', cancellation);
+  test('links and cache ids that name a directory of the node → stay inside', linksToTheNode);
+  test(
+    'buildah sees no other data; its client is killed → nothing of the build is left',
+    cancellation,
+  );
 
   test('the calls of buildx → its builder starts, talks and is removed', async () => {
     await build('-t', 'buildkit', await contextWith('buildx', { Dockerfile: standInDockerfile }));
