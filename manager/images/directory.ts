@@ -32,6 +32,7 @@ import {
   tagWarnings,
 } from './choose.ts';
 import { findDeadlineMs, questionsMax } from './limits.ts';
+import { unusedImages } from './unused.ts';
 
 export interface ImageDirectoryDeps {
   readonly store: Pick<Store, 'view'>;
@@ -59,9 +60,12 @@ export class ImageDirectory {
     this.#deps = deps;
   }
 
-  readonly handlers: Required<Pick<Handlers<typeof ImagesService>, 'resolve' | 'locate'>> = {
+  readonly handlers: Required<Omit<Handlers<typeof ImagesService>, 'fetch'>> = {
     resolve: ({ reference }) => this.#resolve(reference),
     locate: async (request, { peer }) => this.#locate(request, peer.nodeId),
+    findUnused: async ({ images }) => ({
+      ids: unusedImages(this.#deps.store.view.service.all(), images),
+    }),
   };
 
   async #resolve(text: string): Promise<ImageLocation> {

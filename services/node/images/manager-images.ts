@@ -1,19 +1,23 @@
 /** This node's client of the managers' `Images` service. */
 import type { ImageManagers } from '#agent/images/types';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import {
   type FetchImageRequest,
   type ImageChunk,
   type ImageLocation,
+  type ImageNames,
   ImagesService,
   type LocateImageRequest,
 } from '#proto/gen/shoal';
+import { unusedQueries } from '#proto/model/images/unused-query';
 import type { Connections } from '../connections.ts';
 import type { LocalManager } from '../local-manager.ts';
 
 /** The leader may wait 3 s for each of three groups of nodes. */
 const searchDeadlineMs = 12_000;
+const finding = 'find the image';
 
 export interface ManagerImagesDeps extends ManagersDeps {
   readonly connections: Connections;
@@ -31,11 +35,32 @@ export class ManagerImages implements ImageManagers {
   /** Undefined on a worker, and without a leader, when no service can be deployed anyway. */
   async resolve(reference: string, signal: AbortSignal): Promise<ImageLocation | undefined> {
     if (this.#deps.localManager()?.manager.raft.status().leader === undefined) return undefined;
-    return this.#ask(signal, (leader, options) => leader.resolve({ reference }, options));
+    return this.#ask(finding, signal, (leader, options) => leader.resolve({ reference }, options));
   }
 
   locate(request: LocateImageRequest, signal: AbortSignal): Promise<ImageLocation> {
-    return this.#ask(signal, (leader, options) => leader.locate(request, options));
+    return this.#ask(finding, signal, (leader, options) => leader.locate(request, options));
+  }
+
+  /** The ids of those images that no service names. Errors: unimplemented, deadline_exceeded. */
+  async findUnused(all: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]> {
+    const unused: string[] = [];
+    try {
+      for (const images of unusedQueries(all)) {
+        const { ids } = await this.#ask(
+          'ask which images the services need',
+          signal,
+          (leader, options) => leader.findUnused({ images }, options),
+        );
+        unused.push(...ids);
+      }
+    } catch (cause) {
+      if (!isShoalError(cause, 'unimplemented')) throw cause;
+      const message =
+        'the leader is too old to tell which images the services need: upgrade the managers';
+      throw new ShoalError('unimplemented', message, { cause });
+    }
+    return unused;
   }
 
   fetch(
@@ -52,12 +77,13 @@ export class ManagerImages implements ImageManagers {
     return client.fetch(request, { signal });
   }
 
-  #ask(
+  #ask<R>(
+    purpose: string,
     signal: AbortSignal,
-    call: (leader: Client<typeof ImagesService>, options: CallOptions) => Promise<ImageLocation>,
-  ): Promise<ImageLocation> {
+    call: (leader: Client<typeof ImagesService>, options: CallOptions) => Promise<R>,
+  ): Promise<R> {
     const { addresses, connections } = this.#deps;
-    const options = { purpose: 'find the image', addresses, deadlineMs: searchDeadlineMs, signal };
+    const options = { purpose, addresses, deadlineMs: searchDeadlineMs, signal };
     return askManagers(options, this.#deps, (address, deadlineMs) =>
       call(connections.client(ImagesService, address), { deadlineMs, signal }),
     );

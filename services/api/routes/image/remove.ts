@@ -10,7 +10,7 @@ import { emitImageEvent } from './events.ts';
 import { findDamaged, requireImage } from './find-image.ts';
 import { imageFilter } from './image-filters.ts';
 import { planRemoval } from './removal-plan.ts';
-import { containersByImage, imagesOfTasks } from './users.ts';
+import { containersByImage, usedImageIds } from './users.ts';
 
 const pruneFilterKeys = ['dangling', 'label', 'label!', 'until'] as const;
 
@@ -68,8 +68,7 @@ export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answe
   const isChosen = await imageFilter(deps, filters, dangling);
   const records = await backend.runtime.images.list();
   // Read last, to include every user that has found an image on this node until now.
-  const users = containersByImage(await backend.runtime.containers.list(), records);
-  const used = new Set([...users.keys(), ...imagesOfTasks(backend.tasks(), records)]);
+  const used = usedImageIds(await backend.runtime.containers.list(), backend.tasks(), records);
   const all = groupImages(records);
   const rest = new Set(all);
   const changes: Change[] = [];

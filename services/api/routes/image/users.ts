@@ -31,14 +31,23 @@ export function containersByImage(
 }
 
 /** The ids of the images that tasks name. A task may not have a container yet. */
-export function imagesOfTasks(
-  tasks: readonly Task[],
-  images: readonly ImageInfo[],
-): readonly string[] {
+function imagesOfTasks(tasks: readonly Task[], images: readonly ImageInfo[]): readonly string[] {
   const names = tasks.flatMap(({ spec }) => {
     const { image = '', mounts = [] } = spec?.container ?? {};
     const mounted = mounts.filter(({ type }) => type === MountType.IMAGE);
     return [image, ...mounted.map(({ source }) => source)];
   });
   return idsOf([...new Set(names)], images);
+}
+
+/** The ids of the images that no prune may remove. */
+export function usedImageIds(
+  containers: readonly ContainerInfo[],
+  tasks: readonly Task[],
+  images: readonly ImageInfo[],
+): ReadonlySet<string> {
+  return new Set([
+    ...containersByImage(containers, images).keys(),
+    ...imagesOfTasks(tasks, images),
+  ]);
 }

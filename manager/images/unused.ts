@@ -1,0 +1,72 @@
+/** Decides which images of a node no service names. When in doubt, an image counts as named. Pure. */
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { ImageNames } from '#proto/gen/shoal';
+import { MountType, type Service, type ServiceSpec } from '#proto/gen/swarm';
+import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { nameCountOf, unusedQueryNamesMax } from '#proto/model/images/unused-query';
+
+/** All that the services name, in the forms that `ImageNames` has. */
+interface Named {
+  /** Full names with a tag, digests, and prefixes of ids with `sha256:`. */
+  readonly keys: Set<string>;
+  /** For each template, a text that every name has which the template can produce. */
+  readonly fragments: Set<string>;
+}
+
+const idPrefixPattern = /^(?:sha256:)?([0-9a-f]{4,64})$/;
+const digestLength = 'sha256:'.length + 64;
+
+function referencesOf(spec: ServiceSpec | undefined): readonly string[] {
+  const { image = '', mounts = [] } = spec?.task?.container ?? {};
+  const mounted = mounts.filter(({ type }) => type === MountType.IMAGE);
+  return [image, ...mounted.map(({ source }) => source)];
+}
+
+function addReference({ keys, fragments }: Named, text: string): void {
+  const [literal = '', template] = text.split('{{');
+  if (template !== undefined) {
+    fragments.add(literal.trim().split(/[/@]/).at(-1) ?? '');
+    return;
+  }
+  const idPrefix = idPrefixPattern.exec(text)?.[1];
+  if (idPrefix !== undefined) keys.add(`sha256:${idPrefix}`);
+  try {
+    const { digest, ...name } = parseImageReference(text);
+    if (digest !== undefined) keys.add(digest);
+    if (digest === undefined || name.tag !== undefined) {
+      keys.add(imageReferenceText({ ...name, digest: undefined }));
+    }
+  } catch (error) {
+    // An id is not a valid name.
+    if (!isShoalError(error, 'invalid_argument')) throw error;
+  }
+}
+
+/** A node also finds an image by the beginning of its id or digest. */
+function prefixesOf(digest: string): readonly string[] {
+  return Array.from({ length: digestLength }, (_, index) => digest.slice(0, index + 1));
+}
+
+function isNamed({ id, names, digests }: ImageNames, { keys, fragments }: Named): boolean {
+  const all = [...names, id, ...digests];
+  if (all.some((key) => keys.has(key))) return true;
+  if ([id, ...digests].some((digest) => prefixesOf(digest).some((key) => keys.has(key))))
+    return true;
+  return [...fragments].some((fragment) => all.some((key) => key.includes(fragment)));
+}
+
+/** Returns their ids. Errors: invalid_argument if there are too many names. */
+export function unusedImages(
+  services: readonly Service[],
+  images: readonly ImageNames[],
+): readonly string[] {
+  const count = images.reduce((sum, image) => sum + nameCountOf(image), 0);
+  if (count > unusedQueryNamesMax) {
+    const message = `a node may ask about ${unusedQueryNamesMax} names of images at once, not ${count}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+  const specs = services.flatMap(({ spec, previousSpec }) => [spec, previousSpec]);
+  const named: Named = { keys: new Set(), fragments: new Set() };
+  for (const text of new Set(specs.flatMap(referencesOf))) addReference(named, text);
+  return images.filter((image) => !isNamed(image, named)).map(({ id }) => id);
+}

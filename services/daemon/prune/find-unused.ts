@@ -1,0 +1,23 @@
+/** Finds out which images of this node no service names. */
+import { ShoalError } from '#lib/errors';
+import type { ImageNames } from '#proto/gen/shoal';
+import type { LocalNodeState } from '#services/api/backend';
+import type { ManagerImages } from '#services/node/images/manager-images';
+
+export interface Membership {
+  readonly node: { readonly images: Pick<ManagerImages, 'findUnused'> } | undefined;
+  membership(): { readonly state: LocalNodeState };
+}
+
+/** Returns their ids. Throws unless the leader answers or the node is in no swarm. */
+export async function findUnused(
+  swarm: Membership,
+  images: readonly ImageNames[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  if (swarm.node !== undefined) return swarm.node.images.findUnused(images, signal);
+  const { state } = swarm.membership();
+  if (state === 'inactive') return images.map(({ id }) => id);
+  const message = `it is not known which images the services need: the swarm's state is "${state}"`;
+  throw new ShoalError('unavailable', message);
+}

@@ -1,0 +1,32 @@
+/** Connects the automatic prune to the parts of the daemon. */
+import type { ContainerdRuntime } from '#agent/containerd/containerd';
+import { systemDisks } from '#lib/disk/space';
+import { AutoPrune, type AutoPruneDeps } from './auto-prune.ts';
+import { findUnused, type Membership } from './find-unused.ts';
+
+export interface DaemonParts
+  extends Pick<AutoPruneDeps, 'clock' | 'log' | 'builds' | 'events' | 'tasks'> {
+  readonly runtime: ContainerdRuntime;
+  readonly swarm: Membership;
+}
+
+/** Call this after the membership was resumed. Returns undefined if the threshold is 0. */
+export function startAutoPrune(
+  flags: { readonly dataRoot: string; readonly pruneThresholdPercent: number },
+  { runtime, swarm, ...parts }: DaemonParts,
+): AutoPrune | undefined {
+  const { dataRoot, pruneThresholdPercent: thresholdPercent } = flags;
+  if (thresholdPercent === 0) return undefined;
+  const autoPrune = new AutoPrune(
+    { dataRoot, thresholdPercent },
+    {
+      ...parts,
+      disks: systemDisks,
+      images: runtime.imageStore,
+      containers: runtime.containers,
+      findUnused: (images, signal) => findUnused(swarm, images, signal),
+    },
+  );
+  autoPrune.start();
+  return autoPrune;
+}
