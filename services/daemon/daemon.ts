@@ -56,6 +56,8 @@ import { socketGroupId } from './process/group.ts';
 import { readMachine, readVersion } from './process/machine.ts';
 import { requesterOf } from './process/requester.ts';
 import { stopContainers } from './process/stop-containers.ts';
+import type { AutoPrune } from './prune/auto-prune.ts';
+import { startAutoPrune } from './prune/start.ts';
 
 export interface DaemonDeps {
   readonly clock: Clock;
@@ -79,6 +81,7 @@ export class Daemon {
   #localRegistry: LocalRegistry | undefined;
   #archive: NatsArchive | undefined;
   #api: ApiServer | undefined;
+  #autoPrune: AutoPrune | undefined;
   #stopMetrics: (() => Promise<void>) | undefined;
 
   constructor(flags: Flags, deps: DaemonDeps) {
@@ -150,14 +153,9 @@ export class Daemon {
       },
     );
     this.#swarm = swarm;
-    this.#localRegistry = new LocalRegistry({ ...this.#deps, content: runtime.content });
-    const parts = {
-      ...this.#deps,
-      runtime,
-      standalone,
-      bridges,
-      localRegistry: this.#localRegistry,
-    };
+    const localRegistry = new LocalRegistry({ ...this.#deps, content: runtime.content });
+    this.#localRegistry = localRegistry;
+    const parts = { ...this.#deps, runtime, standalone, bridges, localRegistry };
     const builds = openBuilds(this.#flags, parts);
     const backend = makeBackend(swarm, parts, machine, volumes, localNetworks, builds);
     this.#archive = await openArchive(this.#flags.nats, swarm, parts);
@@ -174,6 +172,8 @@ export class Daemon {
     await this.#api.start();
     this.#archive?.start();
     await swarm.resume();
+    const pruning = { ...parts, swarm, builds, tasks: backend.tasks, events: this.#api.events };
+    this.#autoPrune = startAutoPrune(this.#flags, pruning);
   }
 
   async #serveMetrics(
@@ -259,6 +259,7 @@ export class Daemon {
    */
   async stop(containersEndWithinMs?: number): Promise<void> {
     const graces = this.#stopGracePeriods();
+    await this.#autoPrune?.stop();
     await this.#stopMetrics?.();
     await this.#api?.stop();
     await this.#localRegistry?.close();

@@ -97,6 +97,11 @@ describe('flags', () => {
     assert.deepEqual([shutdownMs, group], [15_000, 'wheel']);
   });
 
+  test('prune threshold: default → 85; 0 in the config file → off', () => {
+    const off = flagsOf(parseConfigFile('{"prune-threshold": 0}', 'f'));
+    assert.deepEqual([flags().pruneThresholdPercent, off.pruneThresholdPercent], [85, 0]);
+  });
+
   test('command line: lists repeat, -D is debug', () => {
     const given = flags('-H', 'unix:///a', '-H', 'unix:///b', '--label', 'k=v', '-D');
     assert.deepEqual(given.hosts, ['unix:///a', 'unix:///b']);
@@ -118,6 +123,7 @@ describe('flags', () => {
     ['restart timeout', ['--restart-timeout', '2 days'], /--restart-timeout: invalid duration/],
     ['long restart', ['--restart-timeout', '1h30m'], /--restart-timeout 1h30m: must be at most 1h/],
     ['shutdown timeout', ['--shutdown-timeout', '2m'], /must be a number of seconds/],
+    ['prune threshold', ['--prune-threshold', '0.9'], /must be a whole percentage/],
     ['label without value', ['--label', 'k'], /key=value/],
     ['mirror with a path', ['--registry-mirror', 'https://m/x'], /want https:\/\/host/],
     ['proxy', ['--http-proxy', 'ftp://p'], /proxy ftp:\/\/p is not usable/],

@@ -46,6 +46,8 @@ export interface Flags {
   readonly restartMs: number;
   /** How long containers have to stop when the machine shuts down. */
   readonly shutdownMs: number;
+  /** Above this use of the disk, unused images and build cache are removed; 0 for never. */
+  readonly pruneThresholdPercent: number;
   /** Socket of a running containerd; if empty, the daemon starts its own. */
   readonly containerd: string;
   readonly logLevel: LogLevel;
@@ -64,6 +66,7 @@ export const options = {
   group: { type: 'string', short: 'G' },
   'restart-timeout': { type: 'string' },
   'shutdown-timeout': { type: 'string' },
+  'prune-threshold': { type: 'string' },
   'exec-root': { type: 'string' },
   pidfile: { type: 'string', short: 'p' },
   host: { type: 'string', short: 'H', multiple: true },
@@ -103,7 +106,7 @@ const plurals: Readonly<Record<string, OptionName>> = {
   'registry-mirrors': 'registry-mirror',
 };
 /** Options that are numbers in the config file. */
-const numeric = new Set<OptionName>(['shutdown-timeout', 'nats-replicas']);
+const numeric = new Set<OptionName>(['shutdown-timeout', 'prune-threshold', 'nats-replicas']);
 /** Keys of daemon.json for which this daemon supports only one value. */
 const fixedSettings: Readonly<Record<string, string | boolean>> = {
   'live-restore': true,
@@ -162,6 +165,9 @@ Files and cgroups:
                                              (default "/run/shoal")
   -p, --pidfile string                       Path of the PID file
                                              (default "/run/shoal/shoald.pid")
+      --prune-threshold percent              Remove build cache and unused
+                                             images when the disk is fuller;
+                                             0 never does (default 85)
       --cgroup-parent string                 Parent cgroup of all containers
                                              (default "/shoal")
 
@@ -334,6 +340,7 @@ export function flagsOf(values: Values, environment: Environment = {}): Flags {
     group: text('group', ''),
     restartMs: restartMsOf(text('restart-timeout', '2m')),
     shutdownMs: shutdownMsOf(text('shutdown-timeout', '90')),
+    pruneThresholdPercent: pruneThresholdOf(text('prune-threshold', '85')),
     containerd: text('containerd', ''),
     logLevel: levelOf(values),
     labels: list('label'),
@@ -368,6 +375,14 @@ function restartMsOf(value: string): number {
 function shutdownMsOf(value: string): number {
   if (/^\d{1,6}$/.test(value)) return Number(value) * msPerSecond;
   throw invalid(`--shutdown-timeout ${value}: must be a number of seconds`);
+}
+
+function pruneThresholdOf(value: string): number {
+  const percent = /^(\d{1,2}|100)%?$/.exec(value)?.[1];
+  if (percent !== undefined) return Number(percent);
+  throw invalid(
+    `--prune-threshold ${value}: must be a whole percentage such as 85, or 0 for never`,
+  );
 }
 
 function levelOf(values: Values): LogLevel {

@@ -2,6 +2,7 @@
 import { after, before, describe } from 'node:test';
 import { registryFlags } from '../support/lab.ts';
 import { lab } from '../support/small-lab.ts';
+import { autoPrune } from './auto-prune.ts';
 import { powerCuts } from './power-cuts.ts';
 
 describe('a manager and a worker with disks of their own', () => {
@@ -13,4 +14,5 @@ describe('a manager and a worker with disks of their own', () => {
   after(() => lab.down());
 
   describe('power cuts', powerCuts);
+  describe('automatic prune', autoPrune);
 });
