@@ -14,6 +14,7 @@ type EndedTask = TaskJson & {
 };
 
 function wasNotExecuted({ Status }: EndedTask): boolean {
+  if (Status.Err?.includes(' cannot be started: ')) return true;
   return notExecutedCodes.includes(Status.ContainerStatus?.ExitCode ?? 0);
 }
 

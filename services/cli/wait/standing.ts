@@ -5,8 +5,10 @@ import {
   checkJob,
   endedSlots,
   hasEnded,
+  hasFailed,
   isJob,
   type JobProgress,
+  slotOf,
 } from '../output/convergence.ts';
 import type { Observation } from './observe.ts';
 
@@ -54,6 +56,16 @@ function reasonOf(tasks: readonly TaskJson[]): string {
     .sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1))
     .map((task) => task.Status.Err || (isReleased(task) ? task.Status.Message : '') || '');
   return waiting.find((reason) => reason !== '') ?? '';
+}
+
+/** Returns the error of the newest failed task whose successor waits for the restart delay. */
+function restartReasonOf({ service, tasks }: Observation): string {
+  const delayed = tasks.filter(({ DesiredState }) => DesiredState === 'ready');
+  const slots = new Set(delayed.map((task) => slotOf(service, task)));
+  const [newest] = tasks
+    .filter((task) => hasFailed(task) && slots.has(slotOf(service, task)))
+    .sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1));
+  return newest?.Status.Err ?? '';
 }
 
 /** Returns what an update waits for before it replaces tasks, as its status says. */
@@ -144,7 +156,7 @@ function serviceCounts(seen: Observation, reason: string): Counts {
 
 export function standingOf(seen: Observation): Standing {
   const { service, tasks } = seen;
-  const reason = reasonOf(tasks) || updateReasonOf(seen);
+  const reason = reasonOf(tasks) || updateReasonOf(seen) || restartReasonOf(seen);
   const job = isJob(service) ? checkJob(service, tasks) : undefined;
   const { total, deadEnd, ...counts } =
     job === undefined ? serviceCounts(seen, reason) : jobCounts(seen, job, reason);

@@ -1,0 +1,258 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { dependsOnLabel } from '#proto/model/depends-on/depends-on';
+import { ApiError, type Client } from '../client.ts';
+import type { Context } from '../context.ts';
+import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
+
+interface Task {
+  readonly ID: string;
+  readonly Slot?: number;
+  readonly NodeID?: string;
+  readonly DesiredState?: string;
+  readonly State?: string;
+  readonly Err?: string;
+  readonly ExitCode?: number;
+  /** Made for an earlier spec. */
+  readonly isOld?: boolean;
+}
+
+interface Service {
+  readonly tasks: readonly Task[];
+  readonly Mode?: object;
+  readonly RestartPolicy?: object;
+  readonly Image?: string;
+  readonly update?: string;
+  readonly dependsOn?: string;
+}
+
+/** The services by name, at a number of seconds after the start. */
+type Cluster = (seconds: number) => Readonly<Record<string, Service>>;
+
+const nodes = ['n1', 'n2'].map((ID) => ({
+  ID,
+  Status: { State: 'ready' },
+  Spec: { Availability: 'active' },
+}));
+
+function serviceJson(Name: string, service: Service): object {
+  const { Mode, RestartPolicy, Image = 'a', update, dependsOn } = service;
+  const Labels = dependsOn === undefined ? {} : { [dependsOnLabel]: dependsOn };
+  return {
+    ID: Name,
+    Spec: { Name, Labels, Mode, TaskTemplate: { ContainerSpec: { Image }, RestartPolicy } },
+    UpdateStatus: update && { State: update, Message: 'why' },
+  };
+}
+
+function taskJson({ State = 'running', Err, ExitCode, ...task }: Task, index: number): object {
+  const Status = { State, Err, ContainerStatus: { ExitCode } };
+  const CreatedAt = String(index).padStart(4, '0');
+  return { Slot: 1, NodeID: 'n1', DesiredState: 'running', CreatedAt, ...task, Status };
+}
+
+async function wait(
+  cluster: Cluster,
+  targets: readonly (Partial<Target> & { readonly name: string })[],
+  flags: WaitFlags = {},
+): Promise<{ readonly errors: readonly string[]; readonly seconds: number; readonly err: string }> {
+  let [nowMs, err] = [0, ''];
+  const get = async (path: string, { filters = '{}' } = {}): Promise<unknown> => {
+    if (path === '/nodes') return nodes;
+    const wanted = JSON.parse(filters);
+    const [name = path.slice('/services/'.length)] = Object.keys(wanted.service ?? {});
+    const service = cluster(nowMs / 1000)[name];
+    if (service === undefined) throw new ApiError(404, 'not found');
+    if (path !== '/tasks') return serviceJson(name, service);
+    const shown = (index: number): boolean =>
+      !(wanted['_up-to-date'] && service.tasks[index]?.isOld);
+    return service.tasks.map(taskJson).filter((_, index) => shown(index));
+  };
+  const context: Partial<Context> = {
+    client: () => ({ get }) as Client,
+    note: (text) => {
+      err += text;
+    },
+    nowMs: () => nowMs,
+    sleep: async (ms) => {
+      nowMs += ms;
+      assert.ok(nowMs < 10 * stalledMsMax, 'the wait ends');
+    },
+    onInterrupt: () => () => {},
+  };
+  const all = targets.map((target) => ({ id: target.name, ...target }));
+  const errors = await waitFor(context as Context, all, flags).then(
+    () => [],
+    (error: unknown) => {
+      if (!(error instanceof AggregateError)) throw error;
+      return error.errors.map(({ message }: Error) => message);
+    },
+  );
+  return { errors, seconds: nowMs / 1000, err };
+}
+
+const web = [{ name: 'web' }];
+const running: Task = { ID: 'runs' };
+const failed: Task = { ID: 'failed', State: 'failed', DesiredState: 'shutdown', Err: 'exit 3' };
+const once = { Condition: 'none' };
+const failedJob: Service = { Mode: { ReplicatedJob: {} }, tasks: [failed] };
+const heldBy = (dependsOn: string, Err = 'waiting for service other'): Service => ({
+  dependsOn,
+  tasks: [{ ID: 'held', State: 'ready', DesiredState: 'ready', Err }],
+});
+const pending: Service = { tasks: [{ ID: 'p', State: 'pending', Err: 'no suitable node' }] };
+
+/** A replica that fails every five seconds, and runs for a second each time. */
+function crashLoop(seconds: number, how: (turn: number) => Partial<Task> = () => ({})): Task[] {
+  const count = Math.floor(seconds / 5) + 3;
+  const ended = Array.from({ length: count }, (_, n) => ({ ...failed, ID: `f${n}`, ...how(n) }));
+  const waits = seconds % 5 >= 1 && seconds % 5 < 4;
+  const state = waits ? { State: 'ready', DesiredState: 'ready' } : {};
+  return [...ended.slice(-4), { ID: `f${count}`, ...state }];
+}
+
+describe('waiting: success', () => {
+  test('a service that ran dies while another one starts → no success', async () => {
+    const { errors } = await wait(
+      (s) => ({
+        web: { RestartPolicy: once, tasks: [s < 10 ? running : failed] },
+        db: { tasks: [{ ID: 'd', State: s < 20 ? 'starting' : 'running' }] },
+      }),
+      [...web, { name: 'db' }],
+    );
+    assert.deepEqual(errors, ['web: 1 of 1 tasks failed and are not restarted: exit 3']);
+  });
+
+  test('an old completed update, and a crash loop that runs at the first look → no success', async () => {
+    const cluster: Cluster = (s) => ({ web: { update: 'completed', tasks: crashLoop(s) } });
+    const { errors, err } = await wait(cluster, [{ name: 'web', isUnchanged: true }]);
+    assert.match(errors.join(), /^a replica has failed \d+ times: exit 3$/);
+    assert.match(err, /0 of 1 tasks run \(exit 3\)/);
+  });
+
+  test('tasks replace each other between two looks → no success', async () => {
+    const cluster: Cluster = (s) => ({ web: { tasks: [{ ID: `t${Math.floor(s)}` }] } });
+    const { errors } = await wait(cluster, web, { waitTimeout: 20_000 });
+    assert.match(errors.join(), /^not finished after 20s/);
+  });
+
+  test('a rollback to what was asked for → success; away from it → fails at once', async () => {
+    const cluster: Cluster = () => ({ web: { update: 'rollback_started', tasks: [running] } });
+    assert.deepEqual((await wait(cluster, [{ name: 'web', isRollback: true }])).errors, []);
+    const { errors, seconds } = await wait(cluster, web);
+    assert.deepEqual([errors, seconds], [['service update rolled back: why'], 0]);
+  });
+
+  test('another update replaces the spec → no success', async () => {
+    const cluster: Cluster = (s) => ({ web: { Image: s < 1 ? 'a' : 'b', tasks: [running] } });
+    assert.deepEqual((await wait(cluster, web)).errors, ['another update has replaced this one']);
+  });
+
+  test('an ended task of the same spec beside an old one that runs → waits for the update', async () => {
+    const cluster: Cluster = (s) => ({
+      web: { tasks: [failed, { ...running, isOld: s < 30 }] },
+    });
+    assert.deepEqual((await wait(cluster, web)).errors, []);
+  });
+});
+
+describe('waiting: giving up', () => {
+  test('a job fails for good → ends without the services that wait for it', async () => {
+    const { errors, seconds, err } = await wait(
+      () => ({ migrate: failedJob, web: heldBy('migrate:completed') }),
+      [{ name: 'migrate' }, ...web],
+    );
+    assert.deepEqual(errors, ['migrate: 1 of 1 tasks failed and are not restarted: exit 3']);
+    assert.match(err, /^web: not waited for any longer: 0 of 1 tasks run \(waiting for/m);
+    assert.ok(seconds < 5);
+  });
+
+  test('a chain of services outside the request ends in a failed job → names the chain', async () => {
+    const cluster: Cluster = () => ({
+      web: heldBy('slow,api:healthy'),
+      slow: { tasks: [{ ID: 's', State: 'preparing' }] },
+      api: heldBy('migrate:completed'),
+      migrate: failedJob,
+    });
+    const [error = ''] = (await wait(cluster, web)).errors;
+    assert.match(error, /^it waits for service api: it waits for service migrate: 1 of 1 tasks/);
+  });
+
+  test('an optional dependency has failed → goes on waiting', async () => {
+    const cluster: Cluster = (s) => ({
+      web: s < 100 ? heldBy('job:completed:optional') : { tasks: [running] },
+      job: failedJob,
+    });
+    assert.deepEqual((await wait(cluster, web)).errors, []);
+  });
+
+  test('a cycle → at once; a service that does not exist → after the limit', async () => {
+    const cycle = await wait(() => ({ web: heldBy('a', 'waiting for itself: web → a') }), web);
+    assert.deepEqual([cycle.errors.length, cycle.seconds < 5], [1, true]);
+    const text = 'waiting for service a, which does not exist';
+    const missing = await wait(() => ({ web: heldBy('a', text) }), web);
+    assert.deepEqual(missing.errors, [`tasks cannot start: ${text}`]);
+    assert.equal(missing.seconds, stalledMsMax / 1000);
+  });
+
+  const starts: readonly [string, (turn: number) => Partial<Task>, boolean][] = [
+    ['the command is not found', () => ({ ExitCode: 127 }), true],
+    ['the runtime refuses', () => ({ Err: 'container x cannot be started: no' }), true],
+    ['every node rejects', (n) => ({ State: 'rejected', NodeID: `n${(n % 2) + 1}` }), true],
+    ['one of two nodes rejects', () => ({ State: 'rejected' }), false],
+    ['the program exits', () => ({ ExitCode: 1 }), false],
+  ];
+  for (const [title, how, isEarly] of starts) {
+    test(`${title} again and again → fails ${isEarly ? 'early' : 'after the limit'}`, async () => {
+      const { errors, seconds } = await wait((s) => ({ web: { tasks: crashLoop(s, how) } }), web);
+      assert.equal(errors.length, 1);
+      assert.equal(seconds < stalledMsMax / 1000, isEarly);
+    });
+  }
+
+  test('a crash loop while its database starts slowly → success', async () => {
+    const cluster: Cluster = (s) => ({
+      web: { tasks: s < 200 ? crashLoop(s) : [running] },
+      db: { tasks: [{ ID: 'd', State: s < 190 ? 'starting' : 'running' }] },
+    });
+    assert.deepEqual((await wait(cluster, [...web, { name: 'db' }])).errors, []);
+  });
+
+  test('no suitable node → fails after the limit, unless --wait-timeout allows more', async () => {
+    const cluster: Cluster = (s) => ({ web: s < 100 ? pending : { tasks: [running] } });
+    assert.deepEqual((await wait(cluster, web)).errors, ['tasks cannot start: no suitable node']);
+    assert.deepEqual((await wait(cluster, web, { waitTimeout: 200_000 })).errors, []);
+  });
+});
+
+describe('waiting: a paused update', () => {
+  const two = { Replicated: { Replicas: 2 } };
+  const old: Task = { ID: 'old', Slot: 2, isOld: true };
+
+  test('its tasks still fail → reported, and not resumed', async () => {
+    const cluster: Cluster = (s) => ({
+      web: { Mode: two, update: 'paused', tasks: [...crashLoop(s + 1), old] },
+    });
+    const { errors } = await wait(cluster, [{ name: 'web', resume: () => assert.fail() }]);
+    assert.deepEqual(errors, ['service update paused: why']);
+  });
+
+  test('its tasks run again → resumed once, and waited for', async () => {
+    let resumed = 0;
+    const cluster: Cluster = (s) => ({
+      web:
+        resumed === 0
+          ? {
+              Mode: two,
+              update: 'paused',
+              tasks: [failed, { ID: 'a', State: s < 3 ? 'starting' : 'running' }, old],
+            }
+          : { Mode: two, tasks: [{ ID: 'a' }, s < 20 ? old : { ID: 'b', Slot: 2 }] },
+    });
+    const resume = async (): Promise<void> => {
+      resumed++;
+    };
+    const { errors, seconds } = await wait(cluster, [{ name: 'web', resume }]);
+    assert.deepEqual([errors, resumed, seconds > 20], [[], 1, true]);
+  });
+});
