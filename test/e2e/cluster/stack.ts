@@ -88,6 +88,17 @@ export function stack(): void {
     assert.deepEqual(await fileOfWeb('/etc/settings'), Array(2).fill('service shop_web'));
   });
 
+  test('deploy again, then a new label → no container is replaced, and no job runs', async () => {
+    const taskIds = async (): Promise<string[]> =>
+      (await lab.mustDocker('m1', 'stack', 'ps', '-q', 'shop')).split('\n').sort();
+    const before = await taskIds();
+    await deploy('2');
+    await lab.mustDocker('m1', 'service', 'update', '-d', '--label-add', 'a=1', 'shop_db');
+    // A later write gives the orchestrator time to act on the requests before it.
+    await lab.mustDocker('m1', 'service', 'update', '-d', '--label-rm', 'a', 'shop_db');
+    assert.deepEqual(await taskIds(), before);
+  });
+
   test('the scheduled job runs on demand, and not by itself', async () => {
     assert.deepEqual(await lab.tasks('m1', 'shop_report'), []);
     const run = await lab.shoal('m1', 'service', 'run-now', 'shop_report');
@@ -102,6 +113,26 @@ export function stack(): void {
       const pages = await fileOfWeb('/etc/page');
       return pages.length === 2 && pages.every((page) => page === 'version 1');
     });
+  });
+
+  test('shoal stack deploy: a migration fails → exit 1, also when repeated', async (t) => {
+    const file = join(folder, 'broken.yml');
+    const migrate = {
+      image: 'whoami:1',
+      entrypoint: ['/missing'],
+      deploy: { mode: 'replicated-job', restart_policy: { condition: 'none' } },
+    };
+    const needs = { migrate: { condition: 'service_completed_successfully' } };
+    const web = { image: 'whoami:1', depends_on: needs };
+    await writeFile(file, JSON.stringify({ services: { migrate, web } }));
+    t.after(() => lab.shoal('m1', 'stack', 'rm', '--detach=false', 'broken'));
+    for (const output of [/Creating service/, /^$/]) {
+      const words = ['stack', 'deploy', '--resolve-image=never', '-c', file, 'broken'];
+      const { code, stdout, stderr } = await lab.shoal('m1', ...words);
+      assert.equal(code, 1, stderr);
+      assert.match(stdout, output);
+      assert.match(stderr, /service broken_migrate: 1 of 1 tasks failed and are not restarted/);
+    }
   });
 
   test('rm → no container, network, secret or config is left', async () => {
