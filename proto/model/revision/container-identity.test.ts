@@ -72,6 +72,7 @@ describe('identity of containers: lists', () => {
     [false, { image: 'example.com/library/a' }, { image: 'example.com/a' }],
     [true, { env: ['A=1', 'A=2'] }, { env: ['A=2'] }],
     [false, { env: ['A=1', 'A=2'] }, { env: ['A=2', 'A=1'] }],
+    [false, { labels: { a: '' } }, { labels: {} }],
     [false, { env: ['A'] }, { env: ['A='] }],
     [true, { capabilityAdd: ['net_admin'] }, { capabilityAdd: ['CAP_NET_ADMIN'] }],
     [true, { capabilityDrop: ['KILL', 'all'] }, { capabilityDrop: ['ALL'] }],

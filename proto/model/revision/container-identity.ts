@@ -85,6 +85,8 @@ function containerSpecInputs(container: ContainerSpec): object {
   return {
     ...others,
     image: imageIdentity(container.image),
+    // A label counts even if its value is empty.
+    labelNames: Object.keys(container.labels).sort(),
     env: normalEnvironment(container.env),
     groups: asSet(container.groups),
     hosts: normalHosts(container.hosts),
