@@ -143,6 +143,12 @@ describe('waiting: success', () => {
     assert.deepEqual([errors, seconds], [['service update rolled back: why'], 0]);
   });
 
+  test('a task runs and has an error → success with a warning, also with --quiet', async () => {
+    const cluster: Cluster = () => ({ web: { tasks: [{ ...running, Err: 'empty volume' }] } });
+    const { errors, err } = await wait(cluster, web, { quiet: true });
+    assert.deepEqual([errors, err], [[], 'warning: empty volume\n']);
+  });
+
   test('another update replaces the spec → no success', async () => {
     const cluster: Cluster = (s) => ({ web: { Image: s < 1 ? 'a' : 'b', tasks: [running] } });
     assert.deepEqual((await wait(cluster, web)).errors, ['another update has replaced this one']);

@@ -100,7 +100,10 @@ class Wait {
       while (!interrupted.aborted) {
         await this.#look();
         const verdicts = this.#watched.map(({ verdict }) => verdict);
-        if (verdicts.every(({ kind }) => kind === 'done')) return true;
+        if (verdicts.every(({ kind }) => kind === 'done')) {
+          this.#warn();
+          return true;
+        }
         const nowMs = this.#context.nowMs();
         if (verdicts.some(({ moves }) => moves)) movedMs = nowMs;
         this.#refuse(({ kind, problem }) => (kind === 'failed' ? problem : undefined));
@@ -133,6 +136,13 @@ class Wait {
       }
       watched.verdict = verdict;
       if (verdict.kind === 'resume') await watched.target.resume?.();
+    }
+  }
+
+  #warn(): void {
+    for (const { verdict, display, note } of this.#watched) {
+      display.leave();
+      for (const warning of verdict.warnings ?? []) note(`warning: ${warning}\n`);
     }
   }
 

@@ -1,6 +1,6 @@
 /** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import type { ServiceJson } from '../../parse/json.ts';
+import type { ServiceJson, TaskJson } from '../../parse/json.ts';
 import { hasEnded, hasFailed, isJob, rolloutOf } from '../output/convergence.ts';
 import { nextRunText } from '../output/progress.ts';
 import { Failures, type News } from './failures.ts';
@@ -34,6 +34,14 @@ export interface Verdict {
   /** Whether it is on its way or has come further, which may be what other services need. */
   readonly moves?: boolean;
   readonly held?: Standing['held'];
+  /** What the user should know about a success. */
+  readonly warnings?: readonly string[];
+}
+
+/** The error of a task that runs is a warning, for example that it started with an empty volume. */
+function warningsOf(tasks: readonly TaskJson[]): string[] {
+  const running = tasks.filter(({ Status }) => Status.State === 'running');
+  return [...new Set(running.flatMap(({ Status }) => Status.Err || []))];
 }
 
 export class Watch {
@@ -68,19 +76,19 @@ export class Watch {
       this.#deadEnd(standing, nowMs) ??
       (this.#isPatient ? undefined : news.cannotStart);
     if (failure !== undefined) return { kind: 'failed', line, problem: failure };
-    if (this.#isStable(seen, standing, nowMs)) return this.#arrive(service, line);
+    if (this.#isStable(seen, standing, nowMs)) return this.#arrive(seen, line);
     const moves = standing.count > this.#countMax || (standing.isBusy && !this.#failures.hasLoop);
     this.#countMax = Math.max(this.#countMax, standing.count);
     return { kind: 'waiting', line, problem: news.loop ?? standing.obstacle, moves, held };
   }
 
-  #arrive(service: ServiceJson, line: string): Verdict {
+  #arrive({ service, tasks }: Observation, line: string): Verdict {
     this.#failures.clear();
     if (!this.#isPaused) {
       const end = isJob(service)
         ? `Job ${service.ID} completed`
         : `Service ${service.ID} converged`;
-      return { kind: 'done', line: `${line}\n${end}` };
+      return { kind: 'done', line: `${line}\n${end}`, warnings: warningsOf(tasks) };
     }
     this.#isPaused = false;
     this.#stable = undefined;
