@@ -149,6 +149,7 @@ export class ContainerdRuntime implements Runtime {
       await ensureNamespace(connection);
       const parts = await createParts(options, { ...deps, connection, shims }, stopping.signal);
       const runtime = new ContainerdRuntime(connection, daemon, parts, deps, stopping);
+      await runtime.imageStore.abandonedLeases.find();
       // Start this before `reconcile`, which waits for the remaining log of ended containers.
       const copyingLogs = parts.logs.run(stopping.signal);
       await parts.reconcile();

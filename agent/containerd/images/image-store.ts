@@ -17,6 +17,7 @@ import { choosePlatform, type Platform, platformText } from '../registry/platfor
 import type { DamagedImage, ImageInfo, RemovedImage } from '../types.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
+import { AbandonedLeases } from './lease.ts';
 import { fullName, isIdOf, matchImages, repositoryOf } from './match.ts';
 import { planNaming } from './naming.ts';
 
@@ -79,6 +80,7 @@ export interface ImageStoreDeps {
 }
 
 export class ImageStore {
+  readonly abandonedLeases: AbandonedLeases;
   readonly #options: ImageStoreOptions;
   readonly #deps: ImageStoreDeps;
   readonly #connection: Connection;
@@ -97,6 +99,7 @@ export class ImageStore {
   constructor(options: ImageStoreOptions, deps: ImageStoreDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.abandonedLeases = new AbandonedLeases(deps.connection);
     this.#connection = deps.connection;
     this.#content = new ContentStore(deps.connection.clients);
   }
@@ -259,6 +262,7 @@ export class ImageStore {
 
   /** With `sync`, this waits until the garbage collector has removed the unused content. */
   async delete(name: string, sync: boolean): Promise<void> {
+    if (sync) await this.abandonedLeases.release();
     const request = { name, sync, target: undefined };
     try {
       await this.#connection.clients.images.delete(request, { deadlineMs: callDeadlineMs });

@@ -3,11 +3,14 @@
  * to them.
  */
 import type { Clock } from '#lib/clock';
+import { isShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { type Clients, type Connection, callDeadlineMs } from '../connection/connection.ts';
 
 /** Longer than any pull. After a crash, the lease and its unused content expire after this time. */
 const leaseMs = 24 * 3600 * 1000;
+
+const leaseIdPattern = /^shoal-[0-9a-f]{24}$/;
 
 export interface LeaseDeps {
   readonly connection: Connection;
@@ -44,5 +47,36 @@ export async function withLease<T>(
     return await action({ ...deps.connection.withLease(id), leaseId: id }, hold);
   } finally {
     await leases.delete({ id, sync: false }, { deadlineMs: callDeadlineMs });
+  }
+}
+
+/**
+ * The leases that an earlier run of the daemon has left. They let an interrupted pull continue, but
+ * they also keep its layers on the disk after the image is removed.
+ */
+export class AbandonedLeases {
+  readonly #leases: Clients['leases'];
+  #ids: readonly string[] = [];
+
+  constructor({ clients }: Connection) {
+    this.#leases = clients.leases;
+  }
+
+  /** Call this before the first `withLease`. */
+  async find(): Promise<void> {
+    const { leases } = await this.#leases.list({ filters: [] }, { deadlineMs: callDeadlineMs });
+    this.#ids = leases.map(({ id }) => id).filter((id) => leaseIdPattern.test(id));
+  }
+
+  /** Resolves when what only they have held is gone. */
+  async release(): Promise<void> {
+    for (const id of this.#ids) {
+      try {
+        await this.#leases.delete({ id, sync: true }, { deadlineMs: callDeadlineMs });
+      } catch (error) {
+        if (!isShoalError(error, 'not_found')) throw error;
+      }
+    }
+    this.#ids = [];
   }
 }

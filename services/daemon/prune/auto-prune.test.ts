@@ -72,6 +72,7 @@ class Node {
         },
       },
       images: {
+        abandonedLeases: { release: async () => {} },
         directory: async () => '/data',
         list: async () => this.#records(),
         idleMs: (id) => this.#images[Number(id)]?.idleMs ?? 0,

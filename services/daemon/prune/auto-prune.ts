@@ -32,7 +32,9 @@ export interface AutoPruneDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly disks: Pick<Disks, 'space'>;
-  readonly images: Pick<ImageStore, 'directory' | 'list' | 'idleMs' | 'removeIfIdle'>;
+  readonly images: Pick<ImageStore, 'directory' | 'list' | 'idleMs' | 'removeIfIdle'> & {
+    readonly abandonedLeases: { release(): Promise<void> };
+  };
   readonly containers: Pick<Containers, 'list'>;
   readonly builds: Pick<Builds, 'cacheUsage' | 'prune' | 'idleMs'>;
   readonly events: Pick<EventHub, 'emit'>;
@@ -118,6 +120,7 @@ export class AutoPrune {
     const { thresholdPercent } = this.#options;
     const percent = usedPercent(await disks.space(directory));
     if (percent <= thresholdPercent) return true;
+    await images.abandonedLeases.release();
     const candidates = await this.#candidates();
     const unused = new Set(candidates.length === 0 ? [] : await findUnused(candidates, signal));
     const reason = this.#reasonOf(percent);

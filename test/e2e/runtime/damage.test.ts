@@ -1,16 +1,25 @@
 /** Files of images are damaged on the disk. Loading or pulling the image again repairs them. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
+import { Connection } from '#agent/containerd/connection/connection';
 import type { ContainerdRuntime } from '#agent/containerd/containerd';
 import { chainIds } from '#agent/containerd/images/layers';
+import { withLease } from '#agent/containerd/images/lease';
 import { ownId, requestOf } from '#agent/containerd/testing/runtime-suite';
 import { must } from '#lib/assert';
 import { mustRun } from '../support/command.ts';
 import { type FaultyRegistry, registryImage, startFaultyRegistry } from './registry-server.ts';
-import { createFixture, type Fixture, image, load, never, skipReason } from './support.ts';
+import { createFixture, deps, type Fixture, image, load, never, skipReason } from './support.ts';
 
 let fixture: Fixture;
 let runtime: ContainerdRuntime;
@@ -115,6 +124,23 @@ describe('damaged images', reason === undefined ? {} : { skip: reason }, () => {
       assert.ok(whole.equals(await save()));
     });
   }
+
+  it('a crash has left a lease on an image → its blobs still go with the image', async () => {
+    const name = 'shoal.test/leased:1';
+    await load(runtime, [{ tags: [name], config: { Env: [name] } }]);
+    const { configDigest } = await runtime.imageStore.require(name);
+    const socketPath = runtime.daemon?.paths.socket ?? '';
+    const connection = new Connection({ socketPath, namespace: 'shoal' });
+    // The connection ends before the lease is deleted.
+    await assert.rejects(
+      withLease({ ...deps, connection }, (_clients, hold) =>
+        hold(configDigest).then(() => connection.close()),
+      ),
+    );
+    await restart();
+    await runtime.images.remove(name);
+    assert.ok(!existsSync(blobPath(configDigest)));
+  });
 
   it('a configuration or manifest is damaged → only its image is missing, and named', async () => {
     const [changed, empty, lost] = ['shoal.test/a:1', 'shoal.test/b:1', 'shoal.test/c:1'];
