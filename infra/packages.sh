@@ -23,7 +23,8 @@ packages_build() {
 
 # Only for the end-to-end tests.
 packages_test() {
-  printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server
+  printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
+    mkfs.ext4:e2fsprogs
 }
 
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
