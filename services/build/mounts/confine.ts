@@ -105,8 +105,7 @@ class Confinement {
     const keys: string[] = [];
     for (const written of run.flags) {
       const flag = requireFlag(expand(written, variables, budget));
-      // The plan ends a flag at the first space, even within quotes.
-      const from = step.sources.get(written) ?? step.sources.get(written.split(/\s/, 1).join());
+      const from = step.sources.get(written);
       const mount = flag.startsWith(mountPrefix) ? parseMount(flag) : undefined;
       flags.push(
         mount ? mountText(await this.#confineMount(mount, from, step, keys)) : quoted(flag),
@@ -129,7 +128,7 @@ class Confinement {
     const type = given.get('type');
     if (type !== 'bind' && type !== 'cache') return given;
     if (given.has('from') !== (from !== undefined)) {
-      throw refusal('write from=NAME in the mount itself, without quotes around it');
+      throw refusal('write from=NAME in the mount itself, not in a variable');
     }
     const options = new Map(given);
     for (const name of ['from', 'source', 'id', 'ro', 'rw', ...ignoredOptions])
