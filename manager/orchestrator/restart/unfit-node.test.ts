@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { must } from '#lib/assert';
+import {
+  NodeCondition,
+  NodeDescription,
+  RestartPolicy,
+  RestartPolicyRestartCondition,
+  TaskState,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
+import { observedState } from '#proto/model/task-state';
+import { TestCluster } from '../testing/test-cluster.ts';
+
+async function clusterOf(t: TestContext, ...nodes: string[]): Promise<TestCluster> {
+  const cluster = new TestCluster();
+  t.after(() => cluster.stop());
+  await cluster.addNodes(...nodes);
+  return cluster;
+}
+
+async function setFull(cluster: TestCluster, id: string, isFull: boolean): Promise<void> {
+  const full = NodeCondition.create({ summary: 'disk full: /data', refusesTasks: true });
+  await cluster.store.update((tx) => {
+    const node = must(tx.node.get(id), 'the node exists');
+    const description = { ...node.description, conditions: isFull ? [full] : [] };
+    tx.update('node', { ...node, description: NodeDescription.create(description) });
+  });
+}
+
+test('full node: a task has just arrived → replaced, even if it must never restart', async (t) => {
+  const cluster = await clusterOf(t, 'n1');
+  const restart = RestartPolicy.create({ condition: RestartPolicyRestartCondition.NONE });
+  await cluster.createService('web', { replicas: 1, task: { restart } });
+  await cluster.runUntil(() => cluster.running('web').length === 1);
+  await cluster.updateService('web', { replicas: 2 });
+  const arrived = () =>
+    cluster.tasks('web').find((each) => observedState(each) === TaskState.PREPARING);
+  await cluster.runUntil(() => arrived() !== undefined);
+  const [old, stranded] = [cluster.running('web')[0], arrived()];
+  await cluster.addNodes('n2');
+  await setFull(cluster, 'n1', true);
+  await cluster.runUntil(() => cluster.running('web').length === 2, 2_000);
+  assert.deepEqual(
+    cluster
+      .running('web')
+      .map(({ nodeId }) => nodeId)
+      .sort(),
+    ['n1', 'n2'],
+  );
+  assert.ok(cluster.running('web').some(({ id }) => id === old?.id));
+  const left = cluster.store.view.task.get(stranded?.id ?? '');
+  assert.equal(left?.desiredState ?? TaskState.REMOVE, TaskState.REMOVE);
+});
+
+for (const [mode, change] of [
+  ['global', {}],
+  ['replicated', { replicas: 1 }],
+] as const) {
+  test(`full node: update of a ${mode} task that cannot move → it runs on until there is space`, async (t) => {
+    const cluster = await clusterOf(t, 'n1');
+    await cluster.createService('web', { ...change, image: 'web:1' });
+    await cluster.runUntil(() => cluster.running('web').length === 1);
+    const [old] = cluster.running('web');
+    await setFull(cluster, 'n1', true);
+    await cluster.updateService('web', { image: 'web:2' });
+    await cluster.run(600_000, 20_000);
+    assert.deepEqual(cluster.tasks('web'), [old]);
+    const status = () => cluster.service('web').updateStatus;
+    assert.match(status()?.message ?? '', /node n1 takes no new tasks \(disk full: \/data\)/);
+    await setFull(cluster, 'n1', false);
+    await cluster.runUntil(() => status()?.state === UpdateStatusUpdateState.COMPLETED);
+    assert.equal(cluster.running('web')[0]?.spec?.container?.image, 'web:2');
+  });
+}
