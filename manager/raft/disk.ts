@@ -26,6 +26,8 @@ export interface DiskFile {
 }
 
 export interface Disk {
+  /** A crash keeps or loses each aligned piece of this size of a write as a whole. */
+  readonly sectorBytes: number;
   /** Rejects with `ShoalError('not_found')` if mode is `read` and the file does not exist. */
   open(path: string, mode: OpenMode): Promise<DiskFile>;
   /** Replaces `to` if it exists. Durable after `syncDirectory`. */

@@ -48,6 +48,19 @@ function singlesOf(change: ConfChange | ConfChangeV2): readonly ConfChangeSingle
   return 'changes' in change ? change.changes : [change];
 }
 
+/** Returns the raft ids of the voters after `change`. */
+export function votersAfter(
+  voters: readonly number[],
+  change: ConfChange | ConfChangeV2,
+): readonly number[] {
+  const after = new Set(voters);
+  for (const { type, nodeId } of singlesOf(change)) {
+    if (type === ConfChangeType.AddNode) after.add(nodeId);
+    else if (type !== ConfChangeType.UpdateNode) after.delete(nodeId);
+  }
+  return [...after];
+}
+
 /** Returns the raft ids that `change` removes. */
 export function removedBy(change: ConfChange | ConfChangeV2): readonly number[] {
   return singlesOf(change)

@@ -72,7 +72,7 @@ describe('raft node: failing disks', () => {
     });
   }
 
-  it('single node, disk full → fails and says what to do; works again after space is freed', async () => {
+  it('single node, disk full → fails and names the log; works again after space is freed', async () => {
     const cluster = new TestCluster();
     await cluster.form(1);
     await cluster.propose('kept');
@@ -82,7 +82,7 @@ describe('raft node: failing disks', () => {
       isShoalError(e, 'unknown'),
     );
     await cluster.until(() => fatal.length > 0, 'it reported');
-    assert.match(String(fatal[0]?.message), /free space/);
+    assert.match(String(fatal[0]?.message), /could not write the log in \/raft\/wal .*ENOSPC/);
     disk.capacityBytes = Number.POSITIVE_INFINITY;
     cluster.crash('n1');
     const { machine } = await cluster.restart('n1');

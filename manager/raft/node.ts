@@ -10,7 +10,7 @@ import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal
 import { noNode } from './core/types.ts';
 import { Driver } from './driver/driver.ts';
 import { MemberChanges } from './driver/member-changes.ts';
-import { recoverNode } from './driver/recovery.ts';
+import { recoverNode, walDirectory } from './driver/recovery.ts';
 import { statusBeforeStart, statusOf } from './driver/status.ts';
 import { Ticker } from './driver/ticker.ts';
 import { listMembers } from './membership.ts';
@@ -26,6 +26,8 @@ import type {
   RaftStatus,
   StartMode,
 } from './types.ts';
+import { LostEntriesError } from './wal/failure.ts';
+import { markLostEntries } from './wal/lost-entries.ts';
 
 const tickMsDefault = 100;
 /**
@@ -80,8 +82,8 @@ export class RaftNode implements Raft {
   /**
    * Recovers the state on disk and starts the node. Rejects with `not_found` (restart without
    * data), `failed_precondition` (the directory belongs to another node, or is already in use when
-   * a new member starts), `CorruptionError` or `WalFailure`. A node that failed to start cannot be
-   * started again.
+   * a new member starts), `CorruptionError`, `LostEntriesError` or `WalFailure`. A node that failed
+   * to start cannot be started again.
    */
   async start(start: StartMode): Promise<void> {
     assert(this.#condition === 'new', 'a raft node can be started only once');
@@ -366,7 +368,10 @@ export class RaftNode implements Raft {
     running.ticker.stop();
     running.driver.leadership.lose();
     running.driver.reads.rejectAll(this.#notRunningError());
-    await running.driver.halt();
+    if (this.#failure instanceof LostEntriesError) {
+      const mark = markLostEntries(this.#deps.disk, walDirectory(this.#options.directory));
+      await Promise.all([running.driver.halt(), mark]);
+    } else await running.driver.halt();
   }
 
   #notRunningError(): ShoalError {

@@ -81,12 +81,14 @@ class SystemFile implements DiskFile {
   #shortWrite(written: number, wanted: number): ShoalError {
     return new ShoalError(
       'resource_exhausted',
-      `${this.#path}: only ${written} of ${wanted} bytes could be written; the disk is full`,
+      `${this.#path}: only ${written} of ${wanted} bytes could be written: no space left on device`,
     );
   }
 }
 
 export const systemDisk: Disk = {
+  // The smallest sector of any disk. Larger sectors and pages are multiples of it.
+  sectorBytes: 512,
   open: async (path, mode) => {
     try {
       return new SystemFile(path, await open(path, flags[mode], fileMode));

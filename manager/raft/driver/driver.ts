@@ -29,6 +29,7 @@ import { Snapshotter } from '../snapshot/snapshotter.ts';
 import type { ReceivedSnapshot } from '../transport/snapshot-receiver.ts';
 import { Transport } from '../transport/transport.ts';
 import type { Leadership, RaftDeps, RaftOptions } from '../types.ts';
+import { LostEntriesError } from '../wal/failure.ts';
 import { Applier } from './applier.ts';
 import { coreConfig, electionTicksDefault } from './core-config.ts';
 import { EarlyElection } from './early-election.ts';
@@ -38,7 +39,7 @@ import { LogStorage } from './log-storage.ts';
 import { LogWriter } from './log-writer.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
-import type { RecoveredNode } from './recovery.ts';
+import { type RecoveredNode, walDirectory } from './recovery.ts';
 
 const snapshotEntriesDefault = 10_000;
 const keepEntriesDefault = 500;
@@ -72,6 +73,7 @@ export class Driver {
   readonly #owner: DriverOwner;
   readonly #defer: (callback: () => void) => void;
   readonly #log: Logger;
+  readonly #walDirectory: string;
   #membership: Membership;
   #isTurnDue = false;
   #isHalted = false;
@@ -90,6 +92,7 @@ export class Driver {
     this.#owner = owner;
     this.#defer = defer;
     this.#log = log;
+    this.#walDirectory = walDirectory(options.directory);
     this.#membership = membership;
     const { index, term } = memoryStorage.snapshot().metadata;
     const storage = new LogStorage(memoryStorage);
@@ -203,7 +206,10 @@ export class Driver {
       if (response.to === this.raftId) this.core.step(response);
       else this.transport.send(response);
     }
-    for (const message of batch.messages) this.core.step(message);
+    for (const message of batch.messages) {
+      this.#checkCommit(message);
+      this.core.step(message);
+    }
     for (const snapshot of batch.snapshots) this.#takeSnapshot(snapshot);
     for (const { raftId, isDelivered } of batch.sentSnapshots) {
       this.core.reportSnapshot(raftId, isDelivered ? 'finished' : 'failed');
@@ -219,6 +225,13 @@ export class Driver {
       this.proposals.feed(this.core);
     }
     this.reads.feed(this.core);
+  }
+
+  /** A heartbeat commits only entries that this member has acknowledged, so it must have them. */
+  #checkCommit({ type, term, commit }: Message): void {
+    const { raft } = this.core;
+    if (type !== MessageType.MsgHeartbeat || term < raft.term) return;
+    if (commit > raft.log.lastIndex()) throw new LostEntriesError(this.#walDirectory);
   }
 
   #tick(): void {

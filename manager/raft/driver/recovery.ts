@@ -19,7 +19,9 @@ import { emptyMembership, encodeContext, Membership, membershipOf } from '../mem
 import type { SnapshotPosition } from '../snapshot/frame.ts';
 import { SnapshotStore } from '../snapshot/snapshot-store.ts';
 import type { RaftDeps, RaftOptions, StartMode } from '../types.ts';
-import { CorruptionError } from '../wal/failure.ts';
+import { mayVoteAfterLoss } from '../wal/after-loss.ts';
+import { CorruptionError, LostEntriesError } from '../wal/failure.ts';
+import { clearLostEntries, hasLostEntries } from '../wal/lost-entries.ts';
 import { Wal } from '../wal/wal.ts';
 import type { WalRecord, WalState } from '../wal/wal-state.ts';
 import { soleVoterRecord } from './sole-voter.ts';
@@ -234,9 +236,13 @@ async function becomeSoleVoter(
   return { snapshot, entries: [...entries, ...(record.entries ?? [])] };
 }
 
+export function walDirectory(directory: string): string {
+  return `${directory}/wal`;
+}
+
 /**
- * Recovers the node, or creates a new member. Rejects with `CorruptionError`, `WalFailure` or a
- * `ShoalError` that says what to do.
+ * Recovers the node, or creates a new member. Rejects with `CorruptionError`, `LostEntriesError`,
+ * `WalFailure` or a `ShoalError` that says what to do.
  */
 export async function recoverNode(
   options: RaftOptions,
@@ -246,7 +252,7 @@ export async function recoverNode(
   const { directory, segmentBytes } = options;
   const { disk, random, clock, log, cipher, defer = setImmediate } = deps;
   const walOptions = {
-    directory: `${directory}/wal`,
+    directory: walDirectory(directory),
     ...(segmentBytes === undefined ? {} : { segmentBytes }),
   };
   const { wal, state, wasTorn } = await Wal.open(walOptions, { disk, random, cipher });
@@ -264,10 +270,20 @@ export async function recoverNode(
       found.snapshot === undefined
         ? (identity.known ?? emptyMembership)
         : Membership.decode(found.snapshot.data);
+    const hasLost = await hasLostEntries(disk, walOptions.directory);
+    if (hasLost && start.mode !== 'recover') {
+      const voters = found.snapshot?.metadata.confState.voters ?? [];
+      const remains = { entries: found.entries, hardState: state.hardState, membership, voters };
+      if (!mayVoteAfterLoss(remains)) throw new LostEntriesError(walOptions.directory);
+    }
     const loaded =
       start.mode === 'recover'
         ? await becomeSoleVoter(wal, state, { ...found, identity, membership }, options.address)
         : found;
+    if (hasLost) {
+      log.warn('raft log has lost its last entries; the member continues without them', walOptions);
+      await clearLostEntries(disk, walOptions.directory);
+    }
     const memoryStorage = createMemoryStorage(state, loaded);
     return { identity, wal, snapshots, memoryStorage, membership };
   } catch (error) {

@@ -24,7 +24,10 @@ export interface RecoveredLog {
 }
 
 /** Returns the membership after all entries of the log. */
-function membersAfter({ membership, entries }: RecoveredLog): Membership {
+export function membersAfter({
+  membership,
+  entries,
+}: Pick<RecoveredLog, 'membership' | 'entries'>): Membership {
   return entries
     .filter(({ type }) => type !== EntryType.Normal)
     .reduce(

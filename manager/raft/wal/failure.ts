@@ -1,6 +1,6 @@
 /**
- * The two failures of durable state: it can no longer be written, or what was written is damaged.
- * In both cases the member stops until an operator acts.
+ * The failures of durable state: it can no longer be written, or what was written is damaged. In
+ * each case the member stops.
  */
 import { explain } from '#lib/errors';
 
@@ -19,35 +19,16 @@ export function isDiskFull(error: unknown): boolean {
   return fullCodes.has(codeOf(error));
 }
 
-function advice(cause: unknown): string {
-  if (isDiskFull(cause)) return 'free space on it and restart the manager';
-  switch (codeOf(cause)) {
-    case 'EROFS':
-    case 'EACCES':
-    case 'EPERM':
-      return 'make it writable for the manager and restart the manager';
-    default:
-      return (
-        'check the disk (kernel log), then restart the manager, or remove it from the ' +
-        'cluster and join it again'
-      );
-  }
-}
-
 /**
  * A write or sync failed. Nothing written after it is ever acknowledged, and everything
- * acknowledged before it is safe. It is never retried: after a failed sync, the next one may report
- * success for lost pages.
+ * acknowledged before it is safe. The write is never retried: after a failed sync, the next one may
+ * report success for lost pages. Only a new start, which reads the log again, can continue.
  */
 export class WalFailure extends Error {
   override readonly name = 'WalFailure';
 
   constructor(directory: string, action: string, cause: unknown) {
-    super(
-      `raft could not ${action} in ${directory} (${explain(cause)}): this manager has ` +
-        `stopped taking part; ${advice(cause)}`,
-      { cause },
-    );
+    super(`raft could not ${action} in ${directory} (${explain(cause)})`, { cause });
   }
 }
 
@@ -64,5 +45,17 @@ export class CorruptionError extends Error {
         'it gets the state from the others',
       cause === undefined ? undefined : { cause },
     );
+  }
+}
+
+/**
+ * The end of the log is gone, and the member may have acknowledged it. The rest is intact. The member
+ * must not vote under its raft id, or it could help elect a leader that lacks committed entries.
+ */
+export class LostEntriesError extends Error {
+  override readonly name = 'LostEntriesError';
+
+  constructor(directory: string) {
+    super(`the log in ${directory} has lost its last entries`);
   }
 }

@@ -97,6 +97,11 @@ export function encodeBatch(
   return bytes;
 }
 
+/** Whether a batch begins at `offset`, intact or not. */
+export function hasBatchMagic(bytes: Uint8Array, offset: number): boolean {
+  return offset + 4 <= bytes.length && viewOf(bytes, offset).readUInt32LE(0) === batchMagic;
+}
+
 /** Returns the batch head at `offset`, or undefined if there is no valid one of this segment. */
 export function decodeBatchHead(
   bytes: Uint8Array,

@@ -1,15 +1,16 @@
 /**
  * Reads the WAL at a start: all segments in order, as one sequence of batches. An incomplete last
- * batch was never acknowledged and is cut off; any other inconsistency is refused. Readable data
- * may still not be durable, so it is made durable before anything relies on it.
+ * batch is cut off, and the log is marked if that batch may have been acknowledged. Any other
+ * inconsistency is refused. Readable data may still not be durable, so it is made durable first.
  */
 import { WalBatch } from '#proto/gen/shoal';
 import type { Disk } from '../disk.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from './failure.ts';
 import { batchContext, type SegmentHead } from './frame.ts';
+import { markLostEntries } from './lost-entries.ts';
 import { isTemporary, segmentNumbers, segmentPath } from './segment-files.ts';
-import { type ScannedBatch, type SegmentScan, scanSegment } from './segment-scan.ts';
+import { type ScannedBatch, type SegmentScan, scanSegment, wasComplete } from './segment-scan.ts';
 import { emptyWalState, fold, type WalState } from './wal-state.ts';
 
 export interface RecoveryDeps {
@@ -179,6 +180,8 @@ export async function recoverWal(deps: RecoveryDeps, directory: string): Promise
       continue;
     }
     wasTorn = scan.tail === 'torn';
+    if (wasTorn && wasComplete(bytes, scan, disk.sectorBytes))
+      await markLostEntries(disk, directory);
     await rewriteLast(disk, path, bytes, scan);
     if (wasTorn) await cutTail(disk, path, scan.endOffset);
     const sizeBytes = wasTorn ? scan.endOffset : bytes.length;

@@ -10,6 +10,7 @@ import {
   bodyOf,
   decodeBatchHead,
   decodeSegmentHead,
+  hasBatchMagic,
   type SegmentHead,
   segmentHeadBytes,
 } from './frame.ts';
@@ -63,6 +64,24 @@ function classifyTail(bytes: Uint8Array, from: number, segment: SegmentHead): Ta
     if (readBatch(bytes, at, segment) !== undefined) return 'damaged';
   }
   return 'torn';
+}
+
+/**
+ * Whether the unreadable last batch of a `torn` segment was once complete, and so may have been
+ * acknowledged. An interrupted write leaves a whole sector of the batch empty, or ends the file at the
+ * end of a sector. Anything else happened to the batch later.
+ */
+export function wasComplete(bytes: Uint8Array, scan: SegmentScan, sectorBytes: number): boolean {
+  const start = scan.endOffset;
+  if (!hasBatchMagic(bytes, start)) return false;
+  const end = start + batchHeadBytes + (decodeBatchHead(bytes, start, scan.head)?.bodyBytes ?? 0);
+  if (end > bytes.length) return bytes.length % sectorBytes !== 0;
+  for (let at = start; at < end; ) {
+    const next = Math.min(end, at - (at % sectorBytes) + sectorBytes);
+    if (isZero(bytes.subarray(at, next), 0)) return false;
+    at = next;
+  }
+  return true;
 }
 
 /** Returns undefined if the segment head is unreadable. */

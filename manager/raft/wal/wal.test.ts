@@ -295,7 +295,7 @@ describe('wal: failures', () => {
     await wal.append({ identity, entries: [entry(1, 1)] });
     disk.capacityBytes = 0;
     const wanted = (error: unknown): boolean =>
-      error instanceof WalFailure && /ENOSPC.*free space/.test(error.message);
+      error instanceof WalFailure && /could not write the log in .*ENOSPC/.test(error.message);
     await assert.rejects(wal.append({ entries: [entry(2, 1)] }), wanted);
     disk.capacityBytes = Number.POSITIVE_INFINITY;
     await assert.rejects(wal.append({ entries: [entry(3, 1)] }), wanted);

@@ -47,6 +47,8 @@ export class MemoryDisk {
   #boot = 0;
   readonly #delay: (operation: DiskOperation, path: string) => Promise<void>;
   capacityBytes: number;
+  /** `powerCut` tears writes at any byte. A test that damages files by hand may claim more. */
+  sectorBytes = 1;
   /** Number of durable writes and syncs. */
   syncCount = 0;
 
@@ -118,6 +120,7 @@ export class MemoryDisk {
       return effect();
     };
     return {
+      sectorBytes: this.sectorBytes,
       open: (path, mode) =>
         perform('open', path, () => this.#handle(boot, path, this.#openInode(path, mode), mode)),
       rename: (from, to) => perform('rename', from, () => this.#rename(from, to)),
