@@ -13,7 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import type { ClusterCallOptions } from '#services/api/backend';
 import { leaderWaitMs, routeControl } from './control-route.ts';
-import { explainNoLeader, quorumLossMs } from './membership/no-leader.ts';
+import { explainNoLeader, offerForceMs, quorumLossMs } from './membership/no-leader.ts';
 
 const member = (raftId: number, reachable: boolean) => ({
   raftId,
@@ -113,9 +113,11 @@ describe('control route', () => {
     await clock.advanceAsync(quorumLossMs + 100);
     await refused;
     const again = {
-      message: /2 are needed; not reachable: n2 at h2:2377, n3 at h3:2377; .*--force-new-cluster/,
+      message: /2 are needed; not reachable: n2 at h2:2377, n3 at h3:2377; start them(?!.*force)/,
     };
     await assert.rejects(control.createService(create), again);
+    await clock.advanceAsync(offerForceMs);
+    await assert.rejects(control.createService(create), /lost for good.*--force-new-cluster/);
   });
 
   test('majority without a leader: a request → waits as long as an election may take', async () => {
@@ -203,6 +205,6 @@ describe('control route', () => {
 
   test('failed disk: a request → the error says what failed and what to do', () => {
     const text = explainNoLeader(status({ condition: 'failed', failure: 'disk full' }), 0);
-    assert.match(text, /disk full; repair the disk/);
+    assert.match(text, /^this manager has stopped taking part: disk full; use another manager/);
   });
 });

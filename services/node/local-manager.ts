@@ -60,6 +60,8 @@ export interface LocalManagerDeps {
   /** Passes a call of this manager to the agent of this node. */
   readonly notifyOwnAgent: (notice: CallNotice) => void;
   readonly ownImages: ImageCalls;
+  /** The manager has stopped by itself, usually because of its disk. */
+  readonly onFailed: (error: Error) => void;
   /** The cluster removed this manager from the Raft group. */
   readonly onRemoved: () => void;
   /** Called for an unexpected error: the process must exit. */
@@ -94,9 +96,7 @@ export class LocalManager {
           use === 'transfer'
             ? connections.transferClient(RelayService, target, id)
             : connections.client(RelayService, target, id),
-        onFatal: (error) => {
-          log.error('this manager has stopped taking part', { reason: error.message });
-        },
+        onFatal: deps.onFailed,
         onRemoved: deps.onRemoved,
         ownImages: deps.ownImages,
         notifyOwnAgent: deps.notifyOwnAgent,
@@ -166,17 +166,23 @@ export class LocalManager {
 
   async stop(): Promise<void> {
     await this.#lockReconciler.stop();
-    await this.manager.stop();
+    // The log of a failed manager may not close either. That adds nothing to its failure.
+    const hasFailed = this.manager.raft.status().condition === 'failed';
+    await this.manager.stop().catch((error: unknown) => {
+      if (!hasFailed) throw error;
+    });
     await this.#server.stop(stopDeadlineMs);
   }
 }
 
 /**
- * Only the operator can repair a failed or damaged disk, so it must not end the process: the node
- * reports the error and keeps running.
+ * A failed disk or a damaged log must not end the process: the node reports the error and keeps
+ * running.
  */
 function toShoalError(error: unknown): unknown {
-  if (!(error instanceof CorruptionError) && !(error instanceof WalFailure)) return error;
+  if (error instanceof WalFailure)
+    return new ShoalError('unavailable', error.message, { cause: error });
+  if (!(error instanceof CorruptionError)) return error;
   return new ShoalError('data_loss', error.message, { cause: error });
 }
 

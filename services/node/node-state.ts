@@ -4,7 +4,7 @@
  */
 
 import { readIfExists } from '#lib/durable-file';
-import { ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { parseHostPort } from './address.ts';
 import { writeStateFile } from './lock/write.ts';
 
@@ -58,14 +58,17 @@ export function parseNodeState(text: string, path: string): NodeState {
   const damaged = (reason: string): ShoalError =>
     new ShoalError(
       'data_loss',
-      `${path} is damaged (${reason}): restore it, or remove the folder and join again`,
+      `${path} is damaged (${reason}): restore it and restart shoald, or run "docker swarm leave ` +
+        '--force" and join again; that keeps volumes and images, but removes the containers of ' +
+        "services and, on a manager, its copy of the swarm's state",
     );
-  let json: Record<string, unknown>;
+  let json: Record<string, unknown> | null;
   try {
     json = JSON.parse(text);
   } catch (cause) {
     throw damaged(cause instanceof Error ? cause.message : 'not JSON');
   }
+  if (json === null) throw damaged('it is empty');
   if (json.version !== formatVersion) throw damaged(`version ${String(json.version)}`);
   const textOf = (name: string): string => {
     const value = json[name];
@@ -86,7 +89,9 @@ export function parseNodeState(text: string, path: string): NodeState {
 
 /** Undefined if this node is not part of a swarm. */
 export async function readNodeState(path: string): Promise<NodeState | undefined> {
-  const content = await readIfExists(path);
+  const content = await readIfExists(path).catch((cause: unknown) => {
+    throw new ShoalError('data_loss', `${path} cannot be read: ${explain(cause)}`);
+  });
   return content === undefined ? undefined : parseNodeState(content.toString(), path);
 }
 
@@ -136,6 +141,11 @@ export class NodeStateFile {
   /** Saves `raftId` unless it is on disk already. After a failed write it is only in memory. */
   async saveRaftId(raftId: number): Promise<void> {
     if (!this.#isWritten || this.#state.raftId !== raftId) await this.save({ raftId });
+  }
+
+  /** Repeats a write that has failed. Rejects as `save` does. */
+  async catchUp(): Promise<void> {
+    if (!this.#isWritten) await this.save({});
   }
 
   /** Resolves when no write is in progress. */

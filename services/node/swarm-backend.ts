@@ -39,6 +39,7 @@ import { describeMember, describeNonMember, isVoter } from './membership/describ
 import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { currentHost, withAdvertiseAddress, withHost } from './membership/own-address.ts';
+import { removeMembership, removeTaskContainers } from './membership/remove-membership.ts';
 import { type NodeState, readNodeState, writeNodeState } from './node-state.ts';
 import type { Paths } from './paths.ts';
 import { backupOf } from './recovery/backup.ts';
@@ -302,7 +303,7 @@ export class SwarmBackend implements Swarm {
       await writeNodeState(this.#options.paths.nodeState, node.state);
     } catch (error) {
       await node.stop();
-      await SwarmNode.removeState(this.#options.paths, lock);
+      await removeMembership(this.#options.paths, lock);
       throw error;
     }
     this.#node = node;
@@ -472,8 +473,8 @@ export class SwarmBackend implements Swarm {
     }
     if (lock.isLocked && !force) throw new ShoalError('unavailable', leaveLockedNeedsForce);
     await this.#deps.standalone.leave();
-    await SwarmNode.removeContainers(this.#deps);
-    await SwarmNode.removeState(this.#options.paths, lock);
+    await removeTaskContainers(this.#deps);
+    await removeMembership(this.#options.paths, lock);
     this.#problem = '';
   }
 

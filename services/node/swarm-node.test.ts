@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '#lib/random';
 import { NodeLock } from './lock/node-lock.ts';
+import { removeMembership } from './membership/remove-membership.ts';
 import { pathsOf } from './paths.ts';
-import { SwarmNode } from './swarm-node.ts';
 
 test('node: leaves its swarm → its secrets are removed, encrypted or not; volumes stay', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-leave-'));
@@ -17,7 +17,7 @@ test('node: leaves its swarm → its secrets are removed, encrypted or not; volu
       await mkdir(dirname(join(folder, file)), { recursive: true });
       await writeFile(join(folder, file), '');
     }
-    await SwarmNode.removeState(paths, new NodeLock(paths.lock, seededRandom(1)));
+    await removeMembership(paths, new NodeLock(paths.lock, seededRandom(1)));
     const left = await readdir(folder, { recursive: true, withFileTypes: true });
     assert.deepEqual(
       left.flatMap((entry) => (entry.isFile() ? [join(entry.parentPath, entry.name)] : [])),

@@ -4,7 +4,6 @@
  */
 
 import { arch } from 'node:os';
-import { join } from 'node:path';
 import { Agent } from '#agent/agent';
 import type { NodeDisk } from '#agent/conditions/disk-watch';
 import type { NodeConditions } from '#agent/conditions/node-conditions';
@@ -19,6 +18,7 @@ import type { Standalone } from '#agent/standalone/standalone';
 import type { LocalVolumes } from '#agent/volumes/volumes';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
+import { systemDisks } from '#lib/disk/space';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -29,7 +29,6 @@ import type { AgentService } from '#proto/gen/shoal';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
-import { taskIdLabel } from '#proto/model/task-name';
 import type { NetworkAttachments } from '#services/api/backend';
 import { networkAttachments } from './attachments.ts';
 import { Connections } from './connections.ts';
@@ -49,10 +48,11 @@ import {
 } from './local-manager.ts';
 import type { NodeLock } from './lock/node-lock.ts';
 import { demote } from './membership/demote.ts';
-import { removeFolder } from './membership/remove-folder.ts';
+import { removeMembership, removeTaskContainers } from './membership/remove-membership.ts';
 import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import { namespacePrefix, netnsDirectory, type Paths } from './paths.ts';
+import { ManagerResumer } from './recovery/manager-resumer.ts';
 import { resolverProcessOf } from './resolver-program.ts';
 import { sessionClients } from './session-clients.ts';
 
@@ -98,8 +98,10 @@ export class SwarmNode {
   readonly #connections: Connections;
   readonly #agent: Agent;
   readonly #roles: RoleFollower;
+  readonly #resumer: ManagerResumer;
   readonly #file: NodeStateFile;
   #localManager: LocalManager | undefined;
+  #unwatch: (() => void) | undefined;
 
   constructor(
     options: SwarmNodeOptions,
@@ -122,6 +124,12 @@ export class SwarmNode {
       localManager: () => this.#localManager,
     });
     this.#agent = this.#makeAgent(material.nodeId);
+    this.#resumer = new ManagerResumer(options.paths.raft, {
+      ...deps,
+      disks: systemDisks,
+      restart: async () => void (await this.#startManager({ mode: 'restart' })),
+      rejoin: (signal) => this.#rejoinManagers(signal),
+    });
     this.#roles = new RoleFollower({
       ...deps,
       role: () => this.material.role,
@@ -241,6 +249,13 @@ export class SwarmNode {
   /** Starts the manager, if the node is one, and the agent. Neither waits for the other. */
   async start(): Promise<void> {
     this.#renewer.start();
+    // A full disk may have refused the list of managers.
+    this.#unwatch = this.#deps.conditions?.watch(({ hasEnded }) => {
+      if (!hasEnded) return;
+      this.#file.catchUp().catch((error: unknown) => {
+        this.#deps.log.warn('the state of this node was not saved', { reason: explain(error) });
+      });
+    });
     this.#roles.follow();
     await this.#deps.localNetworks.close();
     await this.#agent.start();
@@ -256,10 +271,12 @@ export class SwarmNode {
 
   /** Stops all parts of the node; containers keep running. */
   async stop(): Promise<void> {
+    this.#unwatch?.();
     await this.#roles.stop();
     await this.#deps.standalone.offline();
     await this.#agent.stop();
     await this.#localManager?.stop();
+    this.#resumer.reset();
     await this.#renewer.stop();
     await this.#file.settled();
     this.#connections.close();
@@ -286,9 +303,9 @@ export class SwarmNode {
       throw error;
     }
     await this.stop();
-    await SwarmNode.removeContainers(this.#deps);
+    await removeTaskContainers(this.#deps);
     await this.#agent.networks?.clear(new Set(standalone.presence.idsOutsideSwarm()));
-    await SwarmNode.removeState(this.#options.paths, this.#deps.lock);
+    await removeMembership(this.#options.paths, this.#deps.lock);
     log.info('this node has left the swarm');
   }
 
@@ -298,33 +315,6 @@ export class SwarmNode {
     if (members.length > 1) {
       await announceLeave(() => this.#addresses(), raftId, this.#managerDeps());
     }
-  }
-
-  /**
-   * Removes the containers of the swarm's tasks. A failure is logged and does not stop the others.
-   */
-  static async removeContainers({
-    runtime,
-    log,
-  }: Pick<SwarmNodeDeps, 'runtime' | 'log'>): Promise<void> {
-    const containers = await runtime.containers.list();
-    const ours = containers.filter((container) => taskIdLabel in container.labels);
-    for (const { id } of ours) {
-      await runtime.containers.remove(id).catch((error: unknown) => {
-        log.error('a container of the swarm was not removed', { id, reason: explain(error) });
-      });
-    }
-  }
-
-  /** Removes everything that a membership leaves on disk, and the files with secrets in memory. */
-  static async removeState({ swarm, dataRoot, execRoot }: Paths, lock: NodeLock): Promise<void> {
-    await lock.remove();
-    const folders = [
-      join(dataRoot, 'worker'),
-      join(dataRoot, 'network'),
-      join(execRoot, 'secrets'),
-    ];
-    for (const folder of [swarm, ...folders]) await removeFolder(folder);
   }
 
   #makeAgent(nodeId: string): Agent {
@@ -397,11 +387,11 @@ export class SwarmNode {
   }
 
   async #becomeManager(signal: AbortSignal): Promise<void> {
-    if (this.#localManager !== undefined) return this.#saveRaftId();
-    if (this.state.raftId !== 0) {
-      await this.#startManager({ mode: 'restart' });
-      return;
-    }
+    if (this.#localManager !== undefined && !this.#resumer.hasFailed) return this.#saveRaftId();
+    if (this.state.raftId !== 0) return this.#resumer.resume(signal);
+    await this.#stopManager();
+    this.#resumer.reset();
+    await this.#file.saveRaftId(0);
     await LocalManager.removeState(this.#options.paths);
     const { advertiseAddr } = this.state;
     const ask = () => this.#addresses();
@@ -415,6 +405,23 @@ export class SwarmNode {
     await this.#saveRaftId();
   }
 
+  /** Replaces this node's member of the Raft group by a new one, which gets the leader's state. */
+  async #rejoinManagers(signal: AbortSignal): Promise<void> {
+    await this.#stopManager();
+    const ask = () => this.#addresses();
+    const mode = await joinRaftGroup(ask, this.state.advertiseAddr, this.#managerDeps(), signal);
+    await this.#file.saveRaftId(0);
+    await LocalManager.removeState(this.#options.paths);
+    await this.#startManager(mode);
+    await this.#saveRaftId();
+  }
+
+  async #stopManager(): Promise<void> {
+    const local = this.#localManager;
+    this.#localManager = undefined;
+    await local?.stop();
+  }
+
   /** Saves the Raft id, with which the node restarts its manager from the Raft log on disk. */
   async #saveRaftId(): Promise<void> {
     await this.#file.saveRaftId(this.#localManager?.manager.raft.status().raftId ?? 0);
@@ -423,9 +430,9 @@ export class SwarmNode {
   /** Stops the manager, if there is one, and removes its state, also that of an earlier run. */
   async #becomeWorker(): Promise<void> {
     const local = this.#localManager;
-    this.#localManager = undefined;
+    this.#resumer.reset();
     await demote({
-      stopManager: async () => local?.stop(),
+      stopManager: () => this.#stopManager(),
       clearRaftId: () => this.#file.saveRaftId(0),
       removeManagerState: () => LocalManager.removeState(this.#options.paths),
       removeLock: () => this.#removeLock(),
@@ -455,11 +462,16 @@ export class SwarmNode {
       material: () => this.#renewer.material,
       ownImages: imageCalls(this.#deps.runtime.content, clock),
       notifyOwnAgent: (notice) => this.#agent.serveCall(notice),
+      onFailed: (error) => {
+        this.#resumer.failed(error);
+        this.#roles.follow();
+      },
       onRemoved: () => this.#roles.memberRemoved(),
     };
   }
 
   async #startManager(mode: StartMode): Promise<LocalManager> {
+    await this.#stopManager();
     const { paths } = this.#options;
     const { listenAddr, advertiseAddr } = this.state;
     const options = { paths, listenAddr, advertiseAddr };

@@ -7,6 +7,12 @@ import type { MemberStatus, RaftStatus } from '#manager/raft/types';
 /** An election takes 1–2 s. If a majority is unreachable for longer, waiting does not help. */
 export const quorumLossMs = 2_000;
 
+/**
+ * Managers that restart or reboot are back by then. `--force-new-cluster` is not offered earlier,
+ * because it splits the swarm if they return.
+ */
+export const offerForceMs = 300_000;
+
 function noLeaderMs(status: RaftStatus, nowMs: number): number {
   return nowMs - (status.noLeaderSinceMs ?? nowMs);
 }
@@ -41,26 +47,27 @@ export function isQuorumLost(status: RaftStatus, nowMs: number): boolean {
   return reached < needed;
 }
 
-function recovery({ reached, needed, missing }: VoterCount): string {
+function recovery({ reached, needed, missing }: VoterCount, sinceMs: number): string {
   if (reached >= needed) return 'an election is under way: try again in a moment';
   const names = missing.map(({ nodeId, address }) => `${nodeId} at ${address}`).join(', ');
+  const advice = `not reachable: ${names}; start them or repair the network between them`;
+  if (sinceMs < offerForceMs) return advice;
   return (
-    `not reachable: ${names}; start them or repair the network between them; only if they are ` +
-    'lost for good, run "docker swarm init --force-new-cluster" on this manager, which then goes ' +
-    'on alone with the state that it has'
+    `${advice}; only if they are lost for good, run "docker swarm init --force-new-cluster" on ` +
+    'this manager, which then goes on alone with the state that it has'
   );
 }
 
 export function explainNoLeader(status: RaftStatus, nowMs: number): string {
   if (status.condition === 'failed') {
-    return `this manager has stopped taking part: ${status.failure ?? 'its disk failed'}; repair the disk and restart shoald, or use another manager`;
+    return `this manager has stopped taking part: ${status.failure ?? 'its disk failed'}; use another manager, or see "docker info"`;
   }
   const counted = countVoters(status);
   const { voters, reached, needed } = counted;
   const since = secondsText(noLeaderMs(status, nowMs));
   return (
     `the swarm has no leader (for ${since} now): ${reached} of ${voters} managers reach each ` +
-    `other and ${needed} are needed; ${recovery(counted)}; containers keep running meanwhile`
+    `other and ${needed} are needed; ${recovery(counted, noLeaderMs(status, nowMs))}; containers keep running meanwhile`
   );
 }
 

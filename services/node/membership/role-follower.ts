@@ -4,6 +4,7 @@
  * role is applied again.
  */
 import type { Clock, Timer } from '#lib/clock';
+import { diskProblemOf } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { NodeRole } from '#proto/gen/swarm';
@@ -22,6 +23,10 @@ export interface RoleFollowerDeps {
   readonly becomeWorker: () => Promise<void>;
   /** Called for an unexpected error: the process must exit. */
   readonly onBroken: (error: unknown) => void;
+}
+
+function isDiskError(error: unknown): error is Error {
+  return diskProblemOf(error) !== undefined;
 }
 
 export class RoleFollower {
@@ -66,14 +71,16 @@ export class RoleFollower {
   }
 
   #failed(error: unknown): void {
-    if (!isShoalError(error)) {
+    if (!isShoalError(error) && !isDiskError(error)) {
       this.#deps.onBroken(error);
       return;
     }
     if (this.#abort.signal.aborted) return;
+    if (this.#problem !== error.message) {
+      this.#deps.log.error('this node cannot take its role', { reason: explain(error) });
+    }
     this.#problem = error.message;
-    this.#deps.log.error('this node cannot take its role', { reason: explain(error) });
-    if (error.code !== 'data_loss') this.#followLater();
+    if (!isShoalError(error, 'data_loss')) this.#followLater();
   }
 
   /**

@@ -149,8 +149,6 @@ export function limitsOfTrust(): void {
       [],
     );
     await lab.exec(leader, 'rm', `${raft}/ballast`);
-    await lab.lab('stop', leader);
-    await lab.lab('start', leader);
     await waitFor(`${leader} takes part again`, deadlineMs, async () => {
       const nodes = await lab.nodes(other);
       const own = nodes.find((node) => node.Description.Hostname === leader);

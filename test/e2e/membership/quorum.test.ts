@@ -76,7 +76,7 @@ describe('majority lost', () => {
       const { Error: text } = await info(lab, 'm1');
       return /1 of 3 managers reach each other and 2 are needed/.test(text) ? text : undefined;
     });
-    assert.match(problem, /10\.77\.0\.12:2377.*--force-new-cluster/s);
+    assert.match(problem, /10\.77\.0\.12:2377.*start them(?!.*--force-new-cluster)/s);
     await waitFor('refusals come at once', deadlineMs, async () => {
       const { ms } = await timed(() => lab.docker('m1', 'node', 'ls'));
       return ms < refusalMsMax;
