@@ -3,7 +3,7 @@
  * crash the next process sees the same containers in the same state.
  */
 import { join } from 'node:path';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
@@ -12,11 +12,13 @@ import { shownAttributes } from '#proto/model/logging/log-origin';
 import { cdiDirectories } from '../access.ts';
 import { ContainerRoots } from '../files/container-roots.ts';
 import { commitContainer } from '../images/commit.ts';
+import { rawPaths } from '../logs/container-log.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from '../process.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
 import { SharedMemory } from '../run-spec/shared-memory.ts';
 import { storeRunSpec } from '../run-spec/store.ts';
+import { type OutputFiles, StalledOutput } from '../shims/stalled-output.ts';
 import type {
   AttachOptions,
   CommitRequest,
@@ -114,6 +116,9 @@ export class ContainerdContainers implements Containers {
     this.#starts = new Limiter(options.startsMax);
     this.#removals = new Limiter(options.startsMax);
     this.#execs = new Limiter(options.execsMax);
+    const stalled = new StalledOutput({ ...deps, running: () => this.#outputFiles() });
+    deps.logs.onFailure = () => stalled.wake();
+    stalled.start(signal);
   }
 
   async create(request: ContainerRequest): Promise<void> {
@@ -282,38 +287,56 @@ export class ContainerdContainers implements Containers {
   async reconcile(): Promise<void> {
     const [records, tasks] = await Promise.all([this.#records.load(), this.#records.tasks()]);
     const known = new Set(records.map((record) => record.request.id));
+    for (const error of this.#records.damaged) this.#deps.logger.error(explain(error));
     for (const { request, startedAt, exit } of records) {
       if (startedAt === undefined) continue;
+      const { id, log } = request;
       if (exit === undefined) {
-        await this.#deps.logs.follow(request.id, request.log);
-        this.#exits.follow(request.id);
-      } else if (tasks.has(request.id)) {
+        await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
+        this.#exits.follow(id);
+      } else if (tasks.has(id)) {
         await this.#settleExited(request);
       }
       // Also that of an ended container, whose last lines may still wait.
-      await this.#deps.forwarders.follow(request.id, request.log);
+      await this.#ofOneLog(id, this.#deps.forwarders.follow(id, log));
     }
     this.#deps.shims.release();
-    await this.#removeStrayLogs(known);
+    for (const id of await this.#deps.logs.list()) {
+      if (!known.has(id)) await this.#ofOneLog(id, this.#removeStrayLog(id));
+    }
+  }
+
+  /** Only logs a failure of the files: a damaged log must not affect other containers. */
+  async #ofOneLog(id: string, work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      if (isShoalError(error, 'unavailable') || isShoalError(error, 'deadline_exceeded'))
+        throw error;
+      const fields = { folder: this.#deps.logs.folder(id), reason: explain(error) };
+      this.#deps.logger.error('the log of a container cannot be used', fields);
+    }
   }
 
   /** Deletes the task if this process crashed after it had recorded the exit. */
   async #settleExited({ id, log }: ContainerRequest): Promise<void> {
     await this.#exits.settled(id);
-    await this.#deps.logs.follow(id, log);
+    await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
     await this.#exits.settle(id);
   }
 
-  async #removeStrayLogs(known: ReadonlySet<string>): Promise<void> {
-    for (const id of await this.#deps.logs.list()) {
-      if (known.has(id) || (await this.#records.find(id)) !== undefined) continue;
-      if (await this.#deps.removedLogs.adopt(id)) continue;
-      await this.#deps.logs.remove(id).catch((error: unknown) => {
-        this.#deps.logger.warn('cannot remove the log of a deleted container', {
-          id,
-          reason: explain(error),
-        });
-      });
-    }
+  async #removeStrayLog(id: string): Promise<void> {
+    const { logs, removedLogs } = this.#deps;
+    if ((await this.#records.find(id)) !== undefined || (await removedLogs.adopt(id))) return;
+    await logs.remove(id);
+  }
+
+  /** The running containers whose shims write their output to files. */
+  async #outputFiles(): Promise<readonly OutputFiles[]> {
+    const { logs } = this.#deps;
+    return (await this.list()).flatMap(({ id, pid, request }) => {
+      const hasFiles = !request.tty && request.log?.driver !== noLogDriver && !logs.isPiped(id);
+      return pid !== 0 && hasFiles ? [{ pid, ...rawPaths(logs.folder(id)) }] : [];
+    });
   }
 }

@@ -15,7 +15,7 @@ import type { TaskEnd } from '../shims/shim-exits.ts';
 import type { ExitStatus } from '../types.ts';
 import { countOomKills, killCgroup } from './cgroup.ts';
 import type { ContainersDeps } from './deps.ts';
-import { type ContainerRecord, exitLabel } from './record.ts';
+import type { ContainerRecord } from './record.ts';
 import { isDeadShimError, type RecordStore, unlessMissing } from './record-store.ts';
 
 /** The exit code that shells report for a process ended by SIGKILL (128 + 9). */
@@ -205,7 +205,7 @@ export class ExitWatcher {
       exitedAt: isoTime(known?.exitedAt) ?? new Date(clock.now()).toISOString(),
       oomKilled: kills > 0 || this.#oomSeen.has(id),
     };
-    await this.#records.mark(id, exitLabel, JSON.stringify(exit));
+    await this.#records.markExit(id, exit);
     return exit;
   }
 
@@ -213,7 +213,7 @@ export class ExitWatcher {
   async settle(id: string): Promise<void> {
     this.#deps.logs.processEnded(id);
     try {
-      await this.deleteTask(id);
+      if (!this.#records.hasUnsavedExit(id)) await this.deleteTask(id);
     } finally {
       // Clients that follow the log wait for this.
       await this.#deps.logs.finish(id);

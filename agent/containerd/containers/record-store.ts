@@ -3,6 +3,7 @@
  * the records, so it caches what containerd answered last. A running task changes only through this
  * process or by its exit, so it is cached while its exit is awaited.
  */
+import { diskProblemOf } from '#lib/disk/problem';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
@@ -11,7 +12,8 @@ import { createFieldMask } from '#proto/gen/google';
 import { type Connection, callDeadlineMs } from '../connection/connection.ts';
 import { textOf } from '../connection/values.ts';
 import type { OciSpec } from '../spec/oci.ts';
-import { type ContainerRecord, parseRecord } from './record.ts';
+import type { ExitStatus } from '../types.ts';
+import { type ContainerRecord, exitLabel, parseRecord } from './record.ts';
 
 const options = { deadlineMs: callDeadlineMs };
 
@@ -65,9 +67,17 @@ export class RecordStore {
   readonly #writes = new KeyedMutex();
   /** The containers whose exit is awaited or about to be recorded. A change replaces the entry. */
   readonly #tasks = new Map<string, { known?: ObservedTask }>();
+  /** Exits that the disk has refused. Their tasks stay in containerd, where a restart finds them. */
+  readonly #unsavedExits = new Map<string, ExitStatus>();
+  /** Containers whose records cannot be read. Lists leave them out; other reads throw the error. */
+  readonly #damaged = new Map<string, ShoalError>();
 
   constructor(connection: Connection) {
     this.#connection = connection;
+  }
+
+  get damaged(): readonly ShoalError[] {
+    return [...this.#damaged.values()];
   }
 
   /** Fills the cache and returns all records. Call it after each new connection to containerd. */
@@ -78,7 +88,16 @@ export class RecordStore {
     try {
       // Use the stream, because many specs would exceed the size limit of one message.
       const stream = this.#connection.clients.containers.listStream({ filters: [] }, options);
-      for await (const { container } of stream) listed.set(container?.id ?? '', entryOf(container));
+      for await (const { container } of stream) {
+        const id = container?.id ?? '';
+        try {
+          listed.set(id, entryOf(container));
+          this.#damaged.delete(id);
+        } catch (error) {
+          if (!isShoalError(error, 'data_loss')) throw error;
+          this.#damaged.set(id, error);
+        }
+      }
     } finally {
       this.#loads.delete(written);
     }
@@ -132,20 +151,37 @@ export class RecordStore {
   }
 
   /** Sets one label and keeps the others. An empty value counts as absent. */
-  mark(id: string, label: string, value: string): Promise<void> {
-    return this.update(createContainer({ id, labels: { [label]: value } }), [`labels.${label}`]);
+  async mark(id: string, label: string, value: string): Promise<void> {
+    await this.update(createContainer({ id, labels: { [label]: value } }), [`labels.${label}`]);
+    if (label === exitLabel) this.#unsavedExits.delete(id);
+  }
+
+  /** Records the exit, if need be only in memory: the container has ended on a full disk, too. */
+  async markExit(id: string, exit: ExitStatus): Promise<void> {
+    try {
+      await this.mark(id, exitLabel, JSON.stringify(exit));
+    } catch (error) {
+      if (diskProblemOf(error) === undefined) throw error;
+      this.#unsavedExits.set(id, exit);
+    }
+  }
+
+  hasUnsavedExit(id: string): boolean {
+    return this.#unsavedExits.has(id);
   }
 
   /** Does nothing if there is no such record. */
   delete(id: string): Promise<void> {
     return this.#write(id, async () => {
       await unlessMissing(this.#connection.clients.containers.delete({ id }, options));
+      this.#unsavedExits.delete(id);
       return { container: undefined };
     });
   }
 
   /** Call this when containerd reports a deletion, which may be that of another client. */
   invalidate(id: string): void {
+    this.#damaged.delete(id);
     if (this.#cache.has(id)) this.#set(id, 'uncertain');
   }
 
@@ -209,6 +245,15 @@ export class RecordStore {
   }
 
   async #read(id: string): Promise<Entry | undefined> {
+    const damage = this.#damaged.get(id);
+    if (damage !== undefined) throw damage;
+    const entry = await this.#readStored(id);
+    const exit = this.#unsavedExits.get(id);
+    if (entry === undefined || exit === undefined) return entry;
+    return { ...entry, record: { ...entry.record, exit } };
+  }
+
+  async #readStored(id: string): Promise<Entry | undefined> {
     // containerd may report a creation before it answers the call.
     const isCreating = !this.#cache.has(id) && this.#writes.has(id);
     if (isCreating) await this.#writes.run(id, async () => {});

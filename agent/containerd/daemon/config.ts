@@ -12,6 +12,8 @@ export interface DaemonPaths {
   readonly socket: string;
   readonly pidFile: string;
   readonly logFile: string;
+  /** In memory, for a start while `logFile` cannot be written. */
+  readonly spareLogFile: string;
 }
 
 /** `sun_path` has 108 bytes including the final zero; containerd appends `.ttrpc` for the shims. */
@@ -28,12 +30,13 @@ export function daemonPaths(dataRoot: string, execRoot: string): DaemonPaths {
     );
   }
   return {
-    configFile: join(data, 'config.toml'),
+    configFile: join(exec, 'config.toml'),
     root: join(data, 'root'),
     state: join(exec, 'state'),
     socket,
     pidFile: join(exec, 'containerd.pid'),
     logFile: join(data, 'containerd.log'),
+    spareLogFile: join(exec, 'containerd.log'),
   };
 }
 

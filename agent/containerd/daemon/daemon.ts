@@ -3,11 +3,14 @@
  * dies or hangs. It keeps running when this process exits; only `stop` ends it.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdir, open, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { existsSync } from 'node:fs';
+import { type FileHandle, open, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
-import { writeDurable } from '#lib/durable-file';
+import { diskProblemOf } from '#lib/disk/problem';
+import { systemDisks } from '#lib/disk/space';
+import { makeDirectory, writeDurable } from '#lib/durable-file';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import {
@@ -66,11 +69,14 @@ export class PrivateContainerd {
   #isStopped = false;
   /** Whether containerd runs as a child process, whose end needs no polling. */
   #hasChild = false;
+  /** The log of the containerd that this process started last. */
+  #logFile: string;
 
   constructor(options: PrivateContainerdOptions, deps: PrivateContainerdDeps) {
     this.#options = options;
     this.#deps = deps;
     this.paths = daemonPaths(options.dataRoot, options.execRoot);
+    this.#logFile = this.paths.logFile;
   }
 
   get pid(): number | undefined {
@@ -100,6 +106,15 @@ export class PrivateContainerd {
     await this.#deps.beforeStart?.();
     await this.#spawn();
     await this.#awaitReady(signal);
+  }
+
+  /** The snapshotter that has stored layers, if containerd's disk takes no writes now. */
+  async snapshotterIfDiskRefuses(): Promise<string | undefined> {
+    const { root } = this.paths;
+    if ((await systemDisks.tryWrite(root)) === undefined) return undefined;
+    const hasLayers = (name: string): boolean =>
+      existsSync(join(root, `io.containerd.snapshotter.v1.${name}`, 'metadata.db'));
+    return ['overlayfs', 'native'].find(hasLayers);
   }
 
   /** Returns false if containerd does not answer in time or has ended. */
@@ -171,12 +186,12 @@ export class PrivateContainerd {
   }
 
   async #spawn(): Promise<void> {
-    const { configFile, logFile, socket, root, pidFile } = this.paths;
+    const { configFile, socket, root, pidFile } = this.paths;
     for (const folder of [root, dirname(socket)]) {
-      await mkdir(folder, { recursive: true, mode: 0o711 });
+      await makeDirectory(folder, 0o711);
     }
     await writeDurable(configFile, renderDaemonConfig(this.paths, this.#options.logLevel));
-    const log = await open(logFile, 'a', 0o600);
+    const log = await this.#openLog();
     try {
       // `detached` starts a new session: containerd outlives this process and gets none of its
       // signals.
@@ -199,6 +214,14 @@ export class PrivateContainerd {
     } finally {
       await log.close();
     }
+  }
+
+  /** On a full disk the log would not even say why containerd does not start. */
+  async #openLog(): Promise<FileHandle> {
+    const { logFile, spareLogFile } = this.paths;
+    const problem = await systemDisks.tryWrite(dirname(logFile));
+    this.#logFile = problem === undefined ? logFile : spareLogFile;
+    return open(this.#logFile, 'a', 0o600);
   }
 
   async #awaitSpawn(child: ChildProcess): Promise<number> {
@@ -256,13 +279,13 @@ export class PrivateContainerd {
   }
 
   async #startupError(why: string): Promise<ShoalError> {
-    const log = await open(this.paths.logFile, 'r');
+    const log = await open(this.#logFile, 'r');
     try {
       const { size } = await log.stat();
       const length = Math.min(size, 2048);
       const { buffer } = await log.read(Buffer.alloc(length), 0, length, size - length);
       const tail = buffer.toString('utf8').trim().split('\n').slice(-3).join(' | ');
-      const { logFile } = this.paths;
+      const logFile = this.#logFile;
       return new ShoalError('failed_precondition', `containerd: ${why}; see ${logFile}: ${tail}`);
     } finally {
       await log.close();
@@ -271,12 +294,15 @@ export class PrivateContainerd {
 
   /** Rotates the log. containerd keeps the file open, so the content is copied and truncated. */
   async #limitLog(): Promise<void> {
-    const { logFile } = this.paths;
+    const logFile = this.#logFile;
     const { size } = await stat(logFile);
     if (size < logBytesMax) return;
     const old = await open(logFile, 'r+');
     try {
-      await writeDurable(`${logFile}.1`, await old.readFile());
+      await writeDurable(`${logFile}.1`, await old.readFile()).catch((error: unknown) => {
+        // Without room for the copy, the old lines are dropped.
+        if (diskProblemOf(error) !== 'full') throw error;
+      });
       await old.truncate(0);
     } finally {
       await old.close();

@@ -94,6 +94,8 @@ export class ContainerLog {
   readonly #waiting = new Set<() => void>();
   #version = 0;
   #isComplete = false;
+  /** Whether a write of piped output has failed. Only the first failure is logged. */
+  #isFailing = false;
 
   private constructor(
     folder: string,
@@ -109,6 +111,8 @@ export class ContainerLog {
       clock,
       onWritten: () => this.#changed(),
       onError: (error) => {
+        if (this.#isFailing) return;
+        this.#isFailing = true;
         logger.error('cannot write a container log', { folder, reason: explain(error) });
       },
     });

@@ -74,6 +74,8 @@ interface OpenLog {
   readonly onCopied: (() => void)[];
   /** The current batch. The files must stay open until it has ended. */
   copying: Promise<boolean>;
+  /** Whether the last batch could not be copied. */
+  isFailing?: boolean;
   /** Only if the output comes through pipes. */
   readonly pump: OutputPump | undefined;
 }
@@ -81,6 +83,8 @@ interface OpenLog {
 export class LogCollector {
   /** The clients that are attached to containers. */
   readonly attachments = new Attachments();
+  /** Called after each failed copy. */
+  onFailure: () => void = () => undefined;
   readonly #options: LogCollectorOptions;
   readonly #deps: LogCollectorDeps;
   readonly #logs = new Map<string, OpenLog>();
@@ -273,9 +277,15 @@ export class LogCollector {
     if (!hasMore && entry.isEnding) {
       await this.#release(id);
     } else if (!hasMore && this.#logs.get(id) === entry && entry.pump === undefined) {
-      entry.watcher = this.#watch(id, entry);
-      // The watch does not report what was written before it began.
-      hasMore = await this.#copyNow(id, entry);
+      if (entry.isFailing !== true) {
+        entry.watcher = this.#watch(id, entry);
+        // The watch does not report what was written before it began.
+        hasMore = await this.#copyNow(id, entry);
+      }
+      if (entry.isFailing === true && this.#logs.get(id) === entry) {
+        this.#unwatch(entry);
+        entry.watcher = this.#poll(id);
+      }
     }
     return hasMore;
   }
@@ -290,9 +300,13 @@ export class LogCollector {
       // For example, the inotify limit of the user is reached: poll instead.
       const fields = { id, reason: explain(error) };
       this.#deps.logger.warn('cannot watch a container log, polling instead', fields);
-      const timer = this.#deps.clock.schedule(rewatchMs, () => this.#schedule(id));
-      return { close: () => timer.cancel() };
+      return this.#poll(id);
     }
+  }
+
+  #poll(id: string): { close(): void } {
+    const timer = this.#deps.clock.schedule(rewatchMs, () => this.#schedule(id));
+    return { close: () => timer.cancel() };
   }
 
   #unwatch(entry: OpenLog): void {
@@ -311,10 +325,15 @@ export class LogCollector {
       const hasMore = await entry.log.copyBatch(isEnding);
       // `finish` may have been called during this batch: then another one must complete the log.
       if (isEnding && !hasMore) await entry.log.complete();
+      entry.isFailing = false;
       return hasMore || isEnding !== entry.isEnding;
     } catch (error) {
-      // For example, the disk is full. This must not affect the container; its next output retries.
-      this.#deps.logger.error('cannot write a container log', { id, reason: explain(error) });
+      // For example, the disk is full. This must not affect the container, and is retried.
+      if (entry.isFailing !== true) {
+        this.#deps.logger.error('cannot write a container log', { id, reason: explain(error) });
+      }
+      entry.isFailing = true;
+      this.onFailure();
       return false;
     }
   }

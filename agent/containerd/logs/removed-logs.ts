@@ -2,9 +2,11 @@
  * The logs of removed containers that stay readable for a while. A file in the directory of the log
  * says until when, so that a restart does not change it.
  */
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '#lib/clock';
+import { diskProblemOf } from '#lib/disk/problem';
+import { readIfExists } from '#lib/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { LogCollector } from './log-collector.ts';
@@ -45,15 +47,16 @@ export class RemovedLogs {
       await writeFile(this.#fileOf(id), String(clock.now() + keptMs));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-      throw error;
+      // The removal of the container must work on a full disk. A restart then deletes the log early.
+      if (diskProblemOf(error) === undefined) throw error;
     }
     this.#schedule(id, keptMs);
   }
 
-  /** For a log without a container, found after a start. Returns whether it is kept. */
+  /** For a log without a container, found after a start. Returns whether it is kept, or rejects. */
   async adopt(id: string): Promise<boolean> {
     if (this.has(id)) return true;
-    const text = await readFile(this.#fileOf(id), 'utf8').catch(() => '0');
+    const text = (await readIfExists(this.#fileOf(id)))?.toString() ?? '0';
     const leftMs = Number(text) - this.#deps.clock.now();
     if (!(leftMs > 0)) return false;
     this.#schedule(id, leftMs);

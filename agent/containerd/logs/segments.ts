@@ -2,8 +2,10 @@
  * Writes the rotated log of a container, of which it keeps the newest files. A single writer appends
  * batches of frames. After a crash it truncates an incomplete frame at the end.
  */
-import { type FileHandle, mkdir, open } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { assert } from '#lib/assert';
+import { diskProblemOf, withPath } from '#lib/disk/problem';
+import { makeDirectory } from '#lib/durable-file';
 import {
   type FrameKind,
   type FrameStream,
@@ -32,6 +34,8 @@ interface Scan {
   readonly positions: Partial<Record<FrameStream, number>>;
 }
 
+const emptyScan: Scan = { end: 0, positions: {} };
+
 function streamOf(kind: FrameKind): FrameStream {
   return kind === 'stdout' || kind === 'stdout-mark' ? 'stdout' : 'stderr';
 }
@@ -39,7 +43,7 @@ function streamOf(kind: FrameKind): FrameStream {
 /** Reads the frame heads of a file up to the first incomplete frame. */
 async function scanSegment(folder: string, segment: number): Promise<Scan> {
   const handle = await openSegment(folder, segment);
-  if (handle === undefined) return { end: 0, positions: {} };
+  if (handle === undefined) return emptyScan;
   try {
     const { size } = await handle.stat();
     const positions: Partial<Record<FrameStream, number>> = {};
@@ -97,7 +101,8 @@ export class SegmentWriter {
   #number: number;
   #size: number;
   #positions: RawPositions;
-  #handle: FileHandle;
+  /** Undefined while the file cannot be opened. Each append then tries again. */
+  #handle: FileHandle | undefined;
   /** The files that are being compressed, one after the other. */
   #compressing = Promise.resolve();
   readonly #closing = new AbortController();
@@ -106,36 +111,30 @@ export class SegmentWriter {
     folder: string,
     limits: LogLimits,
     number: number,
-    handle: FileHandle,
     found: { readonly size: number; readonly positions: RawPositions },
   ) {
     this.folder = folder;
     this.#limits = limits;
     this.#number = number;
-    this.#handle = handle;
     this.#size = found.size;
     this.#positions = found.positions;
   }
 
-  /** Opens the newest file, or creates the first one. */
+  /** Opens the newest file, or creates the first one. Succeeds on a disk that takes no writes. */
   static async open(folder: string, limits: LogLimits): Promise<SegmentWriter> {
-    await mkdir(folder, { recursive: true, mode: 0o700 });
     const existing = [...(await listSegments(folder))].reverse();
-    const [newest] = existing;
-    if (newest === undefined) {
-      const first = await open(segmentPath(folder, 1), 'a', 0o600);
-      const positions = { stdout: 0, stderr: 0 };
-      return new SegmentWriter(folder, limits, 1, first, { size: 0, positions });
-    }
+    const [newest = 1] = existing;
     // After a power failure, the file that followed a compressed one may be missing.
-    const number = (await isCompressed(folder, newest)) ? newest + 1 : newest;
+    const isClosed = existing.length > 0 && (await isCompressed(folder, newest));
+    const number = isClosed ? newest + 1 : newest;
     const older = existing.filter((other) => other < number);
-    const handle = await open(segmentPath(folder, number), 'a', 0o600);
-    const scan = await scanSegment(folder, number);
-    await handle.truncate(scan.end);
+    const scan = existing.includes(number) ? await scanSegment(folder, number) : emptyScan;
     const positions = await completePositions(folder, older, scan.positions);
-    const found = { size: scan.end, positions };
-    return new SegmentWriter(folder, limits, number, handle, found);
+    const writer = new SegmentWriter(folder, limits, number, { size: scan.end, positions });
+    await writer.#file().catch((error: unknown) => {
+      if (diskProblemOf(error) === undefined) throw error;
+    });
+    return writer;
   }
 
   /** The position up to which each raw file has been copied. */
@@ -157,26 +156,48 @@ export class SegmentWriter {
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#compressing;
-    await this.#handle.close();
+    await this.#closeFile();
+  }
+
+  /** Opens the current file and cuts off an incomplete frame at its end. */
+  async #file(): Promise<FileHandle> {
+    if (this.#handle !== undefined) return this.#handle;
+    await makeDirectory(this.folder, 0o700);
+    const handle = await open(segmentPath(this.folder, this.#number), 'a', 0o600);
+    try {
+      await handle.truncate(this.#size);
+    } catch (error) {
+      await handle.close();
+      throw error;
+    }
+    this.#handle = handle;
+    return handle;
+  }
+
+  async #closeFile(): Promise<void> {
+    const handle = this.#handle;
+    this.#handle = undefined;
+    await handle?.close();
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
+    const handle = await this.#file();
     try {
-      await this.#handle.appendFile(bytes);
+      await handle.appendFile(bytes);
     } catch (error) {
-      // On a full disk a part may have been written: remove it, or later frames would be
-      // unreadable.
-      await this.#handle.truncate(this.#size);
-      throw error;
+      // A part may have been written: remove it, or later frames would be unreadable. If that fails,
+      // too, opening the file again does it.
+      await handle.truncate(this.#size).catch(() => this.#closeFile());
+      throw withPath(error, segmentPath(this.folder, this.#number));
     }
     this.#size += bytes.length;
   }
 
   async #rotate(): Promise<void> {
-    await this.#handle.close();
+    await this.#closeFile();
     this.#number++;
-    this.#handle = await open(segmentPath(this.folder, this.#number), 'a', 0o600);
     this.#size = 0;
+    await this.#file();
     const numbers = await listSegments(this.folder);
     const complete = this.#number - 1;
     if (this.#limits.isCompressed === true) {
