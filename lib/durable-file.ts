@@ -5,6 +5,8 @@
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { withPath } from './disk/problem.ts';
+import { explain } from './errors.ts';
+import type { Logger } from './log.ts';
 
 /** Makes creations, renames and deletions in `directory` durable. */
 export async function syncDirectory(directory: string): Promise<void> {
@@ -63,7 +65,7 @@ export async function readIfExists(path: string): Promise<Buffer | undefined> {
     return await readFile(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
+    throw withPath(error, path);
   }
 }
 
@@ -71,4 +73,18 @@ export async function readIfExists(path: string): Promise<Buffer | undefined> {
 export async function removeDurable(path: string): Promise<void> {
   for (const each of [path, temporaryOf(path)]) await rm(each, { force: true });
   await syncDirectory(dirname(path));
+}
+
+export function damagedPath(path: string): string {
+  return `${path}.damaged`;
+}
+
+/** Keeps a damaged file under another name. Only logs a failure: the disk may take no writes. */
+export async function setAside(path: string, log: Logger): Promise<void> {
+  try {
+    await rename(path, damagedPath(path));
+    await syncDirectory(dirname(path));
+  } catch (error) {
+    log.warn('a damaged file was not set aside', { path, err: explain(error) });
+  }
 }

@@ -12,6 +12,8 @@ import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
 import { signalNumber } from '#proto/model/kernel/signals';
+import { describeDamage, reportDamage } from '../conditions/damaged-file.ts';
+import type { NodeConditions } from '../conditions/node-conditions.ts';
 import type { WaitCondition } from '../container/containers.ts';
 import type { HealthReport } from '../container/health/health.ts';
 import { isKill, killContainer } from '../container/kill.ts';
@@ -27,7 +29,7 @@ import { refuseBridgeSettings, withBridges } from './networks/on-bridges.ts';
 import { afterDaemonStart, afterStartByUser, isRestarting, markStopped } from './next-step.ts';
 import type { Presence } from './presence.ts';
 import { ContainerReconciler, type ContainerReconcilerDeps, isAlive } from './reconciler.ts';
-import { openRecords, type Records } from './records.ts';
+import { damagedAdvice, openRecords, type Records, recordForRemoval } from './records.ts';
 import {
   type ChangeableSettings,
   type LentNetwork,
@@ -39,6 +41,7 @@ import {
 } from './types.ts';
 
 export interface StandaloneDeps extends ContainerReconcilerDeps {
+  readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly random: Random;
 }
 
@@ -72,7 +75,12 @@ export class Standalone {
   /** Loads the records of an earlier run and continues from there. */
   static async open(options: CreationOptions, deps: StandaloneDeps): Promise<Standalone> {
     const records = await openRecords(join(options.dataRoot, 'standalone'), deps.log);
-    for (const { id } of records.all()) await records.change(id, afterDaemonStart);
+    for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
+    for (const { id } of records.all()) {
+      await records.change(id, afterDaemonStart).catch((error: unknown) => {
+        deps.log.warn('a stopped container is not started again', { id, err: explain(error) });
+      });
+    }
     const standalone = new Standalone(options, deps, records);
     standalone.#startLoops();
     return standalone;
@@ -146,6 +154,12 @@ export class Standalone {
 
   find(id: string): StandaloneRecord | undefined {
     return this.#reconciler.records.get(id);
+  }
+
+  /** Says that the container's record cannot be read; undefined if that is not so. */
+  damageOf(id: string): string | undefined {
+    const damage = this.#reconciler.records.damaged.get(id);
+    return damage && describeDamage(damage, damagedAdvice);
   }
 
   health(id: string): HealthReport | undefined {
@@ -309,10 +323,17 @@ export class Standalone {
   /** A running or restarting container is only removed with `force`. */
   remove(id: string, force: boolean, withVolumes: boolean): Promise<void> {
     return this.#mutex.run(id, async () => {
+      const removal = withVolumes ? 'with volumes' : 'yes';
+      const damage = this.#reconciler.records.damaged.get(id);
+      if (damage !== undefined) {
+        if (!force) throw new ShoalError('data_loss', describeDamage(damage, damagedAdvice));
+        await this.#reconciler.records.add(recordForRemoval(id, removal));
+        this.#deps.conditions?.set(damage.path, undefined);
+        this.#startLoop(id);
+      }
       const { record, info } = await this.#get(id);
       if (isAlive(info) && !force) throw stillUp(record, 'running');
       if (isRestarting(record, info.exit) && !force) throw stillUp(record, 'restarting');
-      const removal = withVolumes ? 'with volumes' : 'yes';
       await this.#reconciler.changeRecord(id, (now) => ({ ...now, removal }));
       await this.#reconciler.remove(id);
     });
@@ -388,7 +409,9 @@ export class Standalone {
   #startLoop(id: string): void {
     const round = async (): Promise<number> => {
       try {
-        return await this.#mutex.run(id, () => this.#reconciler.reconcile(id));
+        const dueMs = await this.#mutex.run(id, () => this.#reconciler.reconcile(id));
+        await this.#reconciler.records.catchUp(id);
+        return dueMs;
       } catch (error) {
         throw toRetryable(error);
       }

@@ -3,10 +3,11 @@
  * is killed at any moment thus restarts with tables at least as new as the state of the kernel, and
  * reverts none of it. The file is not synced, because a power failure also clears the kernel.
  */
-import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { readIfExists } from '#lib/durable-file';
+import { withPath } from '#lib/disk/problem';
+import { makeDirectory, readIfExists } from '#lib/durable-file';
 import { TablesMessage } from '#proto/gen/shoal';
 
 /** Length and checksum of the message that follows. */
@@ -31,7 +32,9 @@ export class TablesJournal {
   append(message: TablesMessage): Promise<void> {
     return this.#serialize(async () => {
       this.#file ??= await this.#open();
-      await this.#file.writeFile(framed(TablesMessage.encode(message)));
+      await this.#file.writeFile(framed(TablesMessage.encode(message))).catch((error: unknown) => {
+        throw withPath(error, this.#path);
+      });
     });
   }
 
@@ -55,7 +58,7 @@ export class TablesJournal {
   }
 
   async #open(): Promise<FileHandle> {
-    await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+    await makeDirectory(dirname(this.#path), 0o700);
     return open(this.#path, 'a', 0o600);
   }
 

@@ -3,8 +3,7 @@
  * forwarding rules and names. Managers can send the tables again, so an unreadable file is set
  * aside.
  */
-import { rename } from 'node:fs/promises';
-import { readIfExists, writeDurable } from '#lib/durable-file';
+import { readIfExists, setAside, writeDurable } from '#lib/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TablePort } from '#proto/gen/shoal';
@@ -53,13 +52,11 @@ function completePorts({ ports }: { readonly ports?: readonly TablePort[] }): Ta
 }
 
 export async function loadTables(path: string, log: Logger): Promise<Tables> {
-  const content = await readIfExists(path);
-  if (content === undefined) return new Map();
   try {
-    return parseTables(content.toString());
+    const content = await readIfExists(path);
+    return content === undefined ? new Map() : parseTables(content.toString());
   } catch (error) {
-    if (!(error instanceof SyntaxError || error instanceof TypeError)) throw error;
-    await rename(path, `${path}.damaged`);
+    await setAside(path, log);
     log.error('the saved network tables are damaged and set aside; managers send new ones', {
       path,
       err: explain(error),

@@ -75,6 +75,8 @@ export class NodeTables implements NetworkTablesView {
   readonly #deps: NodeTablesDeps;
   readonly #path: string;
   readonly #journal: TablesJournal;
+  /** Only the first failure in a row is logged. */
+  #isJournalFailing = false;
   readonly #listeners = new Set<(networkIds: readonly string[]) => void>();
   readonly #watching: ReconcileLoop;
   readonly #reporting: ReconcileLoop;
@@ -103,7 +105,15 @@ export class NodeTables implements NetworkTablesView {
   /** Resolves once the tables of an earlier run are loaded. */
   async start(): Promise<void> {
     const saved = await loadTables(this.#path, this.#deps.log);
-    const since = await this.#journal.read();
+    const since = await this.#journal.read().catch((error: unknown) => {
+      this.#deps.log.error(
+        'the journal of the network tables is unreadable; managers send new tables',
+        {
+          err: explain(error),
+        },
+      );
+      return [];
+    });
     this.#tables = replay(saved, since);
     if (since.length === 0) this.#saved = this.#tables;
     this.#watching.start();
@@ -115,7 +125,11 @@ export class NodeTables implements NetworkTablesView {
   async stop(): Promise<void> {
     this.#endStream.abort(new ShoalError('cancelled', 'the agent stops'));
     await Promise.all([this.#watching.stop(), this.#reporting.stop(), this.#saving.stop()]);
-    if (this.#saved !== this.#tables) await this.#saveNow();
+    if (this.#saved !== this.#tables) {
+      await this.#saveNow().catch((error: unknown) => {
+        this.#deps.log.warn('the network tables were not saved', { err: explain(error) });
+      });
+    }
     await this.#journal.close();
   }
 
@@ -206,7 +220,10 @@ export class NodeTables implements NetworkTablesView {
   async #writeJournal(message: TablesMessage): Promise<void> {
     try {
       await this.#journal.append(message);
+      this.#isJournalFailing = false;
     } catch (error) {
+      if (this.#isJournalFailing) return;
+      this.#isJournalFailing = true;
       this.#deps.log.error('the journal of the network tables was not written', {
         err: explain(error),
       });

@@ -3,10 +3,9 @@
  * write share the next one, so that a burst of changes costs one fsync.
  */
 import type { FileHandle } from 'node:fs/promises';
-import { open, rename } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open } from 'node:fs/promises';
 import { withPath } from '#lib/disk/problem';
-import { readIfExists, syncDirectory, writeDurable } from '#lib/durable-file';
+import { damagedPath, readIfExists, setAside, writeDurable } from '#lib/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Deferred } from '#lib/signal';
@@ -44,10 +43,9 @@ export class TaskFile {
    * that takes no writes is not an error here: the file is then out of date until a write succeeds.
    */
   static async open(path: string, log: Logger): Promise<TaskFile> {
-    const bytes = await readIfExists(path);
+    const decoded = await read(path);
     const tasks = new Map<string, StoredTask>();
-    if (bytes !== undefined) {
-      const decoded = decodeFile(bytes);
+    if (decoded !== undefined) {
       reportDefects(decoded, path, log);
       if (decoded.kind === 'damaged') await setAside(path, log);
       else applyChanges(tasks, decoded.changes);
@@ -144,6 +142,15 @@ export class TaskFile {
   }
 }
 
+async function read(path: string): Promise<Decoded | undefined> {
+  try {
+    const bytes = await readIfExists(path);
+    return bytes && decodeFile(bytes);
+  } catch (error) {
+    return { kind: 'damaged', offset: 0, reason: explain(error) };
+  }
+}
+
 function reportDefects(decoded: Decoded, path: string, log: Logger): void {
   if (decoded.kind === 'torn') {
     log.warn('task file: its last write was cut off and is ignored', {
@@ -158,18 +165,5 @@ function reportDefects(decoded: Decoded, path: string, log: Logger): void {
       reason: decoded.reason,
       keptAs: damagedPath(path),
     });
-  }
-}
-
-function damagedPath(path: string): string {
-  return `${path}.damaged`;
-}
-
-async function setAside(path: string, log: Logger): Promise<void> {
-  try {
-    await rename(path, damagedPath(path));
-    await syncDirectory(dirname(path));
-  } catch (error) {
-    log.warn('the damaged task file was not kept', { err: explain(error) });
   }
 }

@@ -195,6 +195,7 @@ export type StandaloneContainers = Pick<
   | 'disconnect'
   | 'unlink'
   | 'find'
+  | 'damageOf'
   | 'onRemoved'
 >;
 

@@ -9,6 +9,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { fakeBridges } from '../../bridge/testing/fake-bridges.ts';
+import { NodeConditions } from '../../conditions/node-conditions.ts';
 import { FakeRuntime } from '../../containerd/testing/fake.ts';
 import type { FakeProgram } from '../../containerd/testing/fake-container.ts';
 import { LocalVolumes } from '../../volumes/volumes.ts';
@@ -24,6 +25,7 @@ export class World {
   readonly clock = new FakeClock();
   readonly node = new FakeNode();
   readonly bridges = fakeBridges({ isUp: (id) => this.standalone.presence.isUp(id) });
+  readonly conditions = new NodeConditions({ log: nullLogger });
   readonly runtime: FakeRuntime;
   program: FakeProgram = {};
   readonly folder: string;

@@ -67,7 +67,10 @@ for (const [mode, change] of [
     await cluster.run(600_000, 20_000);
     assert.deepEqual(cluster.tasks('web'), [old]);
     const status = () => cluster.service('web').updateStatus;
-    assert.match(status()?.message ?? '', /node n1 takes no new tasks \(disk full: \/data\)/);
+    assert.match(
+      status()?.message ?? '',
+      /waiting for node n1, which takes no new tasks \(disk full: \/data\)/,
+    );
     await setFull(cluster, 'n1', false);
     await cluster.runUntil(() => status()?.state === UpdateStatusUpdateState.COMPLETED);
     assert.equal(cluster.running('web')[0]?.spec?.container?.image, 'web:2');

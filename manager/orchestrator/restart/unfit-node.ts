@@ -49,7 +49,7 @@ export function blockingNode(draft: Draft, key: SlotKey): string {
     const fits = placementCheck(spec?.placement);
     const isBound = key.nodeId !== '' || nodeBoundSources(spec).length > 0;
     if (!isBound && nodes().some((other) => takesTasks(other) && fits(other))) continue;
-    return `node ${node?.description?.hostname || task.nodeId} takes no new tasks (${refusal.summary})`;
+    return `node ${node?.description?.hostname || task.nodeId}, which takes no new tasks (${refusal.summary})`;
   }
   return '';
 }

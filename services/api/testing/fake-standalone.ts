@@ -62,6 +62,7 @@ export class FakeStandalone implements StandaloneContainers {
   unlink: StandaloneContainers['unlink'] = async (_id, alias) => {
     await this.#record(`unlink ${alias}`);
   };
+  damageOf: StandaloneContainers['damageOf'] = () => undefined;
   find: StandaloneContainers['find'] = (id) => this.records.get(id);
   onRemoved: StandaloneContainers['onRemoved'] = (listener) => {
     this.listeners.add(listener);

@@ -27,10 +27,14 @@ import { requireContainer } from './find.ts';
 async function requireStandalone(
   { backend }: RouteDeps,
   request: ApiRequest,
+  allowsDamage = false,
 ): Promise<{ readonly standalone: StandaloneContainers; readonly container: ContainerInfo }> {
   const { standalone } = backend;
   const container = await requireContainer(backend, request.param('id'));
   if (standalone.find(container.id) !== undefined) return { standalone, container };
+  const damage = standalone.damageOf(container.id);
+  if (damage !== undefined && allowsDamage) return { standalone, container };
+  if (damage !== undefined) throw new ShoalError('data_loss', damage);
   const service = container.labels['com.docker.swarm.service.name'] ?? '';
   const origin =
     service === '' ? 'was not created with "docker run"' : `belongs to service ${service}`;
@@ -86,7 +90,7 @@ async function restart(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (request.flag('link')) return removeLink(deps, request);
-  const { standalone, container } = await requireStandalone(deps, request);
+  const { standalone, container } = await requireStandalone(deps, request, true);
   await standalone.remove(container.id, request.flag('force'), request.flag('v'));
   return empty(204);
 }

@@ -69,7 +69,7 @@ test('full disk: a removal → gets room; another request → its error names th
   const disk = new FakeDisk(new FakeClock());
   Object.assign(disk, { freeBytes: 0, pieces: 2 });
   await disk.watch.check();
-  const failure = Object.assign(new Error("ENOENT: mkdir '/data/volumes/v'"), { syscall: 'mkdir' });
+  const failure = Object.assign(new Error('ENOENT'), { syscall: 'mkdir', path: '/data/v' });
   const routes: Route[] = [
     { verb: 'POST', pattern: '/images/prune', handle: () => empty() },
     { verb: 'POST', pattern: '/volumes/create', handle: () => Promise.reject(failure) },
@@ -78,7 +78,7 @@ test('full disk: a removal → gets room; another request → its error names th
   const request = {} as ApiRequest;
   await assert.rejects(async () => create?.handle(request), {
     code: 'resource_exhausted',
-    message: "disk full: /data: ENOENT: mkdir '/data/volumes/v'",
+    message: 'disk full: /data: cannot create /data/v',
   });
   assert.equal(disk.pieces, 2);
   await prune?.handle(request);

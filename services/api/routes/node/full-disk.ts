@@ -6,8 +6,14 @@ import type { Route } from '../../http/router.ts';
 
 /** Whether the request frees space on this node, or ends what fills it. */
 function freesSpace({ verb, pattern }: Route): boolean {
-  if (verb === 'DELETE') return /^\/(containers|images|volumes|networks)\//.test(pattern);
+  if (verb === 'DELETE') return /^\/(containers|images|volumes|networks|services)\//.test(pattern);
   return verb === 'POST' && /\/(prune|stop|kill|leave)$/.test(pattern);
+}
+
+function reasonOf(error: unknown): string {
+  if (isShoalError(error)) return error.message;
+  const { syscall, path } = error as NodeJS.ErrnoException;
+  return syscall === 'mkdir' ? `cannot create ${path}` : explain(error);
 }
 
 export function withFullDisk(
@@ -31,7 +37,7 @@ export function withFullDisk(
           // A recursive `mkdir` reports a read-only disk as ENOENT, so the disk decides.
           const problem = await disk.check();
           if (problem === undefined && (isShoalError(error) || !isOfDisk)) throw error;
-          const reason = isShoalError(error) ? error.message : explain(error);
+          const reason = reasonOf(error);
           const message = problem === undefined ? reason : `${problem.summary}: ${reason}`;
           const code = isShoalError(error) ? error.code : 'resource_exhausted';
           throw new ShoalError(code, message, { cause: error });

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import fs, { readFile, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { inWorld, refusal } from './testing/world.ts';
+
+const damages: Readonly<Record<string, (text: string) => string>> = {
+  empty: () => '',
+  null: () => 'null',
+  'without a field': (text) => text.replace('"place"', '"plaze"'),
+  'of another container': (text) => text.replace('"id": "', '"id": "0'),
+};
+
+for (const [what, damage] of Object.entries(damages)) {
+  test(`standalone record: ${what} → named; its container runs on until it is removed by force`, () =>
+    inWorld(async (world) => {
+      const [id, other] = [await world.run(), await world.run({ name: 'other' })];
+      await world.standalone.stop();
+      const path = join(world.folder, 'standalone', `${id}.json`);
+      await writeFile(path, damage(await readFile(path, 'utf8')));
+      await world.crash();
+      assert.equal(world.conditions.all[0]?.summary, `damaged file: ${path}`);
+      assert.equal(await world.standalone.stopContainer(other, 0), true);
+      const refused = await refusal(world.standalone.remove(id, false, false));
+      assert.ok(refused.startsWith(`data_loss: ${path} is damaged`), refused);
+      assert.equal(await world.stateOf(id), 'running');
+      await world.standalone.remove(id, true, false);
+      assert.deepEqual([await world.stateOf(id), world.conditions.all], ['gone', []]);
+    }));
+}
+
+test('standalone record: the disk is full → a container stops, which is saved later; none starts', (t) =>
+  inWorld(async (world) => {
+    const id = await world.run({ restart: { name: 'unless-stopped', retriesMax: 0 } });
+    const full = Object.assign(new Error('ENOSPC'), { code: 'ENOSPC', syscall: 'rename' });
+    const rename = t.mock.method(fs, 'rename', () => Promise.reject(full));
+    syncBuiltinESMExports();
+    try {
+      assert.equal(await world.standalone.stopContainer(id, 0), true);
+      await assert.rejects(world.standalone.start(id), /ENOSPC/);
+      assert.equal(await world.stateOf(id), 'exited');
+    } finally {
+      rename.mock.restore();
+      syncBuiltinESMExports();
+    }
+    const path = join(world.folder, 'standalone', `${id}.json`);
+    await world.until('saved', async () => (await readFile(path, 'utf8')).includes('"down"'));
+  }));
