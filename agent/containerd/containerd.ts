@@ -143,16 +143,18 @@ export class ContainerdRuntime implements Runtime {
         ? createDaemon(options, { ...deps, beforeStart })
         : undefined;
     const socketPath = options.socketPath ?? daemon?.paths.socket ?? '';
-    await daemon?.ensure(stopping.signal);
+    const snapshotter = await ensureDaemon(daemon, deps.logger, stopping.signal);
+    const isWaiting = snapshotter !== undefined;
     const connection = new Connection({ socketPath, namespace });
     try {
-      await ensureNamespace(connection);
-      const parts = await createParts(options, { ...deps, connection, shims }, stopping.signal);
+      if (!isWaiting) await ensureNamespace(connection);
+      const known = isWaiting ? { snapshotter, ...options } : options;
+      const parts = await createParts(known, { ...deps, connection, shims }, stopping.signal);
       const runtime = new ContainerdRuntime(connection, daemon, parts, deps, stopping);
       await runtime.imageStore.abandonedLeases.find();
       // Start this before `reconcile`, which waits for the remaining log of ended containers.
       const copyingLogs = parts.logs.run(stopping.signal);
-      await parts.reconcile();
+      if (!isWaiting) await parts.reconcile();
       runtime.#loops = [
         copyingLogs,
         new EventFeed({ ...deps, connection }, parts.feedListener).run(stopping.signal),
@@ -227,6 +229,26 @@ function createDaemon(
     },
     deps,
   );
+}
+
+/**
+ * Starts the private containerd. If only its disk prevents that, returns the snapshotter that it used
+ * last: the runtime then opens without it, and `supervise` starts it once the disk takes writes.
+ */
+async function ensureDaemon(
+  daemon: PrivateContainerd | undefined,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  try {
+    await daemon?.ensure(signal);
+    return undefined;
+  } catch (error) {
+    const snapshotter = await daemon?.snapshotterIfDiskRefuses();
+    if (snapshotter === undefined) throw error;
+    logger.error('containerd waits for its disk', { reason: explain(error) });
+    return snapshotter;
+  }
 }
 
 async function createParts(
@@ -311,11 +333,12 @@ function containersOptionsOf(
   options: ContainerdRuntimeOptions,
   snapshotter: string,
 ): ConstructorParameters<typeof ContainerdContainers>[0] {
-  const { dataRoot, execRoot, cgroupParent = '/shoal' } = options;
+  const { execRoot, cgroupParent = '/shoal' } = options;
   return {
     snapshotter,
     cgroupParent,
-    execFolder: join(dataRoot, 'exec-output'),
+    // In memory, so that health checks work on a full disk.
+    execFolder: join(execRoot, 'exec-output'),
     pipeFolder: join(execRoot, 'process-pipes'),
     rootMountPoint: join(execRoot, 'container-files'),
     sharedMemoryFolder: join(execRoot, 'shared-memory'),

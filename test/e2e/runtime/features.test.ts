@@ -257,7 +257,7 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
     const missing = containers.exec(id, ['no-such-program'], 1_000);
     await assert.rejects(missing, withCode('failed_precondition'));
     await containers.remove(id);
-    assert.deepEqual(await readdir(join(fixture.folder, 'data/exec-output')), []);
+    assert.deepEqual(await readdir(join(fixture.folder, 'exec/exec-output')), []);
   });
 
   it('logs: a flood → bounded on disk, newest lines in order, event loop responsive', async () => {
