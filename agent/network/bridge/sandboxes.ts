@@ -37,6 +37,8 @@ export interface SandboxesOptions {
 export interface SandboxesDeps extends KernelDeps {
   /** Read again for every change. */
   networks(): readonly BridgeNetwork[];
+  /** Ids of networks whose records are damaged. Their namespaces are not leftovers. */
+  unreadable?(): readonly string[];
 }
 
 interface Sandbox {
@@ -81,8 +83,11 @@ export class BridgeSandboxes implements Sandboxes {
     const start = bridgeNamespace(this.#options.namespacePrefix, '');
     for (const name of await listNamespaces(this.#options.netnsDirectory, start)) {
       const shortId = name.slice(start.length);
-      if (!this.#deps.networks().some(({ id }) => id.startsWith(shortId)))
-        await this.remove(shortId);
+      const ids = [
+        ...this.#deps.networks().map(({ id }) => id),
+        ...(this.#deps.unreadable?.() ?? []),
+      ];
+      if (!ids.some((id) => id.startsWith(shortId))) await this.remove(shortId);
     }
   }
 
