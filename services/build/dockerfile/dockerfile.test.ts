@@ -16,9 +16,12 @@ async function planOf(text: string, wanted: Partial<BuildRequest> = {}): Promise
 async function render(text: string, wanted: Partial<BuildRequest> = {}): Promise<Rendered> {
   const plan = await planOf(text, wanted);
   return renderDockerfile(plan, {
-    images: new Map(plan.images.map((each) => [each, { id: `<${each.reference}>`, triggers: [] }])),
+    images: new Map(
+      plan.images.map((each) => [each, { id: `<${each.reference}>`, triggers: [], env: [] }]),
+    ),
     labels: wanted.labels ?? new Map(),
     mountKeys: new Map(),
+    copiedSources: new Map(),
   });
 }
 
@@ -30,7 +33,7 @@ describe('Dockerfile', () => {
     ];
     const { text, steps } = await render(lines.join('\r\n'), { target: 'last' });
     assert.deepEqual(text.split('\n').slice(1, -1), [
-      ...['FROM <go> AS stage-1', 'RUN --mount=type=bind,from=<tools>,target=/t \\', '  make'],
+      ...['FROM <go> AS stage-1', 'RUN --mount=from=<tools>,target=/t \\', '  make'],
       ...['FROM scratch AS stage-2', 'COPY  --from=stage-1 /a /', 'COPY --from=stage-1 /b /'],
     ]);
     assert.equal(steps[3]?.title, 'COPY --link --from=BUILD /a /');

@@ -19,7 +19,7 @@ export interface BaseImage {
   /** Its ONBUILD instructions. */
   readonly triggers: readonly string[];
   /** `NAME=value`. */
-  readonly env?: readonly string[];
+  readonly env: readonly string[];
 }
 
 export interface RenderInput {
@@ -28,7 +28,7 @@ export interface RenderInput {
   /** For steps that mount files: a text that changes when the files do. */
   readonly mountKeys: ReadonlyMap<PlannedStep, string>;
   /** For each stage that only copies the source of a mount: that path. */
-  readonly copiedSources?: ReadonlyMap<PlannedStage, string>;
+  readonly copiedSources: ReadonlyMap<PlannedStage, string>;
 }
 
 export interface ShownStep {
@@ -74,9 +74,7 @@ function renderFlag(flag: string, step: PlannedStep, input: RenderInput): string
   // It only tells BuildKit how to cache the layer, and buildah refuses it.
   if (/^--link(=|$)/.test(flag)) return '';
   const source = step.sources.get(flag);
-  const named = source === undefined ? flag : flag.replace(sourceInFlag, nameOf(source, input));
-  // Without a type, buildah would take that of the mount before it.
-  return /[=,]type=/.test(named) ? named : named.replace('--mount=', '--mount=type=bind,');
+  return source === undefined ? flag : flag.replace(sourceInFlag, nameOf(source, input));
 }
 
 function renderStep(step: PlannedStep, input: RenderInput): string {
@@ -101,7 +99,7 @@ export function renderDockerfile(plan: Plan, input: RenderInput): Rendered {
     const { base, from } = stage;
     const name = nameOf(base, input);
     lines.push(['FROM', ...from.flags, name, 'AS', stageName(stage)].join(' '));
-    const copiedSource = input.copiedSources?.get(stage);
+    const copiedSource = input.copiedSources.get(stage);
     const hidden = copiedSource === undefined ? {} : { copiedSource };
     steps.push({
       title: from.title,
