@@ -31,10 +31,33 @@ const closeWaitMs = 10_000;
 /** What a request reads its body from. */
 export type RequestSource = Pick<IncomingMessage, 'headers'> & AsyncIterable<Buffer>;
 
+/** The connection of a request that asks for an upgrade, and the bytes that followed its headers. */
+export interface Upgrade {
+  readonly socket: Duplex;
+  readonly head: Buffer;
+}
+
 /**
- * Reads the body of a request that asks for an upgrade: Node.js does not separate it from what
- * follows. `head` is what has arrived already.
+ * Takes the arguments of the event `upgrade`, and returns them as Node.js up to release 24 passes
+ * them. Later releases parse the body into the message. If it is incomplete, they pass a wrapper of
+ * the socket, which has no descriptor and stays silent if an announced body never ends.
  */
+export function upgradeOf(message: IncomingMessage, stream: Duplex, head: Buffer): Upgrade {
+  const { socket } = message;
+  if (stream !== socket) {
+    const ignore = (): void => {};
+    // The wrapper repeats the errors of the socket, which its new owner handles.
+    stream.on('error', ignore);
+    stopParsing(socket);
+    // The parser reads from the descriptor itself until a listener for data is added.
+    socket.on('data', ignore).off('data', ignore).pause();
+  }
+  const body: Buffer | null =
+    message.readableLength > 0 ? message.read(message.readableLength) : null;
+  return { socket, head: body === null ? head : Buffer.concat([body, head]) };
+}
+
+/** Reads the body of a request that asks for an upgrade. `head` is what has arrived already. */
 export async function upgradeSource(
   { headers }: IncomingMessage,
   socket: Duplex,
@@ -58,21 +81,42 @@ export async function upgradeSource(
 }
 
 async function readExactly(socket: Duplex, length: number, signal: AbortSignal): Promise<Buffer> {
-  if (length === 0) return Buffer.alloc(0);
-  for (;;) {
-    const bytes: Buffer | null = socket.read(length);
-    if (bytes !== null) return bytes;
-    await once(socket, 'readable', { signal });
+  const parts: Buffer[] = [];
+  for (let left = length; left > 0; ) {
+    // Take what is there: while unread bytes are buffered, `readable` fires without any wait.
+    const part: Buffer | null = socket.read(Math.min(left, socket.readableLength || left));
+    if (part === null) await moreInput(socket, signal);
+    else parts.push(part);
+    left -= part?.length ?? 0;
   }
+  return Buffer.concat(parts);
+}
+
+async function moreInput(socket: Duplex, signal: AbortSignal): Promise<void> {
+  const done = new AbortController();
+  try {
+    const options = { signal: AbortSignal.any([signal, done.signal]) };
+    if (!socket.readableEnded) {
+      await Promise.race([once(socket, 'readable', options), once(socket, 'end', options)]);
+    }
+  } finally {
+    done.abort();
+  }
+  if (socket.readableEnded)
+    throw new HttpError(400, 'the connection ended within the request body');
 }
 
 /** Takes the connection away from the HTTP server, which has read the whole request. */
 export function takeSocket(message: IncomingMessage, response: ServerResponse): Duplex {
   const { socket } = message;
   response.detachSocket(socket);
-  // These listeners of the HTTP server would parse the input as further requests.
-  for (const event of ['data', 'end', 'drain', 'timeout']) socket.removeAllListeners(event);
+  stopParsing(socket);
   return socket;
+}
+
+/** Removes the listeners of the HTTP server, which would parse the input as HTTP. */
+function stopParsing(socket: Duplex): void {
+  for (const event of ['data', 'end', 'drain', 'timeout']) socket.removeAllListeners(event);
 }
 
 /** Lets `serve` use the connection, and then closes it. */

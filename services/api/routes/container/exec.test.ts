@@ -57,6 +57,31 @@ describe('commands in containers', async () => {
     assert.deepEqual([ExitCode, Running], [3, false]);
   });
 
+  test('start with an upgrade, the body comes in parts → it is not taken for input', async () => {
+    const id = await create({ AttachStdin: true });
+    const client = new RawClient(harness.socketPath, `/exec/${id}/start`, '{}', upgrade, 1);
+    // The server answers in order, so it has read the first part after this call.
+    await describeExec(id);
+    client.socket.end('}input');
+    const command = await started();
+    for (let round = 0; command.input?.isEnded !== true && round < 1_000; round++) await settle();
+    assert.equal(command.input?.text, 'input');
+    command.end(0);
+    assert.match(await client.ended, /^HTTP\/1\.1 101 UPGRADED\r\n/);
+  });
+
+  test('start with an upgrade, the client ends within the body → 400', async () => {
+    const client = new RawClient(
+      harness.socketPath,
+      `/exec/${await create()}/start`,
+      '{}',
+      upgrade,
+      1,
+    );
+    client.socket.end();
+    assert.match(await client.ended, /^HTTP\/1\.1 400 .*within the request body/s);
+  });
+
   test('start without an upgrade, with a terminal → raw stream; input, detach keys', async () => {
     const id = await create({ Tty: true, AttachStdin: true, DetachKeys: 'ctrl-a,x' });
     const size = '{"Tty":true,"ConsoleSize":[30,90]}';
@@ -168,11 +193,20 @@ class RawClient {
   readonly socket: Socket;
   text = '';
 
-  constructor(socketPath: string, path: string, body: string, headers = '') {
+  /** Sends `sentBytes` of the body. */
+  constructor(
+    socketPath: string,
+    path: string,
+    body: string,
+    headers = '',
+    sentBytes = body.length,
+  ) {
     this.socket = connect({ path: socketPath, allowHalfOpen: true });
     const type = 'Host: d\r\nContent-Type: application/json';
     const length = `Content-Length: ${body.length}`;
-    this.socket.write(`POST ${path} HTTP/1.1\r\n${type}\r\n${length}\r\n${headers}\r\n${body}`);
+    this.socket.write(
+      `POST ${path} HTTP/1.1\r\n${type}\r\n${length}\r\n${headers}\r\n${body.slice(0, sentBytes)}`,
+    );
     this.socket.on('data', (data) => {
       this.text += data.toString('latin1');
     });
