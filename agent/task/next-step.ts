@@ -14,9 +14,19 @@ export type ContainerView =
   /** Created and never started. */
   | { readonly kind: 'created' }
   | { readonly kind: 'running'; readonly pid: number }
-  | { readonly kind: 'exited'; readonly code: number; readonly oomKilled: boolean }
+  | ExitedView
   /** Was started, and its end was missed, for example because the machine restarted. */
   | { readonly kind: 'lost' };
+
+export interface ExitedView {
+  readonly kind: 'exited';
+  readonly code: number;
+  readonly oomKilled: boolean;
+  /** The container was killed because its shim had died. */
+  readonly isShimLost?: boolean;
+  /** On the wall clock. */
+  readonly exitedAtMs?: number;
+}
 
 export type HealthView = 'unchecked' | 'starting' | 'healthy';
 
@@ -169,7 +179,7 @@ function runningStep(view: TaskView, nowMs: number): Step {
     case 'exited':
       return container.code === 0
         ? report(TaskState.COMPLETE, 'finished')
-        : failed(view, exitText(container.code, container.oomKilled));
+        : failed(view, exitText(container));
     case 'running':
       return view.observed < TaskState.RUNNING && view.health !== 'starting'
         ? report(TaskState.RUNNING, 'started')
@@ -189,10 +199,11 @@ function lostStep(view: TaskView, nowMs: number): Step {
   return nowMs < restartAtMs ? { kind: 'wait', untilMs: restartAtMs } : { kind: 'start' };
 }
 
-/** The text that users of `docker service ps` search for, and whether the kernel killed it. */
-function exitText(code: number, oomKilled: boolean): string {
+/** The text that users of `docker service ps` search for, and what killed the container. */
+function exitText({ code, oomKilled, isShimLost }: ExitedView): string {
   const text = `task: non-zero exit (${code})`;
-  return oomKilled ? `${text}: killed by the kernel: it used more memory than its limit` : text;
+  if (oomKilled) return `${text}: killed by the kernel: it used more memory than its limit`;
+  return isShimLost === true ? `${text}: killed because its containerd shim died` : text;
 }
 
 function report(state: TaskState, message: string): Report {

@@ -38,6 +38,8 @@ export interface TaskExecutor {
    * the first successful check.
    */
   watch(task: Task, untilHealthy: boolean, signal: AbortSignal): Promise<WatchOutcome>;
+  /** Whether the container's main process is alive at this moment. Only containers have one. */
+  isRunning?(task: Task): Promise<boolean>;
   /**
    * Stops the container within its grace period, and resolves when it has ended. If managers want
    * the stop, first waits until no node sends the task new connections; the signal ends this wait

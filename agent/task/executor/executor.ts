@@ -224,6 +224,14 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     }
   }
 
+  async isRunning(task: Task): Promise<boolean> {
+    const { containers } = this.#deps.runtime;
+    const id = containerIdOf(task.id);
+    // `inspect` may answer from memory, while the list of processes comes from the kernel.
+    const view = viewOf(await containers.inspect(id));
+    return view.kind === 'running' && (await containers.processIds(id)).includes(view.pid);
+  }
+
   #proberDeps(id: string, isStarting: boolean): ProberDeps {
     const status = isStarting ? 'starting' : 'healthy';
     const first = this.#health.get(id) ?? { status, failures: 0, probes: [] };
@@ -359,7 +367,7 @@ function viewOf(info: ContainerInfo | undefined): ContainerView {
     case 'exited':
       return info.exit === undefined || info.exit.isUnknown === true
         ? { kind: 'lost' }
-        : { kind: 'exited', code: info.exit.code, oomKilled: info.exit.oomKilled };
+        : { ...info.exit, kind: 'exited', exitedAtMs: Date.parse(info.exit.exitedAt) };
     case 'created':
       return { kind: info.startedAt === undefined ? 'created' : 'lost' };
   }
