@@ -28,6 +28,7 @@ import {
 } from './next-step.ts';
 import { Presence } from './presence.ts';
 import type { Records } from './records.ts';
+import { RestartPauses } from './restart-pauses.ts';
 import { needsSwarm, type StandaloneRecord } from './types.ts';
 import { Waits } from './waits.ts';
 
@@ -62,6 +63,7 @@ export class ContainerReconciler {
   readonly #options: CreationOptions;
   readonly #deps: ContainerReconcilerDeps;
   readonly #listener: ContainerListener;
+  readonly #pauses: RestartPauses;
 
   constructor(
     options: CreationOptions,
@@ -73,6 +75,7 @@ export class ContainerReconciler {
     this.records = records;
     this.#deps = deps;
     this.#listener = listener;
+    this.#pauses = new RestartPauses(deps.clock);
     this.networking = new Networking((id) => etcDirectory(options, id), { ...deps, records });
     this.health = new HealthWatch(deps);
     this.clients = new AttachedClients(deps.runtime);
@@ -92,13 +95,14 @@ export class ContainerReconciler {
       const { node } = this;
       // After a reboot, the addresses on bridge networks are all that is left to release.
       const hasAddresses = !isAlive(info) && this.#deps.bridges.networksOf(id).length > 0;
+      const nowMs = clock.now();
       const step = nextStep({
-        record,
+        record: { ...record, restartAtMs: nowMs + this.#pauses.leftMs(record) },
         info,
         hasNetwork: node !== undefined && (node.isMember || !needsSwarm(record.place)),
         isAttached: hasAddresses || node?.network.find(id) !== undefined,
         lacksNetwork: node !== undefined && missingNetworks(record, node).length > 0,
-        nowMs: clock.now(),
+        nowMs,
       });
       if (step.kind === 'rest') return clock.now() + idlePeriodMs;
       if (step.kind === 'wait') return step.untilMs;
@@ -253,6 +257,7 @@ export class ContainerReconciler {
     if (removal === 'with volumes') await removeAnonymousVolumes(id, { runtime, volumes });
     await rm(etcDirectory(this.#options, id), { recursive: true, force: true });
     await this.records.remove(id);
+    this.#pauses.forget(id);
     this.presence.changed(id);
     this.waits.removed(id, exitCode);
     this.#listener.onRemoved(id, info);
