@@ -19,6 +19,7 @@ import {
 import type { ManagerAddress } from './remotes.ts';
 import { Session } from './session.ts';
 import { add, FakeManager } from './testing/fake-manager.ts';
+import type { SessionListener } from './types.ts';
 
 interface Bench {
   readonly clock: FakeClock;
@@ -371,3 +372,21 @@ test('session: a large cluster → waits long for the leader, but not for a mana
     await clock.advanceAsync(600);
     assert.notEqual(last().address, 'm9');
   }));
+
+test('session: a failure lasts for seconds → one warning with the reason, and a lasting state', async () => {
+  const clock = new FakeClock();
+  const warnings: unknown[] = [];
+  const log = { ...nullLogger, warn: (_: string, fields?: object) => warnings.push(fields) };
+  const connect = (): never => {
+    throw new ShoalError('unavailable', 'its certificate is not valid yet');
+  };
+  const deps = { clock, log, connect, random: seededRandom(7), listener: {} as SessionListener };
+  const session = new Session({ managers: [{ nodeId: 'm1', address: 'm1:2377' }] }, deps);
+  session.start(describe('w1'));
+  await clock.advanceAsync(2_000);
+  assert.deepEqual([warnings.length, session.state.isLasting], [0, undefined]);
+  await clock.advanceAsync(60_000);
+  const reason = 'manager m1:2377: its certificate is not valid yet';
+  assert.deepEqual([warnings, session.state.isLasting], [[{ reason }], true]);
+  await session.stop();
+});

@@ -32,6 +32,11 @@ const queue = { spreadFromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20
 /** A report that takes longer is sent again, to the leader at that time. */
 const reportDeadlineMs = 5_000;
 
+/** An election or the restart of a manager takes less, and is not worth a warning. */
+const lastingMs = 3_000;
+/** Each reason is logged once while there is no session, up to this many: a text may vary. */
+const loggedReasonsMax = 10;
+
 export interface SessionOptions {
   readonly managers: readonly ManagerAddress[];
 }
@@ -53,6 +58,8 @@ export interface SessionState {
   readonly isRefused?: boolean;
   /** This version of shoald and the managers' do not understand each other. */
   readonly isIncompatible?: boolean;
+  /** There has been no session for long enough to tell the user. */
+  readonly isLasting?: boolean;
 }
 
 export class Session {
@@ -71,6 +78,9 @@ export class Session {
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
   #wasRefused = false;
+  /** When the last session ended or the search began, on the monotonic clock. */
+  #lostAtMs = Number.POSITIVE_INFINITY;
+  readonly #loggedReasons = new Set<string>();
   #state: SessionState = { manager: undefined, reason: 'not connected to a manager yet' };
 
   constructor(options: SessionOptions, deps: SessionDeps) {
@@ -80,7 +90,11 @@ export class Session {
   }
 
   get state(): SessionState {
-    return this.#state;
+    return this.#isLasting ? { ...this.#state, isLasting: true } : this.#state;
+  }
+
+  get #isLasting(): boolean {
+    return this.#deps.clock.monotonic() - this.#lostAtMs >= lastingMs;
   }
 
   /** For calls of managers, on the connection of the session; undefined without a session. */
@@ -100,6 +114,7 @@ export class Session {
   /** Starts looking for the leader, until `stop`. */
   start(description: NodeDescription): void {
     this.#description = description;
+    this.#lostAtMs = this.#deps.clock.monotonic();
     this.#loop = this.#run();
   }
 
@@ -156,6 +171,7 @@ export class Session {
       const startMs = this.#deps.clock.monotonic();
       if (first === undefined) {
         this.#disconnected('no manager is known: join the node to a cluster again');
+        this.#warnIfLasting();
       } else {
         await callLeader([first], (address) => {
           // A manager chosen at random may be dead, so only the leader is worth a long wait.
@@ -214,6 +230,8 @@ export class Session {
     this.#backoff.reset();
     this.#failures = 0;
     this.#wasRefused = false;
+    this.#lostAtMs = Number.POSITIVE_INFINITY;
+    this.#loggedReasons.clear();
     this.#state = { manager: address, reason: '' };
     this.#deps.listener.onConnected();
   }
@@ -226,6 +244,7 @@ export class Session {
     const isIncompatible = isProtocolRefusal(error);
     this.#disconnected(`manager ${address}: ${explain(error)}`, { isRefused, isIncompatible });
     if (redirectOf(error, address) !== undefined) throw error;
+    this.#warnIfLasting();
     if (wasRegistered)
       this.#deps.log.info('session ended', { manager: address, err: explain(error) });
     this.#remotes.failed(address);
@@ -239,7 +258,16 @@ export class Session {
       if (causes.isIncompatible === true) this.#deps.log.error('no session', { reason });
       else this.#deps.log.debug('no session', { reason });
     }
+    this.#lostAtMs = Math.min(this.#lostAtMs, this.#deps.clock.monotonic());
     this.#state = { manager: undefined, reason, ...causes };
+  }
+
+  #warnIfLasting(): void {
+    const { reason, isIncompatible } = this.#state;
+    const isNew = !this.#loggedReasons.has(reason) && this.#loggedReasons.size < loggedReasonsMax;
+    if (!this.#isLasting || !isNew || isIncompatible === true) return;
+    this.#loggedReasons.add(reason);
+    this.#deps.log.warn('no session with the leader', { reason });
   }
 
   get #queueMs(): number {

@@ -36,6 +36,15 @@ const foreignRootCodes: ReadonlySet<string | undefined> = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ]);
 
+/** OpenSSL's texts for these errors do not say that a clock is the usual cause. */
+const timeTexts: ReadonlyMap<string | undefined, string> = new Map([
+  [
+    'CERT_NOT_YET_VALID',
+    'its certificate is not valid yet: the clock of this machine may be behind',
+  ],
+  ['CERT_HAS_EXPIRED', 'its certificate has expired, or the clock of this machine is ahead'],
+]);
+
 export class TlsCredentials extends ChannelCredentials {
   readonly #loadMaterial: () => ClientTls;
   readonly #handshakes = new Set<Socket>();
@@ -96,7 +105,8 @@ function startTls(socket: Socket, material: ClientTls): Promise<Socket> {
     });
     // Keep this listener: after the handshake the HTTP/2 session learns of errors through 'close'.
     secured.on('error', (error: NodeJS.ErrnoException) => {
-      reject(foreignRootCodes.has(error.code) ? new Error(foreignRootText) : error);
+      const text = foreignRootCodes.has(error.code) ? foreignRootText : timeTexts.get(error.code);
+      reject(text === undefined ? error : new Error(text));
     });
     secured.once('close', () => reject(new Error('connection closed during the TLS handshake')));
     secured.once('secureConnect', () => {

@@ -40,7 +40,7 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
     clusterId,
     nodeAddr: parseHostPort(advertiseAddr).host,
     controlAvailable: node.localManager !== undefined,
-    error: node.problem !== '' ? node.problem : noLeader,
+    error: node.problem || noLeader || noSession(node),
     remoteManagers:
       status !== undefined && status.members.length > 0
         ? status.members.map((member) => ({ nodeId: member.nodeId, addr: member.address }))
@@ -53,6 +53,11 @@ export function describeMember(node: SwarmNode, isBusy: boolean, clock: Clock): 
       ...rootWarnings(node.localManager?.manager.store.view.cluster.all()[0], nodes, clock.now()),
     ],
   };
+}
+
+function noSession({ agent }: SwarmNode): string {
+  const { isLasting, reason } = agent.session;
+  return isLasting === true ? `this node has no session with the leader: ${reason}` : '';
 }
 
 function localState(node: SwarmNode, isBusy: boolean): LocalNodeState {
