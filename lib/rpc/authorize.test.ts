@@ -114,3 +114,7 @@ test('local socket: no certificate → every method is allowed', () => {
   const local: Caller = { kind: 'local', peer: anonymous.peer };
   assert.equal(verdict(local, []), 'allowed');
 });
+
+test('authorize: a certificate that is not valid yet → may call the methods that renew it', () => {
+  assert.equal(verdict(node('worker'), ['anonymous'], nowMs - 1_001), 'allowed');
+});

@@ -68,7 +68,8 @@ function refusalOfNode(
         'remove the node and let it join again',
     );
   }
-  if (nowMs < caller.notBeforeMs) {
+  // A manager whose clock was ahead may have signed it. The node must be able to renew it.
+  if (nowMs < caller.notBeforeMs && !method.roles.includes('anonymous')) {
     return new ShoalError(
       'unauthenticated',
       `certificate of node ${nodeId} is valid from ${iso(caller.notBeforeMs)}, ` +

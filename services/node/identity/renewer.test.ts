@@ -84,3 +84,36 @@ test('renewal: keeps failing → a warning in the last fifth of the lifetime, no
     await renewer.stop();
   }
 });
+
+test('renewal: the certificate begins in the future → tried at once; a failure names the clock', async () => {
+  const clock = new FakeClock(nowMs);
+  const files = new IdentityFiles(folder);
+  const options = { clock, random: seededRandom(3), log: nullLogger, files, managers: () => [] };
+  const renewer = new CertificateRenewer(material, options);
+  renewer.start();
+  await clock.advanceAsync(120_000);
+  assert.equal(renewer.warning, undefined);
+  clock.jump(-dayMs);
+  await clock.advanceAsync(120_000);
+  assert.match(renewer.warning ?? '', /begins on .*: check the clock of this machine/);
+  await renewer.stop();
+});
+
+test('renewal: the clock of the CA is ahead → the node keeps its valid certificate', async () => {
+  const clock = new FakeClock(nowMs + 50 * dayMs);
+  const store = createTestStore(clock);
+  await store.update((tx) => {
+    tx.create('cluster', Cluster.create({ id: security.clusterId, rootCa: rootCaOf(security) }));
+    tx.create('node', Node.create({ id: 'n1', role: NodeRole.MANAGER }));
+  });
+  const service = new CaService({ ...common, clock, store, leaderAddress: () => undefined });
+  const { clusterId: organization } = security;
+  const self = { role: 'manager', nodeId: 'n1', organization, address: '127.0.0.1' } as const;
+  const files = new IdentityFiles(folder);
+  const renewer = new CertificateRenewer(material, { ...common, files, managers: () => [] });
+  await assert.rejects(
+    renewer.renewFrom(ownAuthority(service.nodeCaHandlers, self)),
+    /check the clocks/,
+  );
+  assert.equal(renewer.material, material);
+});

@@ -14,7 +14,7 @@ import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { chainProblem } from '#lib/tls/verify';
 import { caServerName } from '#manager/ca/node-certificate';
-import { type NodeRole, NodeSpecAvailability } from '#proto/gen/swarm';
+import { NodeRole, NodeSpecAvailability } from '#proto/gen/swarm';
 import {
   type CertificateRequest,
   certificateFrom,
@@ -40,7 +40,7 @@ const retry = { firstMs: 1_000, capMs: 60_000 };
  * A machine may boot with a wrong clock and correct it later, so check at least this often whether
  * a renewal is due.
  */
-const clockCheckMs = 10 * 60_000;
+const clockCheckMs = 60_000;
 /** The time of a renewal that is due whatever the clock says. */
 const atOnce = 0;
 /** For one renewal, with all managers together. */
@@ -88,9 +88,17 @@ export class CertificateRenewer {
     return `${expiry} (renewal failed: ${this.#lastFailure})`;
   }
 
-  /** A warning that the certificate expires soon and renewals fail; undefined otherwise. */
+  /** Whether the certificate begins in the future: a clock is wrong, or was when it was signed. */
+  get isNotValidYet(): boolean {
+    return this.#deps.clock.now() < this.#material.notBeforeMs;
+  }
+
+  /** A warning that the certificate expires soon or is not valid yet, and renewals fail. */
   get warning(): string | undefined {
     const { nodeId, notBeforeMs, notAfterMs } = this.#material;
+    if (this.isNotValidYet && this.#lastFailure !== undefined) {
+      return `WARNING: ${notValidYetText(this.#material)}`;
+    }
     const leftMs = notAfterMs - this.#deps.clock.now();
     const isLate = leftMs > 0 && leftMs < (notAfterMs - notBeforeMs) * (1 - renewAfter.to);
     if (!isLate || this.#lastFailure === undefined) return undefined;
@@ -155,7 +163,8 @@ export class CertificateRenewer {
     const { signal } = this.#abort;
     while (!signal.aborted) {
       const { clock } = this.#deps;
-      const delayMs = Math.max(this.#renewAtMs - clock.now(), this.#retryAtMs - clock.monotonic());
+      const dueAtMs = this.isNotValidYet ? atOnce : this.#renewAtMs;
+      const delayMs = Math.max(dueAtMs - clock.now(), this.#retryAtMs - clock.monotonic());
       if (delayMs > 0) await this.#sleep(Math.min(delayMs, clockCheckMs));
       else await this.#attempt();
     }
@@ -176,7 +185,7 @@ export class CertificateRenewer {
       const isWanted = this.#desiredRole === undefined || this.#material.role === this.#desiredRole;
       this.#renewAtMs = isWanted ? this.#nextRenewalMs() : atOnce;
       // If the clock is ahead, every new certificate looks expired: pause between renewals.
-      if (this.#renewAtMs === atOnce) {
+      if (this.#renewAtMs === atOnce || this.isNotValidYet) {
         this.#retryAtMs = clock.monotonic() + this.#backoff.nextMs();
       } else this.#backoff.reset();
     } catch (error) {
@@ -232,7 +241,11 @@ export class CertificateRenewer {
       const missed = this.#missedRootPem;
       const isVouched = missed !== undefined && chainProblem(certPem, missed) === undefined;
       const rootCaPem = isVouched ? missed : current.rootCaPem;
-      return materialOf({ rootCaPem, certPem, keyPem }, `the answer of ${address}`);
+      const renewed = materialOf({ rootCaPem, certPem, keyPem }, `the answer of ${address}`);
+      if (this.isNotValidYet || renewed.notBeforeMs <= this.#deps.clock.now()) return renewed;
+      const start = new Date(renewed.notBeforeMs).toISOString();
+      const message = `${address} signed a certificate that begins on ${start}: check the clocks`;
+      throw new ShoalError('failed_precondition', message);
     });
     this.#missedRootPem = undefined;
     this.#deps.log.info('certificate renewed', { nodeId, role: this.#material.role });
@@ -260,6 +273,13 @@ export class CertificateRenewer {
     if (nowMs >= notAfterMs) return atOnce;
     return renewalTimeMs(notAfterMs, nowMs, random.fraction());
   }
+}
+
+function notValidYetText({ nodeId, notBeforeMs, role }: Material): string {
+  const date = new Date(notBeforeMs).toISOString();
+  const text = `the certificate of node ${nodeId} begins on ${date}: check the clock of this machine`;
+  if (role !== NodeRole.MANAGER) return text;
+  return `${text}. If it is right and this is the only manager, run "docker swarm init --force-new-cluster"`;
 }
 
 function isSame(a: Material, b: Material): boolean {
