@@ -1,5 +1,7 @@
 /** Formats times and sizes as docker does: `2 minutes ago`, `4.26MB`. */
 
+import { clockSkewMsMax } from '#lib/time/skew';
+
 const hoursPerDay = 24;
 const hoursPerWeek = 7 * hoursPerDay;
 const hoursPerMonth = 30 * hoursPerDay;
@@ -31,9 +33,12 @@ export function humanDuration(ms: number): string {
   return `${Math.floor(seconds / 3600 / hoursPerYear)} years`;
 }
 
+/** `2 minutes ago`. A time in the future shows that a clock is wrong, or was. */
 export function ago(nowMs: number, time: string | undefined): string {
   const ms = Date.parse(time ?? '');
-  return Number.isNaN(ms) ? '' : `${humanDuration(Math.max(0, nowMs - ms))} ago`;
+  if (Number.isNaN(ms)) return '';
+  if (ms - nowMs > clockSkewMsMax) return `${humanDuration(ms - nowMs)} in the future`;
+  return `${humanDuration(Math.max(0, nowMs - ms))} ago`;
 }
 
 /** `2026-11-20 22:20:55.356 +0000 utc`: Go's time, as docker shows it in `inspect --pretty`. */

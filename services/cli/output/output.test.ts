@@ -45,9 +45,10 @@ describe('human', () => {
   for (const [ms, text] of durations) {
     test(`humanDuration: ${ms} ms → ${text}`, () => assert.equal(humanDuration(ms), text));
   }
-  test('ago: no time → empty, a future time → less than a second', () => {
+  test('ago: no time → empty, a time far in the future → says so', () => {
     assert.equal(ago(0, undefined), '');
-    assert.equal(ago(0, '2026-01-01T00:00:00Z'), 'Less than a second ago');
+    assert.equal(ago(0, '1970-01-01T00:00:02Z'), 'Less than a second ago');
+    assert.equal(ago(0, '1970-01-01T01:00:00Z'), 'About an hour in the future');
   });
   test('sizes, memory, ids and long texts', () => {
     assert.equal(humanSize(2_056_000), '2.06MB');
