@@ -32,6 +32,16 @@ export function parseHostPort(text: string, defaultPort = defaultManagerPort): H
   return { host: match[1] ?? '', port };
 }
 
+/**
+ * Where this machine reaches its own listener. Its advertised address may be that of a router, which
+ * need not send connections back.
+ */
+export function localAddressOf(listenAddr: string): string {
+  const { host, port } = parseHostPort(listenAddr);
+  const isEverywhere = ['', '0.0.0.0', '::'].includes(host);
+  return formatHostPort({ host: isEverywhere ? '127.0.0.1' : host, port });
+}
+
 export function formatHostPort({ host, port }: HostPort): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -30,9 +30,12 @@ export class Connections {
   readonly #material: () => Material;
   readonly #clock: Clock;
   readonly #channels = new Map<string, { readonly channel: Channel; readonly role: NodeRole }>();
+  readonly #route: (address: string) => string;
   #closed = false;
 
-  constructor(material: () => Material, clock: Clock) {
+  /** `route` returns the address to dial for the address of a manager. */
+  constructor(material: () => Material, clock: Clock, route = (address: string) => address) {
+    this.#route = route;
     this.#material = material;
     this.#clock = clock;
   }
@@ -60,7 +63,10 @@ export class Connections {
       ...clientTlsOf(this.#material(), managerServerName),
       ...(nodeId === '' ? {} : { commonName: nodeId }),
     });
-    return openChannel({ address, tls, messageBytesMax, ...options }, this.#clock);
+    return openChannel(
+      { address: this.#route(address), tls, messageBytesMax, ...options },
+      this.#clock,
+    );
   }
 
   close(): void {
@@ -76,7 +82,7 @@ export class Connections {
       const message = `this node takes no part in its swarm at the moment (${why}): try again later`;
       throw new ShoalError('unavailable', message);
     }
-    const key = `${address} ${nodeId} ${JSON.stringify(options)}`;
+    const key = `${this.#route(address)} ${nodeId} ${JSON.stringify(options)}`;
     const { role } = this.#material();
     const known = this.#channels.get(key);
     this.#channels.delete(key);
