@@ -171,6 +171,8 @@ export interface ExitStatus {
    * Set if the exit code is not known, as after a power failure. `code` is then 255, as in Docker.
    */
   readonly isUnknown?: true;
+  /** Set if the container was killed because its shim had died. */
+  readonly isShimLost?: true;
   /** ISO 8601. */
   readonly exitedAt: string;
   readonly oomKilled: boolean;

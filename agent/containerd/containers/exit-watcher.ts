@@ -199,13 +199,16 @@ export class ExitWatcher {
     const isKilledHere =
       known === undefined && (await killCgroup(cgroups, record.cgroupsPath, clock));
     const isUnknown = end === 'unknown' && !isKilledHere;
+    const isShimLost = known === undefined && !isUnknown;
     const exit: ExitStatus = {
       code: known?.code ?? (isUnknown ? unknownCode : killedCode),
       ...(isUnknown ? { isUnknown } : {}),
+      ...(isShimLost ? { isShimLost } : {}),
       exitedAt: isoTime(known?.exitedAt) ?? new Date(clock.now()).toISOString(),
       oomKilled: kills > 0 || this.#oomSeen.has(id),
     };
     await this.#records.markExit(id, exit);
+    if (isShimLost) this.#deps.logger.warn('a container was killed because its shim died', { id });
     return exit;
   }
 

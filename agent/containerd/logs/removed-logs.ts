@@ -9,6 +9,7 @@ import { diskProblemOf } from '#lib/disk/problem';
 import { readIfExists } from '#lib/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { removedLogMs } from '#proto/model/logging/removed-log';
 import type { LogCollector } from './log-collector.ts';
 
 const untilFile = 'kept-until';
@@ -57,7 +58,8 @@ export class RemovedLogs {
   async adopt(id: string): Promise<boolean> {
     if (this.has(id)) return true;
     const text = (await readIfExists(this.#fileOf(id)))?.toString() ?? '0';
-    const leftMs = Number(text) - this.#deps.clock.now();
+    // The clock may have been ahead when the file was written.
+    const leftMs = Math.min(removedLogMs, Number(text) - this.#deps.clock.now());
     if (!(leftMs > 0)) return false;
     this.#schedule(id, leftMs);
     return true;
