@@ -74,7 +74,11 @@ install_missing() {
     return 1
   }
   printf 'installing %s\n' "${missing[*]##*:}"
-  without_service_starts apt_install "${missing[@]##*:}" </dev/null
+  without_service_starts apt_install "${missing[@]##*:}" </dev/null || return
+  # The package has enabled a containerd for the next boot, which Shoal does not use.
+  if [[ " ${missing[*]} " == *' containerd:'* ]] && command -v systemctl >/dev/null; then
+    systemctl --quiet disable containerd.service || true
+  fi
 }
 
 # Retries after `apt-get update`, because the package lists may be missing or out of date.
