@@ -111,10 +111,6 @@ export class VolumeReport {
     this.#deps = deps;
   }
 
-  get current(): readonly NodeVolume[] {
-    return this.#current.volumes;
-  }
-
   get reported(): ReportedVolumes {
     return this.#current;
   }

@@ -196,7 +196,7 @@ export class LocalVolumes {
       if ((await stat(present.mountpoint).catch(ignoreMissing)) !== undefined) return;
     } else if (namePattern.test(name) && (await this.#removals.has(name))) {
       // The newest removals are always reported. The leader then stops expecting the volume.
-      await this.#removals.add(name);
+      await this.#noteRemoval(name);
       this.#changed();
       throw new ShoalError('unavailable', `volume ${name} was removed: waiting for the leader`);
     }
@@ -234,7 +234,8 @@ export class LocalVolumes {
     await this.#records.makeDirectory(name);
     if (isWhole) return present;
     const { labels, ownerTaskId } = request;
-    const createdAt = new Date(this.#clock.now()).toISOString();
+    // A repair sets no time: the managers would take the volume for a new one.
+    const createdAt = present !== undefined ? '' : new Date(this.#clock.now()).toISOString();
     await this.#records.write(name, { labels, options, createdAt, ownerTaskId });
     await this.#removals.forget(name);
     this.#changed();
@@ -312,13 +313,13 @@ export class LocalVolumes {
    */
   async remove(name: string, usedBy: readonly string[]): Promise<void> {
     return this.#mutex.run(name, async () => {
-      const { labels } = await this.inspect(name);
+      const { ownerTaskId } = await this.inspect(name);
       const isNeeded = (this.#users.get(name) ?? 0) > 0;
       if (usedBy.length > 0 || isNeeded) {
         const users = usedBy.length > 0 ? usedBy.join(', ') : 'a container that is being created';
         throw new ShoalError('already_exists', `remove ${name}: volume is in use - [${users}]`);
       }
-      await this.#delete(name, !Object.hasOwn(labels, anonymousLabel));
+      await this.#delete(name, ownerTaskId === '');
     });
   }
 
@@ -331,14 +332,18 @@ export class LocalVolumes {
     // again.
     const contents = [dataDirectory, stagingDirectory, replacementDirectory];
     await removeTrees(contents.map((name) => join(folder, name)));
-    // A full disk must not prevent the removal. Without the note, the volume counts as missing.
-    const warn = (error: unknown): void =>
-      this.#log.warn('the removal of a volume is not noted', { volume: name, err: explain(error) });
-    if (isNoted) await this.#removals.add(name).catch(warn);
+    if (isNoted) await this.#noteRemoval(name);
     await rm(folder, { recursive: true, force: true });
     await syncDirectory(this.#directory);
     this.#records.forget(name);
     this.#changed();
+  }
+
+  /** A full disk must not prevent a removal. The note then lasts until the daemon ends. */
+  #noteRemoval(name: string): Promise<void> {
+    return this.#removals.add(name).catch((error: unknown) => {
+      this.#log.warn('the removal of a volume is not saved', { volume: name, err: explain(error) });
+    });
   }
 
   /**

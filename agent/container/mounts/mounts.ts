@@ -12,6 +12,7 @@ import {
   rootTargetRefusal,
   subpathRefusal,
 } from '#proto/model/validate/mount';
+import { sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo, MountRequest, Runtime } from '../../containerd/types.ts';
 import { isSocketPath } from '../../volumes/node-paths.ts';
 import { requireUnmoved, subpathOf } from '../../volumes/subpaths.ts';
@@ -86,7 +87,9 @@ function demandsOf(
   if (localVolumes === undefined) return new Map();
   const namesOf = (sources: readonly string[]): ReadonlySet<string> => {
     const wanted = new Set(sources);
-    const chosen = expanded.filter((_, index) => wanted.has(mounts[index]?.source ?? ''));
+    const chosen = expanded.filter((_, index) =>
+      wanted.has(sourceKey(mounts[index]?.source ?? '')),
+    );
     return new Set(chosen.map(({ source }) => source));
   };
   const [expected, unapproved] = [namesOf(localVolumes.expected), namesOf(localVolumes.unapproved)];

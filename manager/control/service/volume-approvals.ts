@@ -10,7 +10,7 @@ import {
   unapprovedKind,
   unapprovedOf,
 } from '#proto/model/volumes/approval';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
 import { putResource } from '#proto/model/volumes/resources';
 
 /** Call in the transaction that changes the spec. */
@@ -33,6 +33,6 @@ function stillMounted(
     .filter((task) => observedState(task) < TaskState.ASSIGNED);
   const previous = tx.service.get(serviceId)?.previousSpec?.task;
   const specs = new Set([previous, before, after, ...waiting.map(({ spec }) => spec)]);
-  const mounted = new Set([...specs].flatMap(namedVolumeMounts).map(({ source }) => source));
+  const mounted = new Set(sourceKeysOf([...specs].flatMap(namedVolumeMounts)));
   return sources.filter((source) => mounted.has(source));
 }

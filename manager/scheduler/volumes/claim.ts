@@ -8,8 +8,10 @@ import {
   type Task,
   type VolumePlace,
   VolumePlaceState,
+  type VolumeReset,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { sourceKey } from '#proto/model/volumes/mounts';
 import { reportedVolume } from '#proto/model/volumes/report';
 import {
   homeOf,
@@ -26,7 +28,7 @@ const { USED, ASSIGNED, UNUSED, REMOVED } = VolumePlaceState;
 
 export interface Claim {
   readonly record: ReplicaVolumes;
-  /** The sources of the volumes that have the replica's data on the node. */
+  /** The `sourceKey` of each volume that has the replica's data on the node. */
   readonly expected: readonly string[];
   /** Empty if the task gets all data that its replica had. */
   readonly note: string;
@@ -46,7 +48,7 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
   );
   const expected: string[] = [];
   const losses: Loss[] = [];
-  let { places } = record;
+  const places = new Set(record.places);
   for (const [index, volume] of volumes.entries()) {
     const name = names[index];
     if (name === undefined) continue;
@@ -54,7 +56,7 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
     if (loss !== undefined) losses.push({ volume: name, message: loss });
     const here = volume.places.filter(({ nodeId }) => nodeId === node.id);
     const isUsed = here.some((place) => place.state === USED && mayHaveData(place, nodeOf));
-    if (isUsed) expected.push(volume.source);
+    if (isUsed) expected.push(sourceKey(volume.source));
     if (isUsed || !isBoundTo(node, name) || here.some(({ taskId }) => taskId === task.id)) continue;
     const tried = here.filter(({ state }) => state === ASSIGNED || state === UNUSED);
     // A volume that was there before the replica's first task has data, whatever the task does.
@@ -62,8 +64,9 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
     const isHome = isFound && homeOf(volume, nodeOf) === undefined;
     const place = placeOn(node, name, isHome ? {} : { state: ASSIGNED, taskId: task.id });
     // What earlier tasks may have written stays in doubt, whatever this task does.
-    const doubt = tried.filter(({ state }) => state === ASSIGNED).slice(0, 1);
-    places = [...places.filter((other) => !tried.includes(other)), ...doubt, place];
+    const doubt = tried.find(({ state }) => state === ASSIGNED);
+    for (const other of tried) if (other !== doubt) places.delete(other);
+    places.add(place);
   }
   const hadHome = volumes.some((volume) => homeOf(volume, nodeOf) !== undefined);
   const { constraints = [], maxReplicas = 0 } = hadHome ? record : (task.spec?.placement ?? {});
@@ -73,7 +76,11 @@ export function claim(record: ReplicaVolumes, task: Task, node: Node, nodeOf: No
   const lastReset = first
     ? { taskId: task.id, volume: first.volume, message: note }
     : record.lastReset;
-  return { record: { ...record, places, constraints, maxReplicas, lastReset }, expected, note };
+  return {
+    record: { ...record, places: [...places], constraints, maxReplicas, lastReset },
+    expected,
+    note,
+  };
 }
 
 /** Says that the volume on this node is not the one that the replica had, and why. */
@@ -97,9 +104,35 @@ function lossOf(
     const what = present === undefined || isUnused ? 'an empty volume' : 'another copy of volume';
     return `starts with ${what} "${name}": ${whereabouts(left, nodeOf)}`;
   }
-  const [before, now] = [home?.createdAt, present?.createdAt];
-  if (before === undefined || now === undefined || deepEqual(before, now)) return undefined;
-  return `starts with a new volume "${name}": it was created again on node ${home?.hostname}`;
+  return home && recreationOf(home, node, name);
+}
+
+function recreationOf(
+  { createdAt, hostname }: VolumePlace,
+  node: Node,
+  name: string,
+): string | undefined {
+  const now = reportedVolume(node, name)?.createdAt;
+  if (createdAt === undefined || now === undefined || deepEqual(createdAt, now)) return undefined;
+  return `starts with a new volume "${name}": it was created again on node ${hostname}`;
+}
+
+/**
+ * Finds a volume of an assigned task that was removed and created again so shortly before that its
+ * node had not reported it. `record` is the one from before that report.
+ */
+export function lateReset(
+  record: ReplicaVolumes,
+  task: Task,
+  node: Node,
+  nodeOf: NodeLookup,
+): VolumeReset | undefined {
+  for (const place of volumesOf(task, record.places, nodeOf).flatMap(({ places }) => places)) {
+    const isHome = place.nodeId === node.id && place.state === USED;
+    const message = isHome ? recreationOf(place, node, place.name) : undefined;
+    if (message !== undefined) return { taskId: task.id, volume: place.name, message };
+  }
+  return undefined;
 }
 
 function whereabouts({ state, nodeId, hostname }: VolumePlace, nodeOf: NodeLookup): string {

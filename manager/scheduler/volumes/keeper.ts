@@ -5,7 +5,7 @@
 import type { Planner } from '#manager/loop/leader-loop';
 import { checkCost } from '#manager/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/store/types';
-import { type ReplicaVolumes, type Task, TaskState } from '#proto/gen/swarm';
+import { type ReplicaVolumes, type Resource, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { observedState } from '#proto/model/task-state';
 import { unapprovedId, unapprovedKind } from '#proto/model/volumes/approval';
@@ -16,12 +16,22 @@ import {
   replicaVolumesOf,
 } from '#proto/model/volumes/replica-volumes';
 import { isActive } from '../node-info.ts';
-import { claim } from './claim.ts';
+import { claim, lateReset } from './claim.ts';
 import { mayHaveData, type NodeLookup } from './places.ts';
-import { allRecords, currentRecord, isSlot, putRecord, replicaOf, tasksOf } from './records.ts';
+import {
+  allRecords,
+  currentRecord,
+  isSlot,
+  putRecord,
+  replicaOf,
+  storedRecord,
+  tasksOf,
+} from './records.ts';
 
-/** Records of removed services, of about 150 bytes each. They stay as long as their volumes. */
-export const orphanRecordsMax = 10_000;
+/** Limits the records of removed services that still have volumes. Each takes about 150 bytes. */
+const orphansMax = 10_000;
+/** Limits those whose data is gone. They only tell a service of the same name about that. */
+const emptyOrphansMax = 1_000;
 
 interface Check {
   readonly key: ReplicaKey;
@@ -100,33 +110,37 @@ function changesVolumes({ kind, object, previous }: Change & { table: 'node' }):
 }
 
 function update(tx: WriteTx, { key, serviceId }: Check): void {
-  const nodeOf: NodeLookup = (id) => tx.node.get(id);
   const [service] = tx.service.where('name', key.serviceName);
   const own = service === undefined ? [] : tasksOf(tx, key, service.id);
   const tasks = own.length > 0 ? own : tasksOf(tx, key, serviceId);
   let record = currentRecord(tx, key, tasks);
-  for (const task of tasks) record = release(tx, record, task);
-  const isOver = service === undefined || (!isSlot(key) && nodeOf(key.replica) === undefined);
-  // Data that a user has given up is worth a note only to a replica that still exists.
-  const isKept = !isOver || tasks.length > 0;
-  const places = record.places.filter((place) => isKept || mayHaveData(place, nodeOf));
-  putRecord(tx, { ...record, places });
+  for (const task of tasks.filter(isActive)) record = catchUp(tx, record, task);
+  const isOver = !isSlot(key) && tasks.length === 0 && tx.node.get(key.replica) === undefined;
+  putRecord(tx, isOver ? { ...record, places: [] } : record);
 }
 
 /**
- * Lets a task start that waits on its node for a volume which a user has removed. This happens if
- * the task was assigned before the node had reported the removal. Returns the new record.
+ * Corrects a task that was assigned before its node had reported the removal of a volume. The task
+ * gets its note, and no longer waits on the node for that volume. Returns the new record.
  */
-function release(tx: WriteTx, record: ReplicaVolumes, task: Task): ReplicaVolumes {
+function catchUp(tx: WriteTx, record: ReplicaVolumes, task: Task): ReplicaVolumes {
   const { localVolumes } = task;
-  const node = tx.node.get(task.nodeId);
+  const nodeOf: NodeLookup = (id) => tx.node.get(id);
+  const node = nodeOf(task.nodeId);
   if (localVolumes === undefined || node === undefined) return record;
-  if (!isActive(task) || observedState(task) >= TaskState.READY) return record;
-  const again = claim(record, task, node, (id) => tx.node.get(id));
-  const expected = localVolumes.expected.filter((source) => again.expected.includes(source));
-  if (expected.length === localVolumes.expected.length) return record;
-  tx.update('task', { ...task, localVolumes: { ...localVolumes, expected, note: again.note } });
-  return again.record;
+  if (observedState(task) < TaskState.READY) {
+    const again = claim(record, task, node, nodeOf);
+    const expected = localVolumes.expected.filter((source) => again.expected.includes(source));
+    if (expected.length < localVolumes.expected.length) {
+      tx.update('task', { ...task, localVolumes: { ...localVolumes, expected, note: again.note } });
+      return again.record;
+    }
+  }
+  if (localVolumes.note !== '') return record;
+  const lastReset = lateReset(storedRecord(tx, record), task, node, nodeOf);
+  if (lastReset === undefined) return record;
+  tx.update('task', { ...task, localVolumes: { ...localVolumes, note: lastReset.message } });
+  return { ...record, lastReset };
 }
 
 /** The approvals of removed services, and the oldest records of such services beyond the limit. */
@@ -139,5 +153,13 @@ function surplusResources(view: ReadTx): string[] {
     .where('kind', replicaVolumesKind)
     .filter((one) => view.service.where('name', replicaVolumesOf(one).serviceName).length === 0)
     .sort((a, b) => (b.meta?.version?.index ?? 0) - (a.meta?.version?.index ?? 0));
-  return [...approvals, ...orphans.slice(orphanRecordsMax)].map(({ id }) => id);
+  const hasData = (resource: Resource): boolean =>
+    replicaVolumesOf(resource).places.some((place) =>
+      mayHaveData(place, (id) => view.node.get(id)),
+    );
+  return [
+    ...approvals,
+    ...orphans.filter(hasData).slice(orphansMax),
+    ...orphans.filter((resource) => !hasData(resource)).slice(emptyOrphansMax),
+  ].map(({ id }) => id);
 }

@@ -35,14 +35,24 @@ export function namesOn(task: Task, sources: readonly string[], node?: Host): re
   }
 }
 
+/** Nodes refuse longer names, so no data can be in such a volume. */
+const volumeNameLengthMax = 255;
+/** Tasks are immutable, and expanding their templates takes time. */
+const lasting = new WeakMap<Task, readonly string[]>();
+
 /** The sources of the volumes that the task's successor mounts again: not `{{.Task.ID}}`. */
 export function lastingSources(task: Task): readonly string[] {
-  const all = nodeBoundSources(task.spec);
-  if (all.length === 0) return all;
-  const sources = [...new Set(all)];
+  const known = lasting.get(task);
+  if (known !== undefined) return known;
+  const sources = [...new Set(nodeBoundSources(task.spec))];
   const names = namesOn(task, sources);
   const ofNext = namesOn({ ...task, id: `next${task.id}` }, sources);
-  return sources.filter((_, index) => names[index] === ofNext[index]);
+  const found = sources.filter(
+    (_, index) =>
+      names[index] === ofNext[index] && (names[index]?.length ?? 0) <= volumeNameLengthMax,
+  );
+  lasting.set(task, found);
+  return found;
 }
 
 /** One volume of a task, with all places that its replica has for it. */

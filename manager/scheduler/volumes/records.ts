@@ -1,10 +1,16 @@
 /** Reads and writes the records of replicas' volumes in the store. */
 
 import { type ReadTx, slotKey, type WriteTx } from '#manager/store/types';
-import { type Node, ReplicaVolumes, type Task, TaskVolumes } from '#proto/gen/swarm';
+import {
+  type Node,
+  ReplicaVolumes,
+  type Task,
+  TaskVolumes,
+  VolumePlaceState,
+} from '#proto/gen/swarm';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { unapprovedOf } from '#proto/model/volumes/approval';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import {
   type ReplicaKey,
@@ -38,14 +44,18 @@ export function tasksOf(view: ReadTx, key: ReplicaKey, serviceId: string): reado
   return view.task.where('node', key.replica).filter((task) => task.serviceId === serviceId);
 }
 
+export function storedRecord(view: ReadTx, key: ReplicaKey): ReplicaVolumes {
+  const resource = view.resource.get(replicaVolumesId(key));
+  return resource === undefined ? ReplicaVolumes.create(key) : replicaVolumesOf(resource);
+}
+
 /** The stored record, and what these tasks of the replica add to it. */
 export function currentRecord(
   view: ReadTx,
   key: ReplicaKey,
   tasks: readonly Task[],
 ): ReplicaVolumes {
-  const resource = view.resource.get(replicaVolumesId(key));
-  const stored = resource === undefined ? ReplicaVolumes.create(key) : replicaVolumesOf(resource);
+  const stored = storedRecord(view, key);
   // Such a task may belong to an earlier service of the same name.
   const named = stored.places.flatMap(({ taskId }) => view.task.get(taskId) ?? []);
   return learn(stored, [...new Set([...tasks, ...named])], (id) => view.node.get(id));
@@ -55,9 +65,22 @@ export function allRecords(view: ReadTx): readonly ReplicaVolumes[] {
   return view.resource.where('kind', replicaVolumesKind).map(replicaVolumesOf);
 }
 
+/** A record shares a log entry with its task. Only hundreds of mounts with long names reach this. */
+const recordBytesMax = 640 * 1024;
+
+/** Drops the oldest places of a record that is too large, those with known data last. */
+function encodeWithinLimit(record: ReplicaVolumes): Uint8Array {
+  const bytes = ReplicaVolumes.encode(record);
+  if (bytes.length <= recordBytesMax || record.places.length === 0) return bytes;
+  const minor = record.places.filter(({ state }) => state !== VolumePlaceState.USED);
+  const spare = minor.length > 0 ? minor : record.places;
+  const dropped = new Set(spare.slice(0, Math.ceil(spare.length / 4)));
+  return encodeWithinLimit({ ...record, places: record.places.filter((one) => !dropped.has(one)) });
+}
+
 /** Removes a record that has no places. */
 export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
-  const payload = record.places.length === 0 ? undefined : ReplicaVolumes.encode(record);
+  const payload = record.places.length === 0 ? undefined : encodeWithinLimit(record);
   putResource(tx, { id: replicaVolumesId(record), kind: replicaVolumesKind }, payload);
 }
 
@@ -66,7 +89,7 @@ export function putRecord(tx: WriteTx, record: ReplicaVolumes): void {
  * task can write to a volume that the store does not know. Returns what to tell the node.
  */
 export function claimVolumes(tx: WriteTx, task: Task, node: Node): TaskVolumes | undefined {
-  const sources = new Set(namedVolumeMounts(task.spec).map(({ source }) => source));
+  const sources = new Set(sourceKeysOf(namedVolumeMounts(task.spec)));
   if (sources.size === 0) return undefined;
   const unapproved = unapprovedOf(tx, task.serviceId).filter((source) => sources.has(source));
   const key = replicaOf(tx, task);

@@ -57,8 +57,10 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
     const leaves = isPlacedElsewhere(task, record, info) || (mayMove && !pipeline.allows(info));
     return leaves ? [] : [{ info, name: place.name }];
   });
-  const countAt = ({ info }: Found): number => tied.filter((other) => other.info === info).length;
-  const [home] = tied.toSorted((a, b) => countAt(b) - countAt(a));
+  const counts = new Map<NodeInfo, number>();
+  for (const { info } of tied) counts.set(info, (counts.get(info) ?? 0) + 1);
+  const most = Math.max(...counts.values());
+  const home = tied.find(({ info }) => counts.get(info) === most);
   if (home !== undefined) {
     const apart = tied.find(({ info, name }) => info !== home.info && !volumeOn(home.info, name));
     if (apart === undefined || mayMove) return join(task, home, input);

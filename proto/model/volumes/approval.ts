@@ -12,7 +12,7 @@ import {
   UnapprovedVolumes,
   type VolumeRights,
 } from '#proto/gen/swarm';
-import { changedMounts, namedVolumeMounts } from './mounts.ts';
+import { changedMounts, namedVolumeMounts, sourceKey, sourceKeysOf } from './mounts.ts';
 
 export const unapprovedKind = 'shoal.unapproved-volumes';
 
@@ -20,7 +20,7 @@ export function unapprovedId(serviceId: string): string {
   return `${unapprovedKind}/${serviceId}`;
 }
 
-/** The sources of the service's unapproved mounts, also of those in its earlier specs. */
+/** The `sourceKey` of each unapproved mount of the service, also in its earlier specs. */
 export function unapprovedOf(
   view: { readonly resource: { get(id: string): Resource | undefined } },
   serviceId: string,
@@ -45,13 +45,11 @@ export interface SpecChange {
 export function unapprovedAfter(sources: readonly string[], change: SpecChange): readonly string[] {
   const { rights, isRollback } = change;
   if (rights !== undefined) {
-    const added = rights.keepsSpec
-      ? []
-      : namedVolumeMounts(change.after).map(({ source }) => source);
-    const shared = new Set(rights.shared);
+    const added = rights.keepsSpec ? [] : sourceKeysOf(namedVolumeMounts(change.after));
+    const shared = new Set(rights.shared.map(sourceKey));
     return [...new Set([...sources, ...added])].filter((source) => !shared.has(source));
   }
   if (isRollback) return sources;
-  const approved = new Set(changedMounts(change.after, change.before).map(({ source }) => source));
+  const approved = new Set(sourceKeysOf(changedMounts(change.after, change.before)));
   return sources.filter((source) => !approved.has(source));
 }

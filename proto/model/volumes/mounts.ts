@@ -1,4 +1,5 @@
 /** The mounts of named volumes in the spec of a task. */
+import { sha256Hex } from '#lib/hash/sha256';
 import { type Mount, MountType, type TaskSpec } from '#proto/gen/swarm';
 import type { VolumeOptions } from '../validate/volume-options.ts';
 import { optionsText } from './report.ts';
@@ -6,6 +7,18 @@ import { optionsText } from './report.ts';
 export function namedVolumeMounts(spec: TaskSpec | undefined): readonly Mount[] {
   const mounts = spec?.container?.mounts ?? [];
   return mounts.filter(({ type, source }) => type === MountType.VOLUME && source !== '');
+}
+
+/** The length of a hash. */
+const sourceKeyLengthMax = 64;
+
+/** Stands for the source of a mount in lists, which must stay small however long a template is. */
+export function sourceKey(source: string): string {
+  return source.length < sourceKeyLengthMax ? source : sha256Hex(source);
+}
+
+export function sourceKeysOf(mounts: readonly Mount[]): readonly string[] {
+  return mounts.map(({ source }) => sourceKey(source));
 }
 
 export function driverOptionsOf({ volumeOptions }: Mount): VolumeOptions {

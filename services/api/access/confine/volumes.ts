@@ -12,7 +12,7 @@ import {
   type UserSpec,
 } from '#proto/gen/swarm';
 import { coversStack, isSharedWith, stackOf } from '#proto/model/access/roles';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
 import { mayHaveOptions } from '#proto/model/volumes/report';
 
 export interface VolumeView {
@@ -67,7 +67,9 @@ export function unverifiedVolumes(
     );
   const checked = new Set(task.localVolumes?.unapproved);
   return namedVolumeMounts(task.spec)
-    .filter(({ source }) => !checked.has(source) && !isSharedWith(user, 'volume', source))
+    .filter(
+      ({ source }) => !checked.has(sourceKey(source)) && !isSharedWith(user, 'volume', source),
+    )
     .filter((mount) => isUnknown(namesOf(mount, task.serviceAnnotations)))
     .map(({ source }) => `the volume ${source}, whose driver options are not known`);
 }

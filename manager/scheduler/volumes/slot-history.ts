@@ -1,2 +1,0 @@
-/** The former name of `readHomes`. */
-export { readHomes as readSlotHistory } from './homes.ts';
