@@ -61,6 +61,28 @@ export function accessTests(): void {
     assert.match(stderr, /user olga \(operator of olgas\) may not update .* the node's \/srv/);
   });
 
+  it('operator: a volume that an admin later binds to a directory → the node rejects the task', async () => {
+    const create = 'service create -d --no-resolve-image --name olgas_late --replicas 0';
+    const flags = `--label com.docker.stack.namespace=olgas --constraint node.hostname==m1`;
+    await outputOf(
+      onWorker(`${docker} ${create} ${flags} --mount src=olgas_late,dst=/v busybox true`),
+    );
+    const options = ['type=none', 'o=bind', `device=${lab.directory}`].flatMap((text) => [
+      '-o',
+      text,
+    ]);
+    await lab.mustDocker('m1', 'volume', 'create', ...options, 'olgas_late');
+    await outputOf(onWorker(`${docker} service scale -d olgas_late=1`));
+    await waitFor('a refusal', 60_000, async () => {
+      const tasks = await lab.tasks('m1', 'olgas_late');
+      return tasks.some(({ Status }) =>
+        /volume olgas_late has driver options.*ask an admin/.test(Status.Err ?? ''),
+      );
+    });
+    await lab.mustDocker('m1', 'service', 'rm', 'olgas_late');
+    await waitFor('removed', 60_000, () => lab.mustDocker('m1', 'volume', 'rm', 'olgas_late'));
+  });
+
   it('user rm: an open exec → ends, and the next request is refused', async () => {
     const exec = `${docker} exec $(${docker} ps -q)`;
     const open = onWorker(`${exec} sh -c 'touch /open; sleep 600'`);

@@ -13,6 +13,7 @@ import {
   NodeVolume,
 } from '#proto/gen/swarm';
 import { predefinedLabel } from '#proto/model/network';
+import { unapprovedOf } from '#proto/model/volumes/approval';
 import type { FakeBackend } from '../../testing/fake-backend.ts';
 import type { Loose } from '../../testing/harness.ts';
 import { makeContainer, workerId } from '../../testing/objects.ts';
@@ -199,6 +200,14 @@ describe('confinement', () => {
     const update = `POST ${await updatePath('shop_agent')}`;
     await olga.refused(403, /mount/, update, serviceOf('shop', 'agent', { ...bind, Args: ['sh'] }));
     await olga.refused(403, /mount/, update, { ...spec, Labels: { ...spec.Labels, path: '' } });
+    const withEmpty = [
+      serviceOf('shop', 'agent', { ...spec.TaskTemplate.ContainerSpec, Labels: { x: '' } }),
+      serviceOf('shop', 'agent', { ...spec.TaskTemplate.ContainerSpec, Sysctls: { 'net.x': '' } }),
+      serviceOf('shop', 'agent', spec.TaskTemplate.ContainerSpec, {
+        LogDriver: { Options: { tag: '' } },
+      }),
+    ];
+    for (const changed of withEmpty) await olga.refused(403, /mount/, update, changed);
     await olga.refused(403, /mount/, 'POST /configs/create?replace=1', {
       ...named('shop', 'app'),
       Data: 'eQ==',
@@ -216,6 +225,70 @@ describe('confinement', () => {
     const rollback = `POST ${await updatePath('shop_agent')}&rollback=previous`;
     await olga.refused(403, /mount/, rollback, serviceOf('shop', 'agent'));
     await olga.refused(403, /mount/, 'POST /shoal/v1/services/shop_agent/rollback?to=1');
+  });
+
+  test('operator: depends-on → only own services, unless an admin has set it', async () => {
+    const dependent = (text: string): Loose => {
+      const spec = serviceOf('shop', 'dependent');
+      return { ...spec, Labels: { ...spec.Labels, 'shoal.depends-on': text } };
+    };
+    for (const name of ['bank_app', 'bank_nothing', 'BANK_app', 'shop_eu_app']) {
+      await olga.refused(
+        403,
+        /a dependency on .*outside/,
+        'POST /services/create',
+        dependent(`shop_app,${name}`),
+      );
+    }
+    await olga.ok('POST /services/create', dependent('shop_app,shop_later'));
+    await site.post(await updatePath('shop_dependent'), dependent('edge_app'));
+    await olga.ok(`POST ${await updatePath('shop_dependent')}`, dependent('edge_app,shop_app'));
+    await olga.ok('DELETE /services/shop_dependent');
+  });
+
+  test('volume mounts → unapproved until an admin adds or shares them', async () => {
+    const mounting = (...names: string[]): Loose => {
+      const Mounts = names.map((Source) => ({ Type: 'volume', Source, Target: `/${Source}` }));
+      return serviceOf('shop', 'late', { Mounts });
+    };
+    const scaled = (spec: Loose, Replicas: number): Loose => ({
+      ...spec,
+      Mode: { Replicated: { Replicas } },
+    });
+    const { ID } = await olga.ok('POST /services/create', mounting('shop_a'));
+    const unapproved = (): string => unapprovedOf(store.view, ID).join();
+    const path = (): Promise<string> => updatePath('shop_late');
+    assert.equal(unapproved(), 'shop_a');
+    await site.post(await path(), mounting('shop_a', 'shop_b'));
+    await olga.ok(`POST ${await path()}`, scaled(mounting('shop_a', 'shop_b'), 2));
+    assert.equal(unapproved(), 'shop_a', 'the admin has added only shop_b');
+    await site.post(await path(), mounting('shop_b'));
+    await site.post(`${await path()}&rollback=previous`, mounting('shop_b'));
+    assert.equal(unapproved(), 'shop_a', 'a rollback approves nothing');
+    await olga.ok(`POST ${await path()}`, mounting('shop_b', 'shop_a', 'shop_c'));
+    assert.equal(unapproved(), 'shop_a,shop_b,shop_c');
+    const sharer = await site.user('sara', 'operator', ['shop'], ['volume:shop_b']);
+    await sharer.ok(`POST ${await path()}`, mounting('shop_b', 'shop_a', 'shop_c'));
+    assert.equal(unapproved(), 'shop_a,shop_c');
+    await olga.ok('DELETE /services/shop_late');
+  });
+
+  test("operator: an admin's task with a volume that its node does not list → not entered", async () => {
+    const taskId = await site.run(serviceOf('shop', 'unlisted', volume('shop_unlisted')));
+    const report = (hasUnlistedVolumes: boolean): Promise<void> =>
+      store.update((tx) => {
+        const node = must(tx.node.get(tx.task.get(taskId)?.nodeId ?? ''), 'the task has a node');
+        tx.update('node', {
+          ...node,
+          description: NodeDescription.create({ ...node.description, hasUnlistedVolumes }),
+        });
+      });
+    await report(true);
+    await olga.refused(403, /options are not known/, 'POST /containers/shop_unlisted/exec', {
+      Cmd: ['sh'],
+    });
+    await report(false);
+    await olga.ok('POST /containers/shop_unlisted/exec', { Cmd: ['sh'] });
   });
 
   test('operator: the reads and actions of an own service → allowed', async () => {
