@@ -17,7 +17,7 @@ import type { Answer } from './answer.ts';
 import { hasBody } from './body.ts';
 import { HttpError, statusOf } from './http-error.ts';
 import { listenInherited, listenUnix, type UnixListener } from './listener.ts';
-import { serveRaw, takeSocket, upgradeSource } from './raw-connection.ts';
+import { serveRaw, takeSocket, upgradeOf, upgradeSource } from './raw-connection.ts';
 import { ApiRequest } from './request.ts';
 import type { Match } from './router.ts';
 import { splitVersion } from './versions.ts';
@@ -85,7 +85,8 @@ export class HttpServer {
         response.destroy();
       });
     });
-    server.on('upgrade', (message: IncomingMessage, socket: Duplex, head: Buffer) => {
+    server.on('upgrade', (message: IncomingMessage, stream: Duplex, first: Buffer) => {
+      const { socket, head } = upgradeOf(message, stream, first);
       this.#onUpgrade(message, socket, head);
     });
     server.on('clientError', (error: Error, socket: Duplex) => {
