@@ -23,6 +23,7 @@ import { isActive, isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import type { NodeDisk } from '../conditions/disk-watch.ts';
 import type { NodeTables } from '../tables/tables.ts';
+import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
 import { nextStep } from '../task/next-step.ts';
 import { AwaitedError, isTemporary } from '../task/temporary.ts';
@@ -79,6 +80,7 @@ type OperationKind = Exclude<StepKind, 'report' | 'forget' | 'wait' | 'rest'>;
 export class Runner {
   readonly #deps: RunnerDeps;
   readonly #backoff: Backoff;
+  readonly #monitor: Monitor;
   #task: Task;
   #status: TaskStatus;
   #isRemoved: boolean;
@@ -102,6 +104,14 @@ export class Runner {
     this.#task = task;
     this.#status = status;
     this.#isRemoved = isRemoved;
+    this.#monitor = new Monitor(task, status, {
+      ...deps,
+      isRunning: async () => (await deps.executor.isRunning?.(task)) ?? true,
+      onPassed: (ranFor) => {
+        this.#status = { ...this.#status, ranFor };
+        deps.onStatus(task.id, this.#status);
+      },
+    });
     this.#health = this.#currentHealth();
   }
 
@@ -292,9 +302,11 @@ export class Runner {
         this.#completeRestart();
         break;
       }
-      case 'watch':
-        this.#handleWatchOutcome(await executor.watch(task, this.#health === 'starting', signal));
+      case 'watch': {
+        const watching = executor.watch(task, this.#health === 'starting', signal);
+        this.#handleWatchOutcome(await this.#monitor.during(watching));
         break;
+      }
       case 'shutdown':
         await abortable(executor.shutdown(task, signal), this.#stopped.signal);
         this.#container = { kind: 'unknown' };
@@ -338,6 +350,7 @@ export class Runner {
         this.#deps.tables.setHealthy(this.#task.id, true);
         break;
       case 'unhealthy':
+        this.#monitor.noteFailure();
         this.#failure = { err: `task: unhealthy container: ${outcome.detail}` };
         break;
     }
@@ -379,6 +392,7 @@ export class Runner {
       ...this.#status,
       ...change,
       timestamp: timestampOfMs(clock.now()),
+      ranFor: this.#monitor.measure(change.state, container),
       container: isContainerKnown
         ? createContainerStatus({
             containerId: executor.containerId(this.#task),

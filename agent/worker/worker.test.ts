@@ -282,3 +282,12 @@ test('worker: the image declares a volume → an anonymous one with its content,
   }));
 
 describeAssignmentHistories({ seed: 1, numRuns: 8 });
+
+test('worker: an update monitors the task → one more report after the period', () =>
+  onNode(async (node) => {
+    await node.complete([{ ...taskOf('a'), monitor: createDuration({ seconds: 5 }) }]);
+    const ranFor = (): number | undefined => node.reports.at(-1)?.status.ranFor?.seconds;
+    await node.until('reported', () => ranFor() === 0);
+    await node.clock.advanceAsync(5_000);
+    await node.until('confirmed', () => ranFor() === 5);
+  }));
