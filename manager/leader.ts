@@ -39,6 +39,8 @@ const managerWeight = 10;
 const membersPollMs = 1_000;
 
 export interface LeaderDeps extends Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'> {
+  /** `HOST:PORT` of this manager. */
+  readonly advertiseAddr?: string;
   readonly store: Store;
   readonly raft: Raft;
   readonly clock: Clock;

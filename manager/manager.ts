@@ -336,6 +336,7 @@ export class Manager {
       log,
       releases: this.#releases,
       nodeCalls: this.#nodeCalls,
+      advertiseAddr: this.#options.address,
     };
     return new Leader(this.#options.nodeId, deps);
   }

@@ -64,6 +64,8 @@ export interface DispatcherDeps extends MachinesDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly random: Random;
+  /** `HOST:PORT` of this manager. */
+  readonly advertiseAddr?: string;
   /** The managers that agents may connect to, including the leader. */
   readonly managers: () => readonly WeightedPeer[];
   /** Whether the machine of the manager at this address is up. */
@@ -306,7 +308,7 @@ export class Dispatcher {
     // Count this as a heartbeat, so the node is not declared down while its registration is being
     // committed.
     this.#liveness.beat(nodeId, this.#periodMs(), clock.monotonic());
-    await this.#commitRegistration(request, nodeId, peer.address);
+    await this.#commitRegistration(request, nodeId, this.#addressOf(peer));
     this.#checkLeading();
     const before = this.#sessions.get(nodeId);
     // The node only sent a new description, so its other streams go on.
@@ -341,6 +343,13 @@ export class Dispatcher {
       if (others === 0) this.#registering.delete(nodeId);
       else this.#registering.set(nodeId, others);
     }
+  }
+
+  /** The agent of this manager connects locally. Other nodes reach it at the advertised address. */
+  #addressOf({ nodeId, address }: CallContext['peer']): string {
+    const { advertiseAddr } = this.#deps;
+    if (nodeId !== this.#nodeId || advertiseAddr === undefined) return address;
+    return advertiseAddr.replace(/^\[|\]?:\d+$/g, '');
   }
 
   #checkLeading(): void {

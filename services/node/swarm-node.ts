@@ -30,6 +30,7 @@ import { NetworkTablesService, RelayService, type VerificationsResponse } from '
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
 import type { NetworkAttachments } from '#services/api/backend';
+import { localAddressOf } from './address.ts';
 import { networkAttachments } from './attachments.ts';
 import { Connections } from './connections.ts';
 import type { IdentityFiles } from './identity/files.ts';
@@ -116,7 +117,14 @@ export class SwarmNode {
       ...deps,
       managers: () => this.#addresses(),
     });
-    this.#connections = new Connections(() => this.#renewer.material, deps.clock);
+    this.#connections = new Connections(
+      () => this.#renewer.material,
+      deps.clock,
+      (address) => {
+        const { advertiseAddr, listenAddr } = this.state;
+        return this.isManager && address === advertiseAddr ? localAddressOf(listenAddr) : address;
+      },
+    );
     this.images = new ManagerImages({
       ...deps,
       connections: this.#connections,
@@ -237,11 +245,12 @@ export class SwarmNode {
   }
 
   /**
-   * Other nodes refuse an expired certificate: this manager, the only one, signs a new one for
-   * itself.
+   * Other nodes refuse a certificate that has expired or not begun: this manager, the only one,
+   * signs a new one for itself.
    */
   async renewExpired(): Promise<void> {
-    if (expiryProblem(this.material, this.#deps.clock.now()) === undefined) return;
+    const isExpired = expiryProblem(this.material, this.#deps.clock.now()) !== undefined;
+    if (!isExpired && !this.#renewer.isNotValidYet) return;
     const { manager, self } = must(this.#localManager, 'a node that leads has a manager');
     await this.#renewer.renewFrom(ownAuthority(manager.nodeCa, self));
   }
