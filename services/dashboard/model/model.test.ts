@@ -126,6 +126,7 @@ describe('dashboard: figures and texts', () => {
     ]);
     assert.deepEqual([0, 1536, 2 ** 30].map(bytesText), ['0 B', '1.5 KiB', '1 GiB']);
     assert.deepEqual([-5, 61_000].map(ageText), ['just now', '1 min ago']);
+    assert.equal(ageText(-3_600_000), '1 h in the future');
   });
 
   it('an event without a name → the name that its node has now, or else the ID', () => {

@@ -1,4 +1,5 @@
 /** Short texts for the page, and the search in them. */
+import { clockSkewMsMax } from '#lib/time/skew';
 
 export const compareNames: (a: string, b: string) => number = new Intl.Collator('en', {
   numeric: true,
@@ -25,8 +26,10 @@ const ageUnits = [
 ] as const;
 
 export function ageText(ms: number): string {
-  const unit = ageUnits.find(([, size]) => ms >= size);
-  return unit === undefined ? 'just now' : `${Math.floor(ms / unit[1])} ${unit[0]} ago`;
+  const [distanceMs, direction] = ms < -clockSkewMsMax ? [-ms, 'in the future'] : [ms, 'ago'];
+  const unit = ageUnits.find(([, size]) => distanceMs >= size);
+  if (unit === undefined) return 'just now';
+  return `${Math.floor(distanceMs / unit[1])} ${unit[0]} ${direction}`;
 }
 
 export function withoutDigest(image: string): string {
