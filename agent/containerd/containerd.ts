@@ -151,7 +151,7 @@ export class ContainerdRuntime implements Runtime {
       const known = isWaiting ? { snapshotter, ...options } : options;
       const parts = await createParts(known, { ...deps, connection, shims }, stopping.signal);
       const runtime = new ContainerdRuntime(connection, daemon, parts, deps, stopping);
-      await runtime.imageStore.abandonedLeases.find();
+      if (!isWaiting) await runtime.imageStore.abandonedLeases.find();
       // Start this before `reconcile`, which waits for the remaining log of ended containers.
       const copyingLogs = parts.logs.run(stopping.signal);
       if (!isWaiting) await parts.reconcile();
