@@ -102,7 +102,7 @@ export interface VolumeReportDeps {
 export class VolumeReport {
   readonly #deps: VolumeReportDeps;
   #current: ReportedVolumes = { volumes: [], removedVolumes: [], hasUnlistedVolumes: true };
-  /** When to read the volumes again; Infinity if none has changed. */
+  /** When to read the volumes again, in monotonic time; Infinity if none has changed. */
   #dueAtMs = Number.POSITIVE_INFINITY;
   #readAtMs = Number.NEGATIVE_INFINITY;
   #unwatch: () => void = () => {};
@@ -118,7 +118,10 @@ export class VolumeReport {
   async start(): Promise<void> {
     const { volumes, clock, onChange } = this.#deps;
     this.#unwatch = volumes.watch(() => {
-      const dueAtMs = Math.max(clock.now() + reportDelayMs, this.#readAtMs + volumeReportPeriodMs);
+      const dueAtMs = Math.max(
+        clock.monotonic() + reportDelayMs,
+        this.#readAtMs + volumeReportPeriodMs,
+      );
       if (this.#dueAtMs <= dueAtMs) return;
       this.#dueAtMs = dueAtMs;
       onChange();
@@ -130,15 +133,16 @@ export class VolumeReport {
     this.#unwatch();
   }
 
-  /** Reads the volumes if they have changed. Returns when to call this again. */
+  /** Reads the volumes if they have changed. Returns the time of day at which to call this again. */
   async refresh(): Promise<number> {
-    const now = this.#deps.clock.now();
+    const { clock } = this.#deps;
+    const now = clock.monotonic();
     if (now >= this.#dueAtMs) {
       this.#readAtMs = now;
       this.#dueAtMs = Number.POSITIVE_INFINITY;
       await this.#read();
     }
-    return this.#dueAtMs;
+    return clock.now() + (this.#dueAtMs - clock.monotonic());
   }
 
   async #read(): Promise<void> {
@@ -149,7 +153,7 @@ export class VolumeReport {
     } catch (error) {
       log.error('the managers do not get the list of volumes', { err: explain(error) });
       this.#current = { ...this.#current, hasUnlistedVolumes: true };
-      this.#dueAtMs = Math.min(this.#dueAtMs, clock.now() + retryMs);
+      this.#dueAtMs = Math.min(this.#dueAtMs, clock.monotonic() + retryMs);
     }
   }
 }
