@@ -3377,7 +3377,7 @@ export declare function createVolumeReset(init?: Partial<VolumeReset>): VolumeRe
 export declare function readVolumeReset(reader: Reader, end: number): VolumeReset;
 export declare function writeVolumeReset(message: VolumeReset, writer: Writer): Writer;
 
-/** What the leader tells a node about the volumes of a task. Volumes are named by the source of their mount, which may be a template. */
+/** What the leader tells a node about the volumes of a task. Volumes are named by the source of their mount, which may be a template, or by its hash: see `sourceKey`. */
 export interface TaskVolumes {
   /** These have the replica's data. The node does not create them if they are missing. */
   readonly expected: readonly string[];
