@@ -5,7 +5,6 @@
 
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
-import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
 import { readPolicy } from '../service/policy.ts';
@@ -47,19 +46,15 @@ async function showPlan(context: Context, deployment: Deployment): Promise<void>
   } finally {
     await checking?.end();
     const unchecked =
-      ' This daemon has no dry runs: only a deployment finds out whether it accepts the files, ' +
-      'and whether secrets differ.';
+      ' The daemon is too old for a dry run, or does not let this user make one: only a ' +
+      'deployment finds out whether it accepts the files, and whether secrets differ.';
     context.note(`Nothing was changed.${checking === undefined ? unchecked : ''}\n`);
   }
 }
 
 /** Throws all that the daemon would refuse. Returns the deployment in the order that it accepts. */
 async function check(context: Context, deployment: Deployment): Promise<Deployment> {
-  const client = await DryRunClient.start(context.client()).catch((error: unknown) => {
-    // A proxy in front of the daemon may pass only the routes of Docker.
-    if (error instanceof ApiError && error.status === 403) return undefined;
-    throw error;
-  });
+  const client = await DryRunClient.start(context.client());
   if (client === undefined) {
     context.note('No dry run is possible here, so the daemon checks each change as it is made.\n');
     return deployment;

@@ -133,9 +133,16 @@ describe('stack deploy against a daemon without dry runs', () => {
     const input = 'services: {a: {image: a}}';
     const { code, out, err, seen } = await shoal([...words, '--dry-run', 's'], { answers, input });
     assert.deepEqual([code, out], [0, 'Creating network s_default\nCreating service s_a\n']);
-    assert.match(err, /This daemon has no dry runs/);
+    assert.match(err, /too old for a dry run/);
     const writes = seen.map(({ request }) => request).filter((line) => !line.startsWith('GET '));
     assert.deepEqual(writes, ['POST /shoal/v1/dry-runs']);
+  });
+
+  test('--dry-run of a viewer, who may not start one → the same plan', async () => {
+    const refused = { 'POST /shoal/v1/dry-runs': { status: 403, body: { message: 'denied' } } };
+    const script = { answers: { ...answers, ...refused }, input: 'services: {a: {image: a}}' };
+    const { code, out } = await shoal([...words, '--dry-run', 's'], script);
+    assert.deepEqual([code, out], [0, 'Creating network s_default\nCreating service s_a\n']);
   });
 });
 

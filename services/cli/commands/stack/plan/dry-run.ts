@@ -20,13 +20,16 @@ export class DryRunClient extends Client {
     this.#path = path`/shoal/v1/dry-runs/${id}`;
   }
 
-  /** Returns undefined if the daemon is a Docker Engine or an older Shoal. */
+  /**
+   * Returns undefined if the daemon is a Docker Engine or an older Shoal, if the user is a viewer,
+   * or if a proxy passes only the routes of Docker.
+   */
   static async start(real: Client): Promise<DryRunClient | undefined> {
     try {
       const { ID } = await real.post<{ ID: string }>('/shoal/v1/dry-runs');
       return new DryRunClient(real, ID);
     } catch (error) {
-      if (error instanceof ApiError && error.status === 404) return undefined;
+      if (error instanceof ApiError && [403, 404].includes(error.status)) return undefined;
       throw error;
     }
   }
