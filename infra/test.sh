@@ -17,6 +17,8 @@ source "$INFRA_DIR/build.sh"
 
 # All profiles together take about two minutes of CPU time.
 SIMULATED_SEEDS=150
+# The oldest and the newest supported release of Node.js.
+NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
 check_sources() {
   step 'generated code matches the .proto files'
@@ -52,7 +54,7 @@ units_and_simulator() {
 
 main() {
   [[ $EUID -eq 0 ]] || die "namespaces and containers need root: sudo env \"PATH=\$PATH\" $0"
-  local began=$SECONDS
+  local began=$SECONDS release
   cd "$ROOT"
   require_node
   ensure_packages
@@ -67,6 +69,10 @@ main() {
   npm run --silent e2e
   step 'end-to-end tests of the runtime with cgroup v2 only'
   test/e2e/support/on-cgroup2.sh npm run --silent e2e -- runtime
+  for release in "${NODE_RELEASES[@]}"; do
+    step "service, exec, logs and port with Node.js $release"
+    infra/node-release.sh "$release" npm run --silent e2e -- smoke
+  done
   step "all tests passed in $((SECONDS - began)) s"
 }
 

@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Runs a command with another release of Node.js first on the PATH, and fetches that release once.
+# It comes from conda-forge if micromamba is installed, and otherwise from the npm package
+# node-linux-ARCH, like the one in the Debian package.
+set -euo pipefail
+
+CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal
+
+fetch_from_conda() {
+  command -v micromamba >/dev/null &&
+    micromamba create --quiet --yes --prefix "$2" --override-channels --channel conda-forge "nodejs=$1"
+}
+
+fetch_from_npm() {
+  local name
+  name=node-linux-$(node --print process.arch)
+  npm install --silent --no-audit --no-fund --ignore-scripts --prefix "$2" "$name@$1" &&
+    mkdir -p "$2/bin" &&
+    ln -sf "../node_modules/$name/bin/node" "$2/bin/node"
+}
+
+if (($# < 2)) || [[ ! $1 =~ ^[0-9]+(\.[0-9]+){0,2}$ ]]; then
+  printf 'usage: %s RELEASE COMMAND ...    for example: 24 npm test\n' "${0##*/}" >&2
+  exit 2
+fi
+release=$1
+shift
+directory=$CACHE/node-$release
+# The mark is written last, so that an interrupted download is repeated.
+if [[ ! -e $directory/complete ]]; then
+  for fetch in fetch_from_conda fetch_from_npm; do
+    rm -rf -- "$directory"
+    "$fetch" "$release" "$directory" >&2 && touch "$directory/complete" && break
+  done
+fi
+[[ -e $directory/complete ]] || {
+  printf 'Node.js %s could not be fetched with micromamba or npm: see above\n' "$release" >&2
+  exit 1
+}
+PATH=$directory/bin:$PATH exec "$@"
