@@ -6,7 +6,7 @@ import { formatIpBlock, type IpBlock, ipBlocksOverlap, parseIpv4Block } from '#l
 import type { Logger } from '#lib/log';
 import type { Commit, WriteTx } from '#manager/store/types';
 import { type Node, NodeStatus } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
+import { compareCreation } from '#proto/model/clocks/creation-order';
 import {
   type Choice,
   chooseBlock,
@@ -95,7 +95,7 @@ export class Gateways {
   #splitByBlock(nodes: readonly Node[]): { taken: IpBlock[]; without: Node[] } {
     const taken: IpBlock[] = [];
     const without: Node[] = [];
-    const byAge = [...nodes].sort((left, right) => createdAtMs(left) - createdAtMs(right));
+    const byAge = [...nodes].sort(compareCreation);
     for (const node of byAge) {
       const block = parseIpv4Block(node.gatewaySubnet);
       if (block !== undefined && insertDisjoint(taken, block)) continue;
@@ -150,8 +150,4 @@ function insertDisjoint(blocks: IpBlock[], block: IpBlock): boolean {
   }
   blocks.splice(at, 0, block);
   return true;
-}
-
-function createdAtMs(node: Node): number {
-  return msOfTimestamp(node.meta?.createdAt);
 }

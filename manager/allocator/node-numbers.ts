@@ -2,7 +2,7 @@
 import type { Logger } from '#lib/log';
 import type { WriteTx } from '#manager/store/types';
 import type { Node } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
+import { compareCreation } from '#proto/model/clocks/creation-order';
 import { nodeNumberMax } from './limits.ts';
 import { keyOf, type Releases } from './releases.ts';
 
@@ -41,9 +41,7 @@ export function numberNodes(
 function splitByNumber(nodes: readonly Node[]): { taken: Set<number>; without: Node[] } {
   const taken = new Set<number>();
   const without: Node[] = [];
-  const byAge = [...nodes].sort(
-    (left, right) => msOfTimestamp(left.meta?.createdAt) - msOfTimestamp(right.meta?.createdAt),
-  );
+  const byAge = [...nodes].sort(compareCreation);
   for (const node of byAge) {
     if (node.number === 0 || taken.has(node.number)) without.push(node);
     else taken.add(node.number);

@@ -38,7 +38,8 @@ function wasEvicted({ status }: Task): boolean {
 }
 
 function crashLoop(scope: Scope, task: Task, slot: Slot): Finding | undefined {
-  if (scope.nowMs - reportedAtMs(task) >= recoveredAfterMs) return undefined;
+  // A start far in the future comes from a wrong clock, not from a recent restart.
+  if (Math.abs(scope.nowMs - reportedAtMs(task)) >= recoveredAfterMs) return undefined;
   const crashes = failedAttempts(task, slot).filter(
     (attempt) => observedState(attempt) !== TaskState.REJECTED,
   );

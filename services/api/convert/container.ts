@@ -1,4 +1,5 @@
 /** Containers of this node as the API shows them. */
+
 import type {
   ContainerInfo,
   ContainerRequest,
@@ -6,6 +7,7 @@ import type {
   ImageInfo,
 } from '#agent/containerd/types';
 import { isRestarting } from '#agent/standalone/next-step';
+import { clockSkewMsMax } from '#lib/time/skew';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';
 import { isObject } from './codec.ts';
@@ -69,10 +71,14 @@ export function statusText(
   state: DisplayState = info.state,
 ): string {
   const since = (time: string | undefined): string => humanDuration(nowMs - msOf(time));
+  const ago = (time: string | undefined): string =>
+    msOf(time) > nowMs + clockSkewMsMax
+      ? `${humanDuration(msOf(time) - nowMs)} in the future`
+      : `${since(time)} ago`;
   switch (state) {
     case 'restarting':
       // The runtime has no exit if the last start failed early.
-      return `Restarting (${info.exit?.code ?? 0}) ${since(info.exit?.exitedAt ?? info.createdAt)} ago`;
+      return `Restarting (${info.exit?.code ?? 0}) ${ago(info.exit?.exitedAt ?? info.createdAt)}`;
     case 'created':
       return 'Created';
     case 'running':
@@ -80,7 +86,7 @@ export function statusText(
     case 'paused':
       return `Up ${since(info.startedAt)} (Paused)`;
     case 'exited':
-      return `Exited (${info.exit?.code ?? 0}) ${since(info.exit?.exitedAt)} ago`;
+      return `Exited (${info.exit?.code ?? 0}) ${ago(info.exit?.exitedAt)}`;
   }
 }
 

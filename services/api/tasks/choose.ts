@@ -5,7 +5,6 @@
 import { ShoalError } from '#lib/errors';
 import { type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { observedState, taskStateText } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 
 export interface PlacedTask {
   readonly task: Task;
@@ -31,9 +30,9 @@ function isRunning({ task }: PlacedTask): boolean {
   return task.desiredState === TaskState.RUNNING && observedState(task) === TaskState.RUNNING;
 }
 
-function changedMs({ task }: PlacedTask): number {
-  const time = task.status?.timestamp;
-  return time === undefined ? 0 : msOfTimestamp(time);
+/** The version tells which task changed last, whatever the clocks of their nodes say. */
+function versionOf({ task }: PlacedTask): number {
+  return task.meta?.version?.index ?? 0;
 }
 
 function compare(a: PlacedTask, b: PlacedTask): number {
@@ -42,7 +41,7 @@ function compare(a: PlacedTask, b: PlacedTask): number {
 
 /** Why none of the tasks runs, by the example of the last one that changed. */
 function noneRuns(wanted: string, tasks: readonly PlacedTask[]): ShoalError {
-  const [last] = [...tasks].sort((a, b) => changedMs(b) - changedMs(a));
+  const [last] = [...tasks].sort((a, b) => versionOf(b) - versionOf(a));
   if (last === undefined) {
     const message = `${wanted} has no tasks: see "service ps" for those of its service`;
     return new ShoalError('not_found', message);
