@@ -59,6 +59,8 @@ export interface TaskRow {
   readonly State: string;
   readonly DesiredState: string;
   readonly Since: number;
+  /** Orders tasks whatever the clocks said. Absent if a manager of version 0.2.0 wrote the task. */
+  readonly CreatedVersion?: number;
   readonly Error?: string;
   /** The task has an earlier spec of its service, or belongs to an earlier run of its job. */
   readonly Outdated?: true;

@@ -128,6 +128,7 @@ function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefin
     State: taskStateText(observedState(task)),
     DesiredState: taskStateText(task.desiredState),
     Since: msOfTimestamp(task.status?.timestamp),
+    ...(task.meta?.createdVersion ? { CreatedVersion: task.meta.createdVersion } : {}),
     ...(task.status?.err ? { Error: task.status.err } : {}),
     ...(isCurrent(view, task, service) ? {} : { Outdated: true }),
   };

@@ -59,8 +59,15 @@ export function isPresent(cluster: Cluster, task: TaskRow): boolean {
   if (task.Outdated || task.DesiredState === 'remove') return false;
   return !cluster.tasksBySlot.get(slotOf(task)).some((other) => {
     const otherPhase = phaseOf(cluster, other);
-    return isUp(otherPhase) || (otherPhase !== 'starting' && other.Since > task.Since);
+    return isUp(otherPhase) || (otherPhase !== 'starting' && compareAge(other, task) > 0);
   });
+}
+
+/** Orders the oldest first. */
+function compareAge(a: TaskRow, b: TaskRow): number {
+  return a.CreatedVersion && b.CreatedVersion
+    ? a.CreatedVersion - b.CreatedVersion
+    : a.Since - b.Since;
 }
 
 /** By name, and within a slot the newest first. */
@@ -73,7 +80,7 @@ export function sortTasks(cluster: Cluster, tasks: readonly TaskRow[]): TaskRow[
       a.Slot - b.Slot ||
       (a.Slot === 0 ? byName('node', a.NodeID, b.NodeID) : 0) ||
       Number(isWanted(b)) - Number(isWanted(a)) ||
-      b.Since - a.Since,
+      compareAge(b, a),
   );
 }
 
