@@ -53,6 +53,18 @@ export interface RunCommand {
   readonly netlink?: Netlink | undefined;
 }
 
+/** The exit code of a program that was killed at its deadline, or for lack of memory. */
+export const killedCode = signalCodes + constants.signals.SIGKILL;
+
+/**
+ * For programs that read state. Throws `unavailable` if the program was killed: it has found
+ * nothing, which is not the same as finding that nothing is there.
+ */
+export function requireFinished(program: string, result: CommandResult): CommandResult {
+  if (result.code !== killedCode) return result;
+  throw new ShoalError('unavailable', `${program} timed out: is the machine overloaded?`);
+}
+
 /** A running program. */
 interface Job {
   /** Undefined until the shell reports it. */

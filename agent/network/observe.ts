@@ -3,8 +3,9 @@
  * with a desired one is read by sandbox/observe.ts.
  */
 import { readdir } from 'node:fs/promises';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { CommandResult, RunCommand } from './command.ts';
+import { requireFinished } from './command-shell.ts';
 import type {
   NamespaceName,
   ObservedNamespace,
@@ -43,6 +44,20 @@ export function undefinedIfGone(namespace: string, { code, stderr }: CommandResu
   throw new ShoalError('unavailable', `ip cannot look into namespace ${namespace}: ${reason}`);
 }
 
+/** Attempts of a reading that the daemon needs in order to start. */
+const readAttemptsMax = 5;
+
+/** Repeats a reading of the kernel that has timed out or could not run. */
+export async function readPatiently<T>(read: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await read();
+    } catch (error) {
+      if (attempt === readAttemptsMax || !isShoalError(error, 'unavailable')) throw error;
+    }
+  }
+}
+
 /** Names of our network namespaces. Throws `unavailable`. */
 export async function listNamespaces(
   netnsDirectory: string,
@@ -59,7 +74,7 @@ export async function listNamespaces(
   }
 }
 
-/** The nftables table as text; empty when it does not exist. */
+/** The nftables table as text; empty when it does not exist. Throws `unavailable`. */
 export async function listTable(
   run: RunCommand,
   netnsPath: string | undefined,
@@ -71,7 +86,7 @@ export async function listTable(
     netnsPath === undefined
       ? await run('nft', args, '')
       : await run('nsenter', [`--net=${netnsPath}`, 'nft', ...args], '');
-  return result.code === 0 ? result.stdout : '';
+  return requireFinished('nft', result).code === 0 ? result.stdout : '';
 }
 
 interface LinkJson {

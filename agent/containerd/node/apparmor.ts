@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { readIfExists } from '#lib/durable-file';
-import { explain } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { appArmorProfileName, renderAppArmorProfile } from './apparmor-profile.ts';
 
-/** Loads a profile into the kernel. Rejects with the reason. */
+/** Loads a profile into the kernel. Rejects with the reason, or `deadline_exceeded`. */
 export type LoadProfile = (profile: string) => Promise<void>;
 
 export interface AppArmorState {
@@ -19,6 +19,8 @@ export interface AppArmorState {
 
 /** Compiling takes seconds on a slow machine. The daemon waits for it when it starts. */
 const loadDeadlineMs = 30_000;
+/** A timeout does not show that the profile cannot be loaded, and without it containers get none. */
+const loadAttemptsMax = 4;
 
 /** Uses the parser from AppArmor's package. */
 export const loadWithParser: LoadProfile = async (profile) => {
@@ -33,9 +35,22 @@ export const loadWithParser: LoadProfile = async (profile) => {
   child.stdin.on('error', () => {});
   child.stdin.end(profile);
   const [message] = await Promise.all([text(child.stderr), ended]);
+  if (child.killed) {
+    throw new ShoalError('deadline_exceeded', `apparmor_parser took over ${loadDeadlineMs} ms`);
+  }
   const end = child.signalCode ?? `exit code ${child.exitCode}`;
   if (child.exitCode !== 0) throw new Error(message.trim() || `apparmor_parser ended: ${end}`);
 };
+
+async function loadPatiently(load: LoadProfile, profile: string): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await load(profile);
+    } catch (error) {
+      if (attempt === loadAttemptsMax || !isShoalError(error, 'deadline_exceeded')) throw error;
+    }
+  }
+}
 
 async function read(...path: readonly string[]): Promise<string | undefined> {
   return (await readIfExists(join(...path)))?.toString('utf8');
@@ -56,13 +71,16 @@ export async function ensureAppArmor(root: string, load: LoadProfile): Promise<A
         hasBase: (await read(library, 'abstractions/base')) !== undefined,
         ownProfile: own.trim().replace(/ \(\w+\)$/, '') || 'unconfined',
       });
-      await load(profile);
+      await loadPatiently(load, profile);
     }
     return { profile: appArmorProfileName, warning: undefined };
   } catch (error) {
+    const remedy = isShoalError(error, 'deadline_exceeded')
+      ? 'restart shoald when the machine is less busy'
+      : 'install the package apparmor and restart shoald';
     const warning =
       `containers run without AppArmor: the profile ${appArmorProfileName} cannot be loaded ` +
-      `(${explain(error)}); install the package apparmor and restart shoald`;
+      `(${explain(error)}); ${remedy}`;
     return { profile: undefined, warning };
   }
 }

@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
+import { ShoalError } from '#lib/errors';
 import { ensureAppArmor } from './apparmor.ts';
 import { parseHardLimits, probeNode, ulimitCeilings } from './probe.ts';
 
@@ -101,6 +102,14 @@ describe('AppArmor profile of containers', () => {
     const none = { profile: undefined, warning: undefined, loaded: [] };
     assert.deepEqual(await ensure({}), none);
     assert.deepEqual(await ensure({ 'sys/module/apparmor/parameters/enabled': 'N\n' }), none);
+  });
+  it('loading times out twice → repeated, and containers get the profile', async () => {
+    let attempts = 0;
+    const load = async (): Promise<void> => {
+      if (++attempts <= 2) throw new ShoalError('deadline_exceeded', 'it took too long');
+    };
+    const state = await withFiles(enabled, (root) => ensureAppArmor(root, load));
+    assert.deepEqual(state, { profile: 'docker-default', warning: undefined });
   });
   it('profile already loaded, perhaps by Docker → used unchanged', async () => {
     const { profile, loaded } = await ensure({

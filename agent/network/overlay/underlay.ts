@@ -1,5 +1,7 @@
 /** Reads the MTU of the link that carries the tunnels. */
 import type { RunCommand } from '../command.ts';
+import { requireFinished } from '../command-shell.ts';
+import { readPatiently } from '../observe.ts';
 
 /** Ethernet's MTU, used when the link is unknown. */
 const usualMtuBytes = 1_500;
@@ -17,6 +19,8 @@ export function parseUnderlayMtu(text: string, address: string): number {
 }
 
 export async function readUnderlayMtu(run: RunCommand, address: string): Promise<number> {
-  const { code, stdout } = await run('ip', ['-json', 'address', 'show'], '');
+  const { code, stdout } = await readPatiently(async () =>
+    requireFinished('ip', await run('ip', ['-json', 'address', 'show'], '')),
+  );
   return code === 0 && stdout !== '' ? parseUnderlayMtu(stdout, address) : usualMtuBytes;
 }

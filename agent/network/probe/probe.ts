@@ -2,17 +2,25 @@
  * Tests each feature of the kernel and each program that networks need, in a scratch namespace, so
  * that the node's status shows what is missing before a task needs it.
  */
+import { isShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import type { CommandResult, RunCommand } from '../command.ts';
+import { killedCode } from '../command-shell.ts';
 import { findFirewalls } from '../firewall/firewall.ts';
 import type { WireguardMode } from '../wireguard/probe.ts';
 import { probeWireguard } from '../wireguard/probe.ts';
 import { BootCache, type ProbeCache } from './boot-cache.ts';
 
 export interface ProbeReport {
-  /** For `docker info`: what is missing, and firewalls that drop packets of containers. */
+  /** For `docker info`: what is missing or unknown, and firewalls that drop packets of containers. */
   readonly warnings: readonly string[];
   /** Only what is missing. */
   readonly lacks: readonly string[];
+  /**
+   * The features whose probes timed out. They count as present if a wrong guess only causes a clear
+   * error later; IPv6, WireGuard and the egress hook count as absent.
+   */
+  readonly unanswered: readonly string[];
   readonly hasConntrack: boolean;
   /** Whether nftables can change packets as they leave a device (Linux 5.16). */
   readonly hasEgressHook: boolean;
@@ -36,6 +44,9 @@ interface Probe {
   readonly feature: string;
   readonly consequence: string;
 }
+
+/** More programs at once would slow each other down on a busy machine, until they time out. */
+const programsMax = 4;
 
 const natChain = 'chain c { type nat hook prerouting priority -100;';
 /** No warning if this fails: the mesh works without it. */
@@ -151,67 +162,94 @@ export async function probeNetwork(
   run: RunCommand,
   cache: ProbeCache = noCache,
 ): Promise<ProbeReport> {
-  const scratch = new ScratchNamespace(options, run);
-  const ask = async (
-    program: string,
-    args: readonly string[],
-    input: string,
-  ): Promise<CommandResult> => {
+  const limiter = new Limiter(programsMax);
+  const onNode: RunCommand = (...call) => limiter.run(() => tryRun(run, ...call));
+  const scratch = new ScratchNamespace(options, onNode);
+  const inScratch: RunCommand = async (program, args, input) => {
     const probe = [program, ...args, input].join(' ');
     if (cache.hasPassed(probe)) return { code: 0, stdout: '', stderr: '' };
     const result = await scratch.run(program, args, input);
     if (result.code === 0) cache.passed(probe);
     return result;
   };
-  const [results, switched, egress, wireguard, firewalls] = await Promise.all([
+  const [results, egress, wireguard, firewalls] = await Promise.all([
     Promise.all(
-      [...probes, macvlan, ipv6Rules, sctp].map(async (probe) => ({
-        probe,
-        result: await ask(probe.program, probe.args, probe.input),
-      })),
+      [...probes, macvlan, ipv6Rules, sctp, ipv6Switch].map(async (probe) => {
+        // The switch is tested in the node's own namespace, and each time: it can change at any time.
+        const ask = probe === ipv6Switch ? onNode : inScratch;
+        return { probe, result: await ask(probe.program, probe.args, probe.input) };
+      }),
     ),
-    // Test this in the node's own namespace, and each time: the setting can change at any time.
-    tryRun(run, ipv6Switch.program, ipv6Switch.args, ipv6Switch.input),
-    ask('nft', ['-c', '-f', '-'], egressTable),
-    probeWireguard(ask),
-    findFirewalls((...call) => tryRun(run, ...call)),
+    inScratch('nft', ['-c', '-f', '-'], egressTable),
+    unlessKilled(inScratch, probeWireguard),
+    unlessKilled(onNode, findFirewalls),
   ]);
   const problem = await scratch.remove();
-  if (problem !== undefined) {
-    const lacks = [`Network namespaces cannot be created, so no container starts: ${problem}`];
-    return {
-      warnings: lacks,
-      lacks,
-      hasConntrack: false,
-      hasEgressHook: false,
-      hasIpv6: false,
-      hasMacvlan: false,
-      wireguard: { kind: 'none', reason: 'network namespaces cannot be created' },
-    };
-  }
-  const failed = [...results, { probe: ipv6Switch, result: switched }].filter(
-    ({ result }) => result.code !== 0,
-  );
+  if (problem !== undefined) return withoutNamespaces(problem);
+  const others = results.filter(({ result }) => result.code !== 0);
+  const failed = others.filter(({ result }) => result.code !== killedCode);
+  const unanswered = [
+    ...others.filter((each) => !failed.includes(each)).map(({ probe }) => probe.feature),
+    ...(egress.code === killedCode ? ['the egress hook of nftables'] : []),
+    ...(wireguard === undefined ? ['WireGuard'] : []),
+    ...(firewalls === undefined ? ['firewall rules'] : []),
+  ];
   const lacks = [
     ...failed.map(
       ({ probe, result }) => `Without ${probe.feature}, ${probe.consequence}: ${reasonOf(result)}`,
     ),
-    ...(wireguard.kind === 'none'
+    ...(wireguard?.kind === 'none'
       ? [`Without WireGuard, this node cannot join encrypted networks: ${wireguard.reason}`]
       : []),
   ];
   return {
-    warnings: [...lacks, ...firewalls],
+    warnings: [...lacks, ...describeUnanswered(unanswered), ...(firewalls ?? [])],
     lacks,
+    unanswered,
     hasEgressHook: egress.code === 0,
-    hasIpv6: !failed.some(({ probe }) => probe === ipv6Rules || probe === ipv6Switch),
+    hasIpv6: !others.some(({ probe }) => probe === ipv6Rules || probe === ipv6Switch),
     hasMacvlan: !failed.some(({ probe }) => probe === macvlan),
-    wireguard,
+    wireguard: wireguard ?? { kind: 'none', reason: 'its check timed out when shoald started' },
     hasConntrack: !failed.some(({ probe }) => probe.program === 'conntrack'),
   };
 }
 
-/** A namespace that is created when the first program runs in it. */
+/** A sentence about the features whose probes timed out; none if there are none. */
+export function describeUnanswered(features: readonly string[]): string[] {
+  if (features.length === 0) return [];
+  const list = features.map((feature) => feature.replace(/ \(.*\)$/, '')).join('; ');
+  return [`Checks of the kernel timed out, perhaps because the machine is overloaded: ${list}`];
+}
+
+function withoutNamespaces(problem: string): ProbeReport {
+  const lacks = [`Network namespaces cannot be created, so no container starts: ${problem}`];
+  return {
+    warnings: lacks,
+    lacks,
+    unanswered: [],
+    hasConntrack: false,
+    hasEgressHook: false,
+    hasIpv6: false,
+    hasMacvlan: false,
+    wireguard: { kind: 'none', reason: 'network namespaces cannot be created' },
+  };
+}
+
+/** The result of a probe that runs several programs; undefined if one of them timed out. */
+async function unlessKilled<T>(
+  run: RunCommand,
+  probe: (run: RunCommand) => Promise<T>,
+): Promise<T | undefined> {
+  let wasKilled = false;
+  const found = await probe(async (...call) => {
+    const result = await run(...call);
+    wasKilled ||= result.code === killedCode;
+    return result;
+  });
+  return wasKilled ? undefined : found;
+}
+
+/** A namespace that is created when the first program runs in it. `run` must not reject. */
 class ScratchNamespace {
   readonly #name: string;
   readonly #path: string;
@@ -228,24 +266,24 @@ class ScratchNamespace {
     this.#creation ??= this.#create();
     const creation = await this.#creation;
     if (creation.code !== 0) return creation;
-    return tryRun(this.#run, 'nsenter', [`--net=${this.#path}`, program, ...args], input);
+    return this.#run('nsenter', [`--net=${this.#path}`, program, ...args], input);
   }
 
   /** Removes the namespace. Resolves to the reason if it could not be created. */
   async remove(): Promise<string | undefined> {
     const creation = await this.#creation;
     if (creation === undefined) return undefined;
-    if (creation.code !== 0) return reasonOf(creation);
-    await tryRun(this.#run, 'ip', ['netns', 'delete', this.#name], '');
+    if (creation.code !== 0 && creation.code !== killedCode) return reasonOf(creation);
+    await this.#run('ip', ['netns', 'delete', this.#name], '');
     return undefined;
   }
 
   async #create(): Promise<CommandResult> {
-    const create = () => tryRun(this.#run, 'ip', ['-batch', '-'], `netns add ${this.#name}\n`);
+    const create = () => this.#run('ip', ['-batch', '-'], `netns add ${this.#name}\n`);
     const creation = await create();
     if (creation.code === 0 || !creation.stderr.includes('File exists')) return creation;
     // A killed probe left the namespace, perhaps with links that this one creates, too.
-    await tryRun(this.#run, 'ip', ['netns', 'delete', this.#name], '');
+    await this.#run('ip', ['netns', 'delete', this.#name], '');
     return create();
   }
 }
@@ -271,7 +309,8 @@ async function tryRun(
     return await run(program, args, input);
   } catch (error) {
     const stderr = error instanceof Error ? error.message : String(error);
-    return { code: 127, stdout: '', stderr };
+    // A lack of memory or file descriptors says as little about the feature as a timeout.
+    return { code: isShoalError(error, 'unavailable') ? killedCode : 127, stdout: '', stderr };
   }
 }
 

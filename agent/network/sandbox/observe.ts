@@ -2,6 +2,7 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '../command.ts';
+import { requireFinished } from '../command-shell.ts';
 import { splitArrays, undefinedIfGone } from '../observe.ts';
 import type { NamespaceName } from '../types.ts';
 import type { LinkState, SandboxState } from './state.ts';
@@ -36,7 +37,9 @@ export async function observeSandbox(
     rules === 'none' ? undefined : run('ip', ['-6', ...target, '-json', 'rule', 'show'], ''),
     rules === 'marks' ? run('bridge', [...target, '-json', 'fdb', 'show'], '') : undefined,
   ]);
-  const [rules6, fdb] = others.map((result) => (result?.code === 0 ? result.stdout : ''));
+  const [rules6, fdb] = others.map((result) =>
+    result && requireFinished('ip', result).code === 0 ? result.stdout : '',
+  );
   if (ip.code === 0) return parseState(ip.stdout, rules6 || '[]', fdb || '[]', ownership);
   if (namespace !== undefined) return undefinedIfGone(namespace, ip);
   throw new ShoalError('internal', `ip cannot show the node's links: ${ip.stderr.trim()}`);

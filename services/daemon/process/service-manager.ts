@@ -10,6 +10,8 @@ type Environment = Record<string, string | undefined>;
 const firstFd = 3;
 /** systemd answers within milliseconds, even during a shutdown. */
 const answerDeadlineMs = 3_000;
+/** No answer does not mean no shutdown, so ask again. All attempts fit the deadline for stopping. */
+const attemptsMax = 3;
 
 /**
  * Returns the file descriptors of inherited sockets. Removes the variables that describe them, so
@@ -43,6 +45,10 @@ export class ServiceManager {
   /** Whether the service stops because the machine shuts down. */
   async isShuttingDown(): Promise<boolean> {
     if (!this.#isService) return false;
-    return (await this.#ask(['is-system-running'])).trim() === 'stopping';
+    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      const state = (await this.#ask(['is-system-running'])).trim();
+      if (state !== '') return state === 'stopping';
+    }
+    return false;
   }
 }

@@ -5,10 +5,10 @@ import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import { probeNode } from '#agent/containerd/node/probe';
 import { maskPassword } from '#agent/containerd/registry/transport/proxy';
-import type { RunCommand } from '#agent/network/command-shell';
+import { killedCode, type RunCommand } from '#agent/network/command-shell';
 import { readFirewalls } from '#agent/network/firewall/firewall';
 import { hostLink } from '#agent/network/names';
-import { probeNetwork } from '#agent/network/probe/probe';
+import { describeUnanswered, probeNetwork } from '#agent/network/probe/probe';
 import { readIfExists } from '#lib/durable-file';
 import { netnsDirectory } from '#services/node/paths';
 import type { Disk, Entrance, Link, Machine } from '../types.ts';
@@ -23,7 +23,9 @@ const dockerPidFile = '/run/docker.pid';
 
 async function missingPrograms(run: RunCommand): Promise<readonly string[]> {
   const found = await Promise.all(
-    programs.map(async (program) => (await run('which', [program], '')).code === 0),
+    programs.map(async (program) =>
+      [0, killedCode].includes((await run('which', [program], '')).code),
+    ),
   );
   return programs.filter((_, index) => found[index] !== true);
 }
@@ -105,7 +107,7 @@ export async function readMachine(
     missingPrograms: await missingPrograms(run),
     controllers: node.info.controllers,
     hasSeccomp: node.info.hasSeccomp,
-    networkLacks: network.lacks,
+    networkLacks: [...network.lacks, ...describeUnanswered(network.unanswered)],
     disk: await readDisk(dataRoot),
     isTimeSynchronized: await isTimeSynchronized(run),
     resolvConf: await textOf('/etc/resolv.conf'),

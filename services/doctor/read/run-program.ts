@@ -1,6 +1,6 @@
 /** Runs a program of the machine, for commands that end soon after. */
 import { execFile } from 'node:child_process';
-import type { RunCommand } from '#agent/network/command-shell';
+import { killedCode, type RunCommand } from '#agent/network/command-shell';
 
 const deadlineMs = 20_000;
 /** A ruleset with long lists of blocked addresses. */
@@ -15,6 +15,7 @@ export const runProgram: RunCommand = (program, args, input) =>
     const child = execFile(program, [...args], settings, (error, stdout, stderr) => {
       if (error === null) resolve({ code: 0, stdout, stderr });
       else if (typeof error.code === 'number') resolve({ code: error.code, stdout, stderr });
+      else if (error.killed === true) resolve({ code: killedCode, stdout, stderr: 'it timed out' });
       else resolve({ code: notFoundCode, stdout, stderr: error.message });
     });
     // The program may end before it has read everything.
