@@ -7,6 +7,7 @@ import { must } from '#lib/assert';
 import { readIfExists } from '#lib/durable-file';
 import { explain, ShoalError } from '#lib/errors';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { ownLoopback } from '#lib/ip/own-loopback';
 import type { TransportProtocol } from './types.ts';
 
 export interface HostListener {
@@ -40,7 +41,8 @@ export async function listListeners(read: ReadProcNet): Promise<HostListener[]> 
   const found = await Promise.all(
     tables.map(async ({ name, protocol }) => parseListeners(await textOf(name, read), protocol)),
   );
-  return found.flat();
+  // Published ports do not answer on that address, so they conflict with nothing there.
+  return found.flat().filter(({ host }) => host !== ownLoopback);
 }
 
 async function textOf(name: string, read: ReadProcNet): Promise<string> {

@@ -8,12 +8,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { explain, httpStatusOf, isShoalError, ShoalError } from '#lib/errors';
+import { ownLoopback } from '#lib/ip/own-loopback';
 import type { Logger } from '#lib/log';
 import { RegistryError, type Reply } from './protocol.ts';
 import { dispatch, type Route, registryRoutes } from './routes.ts';
 import { Uploads, type UploadsDeps } from './uploads.ts';
 
-const host = '127.0.0.1';
+/** On 127.0.0.1, a task with the same published port would get the requests and the password. */
+const host = ownLoopback;
 const username = 'shoal';
 const passwordBytes = 24;
 /** Users without the password must not use up the daemon's file descriptors. */

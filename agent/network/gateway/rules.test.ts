@@ -53,6 +53,7 @@ table ip shoal {
   }
   chain output {
     type nat hook output priority -100; policy accept;
+    ip daddr 127.0.0.83 accept
     fib daddr type != local accept
     meta l4proto tcp dnat ip to tcp dport map @tcp_ports
     meta l4proto tcp dnat ip to ip daddr . tcp dport map @tcp_bound

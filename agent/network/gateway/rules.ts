@@ -3,6 +3,7 @@
  * changing them touches no rule. IPv4 and IPv6 have one table each, with the same chains. Pure.
  */
 import { isIPv6 } from 'node:net';
+import { ownLoopback } from '#lib/ip/own-loopback';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import {
   bridgeGroup,
@@ -118,7 +119,11 @@ function hostTableOf(desired: DesiredGateway, family: Family): NftTable {
   const sourceNat = address === undefined ? 'masquerade' : `snat to ${address}`;
   return tableOf(family, hostTable, hostMaps(desired, family), {
     prerouting: ['type nat hook prerouting priority dstnat; policy accept;', ...jumps],
-    output: ['type nat hook output priority -100; policy accept;', ...jumps],
+    output: [
+      'type nat hook output priority -100; policy accept;',
+      ...(family === ipv4 ? [`ip daddr ${ownLoopback} accept`] : []),
+      ...jumps,
+    ],
     postrouting: [
       'type nat hook postrouting priority srcnat; policy accept;',
       `oifname "${hostLink}" ${name} saddr ${family.localhost} ${sourceNat}`,

@@ -83,7 +83,7 @@ async function dashboard(context: Context, flags: DashboardFlags): Promise<void>
 export function dashboardCommand(context: Context): Command {
   return new ShoalCommand('dashboard')
     .description('Open the dashboard of the swarm in a browser')
-    .option('-p, --port <port>', 'Port on 127.0.0.1 (default: a free one)')
+    .option('-p, --port <port>', 'Port on loopback (default: a free one)')
     .option('--no-open', 'Only print the link')
     .examples('shoal dashboard', 'shoal dashboard --no-open --port 8099')
     .action((flags: DashboardFlags) => dashboard(context, flags));
