@@ -62,6 +62,8 @@ export interface BridgeEvent {
 export interface Sandboxes {
   /** Makes the next `apply` read the network's state from the kernel. */
   doubt(networkId: string): void;
+  /** Compares the network with the kernel. Resolves to what it has repaired; throws if it cannot. */
+  verify(networkId: string): Promise<readonly string[]>;
   /**
    * Resolves when the kernel has the network as it is now. A failure inside a container counts only
    * for `containerId`, so that one container cannot keep others off the network.

@@ -18,7 +18,8 @@ import type { ReadProcNet } from '../network/listeners.ts';
 import { openProbe } from '../network/mesh/probe-socket.ts';
 import { sandboxName } from '../network/names.ts';
 import { listNamespaces } from '../network/observe.ts';
-import { type ProbeReport, probeOncePerBoot } from '../network/probe/probe.ts';
+import { NodeProbe } from '../network/probe/node-probe.ts';
+import type { ProbeReport } from '../network/probe/probe.ts';
 import { NodeResolver } from '../network/resolver/node-resolver.ts';
 import type { ResolverProcessSettings } from '../network/resolver/process/placement.ts';
 import { planDns } from '../network/resolver/render-dns.ts';
@@ -61,7 +62,7 @@ interface Parts {
   readonly networks: ContainerNetworks;
   readonly names: NodeResolver;
   readonly tidying: ReconcileLoop;
-  readonly warnings: readonly string[];
+  readonly probe: NodeProbe;
 }
 
 export class LocalNetworks {
@@ -73,6 +74,7 @@ export class LocalNetworks {
   #parts: Parts | undefined;
   /** Why the node has no networks; empty if it has them or needs none. */
   #problem = '';
+  #onKernelChange: () => void = () => undefined;
 
   constructor(options: LocalNetworksOptions, deps: LocalNetworksDeps) {
     this.#options = options;
@@ -103,6 +105,7 @@ export class LocalNetworks {
       const parts = this.#parts;
       this.#parts = undefined;
       this.#problem = '';
+      await parts?.probe.stop();
       await parts?.tidying.stop();
       await parts?.names.stop();
       await parts?.networks.stop();
@@ -123,6 +126,9 @@ export class LocalNetworks {
         find: (id) => this.#parts?.networks.find(id),
         has: (id) => this.#parts?.networks.has(id) === true,
         isConnected: () => false,
+        onKernelChange: (listener) => {
+          this.#onKernelChange = listener;
+        },
       },
       attach: ({ target }) => {
         // Docker's text, followed by the reason.
@@ -168,7 +174,7 @@ export class LocalNetworks {
 
   /** What this node's kernel lacks, for `docker info`. */
   get warnings(): readonly string[] {
-    return this.#problem === '' ? (this.#parts?.warnings ?? []) : [this.#problem];
+    return this.#problem === '' ? (this.#parts?.probe.warnings ?? []) : [this.#problem];
   }
 
   /** Undefined for a container that is not on these networks. */
@@ -178,12 +184,16 @@ export class LocalNetworks {
   }
 
   async #start(): Promise<Parts> {
-    const { runCommand, log } = this.#deps;
-    const probe = await probeOncePerBoot(this.#options, runCommand);
+    const probe = new NodeProbe(this.#options, this.#deps);
+    const report = await probe.start();
     // Not a warning: features that only a swarm needs are reported once the node is in one.
-    for (const warning of probe.warnings) log.info(warning);
-    const networks = this.#makeNetworks(probe);
-    await networks.start();
+    for (const warning of report.warnings) this.#deps.log.info(warning);
+    const networks = this.#makeNetworks(report);
+    networks.onKernelChange(() => this.#onKernelChange());
+    await networks.start().catch(async (error: unknown) => {
+      await probe.stop();
+      throw error;
+    });
     const names = this.#makeNames(networks);
     names.start();
     const tidying = new ReconcileLoop({
@@ -191,7 +201,7 @@ export class LocalNetworks {
       round: () => this.#removeLeftovers(networks),
     });
     tidying.start();
-    return { networks, names, tidying, warnings: probe.warnings };
+    return { networks, names, tidying, probe };
   }
 
   #makeNetworks(probe: ProbeReport): ContainerNetworks {

@@ -36,7 +36,7 @@ export interface WatchedProgram {
 export type WatchCommand = (
   program: string,
   args: readonly string[],
-  onOutput: () => void,
+  onOutput: (text: string) => void,
 ) => WatchedProgram;
 
 /** The kernel ends the program when the daemon ends, even if the daemon is killed. */
@@ -48,6 +48,7 @@ export const watchCommand: WatchCommand = (program, args, onOutput) => {
     child.once('close', () => resolve());
   });
   // When no file descriptor is free, `spawn` creates no streams, although the types say so.
-  if ((child.stdout as unknown) !== undefined) child.stdout.on('data', onOutput);
+  if ((child.stdout as unknown) !== undefined)
+    child.stdout.setEncoding('utf8').on('data', onOutput);
   return { stop: () => child.kill('SIGTERM'), ended };
 };

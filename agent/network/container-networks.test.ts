@@ -159,6 +159,22 @@ test('start: reading the listeners takes long → the first rules contain the pu
   await stopped;
 });
 
+test('clear: the tunnel cannot be removed → the node can leave all the same', async () => {
+  let isBroken = false;
+  const { networks } = bench([gateway], {
+    run: async (_program, args) => {
+      if (isBroken && args.includes('-netns')) return { code: 1, stdout: '', stderr: 'no memory' };
+      if (args.includes('-json') && args.includes('-netns')) return noNamespace;
+      return { code: 0, stdout: args.includes('list') ? 'table ip any {\n}\n' : '', stderr: '' };
+    },
+    readProcNet: async () => '',
+  });
+  await networks.start();
+  await networks.stop();
+  isBroken = true;
+  await assert.doesNotReject(networks.clear());
+});
+
 test('attach: the task had an address before a reboot → gets it again, and no other task does', async () => {
   const announced = ['10.255.1.7', '10.255.1.9'];
   const endpoints = announced.map((address, index) => ({

@@ -20,7 +20,7 @@ import type { LanLink } from './lan/desired.ts';
 import { ContainerLans } from './lan/lans.ts';
 import { NodeMesh } from './mesh/mesh.ts';
 import { NodeProbes } from './mesh/node-probes.ts';
-import { connectedInterface, containerNamespace, shortId } from './names.ts';
+import { connectedInterface, containerNamespace, shortId, shortIdOfNamespace } from './names.ts';
 import { type Attachment, NodeNetwork } from './network.ts';
 import type { ContainerLink } from './overlay/overlays.ts';
 import { Overlays } from './overlay/overlays.ts';
@@ -55,19 +55,23 @@ export class ContainerNetworks {
   readonly #connections = new Map<string, readonly ContainerNetwork[]>();
   #updateResolver: () => Promise<void> = async () => undefined;
   #stopWatching: () => void = () => undefined;
+  #afterCheck: () => void = () => undefined;
 
   constructor(options: ContainerNetworksOptions, deps: ContainerNetworksDeps) {
     this.#options = options;
     this.#deps = deps;
-    const executor = new NetworkExecutor(options, deps);
+    const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
+    const executor = new NetworkExecutor(options, { ...deps, beginWrite });
     const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
     const shared = { ...deps, executor, silentNodes };
-    this.#changeMonitor = new ChangeMonitor({
+    this.#changeMonitor = new ChangeMonitor(options, {
       ...deps,
-      onCheckDue: () => [this.#gateway.checkSoon(), this.#verifier.wake()],
+      isInUse: (namespace) => this.#isInUse(namespace),
+      check: () => this.#verifier.check().finally(() => this.#afterCheck()),
     });
     this.#gateway = new NodeNetwork(options, {
       ...deps,
+      beginWrite,
       announced: () => this.#mesh.ownAddresses(),
       checkPeriodMs: () => this.#changeMonitor.periodMs,
       onRepaired: () => this.#verifier.wake(),
@@ -84,7 +88,7 @@ export class ContainerNetworks {
     this.#probes = new NodeProbes(options.nodeId, {
       ...deps,
       onSilentChange: () => this.#silentNodesChanged(),
-      onPathsChange: () => this.#pathsChanged(),
+      onPathsChange: () => deps.tables.reportChanged(),
     });
     this.#pace = new TablePace(deps.clock);
     const round = (signal: AbortSignal): Promise<number> => this.#reconcile(signal);
@@ -95,9 +99,9 @@ export class ContainerNetworks {
         lans: () => this.#lans.verify(),
         encryption: () => this.#wireguard.verify(),
         gatewayId: () => this.#mesh.table?.networkId,
+        warnings: () => [...this.#mesh.warnings, ...this.#probes.pathWarnings],
+        measurePaths: () => this.#probes.measurePaths(),
         gateway: async (checkNow) => [
-          ...this.#mesh.warnings,
-          ...this.#probes.pathWarnings,
           ...(await this.#gateway.findings(checkNow)),
           describeVerification(await this.#mesh.reconciler.verify()),
         ],
@@ -116,21 +120,11 @@ export class ContainerNetworks {
     await this.#isolated.start();
     this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
     // The mesh goes first, or the node's rules would omit the published ports for a moment.
-    const steps = [
+    await this.#tryEach('networks of an earlier run could not be updated yet', [
       () => this.#mesh.reconciler.change(),
       () => this.#wireguard.change(),
       () => this.#overlays.start(),
-    ];
-    for (const step of steps) {
-      try {
-        await step();
-      } catch (error) {
-        if (!isShoalError(error)) throw error;
-        this.#deps.log.warn('networks of an earlier run could not be updated yet', {
-          err: explain(error),
-        });
-      }
-    }
+    ]);
     this.#gateway.start();
     this.#probes.setTables(this.#deps.tables.tables());
     this.#probes.start();
@@ -318,22 +312,35 @@ export class ContainerNetworks {
     await this.#isolated.retain(kept);
   }
 
-  /** The node leaves its cluster: removes all networks, but keeps `kept` on the gateway network. */
+  /**
+   * The node leaves its cluster: removes all networks, but keeps `kept` on the gateway network. A
+   * step that fails is logged, so that a broken network cannot keep the node in the cluster.
+   */
   async clear(kept: ReadonlySet<string> = new Set()): Promise<void> {
     const staying = new Set([...kept].map(shortId));
-    for (const id of [...this.#networking.keys()]) {
-      if (!staying.has(id)) await this.detach(id);
-    }
-    for (const id of kept) await this.#overlays.detach(id);
+    const attached = this.#gateway.attachments().map(({ containerId }) => shortId(containerId));
+    const leaving = [...new Set([...this.#networking.keys(), ...attached])];
     this.#connections.clear();
-    await this.#overlays.retain([]);
-    await this.#wireguard.retain();
-    await this.#lans.retain([]);
-    await this.#gateway.retain(kept);
-    await this.#isolated.retain(kept);
-    await this.#wireguard.clear();
-    await this.#mesh.clear();
-    await this.#gateway.clear();
+    await this.#tryEach('a network of the swarm could not be removed', [
+      () => this.#overlays.clear(),
+      ...leaving.filter((id) => !staying.has(id)).map((id) => () => this.detach(id)),
+      () => this.#lans.retain([]),
+      () => this.#isolated.retain(kept),
+      () => this.#wireguard.clear(),
+      () => this.#mesh.clear(),
+      () => this.#gateway.clear(),
+    ]);
+  }
+
+  async #tryEach(warning: string, steps: readonly (() => Promise<void>)[]): Promise<void> {
+    for (const step of steps) {
+      try {
+        await step();
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        this.#deps.log.warn(warning, { err: explain(error) });
+      }
+    }
   }
 
   /** Resolves when no node sends new connections to the task any more, or after a time limit. */
@@ -361,6 +368,16 @@ export class ContainerNetworks {
   /** Compares all networks with the kernel and repairs them. Resolves to faults by network id. */
   verify(): Promise<Findings> {
     return this.#verifier.verify();
+  }
+
+  /** Sets a function to call after changes by other programs, which may concern other networks. */
+  onKernelChange(listener: () => void): void {
+    this.#afterCheck = listener;
+  }
+
+  #isInUse(namespace: string): boolean {
+    const id = shortIdOfNamespace(this.#options.namespacePrefix, namespace);
+    return id === undefined ? this.#overlays.hasContainersIn(namespace) : this.#gateway.has(id);
   }
 
   verifyForManager(): Promise<Findings> {
@@ -430,14 +447,10 @@ export class ContainerNetworks {
     this.#reconcileLoop.wake();
   }
 
-  #pathsChanged(): void {
-    for (const warning of this.#probes.pathWarnings) this.#deps.log.warn(warning);
-    this.#verifier.wake();
-  }
-
   #silentNodesChanged(): void {
     const nodes = [...this.#probes.silent];
-    this.#deps.log.warn('nodes that do not answer through the tunnel', { nodes });
+    if (nodes.length === 0) this.#deps.log.info('all nodes answer through the tunnel again');
+    else this.#deps.log.warn('nodes that do not answer through the tunnel', { nodes });
     this.#overlays.changed('all');
     this.#mesh.reconciler.isDirty = true;
     this.#pace.hurry();

@@ -42,11 +42,14 @@ export interface ExecutorOptions {
 
 export interface ExecutorDeps {
   readonly run: RunCommand;
+  /** Called before a series of changes. Its result is called after them. */
+  readonly beginWrite?: () => () => void;
 }
 
 export class NetworkExecutor {
   readonly #options: ExecutorOptions;
   readonly #run: RunCommand;
+  readonly #beginWrite: ExecutorDeps['beginWrite'];
   readonly #limiter = new Limiter(processesMax);
   #waiting: Transaction[] = [];
   #isRunning = false;
@@ -54,6 +57,7 @@ export class NetworkExecutor {
   constructor(options: ExecutorOptions, deps: ExecutorDeps) {
     this.#options = options;
     this.#run = deps.run;
+    this.#beginWrite = deps.beginWrite;
   }
 
   /**
@@ -72,7 +76,9 @@ export class NetworkExecutor {
   }
 
   async #drain(): Promise<void> {
+    const endWrite = this.#beginWrite?.();
     while (this.#waiting.length > 0) await this.#runBurst(this.#takeBurst());
+    endWrite?.();
     this.#isRunning = false;
   }
 

@@ -8,6 +8,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { asRepaired } from '#proto/model/mesh/verification';
 import {
   type AddressSource,
   type ChooseLocalBlock,
@@ -15,13 +16,13 @@ import {
   type NodeAddressesDeps,
   type TakeAddress,
 } from './addresses/node-addresses.ts';
-import type { RunCommand } from './command.ts';
+import type { ExecutorDeps } from './executor.ts';
 import { Gateway, type GatewayOptions } from './gateway/gateway.ts';
 import { findEndpoints } from './gateway/recover.ts';
 import { areSatisfied, HostPorts, type PortRequest } from './host-ports.ts';
 import { listListeners, type ReadProcNet } from './listeners.ts';
 import { addressPair, containerNamespace, sandboxName, shortId } from './names.ts';
-import { observeNamespace } from './observe.ts';
+import { observeNamespace, readPatiently } from './observe.ts';
 import { GatewaySockets } from './resolver/sockets/gateway-sockets.ts';
 import type {
   AddressPair,
@@ -45,8 +46,7 @@ export interface NodeNetworkOptions extends GatewayOptions {
   readonly chooseLocalBlock?: ChooseLocalBlock | undefined;
 }
 
-export interface NodeNetworkDeps extends Pick<NodeAddressesDeps, 'announced'> {
-  readonly run: RunCommand;
+export interface NodeNetworkDeps extends Pick<NodeAddressesDeps, 'announced'>, ExecutorDeps {
   readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
   readonly random: Random;
@@ -82,6 +82,8 @@ export class NodeNetwork {
   #mesh: GatewayMesh | undefined;
   /** Descriptions of repairs, until `findings` returns them. */
   readonly #repaired = new Set<string>();
+  /** What the last round could not repair. */
+  #remaining: readonly string[] = [];
   readonly #repairLoop: ReconcileLoop;
   readonly #nextCheck: NextCheck;
 
@@ -108,7 +110,9 @@ export class NodeNetwork {
 
   /** Finds what an earlier run left. Call it once, before `start`. */
   async recover(): Promise<void> {
-    for (const endpoint of await findEndpoints(this.#options, this.#deps.run)) {
+    for (const endpoint of await readPatiently(() =>
+      findEndpoints(this.#options, this.#deps.run),
+    )) {
       const { containerId, ports } = endpoint;
       this.#leftovers.set(containerId, endpoint);
       // Pass no listeners: these ports are in use by our own rules, not by processes.
@@ -124,12 +128,6 @@ export class NodeNetwork {
   start(): void {
     this.#nextCheck.postpone(firstCheckMs);
     this.#repairLoop.start();
-  }
-
-  /** Makes the next comparison with the kernel due now. */
-  checkSoon(): void {
-    this.#nextCheck.makeDue();
-    this.#repairLoop.wake();
   }
 
   async stop(): Promise<void> {
@@ -250,7 +248,8 @@ export class NodeNetwork {
     // Two rounds at once would repair the same thing twice.
     return this.#mutex.run('reconcile', async () => {
       if (!this.#hasBlock) return [];
-      const repaired = await this.#gateway.round();
+      const { repaired, remaining } = await this.#gateway.round();
+      this.#remaining = remaining;
       for (const description of repaired) this.#repaired.add(description);
       return repaired;
     });
@@ -265,9 +264,9 @@ export class NodeNetwork {
       if (!isShoalError(error)) throw error;
       problems.push(explain(error));
     }
-    const repaired = [...this.#repaired].map((description) => `repaired: ${description}`);
+    const repaired = [...this.#repaired].map(asRepaired);
     this.#repaired.clear();
-    return [...problems, ...repaired];
+    return [...problems, ...this.#remaining, ...repaired];
   }
 
   async #attach(containerId: string, own: EndpointOptions, take: TakeAddress): Promise<Attachment> {

@@ -43,7 +43,8 @@ export interface NodeNetworking {
   readonly network: Pick<
     ContainerNetworks,
     'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'isConnected' | 'setReach'
-  >;
+  > &
+    Partial<Pick<ContainerNetworks, 'onKernelChange'>>;
   /** Resolves once the container is on the network. Rejects with the managers' reason. */
   attach(requested: AttachmentRequest): Promise<void>;
   /** Takes the id of the attachment's task. */

@@ -10,6 +10,7 @@ const succeed = (): Promise<void> => Promise.resolve();
 
 export const idleSandboxes: BridgesDeps['sandboxes'] = {
   doubt: () => undefined,
+  verify: async () => [],
   apply: succeed,
   remove: succeed,
   removeLeftovers: succeed,

@@ -2,6 +2,7 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { NodeTables } from '../../tables/tables.ts';
 import type { RunCommand, StartDetached, WatchCommand } from '../command.ts';
 import type { ReadProcNet } from '../listeners.ts';
@@ -29,6 +30,7 @@ export interface ContainerNetworksDeps {
   readonly log: Logger;
   readonly tables: TablesClient;
   readonly openProbe: OpenProbe;
+  readonly conditions?: Pick<NodeConditions, 'set'> | undefined;
   /** Without it, the networks are compared with the kernel more often. */
   readonly watchCommand?: WatchCommand;
 }

@@ -5,7 +5,7 @@ import { bridgeSpec, fakeBridges, requestOf } from '../../bridge/testing/fake-br
 import type { BridgeNetwork } from '../../bridge/types.ts';
 import { difference } from '../sandbox/difference.ts';
 import { emptyState } from '../sandbox/state.ts';
-import { bridgePart, neighboursTable, planInterface } from './desired.ts';
+import { bridgePart, neighboursTable, planInterface, planNodeRepair } from './desired.ts';
 
 async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
   const network = await fakeBridges().create(bridgeSpec('n'));
@@ -17,6 +17,25 @@ async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
   const options = { 'com.docker.network.bridge.enable_icc': icc };
   return { ...network, id: 'f00', options, endpoints };
 }
+
+test('bridge: the node has lost the route → restored; nothing is missing → nothing is written', async () => {
+  const network = await networkOfTwo('true');
+  const route = {
+    destination: '172.18.0.0/16',
+    device: 'br-f00',
+    via: undefined,
+    isUnreachable: false,
+  };
+  const node = {
+    links: new Map([['br-f00', { isUp: true }]]),
+    addresses: new Set(['br-f00 172.18.0.1/16']),
+    routes: [route],
+  };
+  assert.deepEqual(planNodeRepair(network, node), { faults: [], steps: [] });
+  const { faults, steps } = planNodeRepair(network, { ...node, routes: [] });
+  assert.deepEqual(faults, ['missing route 172.18.0.0/16 dev br-f00']);
+  assert.match(JSON.stringify(steps.at(-1)), /route replace 172.18.0.0\/16 dev br-f00/);
+});
 
 test('bridge: without traffic between containers → their ports are isolated before they are up', async () => {
   const state = { ...emptyState, ...bridgePart(await networkOfTwo('false'), 'shoal-') };

@@ -9,8 +9,8 @@ import type { BridgeEndpoint, BridgeNetwork, InterfaceSettings } from '../../bri
 import * as names from '../names.ts';
 import type { Part } from '../sandbox/desired.ts';
 import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
-import type { LinkState } from '../sandbox/state.ts';
-import type { NetworkStep } from '../types.ts';
+import { canonicalIp, type LinkState } from '../sandbox/state.ts';
+import type { NetworkStep, ObservedNamespace } from '../types.ts';
 
 const bridgeLink = 'switch';
 const nodeLink = 'node';
@@ -54,6 +54,32 @@ export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
     ...withPrefixes(network, gateways).map((address) => addressLine(address, nodeDevice)),
   ];
   return [{ kind: 'ip', namespace: undefined, lines }];
+}
+
+/** What the node's end of the network lacks, and the steps that restore it. */
+export function planNodeRepair(
+  network: BridgeNetwork,
+  node: ObservedNamespace,
+): { readonly faults: string[]; readonly steps: NetworkStep[] } {
+  const { nodeDevice } = settingsOf(network);
+  const addresses = [...node.addresses].map((text) => text.split('/')[0]);
+  const unrouted = network.pools.filter(({ subnet }) => {
+    const [start = '', length] = subnet.split('/');
+    return !node.routes.some(
+      ({ destination }) => destination === `${canonicalIp(start)}/${length}`,
+    );
+  });
+  const faults = [
+    ...(node.links.get(nodeDevice)?.isUp === true ? [] : [`link ${nodeDevice} is down`]),
+    ...network.pools
+      .map(({ gateway }) => `${nodeDevice} ${canonicalIp(gateway)}`)
+      .flatMap((text) => (addresses.includes(text) ? [] : `missing address ${text}`)),
+    ...unrouted.map(({ subnet }) => `missing route ${subnet} dev ${nodeDevice}`),
+  ];
+  const lines = unrouted.map(({ subnet }) => `route replace ${subnet} dev ${nodeDevice}`);
+  const routes: NetworkStep[] =
+    lines.length === 0 ? [] : [{ kind: 'ip', namespace: undefined, lines }];
+  return { faults, steps: faults.length === 0 ? [] : [...planNodeSide(network), ...routes] };
 }
 
 /** The default route stays on the gateway network. All steps can be repeated. */

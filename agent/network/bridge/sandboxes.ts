@@ -1,4 +1,5 @@
 /** Manages the namespaces of bridge networks, and the other ends of their links. */
+import { must } from '#lib/assert';
 import type { BridgeNetwork, InterfaceSettings, Sandboxes } from '../../bridge/types.ts';
 import {
   bridgeNamespace,
@@ -7,7 +8,7 @@ import {
   linkName,
   sandboxName,
 } from '../names.ts';
-import { listNamespaces } from '../observe.ts';
+import { listNamespaces, listTable, observeNamespace } from '../observe.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { MergedWork } from '../sandbox/merged-work.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
@@ -25,6 +26,7 @@ import {
   neighboursTable,
   planContainerSide,
   planInterface,
+  planNodeRepair,
   planNodeSide,
   planPortTarget,
 } from './desired.ts';
@@ -63,6 +65,36 @@ export class BridgeSandboxes implements Sandboxes {
 
   doubt(networkId: string): void {
     this.#sandboxOf(networkId).reconciler.doubt();
+  }
+
+  async verify(networkId: string): Promise<readonly string[]> {
+    const { reconciler } = this.#sandboxOf(networkId);
+    const { repaired, failure } = await reconciler.verify();
+    if (failure !== undefined) throw failure;
+    const others = [await this.#repairNodeSide(networkId), await this.#repairNeighbours()];
+    return [...repaired.map(({ text }) => text), ...others.flat()];
+  }
+
+  /** Writes only if something is missing: each write is reported, and would cause the next check. */
+  async #repairNodeSide(networkId: string): Promise<string[]> {
+    const network = this.#deps.networks().find(({ id }) => id === networkId);
+    if (network === undefined) return [];
+    const node = must(await observeNamespace(this.#deps.run, undefined), 'the node has one');
+    const { faults, steps } = planNodeRepair(network, node);
+    if (steps.length > 0) await this.#deps.executor.submit(network.id, steps);
+    return faults;
+  }
+
+  async #repairNeighbours(): Promise<string[]> {
+    const { netnsDirectory, namespacePrefix } = this.#options;
+    const namespace = sandboxName(namespacePrefix);
+    const { family, name } = neighboursTable([]);
+    if (!(await this.#namespaces()).has(namespace)) return [];
+    const path = `${netnsDirectory}/${namespace}`;
+    if ((await listTable(this.#deps.run, path, family, name)) !== '') return [];
+    await this.#neighbours.request();
+    const isNeeded = this.#deps.networks().some(({ endpoints }) => endpoints.length > 0);
+    return isNeeded ? [`missing nft table ${family} ${name}`] : [];
   }
 
   async apply(networkId: string, containerId = ''): Promise<void> {

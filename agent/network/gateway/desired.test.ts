@@ -54,6 +54,8 @@ link set upl up
 address replace 169.254.200.2/30 dev upl
 address replace 169.254.1.1/32 dev lo
 address replace fd73:686f:616c::a9fe:c802/126 dev upl nodad
+route replace 169.254.200.1 dev upl
+route replace fd73:686f:616c::a9fe:c801 dev upl
 route replace default via 169.254.200.1 dev upl
 route replace ::/0 via fd73:686f:616c::a9fe:c801 dev upl
 route replace unreachable 10.240.4.0/23
@@ -62,6 +64,8 @@ route replace unreachable fd73:686f:616c::af0:400/119
 link set up0 up
 address replace 169.254.200.1/30 dev up0
 address replace fd73:686f:616c::a9fe:c801/126 dev up0 nodad
+route replace 169.254.200.2 dev up0
+route replace fd73:686f:616c::a9fe:c802 dev up0
 route replace 10.240.4.0/23 via 169.254.200.2 dev up0
 route replace fd73:686f:616c::af0:400/119 via fd73:686f:616c::a9fe:c802 dev up0
 route replace local ::1 dev up0 table local

@@ -62,6 +62,15 @@ export function gatewayRemoval(options: NetworkSettings & { hasIpv6: boolean }):
   ];
 }
 
+/**
+ * Routes to the other end of the link between node and sandbox, which all its other routes need.
+ * The kernel has such routes itself, but does not restore them after `ip route flush`.
+ */
+function peerRoutes(link: string, peer: string, hasIpv6: boolean): Map<string, string> {
+  const peers = hasIpv6 ? [peer, gatewayAddress6Of(peer)] : [peer];
+  return new Map(peers.map((address) => [address, `dev ${link}`]));
+}
+
 /** The node's end of the link to the sandbox. */
 function nodePart(desired: DesiredGateway): Part {
   const { hostLink } = names;
@@ -69,9 +78,8 @@ function nodePart(desired: DesiredGateway): Part {
     `${names.hostAddress}/${names.uplinkPrefixLength}`,
     ...bridgeAddresses(desired).map((address) => `${address}/32`),
   ];
-  const routes = new Map(
-    hostRoutes(desired).map((route) => [route, route.includes(':') ? toSandbox6 : toSandbox]),
-  );
+  const routes = peerRoutes(hostLink, names.uplinkAddress, desired.hasIpv6);
+  for (const to of hostRoutes(desired)) routes.set(to, to.includes(':') ? toSandbox6 : toSandbox);
   if (desired.hasIpv6) {
     addresses.push(`${names.hostAddress6}/${names.uplinkPrefixLength6}`);
     // Replies to connections from localhost arrive on this link. IPv4 has `route_localnet` for that.
@@ -97,7 +105,8 @@ function sandboxPart(desired: DesiredGateway, settings: NetworkSettings): Part {
     `${uplink} ${names.uplinkAddress}/${names.uplinkPrefixLength}`,
     `lo ${names.gatewayAddress}/32`,
   ]);
-  const routes = new Map(['default', ...bridgeAddresses(desired)].map((to) => [to, toNode]));
+  const routes = peerRoutes(uplink, names.hostAddress, desired.hasIpv6);
+  for (const to of ['default', ...bridgeAddresses(desired)]) routes.set(to, toNode);
   if (desired.hasIpv6) {
     addresses.add(`${uplink} ${names.uplinkAddress6}/${names.uplinkPrefixLength6}`);
     routes.set('::/0', `via ${names.hostAddress6} dev ${uplink}`);

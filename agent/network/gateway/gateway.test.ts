@@ -68,7 +68,7 @@ test('gateway: containers come and go during a round → neither repaired nor re
     },
   });
   const round = async (): Promise<string[]> =>
-    (await gateway.round()).filter((text) => /^(endpoint|leftover) /.test(text));
+    (await gateway.round()).repaired.filter((text) => /^(endpoint|leftover) /.test(text));
   assert.deepEqual(await round(), ['leftover dddddddddddd']);
   assert.deepEqual(await round(), ['endpoint cccccccccccc', 'leftover dddddddddddd']);
 });

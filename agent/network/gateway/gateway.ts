@@ -4,8 +4,8 @@
  */
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { RunCommand } from '../command.ts';
-import { NetworkExecutor } from '../executor.ts';
+import type { Differences } from '#proto/model/mesh/verification';
+import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
 import { KernelReader } from '../sandbox/kernel-reader.ts';
@@ -32,8 +32,7 @@ export interface GatewayOptions extends EndpointSettings {
   readonly netnsDirectory: string;
 }
 
-export interface GatewayDeps {
-  readonly run: RunCommand;
+export interface GatewayDeps extends ExecutorDeps {
   readonly log: Logger;
   /** The desired state at this moment. */
   desired(): DesiredGateway;
@@ -108,22 +107,25 @@ export class Gateway {
     return removeOnce(this.#reconcilerOptions(id), this.#kernel, removal);
   }
 
-  /** Compares everything with the kernel once. Resolves to descriptions of the repairs. */
-  async round(): Promise<string[]> {
-    const { faults, failure } = await this.#reconciler.verify();
+  /** Compares everything with the kernel once. Throws if the sandbox cannot be written. */
+  async round(): Promise<Differences> {
+    const { failure, ...faults } = await this.#reconciler.verify();
     if (failure !== undefined) throw failure;
     // List the endpoints before reading the kernel, so that later ones do not look broken.
     const { endpoints } = this.#deps.desired();
     const reader = new KernelReader({ ...this.#options, ownership }, this.#deps.run);
-    const broken = await this.#findBroken(endpoints, reader);
-    const leftovers = await this.#findLeftovers(endpoints, reader);
+    const { netnsDirectory, namespacePrefix } = this.#options;
+    const namespaces = await listNamespaces(netnsDirectory, namespacePrefix);
+    const broken = await this.#findBroken(endpoints, namespaces, reader);
+    const leftovers = await this.#findLeftovers(endpoints, namespaces, reader);
+    const remaining = faults.remaining.map(({ text }) => text);
     const repairs = await Promise.all([
-      ...broken.map((endpoint) => this.#repair(endpoint)),
+      ...broken.map((endpoint) => this.#repair(endpoint, remaining)),
       ...leftovers.map((id) => this.#removeLeftover(id)),
     ]);
-    const repaired = [...faults.map(({ text }) => text), ...repairs.flat()];
+    const repaired = [...faults.repaired.map(({ text }) => text), ...repairs.flat()];
     if (repaired.length > 0) this.#deps.log.warn('gateway network repaired', { repaired });
-    return repaired;
+    return { repaired, remaining };
   }
 
   /** Removes the sandbox and the node's rules. Nothing else must be called meanwhile. */
@@ -161,13 +163,18 @@ export class Gateway {
     }
   }
 
-  async #findBroken(endpoints: readonly Endpoint[], reader: KernelReader): Promise<Endpoint[]> {
+  async #findBroken(
+    endpoints: readonly Endpoint[],
+    namespaces: ReadonlySet<string>,
+    reader: KernelReader,
+  ): Promise<Endpoint[]> {
     const start = this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
     this.#nextContainer = start + containersPerRound;
     const broken: Endpoint[] = [];
     for (const [index, endpoint] of endpoints.entries()) {
       const [outside, inside] = endpointParts(endpoint, this.#options, false);
-      const isChosen = index >= start && index < start + containersPerRound;
+      const isInTurn = index >= start && index < start + containersPerRound;
+      const isChosen = isInTurn || !namespaces.has(inside.namespace ?? '');
       const faults = [
         ...(await reader.faults(outside)),
         ...(isChosen ? await reader.faults(inside) : []),
@@ -178,10 +185,13 @@ export class Gateway {
   }
 
   /** Returns the short ids of links and namespaces that belong to none of the endpoints. */
-  async #findLeftovers(endpoints: readonly Endpoint[], reader: KernelReader): Promise<string[]> {
-    const { netnsDirectory, namespacePrefix: prefix } = this.#options;
+  async #findLeftovers(
+    endpoints: readonly Endpoint[],
+    namespaces: ReadonlySet<string>,
+    reader: KernelReader,
+  ): Promise<string[]> {
+    const { namespacePrefix: prefix } = this.#options;
     const links = (await reader.state(sandboxName(prefix)))?.links.keys() ?? [];
-    const namespaces = await listNamespaces(netnsDirectory, prefix);
     const ids = new Set([
       ...[...links].flatMap((name) => shortIdOfLink(name) ?? []),
       ...[...namespaces].flatMap((name) => shortIdOfNamespace(prefix, name) ?? []),
@@ -190,7 +200,8 @@ export class Gateway {
     return [...ids];
   }
 
-  #repair(endpoint: Endpoint): Promise<string[]> {
+  /** Adds a failure to `remaining`. */
+  #repair(endpoint: Endpoint, remaining: string[]): Promise<string[]> {
     const id = shortId(endpoint.containerId);
     return this.#deps.exclusive(id, async () => {
       // Skip endpoints that changed while we read the kernel: what we saw of them is stale.
@@ -201,6 +212,7 @@ export class Gateway {
       } catch (error) {
         const fields = { container: endpoint.containerId, err: explain(error) };
         this.#deps.log.error('an endpoint could not be repaired', fields);
+        remaining.push(`endpoint ${id}: ${fields.err}`);
         return [];
       }
     });

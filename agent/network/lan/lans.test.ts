@@ -73,8 +73,8 @@ describe('LANs of containers', () => {
     const found = await lans.verify();
     assert.equal(
       found.get('lan-id'),
-      'container c0ffeec0ffee: missing link eth1\n' +
-        'container c0ffeec0ffee: missing rule from 10.240.4.2 lookup 7600 pref 7600',
+      'repaired: container c0ffeec0ffee: missing link eth1\n' +
+        'repaired: container c0ffeec0ffee: missing rule from 10.240.4.2 lookup 7600 pref 7600',
     );
     assert.equal(fake.routes.get('0.0.0.0/1'), 'via 192.168.7.1 dev eth1');
     assert.equal((await lans.verify()).get('lan-id'), '');

@@ -2,6 +2,7 @@
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
+import { asRepaired } from '#proto/model/mesh/verification';
 import { containerNamespace, shortId, shortIdOfNamespace } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
 import type { Part } from '../sandbox/desired.ts';
@@ -101,10 +102,15 @@ export class ContainerLans {
     const attached = this.#containers.get(id);
     if (attached === undefined) return [];
     const { container, reconciler } = attached;
-    const { faults, failure } = await reconciler.verify();
+    const { repaired, remaining, failure } = await reconciler.verify();
     // The gateway network restores and reports a missing namespace.
-    if (faults.some(({ text }) => text === missingNamespace)) return [];
-    const found = faults.map(({ label, text }) => [label, `container ${id}: ${text}`] as const);
+    if (remaining.some(({ text }) => text === missingNamespace)) return [];
+    const found = [
+      ...remaining.map(({ label, text }) => [label, `container ${id}: ${text}`] as const),
+      ...repaired.map(
+        ({ label, text }) => [label, asRepaired(`container ${id}: ${text}`)] as const,
+      ),
+    ];
     if (failure === undefined) return found;
     const { containerId, links } = container;
     const err = explain(failure);

@@ -3,8 +3,10 @@
  * packet can get there.
  */
 
-import type { Clock } from '#lib/clock';
+import { type Clock, within } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
+import { createNodeCondition } from '#proto/gen/swarm';
+import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
 import { PathProber, type PathTarget, pathTargets } from './path-prober.ts';
 import type { OpenProbe } from './prober.ts';
@@ -12,6 +14,9 @@ import { describeSilentNodes, probeTargets, TunnelProber } from './prober.ts';
 
 /** Warnings are part of the node's description, and managers refuse a node whose one is too long. */
 const nodesNamedMax = 5;
+/** The leader waits 10 s for a verification. A path with a small MTU takes up to 4 s to measure. */
+const measureWaitMs = 6_000;
+const conditionType = 'small-mtu';
 
 function shortened(warnings: readonly string[]): readonly string[] {
   if (warnings.length <= nodesNamedMax + 1) return warnings;
@@ -22,6 +27,7 @@ function shortened(warnings: readonly string[]): readonly string[] {
 export interface NodeProbesDeps {
   readonly clock: Clock;
   readonly openProbe: OpenProbe;
+  readonly conditions?: Pick<NodeConditions, 'set'> | undefined;
   /** Called when other nodes are silent than before. */
   onSilentChange(): void;
   /** Called when `pathWarnings` has changed. */
@@ -30,6 +36,7 @@ export interface NodeProbesDeps {
 
 export class NodeProbes {
   readonly #nodeId: string;
+  readonly #deps: NodeProbesDeps;
   readonly #tunnels: TunnelProber;
   readonly #paths: PathProber;
   readonly #pathTargets = new ByNodes<ReadonlyMap<string, PathTarget>>();
@@ -37,8 +44,9 @@ export class NodeProbes {
   constructor(nodeId: string, deps: NodeProbesDeps) {
     const { clock, openProbe: open } = deps;
     this.#nodeId = nodeId;
+    this.#deps = deps;
     this.#tunnels = new TunnelProber({ clock, open, onChange: () => deps.onSilentChange() });
-    this.#paths = new PathProber({ clock, open, onChange: () => deps.onPathsChange() });
+    this.#paths = new PathProber({ clock, open, onChange: () => this.#pathsChanged() });
   }
 
   start(): void {
@@ -49,6 +57,21 @@ export class NodeProbes {
   stop(): void {
     this.#tunnels.stop();
     this.#paths.stop();
+    this.#deps.conditions?.set(conditionType, undefined);
+  }
+
+  /** Measures all paths now. Resolves to a line about those that it could not finish in time. */
+  async measurePaths(): Promise<readonly string[]> {
+    await within(this.#deps.clock, measureWaitMs, this.#paths.measureAll());
+    const count = this.#paths.pendingCount;
+    return count === 0 ? [] : [`the MTU to ${count} nodes is still being measured: verify again`];
+  }
+
+  #pathsChanged(): void {
+    const message = this.pathWarnings.join('. ');
+    const condition = createNodeCondition({ type: conditionType, summary: 'small MTU', message });
+    this.#deps.conditions?.set(conditionType, message === '' ? undefined : condition);
+    this.#deps.onPathsChange();
   }
 
   /** Probes the nodes that the tables name, and no others. */
@@ -70,8 +93,8 @@ export class NodeProbes {
     return shortened(this.#paths.warnings);
   }
 
-  /** All problems, for users. `gateway` is the table of the gateway network. */
+  /** The silent nodes, for users. `gateway` is the table of the gateway network. */
   warnings(gateway: NetworkTable | undefined): readonly string[] {
-    return [...this.pathWarnings, ...shortened(describeSilentNodes(this.silent, gateway))];
+    return shortened(describeSilentNodes(this.silent, gateway));
   }
 }

@@ -38,6 +38,15 @@ test('path search: any path → its size, to within four bytes', () => {
   );
 });
 
+test('path search: the full size is lost by accident → tried again, and the path is whole', () => {
+  const search = new PathSearch(1_450);
+  let mishaps = triesMax;
+  for (let { verdict } = search; verdict.kind === 'ask'; { verdict } = search) {
+    search.record(verdict.bytes < 1_450 || mishaps-- <= 0);
+  }
+  assert.deepEqual(search.verdict, { kind: 'whole' });
+});
+
 test('path search: small packets lost, too → silent', () => {
   const search = new PathSearch(1_450);
   for (let count = 0; count < triesMax; count++) search.record(false);
@@ -80,13 +89,31 @@ test('path prober: path loses large packets → warning with the size that works
   clock.advance(answerMs * triesMax * 20);
   assert.deepEqual(asked.slice(0, 2), ['b 576', 'b 1450']);
   assert.equal(prober.warnings.length, 1);
-  assert.match(prober.warnings[0] ?? '', /packets to w2 larger than 13\d\d bytes.*up to 1450/);
+  assert.match(prober.warnings[0] ?? '', /Packets to w2 larger than 13\d\d bytes.*up to 1450/);
   assert.equal(changes(), 1);
   assert.equal(open.size, 0);
   carried.set('c', 1_500);
   clock.advance(pathPeriodMs);
   assert.deepEqual(prober.warnings, []);
   assert.equal(changes(), 2);
+  prober.stop();
+  assert.equal(clock.pendingCount, 0);
+});
+
+test('path prober: asked to measure → twenty narrowed paths are found within four seconds', async () => {
+  const { clock, carried, prober, at } = bench();
+  const names = Array.from({ length: 20 }, (_, number) => `w${number}`);
+  for (const name of names) carried.set(name, 1_450);
+  prober.setTargets(new Map(names.map((name) => at(name, name))));
+  prober.start();
+  await prober.measureAll();
+  assert.deepEqual(prober.warnings, []);
+  for (const name of names) carried.set(name, 600);
+  const measured = prober.measureAll();
+  assert.equal(prober.pendingCount, names.length);
+  clock.advance(4_000);
+  assert.deepEqual([prober.warnings.length, prober.pendingCount], [names.length, 0]);
+  await measured;
   prober.stop();
   assert.equal(clock.pendingCount, 0);
 });

@@ -6,14 +6,19 @@
 
 import type { Clock, Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
+import { type Deferred, deferred } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import { ownAddress } from '../addresses/address-pool.ts';
-import { PathSearch } from './path-search.ts';
-import type { OpenProbe, ProbeSocket } from './prober.ts';
+import { PathSearch, packetBytesMin } from './path-search.ts';
+import type { OpenProbe } from './prober.ts';
 
 /** How long to wait for an answer: far longer than any takes. */
 export const answerMs = 500;
+/** The wait while the exact size is searched, unless answers are slow. Half of them never come. */
+const searchAnswerMs = 100;
+/** Paths that are measured at once while a verification waits. Otherwise they take turns. */
+const searchesMax = 32;
 /** How often to measure all paths again. */
 export const pathPeriodMs = 10 * 60_000;
 /** How often to try silent nodes again: they may still be starting. */
@@ -57,13 +62,16 @@ export function pathTargets(
 export class PathProber {
   readonly #deps: PathProberDeps;
   #targets: ReadonlyMap<string, PathTarget> = new Map();
-  /** Ids of the nodes to probe, one after the other. */
+  /** Ids of the nodes to probe. */
   readonly #due = new Set<string>();
   /** Ids of the nodes that did not answer at all. */
   readonly #silent = new Set<string>();
   /** The largest packet that arrives, by node id, for paths that lose larger ones. */
   readonly #sizeLimits = new Map<string, number>();
-  #socket: ProbeSocket | undefined;
+  /** Functions that cancel the running searches, by node id. */
+  readonly #searches = new Map<string, () => void>();
+  /** Resolves when no node is due any more. */
+  #measured: Deferred<void> | undefined;
   #timer: Timer | undefined;
   #isRunning = false;
   #allDueAtMs = 0;
@@ -81,8 +89,26 @@ export class PathProber {
   stop(): void {
     this.#isRunning = false;
     this.#timer?.cancel();
-    this.#socket?.close();
-    this.#socket = undefined;
+    for (const cancel of this.#searches.values()) cancel();
+    this.#searches.clear();
+    this.#measured?.resolve();
+  }
+
+  /** Resolves when every path has been measured. Running measurements count. */
+  async measureAll(): Promise<void> {
+    if (!this.#isRunning) return;
+    this.#measured ??= deferred();
+    const { promise } = this.#measured;
+    for (const nodeId of this.#targets.keys()) {
+      if (!this.#searches.has(nodeId)) this.#due.add(nodeId);
+    }
+    this.#probeNext();
+    await promise;
+  }
+
+  /** The number of nodes whose path is being measured or waits for that. */
+  get pendingCount(): number {
+    return new Set([...this.#due, ...this.#searches.keys()]).size;
   }
 
   /** Sets the nodes to probe. New and changed ones are probed soon. */
@@ -96,7 +122,7 @@ export class PathProber {
     for (const nodeId of before.keys()) {
       if (!targets.has(nodeId)) this.#setSizeLimit(nodeId, undefined);
     }
-    if (this.#isRunning && this.#socket === undefined) this.#probeNext();
+    if (this.#isRunning) this.#probeNext();
   }
 
   /** For users: paths that carry less than the networks across them send. */
@@ -105,7 +131,7 @@ export class PathProber {
       const target = this.#targets.get(nodeId);
       if (target === undefined) return [];
       return [
-        `packets to ${target.hostname} larger than ${arrived} bytes are lost on the way, and ` +
+        `Packets to ${target.hostname} larger than ${arrived} bytes are lost on the way, and ` +
           `containers send up to ${target.packetBytes}: give the interface between the nodes the MTU ` +
           'that the path really has, or create networks with ' +
           `--opt com.docker.network.driver.mtu=${arrived}`,
@@ -116,12 +142,17 @@ export class PathProber {
   #probeNext(): void {
     this.#timer?.cancel();
     for (const nodeId of this.#due) {
+      if (this.#searches.size >= (this.#measured === undefined ? 1 : searchesMax)) return;
+      if (this.#searches.has(nodeId)) continue;
       this.#due.delete(nodeId);
       const target = this.#targets.get(nodeId);
-      if (target === undefined) continue;
-      this.#search(nodeId, target);
-      return;
+      if (target !== undefined) this.#search(nodeId, target);
     }
+    if (this.#searches.size > 0) return;
+    this.#measured?.resolve();
+    this.#measured = undefined;
+    // A search that was answered at once has set the timer already.
+    this.#timer?.cancel();
     const { clock } = this.#deps;
     const untilAllMs = Math.max(0, this.#allDueAtMs - clock.monotonic());
     // A node that stays silent must not delay the next round for all nodes.
@@ -135,31 +166,41 @@ export class PathProber {
   }
 
   #search(nodeId: string, target: PathTarget): void {
+    const { clock, open } = this.#deps;
     const search = new PathSearch(target.packetBytes);
-    let isWaiting = false;
+    let timer: Timer | undefined;
+    let askedAtMs = 0;
+    let slowestMs = 0;
     const answered = (isAnswered: boolean): void => {
-      if (!isWaiting) return;
-      isWaiting = false;
-      this.#timer?.cancel();
+      if (timer === undefined) return;
+      timer.cancel();
+      timer = undefined;
+      if (isAnswered) slowestMs = Math.max(slowestMs, clock.monotonic() - askedAtMs);
       search.record(isAnswered);
       step();
     };
-    const socket = this.#deps.open(target.address, () => answered(true));
+    const socket = open(target.address, () => answered(true));
     const step = (): void => {
       const { verdict } = search;
       if (verdict.kind === 'ask') {
-        isWaiting = true;
-        this.#timer = this.#deps.clock.schedule(answerMs, () => answered(false));
+        // Whether a path is narrow at all is decided with the full wait.
+        const isDecisive = [packetBytesMin, target.packetBytes].includes(verdict.bytes);
+        const waitMs = isDecisive ? answerMs : Math.min(answerMs, searchAnswerMs + 2 * slowestMs);
+        askedAtMs = clock.monotonic();
+        timer = clock.schedule(waitMs, () => answered(false));
         socket.ask(verdict.bytes);
         return;
       }
-      this.#socket = undefined;
+      this.#searches.delete(nodeId);
       socket.close();
       if (verdict.kind === 'silent') this.#silent.add(nodeId);
       else this.#setSizeLimit(nodeId, verdict.kind === 'narrow' ? verdict.bytes : undefined);
       this.#probeNext();
     };
-    this.#socket = socket;
+    this.#searches.set(nodeId, () => {
+      timer?.cancel();
+      socket.close();
+    });
     step();
   }
 

@@ -27,6 +27,7 @@ export class PathSearch {
   #lost: number | undefined;
   #size: number;
   #tries = 0;
+  #wasRepeated = false;
 
   constructor(requestedBytes: number) {
     this.#requestedBytes = requestedBytes;
@@ -50,6 +51,12 @@ export class PathSearch {
     else if (++this.#tries < triesMax) return;
     else this.#lost = this.#size;
     this.#tries = 0;
+    // If only the full size was lost, a lossy path is the likelier reason: try that size again.
+    const isClose = this.#requestedBytes - (this.#arrived ?? 0) <= exactBytes;
+    if (isClose && this.#lost === this.#requestedBytes && !this.#wasRepeated) {
+      this.#wasRepeated = true;
+      this.#lost = undefined;
+    }
     this.#size =
       this.#lost === undefined
         ? this.#requestedBytes

@@ -3,7 +3,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { nullLogger } from '#lib/log';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNetworkTable, createTableNode, type NetworkTable } from '#proto/gen/shoal';
@@ -60,7 +59,6 @@ async function duringTidying(
           onChange: () => () => undefined,
         },
         clock: new FakeClock(),
-        log: nullLogger,
         silentNodes: () => new Set(),
         wireguard: { ready: async () => undefined },
       },

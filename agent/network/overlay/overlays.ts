@@ -1,7 +1,6 @@
 /** Manages all overlay networks of this node. Each network applies its changed tables by itself. */
 import type { Clock } from '#lib/clock';
-import { explain, ShoalError } from '#lib/errors';
-import type { Logger } from '#lib/log';
+import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { NetworkTablesView } from '../../tables/types.ts';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
@@ -25,7 +24,6 @@ export interface OverlaysOptions extends OverlayOptions {
 export interface OverlaysDeps extends KernelDeps {
   readonly tables: NetworkTablesView;
   readonly clock: Clock;
-  readonly log: Logger;
   silentNodes(): ReadonlySet<string>;
   readonly wireguard: Pick<NodeWireguard, 'ready'>;
 }
@@ -90,6 +88,18 @@ export class Overlays {
     );
     this.#detached.clear();
     await this.#removeUnused();
+  }
+
+  /** Removes all networks, also those that could not be created. Rejects if one of them stays. */
+  async clear(): Promise<void> {
+    const { netnsDirectory, namespacePrefix } = this.#options;
+    await Promise.all([...this.#networks.values()].map(({ reconciler }) => reconciler.settled()));
+    this.#networks.clear();
+    this.#foundNamespaces = new Set();
+    const names = await listNamespaces(netnsDirectory, overlayNamespace(namespacePrefix, ''));
+    const removals = [...names].map((name) => this.#removeNamespace(name));
+    await Promise.allSettled(removals);
+    await Promise.all(removals);
   }
 
   /** Call when the container has all its networks. */
@@ -179,6 +189,15 @@ export class Overlays {
     return [...this.#networks.values()].some((network) => network.has(containerId));
   }
 
+  /** Whether the namespace is that of a network with containers on this node. */
+  hasContainersIn(namespace: string): boolean {
+    const { namespacePrefix } = this.#options;
+    return [...this.#networks].some(
+      ([id, network]) =>
+        network.endpointCount > 0 && overlayNamespace(namespacePrefix, id) === namespace,
+    );
+  }
+
   /** Marks networks as changed, for the next `applyChanges`. */
   changed(networkIds: readonly string[] | 'all'): void {
     for (const [id, network] of this.#networks) {
@@ -199,11 +218,7 @@ export class Overlays {
   async verify(): Promise<ReadonlyMap<string, string>> {
     const found = new Map<string, string>();
     for (const [id, network] of [...this.#networks]) {
-      const result = await network.reconciler.verify();
-      found.set(id, describeVerification(result));
-      if (result.failure === undefined) continue;
-      const err = explain(result.failure);
-      this.#deps.log.error('a network could not be repaired', { network: id, err });
+      found.set(id, describeVerification(await network.reconciler.verify()));
     }
     return found;
   }

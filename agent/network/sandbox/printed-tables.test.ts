@@ -86,7 +86,7 @@ test('printed tables: changed by another program → reported once and repaired'
     ['delete element ip t ports { 80 }', 'missing nft element ip t ports 80'],
   ] as const) {
     bench.change(damage);
-    assert.deepEqual([await bench.verify(), await bench.verify()], [fault, '']);
+    assert.deepEqual([await bench.verify(), await bench.verify()], [`repaired: ${fault}`, '']);
     assert.deepEqual(bench.actual, bench.desired);
   }
 });

@@ -5,6 +5,7 @@
  */
 import { explain, isShoalError, type ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { renderDifferences } from '#proto/model/mesh/verification';
 import type { RunCommand } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
@@ -39,9 +40,16 @@ export interface KernelDeps {
   readonly executor: NetworkExecutor;
 }
 
+/** Something that is wrong in the kernel, with the label of its part. */
+interface Fault {
+  readonly label: string;
+  readonly text: string;
+}
+
 export interface Verification {
-  /** What was wrong, with the label of its part. */
-  readonly faults: readonly { readonly label: string; readonly text: string }[];
+  /** What was wrong and is right now. */
+  readonly repaired: readonly Fault[];
+  readonly remaining: readonly Fault[];
   /** Why the kernel could not be read or repaired. */
   readonly failure: ShoalError | undefined;
 }
@@ -57,6 +65,8 @@ export class Reconciler {
   #desired: Desired = [];
   #known: Known | undefined;
   #isInDoubt = false;
+  /** The faults that the last verification could not repair. */
+  #remaining: readonly Fault[] = [];
   readonly #newLinks = new Set<string>();
   #backends: ReadonlyMap<NamespaceName, ReadonlySet<string>> = new Map();
   /** Whether the desired state has changed since the last write began, or that write failed. */
@@ -84,23 +94,28 @@ export class Reconciler {
     return this.#work.settled();
   }
 
-  /** Compares the kernel with the last write, and repairs it. */
+  /** Compares the kernel with the last write, repairs it, and compares again after a repair. */
   async verify(): Promise<Verification> {
-    let faults: Verification['faults'] = [];
+    const compare = (): Promise<readonly Fault[]> => this.#turns.run(() => this.#compare());
+    let faults = this.#remaining;
     try {
       if (this.isDirty) await this.change();
-      faults = await this.#turns.run(() => this.#compare());
+      const found = await compare();
+      faults = [...without(faults, found), ...found];
       await this.change();
-      return { faults, failure: undefined };
+      this.#remaining = found.length === 0 ? [] : await compare();
+      const repaired = without(faults, this.#remaining);
+      return { repaired, remaining: this.#remaining, failure: undefined };
     } catch (failure) {
       if (!isShoalError(failure)) throw failure;
-      return { faults, failure };
+      this.#remaining = faults;
+      return { repaired: [], remaining: faults, failure };
     }
   }
 
-  async #compare(): Promise<Verification['faults']> {
+  async #compare(): Promise<readonly Fault[]> {
     const reader = this.#newReader();
-    const faults: Verification['faults'][number][] = [];
+    const faults: Fault[] = [];
     for (const item of this.#desired) {
       if (isRemoval(item)) continue;
       const texts = isDevice(item) ? await item.faults() : await this.#faultsOf(item, reader);
@@ -186,9 +201,18 @@ function knownOf(desired: Desired, known: Known | undefined): Known | undefined 
   return known?.length === desired.length && fits ? known : undefined;
 }
 
-/** One line per fault, then the reason why the repair failed. Empty if nothing was wrong. */
-export function describeVerification({ faults, failure }: Verification): string {
-  return [...faults.map(({ text }) => text), ...(failure ? [explain(failure)] : [])].join('\n');
+function without(faults: readonly Fault[], others: readonly Fault[]): Fault[] {
+  const keyOf = ({ label, text }: Fault): string => `${label} ${text}`;
+  const keys = new Set(others.map(keyOf));
+  return faults.filter((fault) => !keys.has(keyOf(fault)));
+}
+
+/** One line per fault, and the reason why the repair failed. Empty if nothing was wrong. */
+export function describeVerification({ repaired, remaining, failure }: Verification): string {
+  return renderDifferences({
+    remaining: [...remaining.map(({ text }) => text), ...(failure ? [explain(failure)] : [])],
+    repaired: repaired.map(({ text }) => text),
+  });
 }
 
 /** Removes something once, without keeping a reconciler for it. */

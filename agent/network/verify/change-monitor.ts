@@ -1,104 +1,103 @@
 /**
- * Decides when the networks are compared with the kernel. Two programs report every change of
- * links, addresses, routes and rules in the node's own namespace. An idle node therefore compares
- * rarely, and a change by another program is noticed within seconds.
+ * Decides when the networks are compared with the kernel. What another program deletes is repaired
+ * at once. Changes that may be our own cause a comparison only now and then, and an idle node
+ * compares rarely.
  */
-import type { Clock, Timer } from '#lib/clock';
-import type { Logger } from '#lib/log';
-import type { WatchCommand, WatchedProgram } from '../command.ts';
+import type { Timer } from '#lib/clock';
+import type { WatchCommand } from '../command.ts';
+import type { Change } from './changes.ts';
+import { KernelWatch, type KernelWatchDeps, type KernelWatchOptions } from './kernel-watch.ts';
 
-/** How often to compare without the programs. With them, never more often than this. */
+/** How often to compare without notifications, and at most for changes that look harmless. */
 export const checkPeriodMs = 30_000;
-/** How often to compare when no change is reported. Our own namespaces are not watched. */
+/** How often to compare when no change is reported. Not every entry has notifications. */
 export const idleCheckPeriodMs = 10 * 60_000;
 /** Delay of the first comparison. The start has compared most parts already. */
 export const firstCheckMs = 10_000;
-/** Changes come in groups: wait for the rest of them. */
-const settleMs = 1_000;
-/** Delay before a program is restarted. Doubled each time, unless the program ran for long. */
-const restartFirstMs = 10_000;
+/** The pause after a comparison. It limits the cost of a program that keeps deleting. */
+export const pauseMinMs = 1_000;
+/** A deletion that is reported this soon after a write of our own is probably part of it. */
+export const ownChangeMs = 500;
 
-const programs: readonly (readonly [string, ...string[]])[] = [
-  ['ip', 'monitor', 'link', 'address', 'route'],
-  // Without "ruleset" it would also print every traced packet.
-  ['nft', 'monitor', 'ruleset'],
-];
-
-export interface ChangeMonitorDeps {
+export interface ChangeMonitorDeps extends Omit<KernelWatchDeps, 'watchCommand' | 'onChange'> {
   /** Without it, no change is reported. */
   readonly watchCommand?: WatchCommand;
-  readonly clock: Clock;
-  readonly log: Logger;
-  /** Called when it is time to compare. */
-  readonly onCheckDue: () => unknown;
+  /** Compares and repairs. Resolves to false if something could not be repaired. */
+  check(): Promise<boolean>;
 }
 
 export class ChangeMonitor {
+  readonly #options: KernelWatchOptions;
   readonly #deps: ChangeMonitorDeps;
-  readonly #running = new Map<string, WatchedProgram>();
-  readonly #restarts = new Set<Timer>();
-  #due: Timer | undefined;
-  #lastMs = 0;
+  #watch: KernelWatch | undefined;
+  #timer: Timer | undefined;
+  /** The time from the end of the last comparison to the next one; infinite if none is due. */
+  #pauseMs = Number.POSITIVE_INFINITY;
+  #retryMs = pauseMinMs;
+  #checkedAtMs = 0;
+  #isChecking = false;
+  #writes = 0;
+  #writtenAtMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
-  constructor(deps: ChangeMonitorDeps) {
+  constructor(options: KernelWatchOptions, deps: ChangeMonitorDeps) {
+    this.#options = options;
     this.#deps = deps;
   }
 
   start(): void {
-    // Ignore the changes that our own start makes.
-    this.#lastMs = this.#deps.clock.monotonic();
-    for (const command of programs) this.#run(command);
+    const { watchCommand, clock } = this.#deps;
+    // Our own start makes changes, too.
+    this.#checkedAtMs = clock.monotonic();
+    if (watchCommand === undefined) return;
+    const onChange = (change: Change): void => this.#changed(change);
+    this.#watch = new KernelWatch(this.#options, { ...this.#deps, watchCommand, onChange });
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#due?.cancel();
-    for (const timer of this.#restarts) timer.cancel();
-    for (const program of this.#running.values()) program.stop();
+    this.#timer?.cancel();
+    this.#watch?.stop();
   }
 
   /** Time between two comparisons while nothing is reported. */
   get periodMs(): number {
-    return this.#running.size === programs.length ? idleCheckPeriodMs : checkPeriodMs;
+    return this.#watch?.isComplete === true ? idleCheckPeriodMs : checkPeriodMs;
   }
 
-  #run(command: readonly [string, ...string[]], restartMs = restartFirstMs): void {
-    const { watchCommand, clock, log } = this.#deps;
-    if (watchCommand === undefined || this.#isStopped) return;
-    const [program, ...args] = command;
-    const startedAtMs = clock.monotonic();
-    const running = watchCommand(program, args, () => this.#changed());
-    this.#running.set(program, running);
-    void running.ended.then(() => {
-      this.#running.delete(program);
-      if (this.#isStopped) return;
-      const hasRun = clock.monotonic() - startedAtMs >= idleCheckPeriodMs;
-      const waitMs = hasRun ? restartFirstMs : restartMs;
-      // Log only the first failure in a row: a program that cannot run here would fill the log.
-      if (waitMs === restartFirstMs) {
-        const message =
-          'a program that reports network changes has ended: networks are checked more often';
-        log.warn(message, { program });
-      }
-      // Changes are missed until it runs again.
-      this.#changed();
-      const timer = clock.schedule(waitMs, () => {
-        this.#restarts.delete(timer);
-        this.#run(command, Math.min(2 * waitMs, idleCheckPeriodMs));
-      });
-      this.#restarts.add(timer);
-    });
+  /** Call when a write of our own begins, and call the result when it has ended. */
+  beginWrite(): () => void {
+    this.#writes++;
+    return () => {
+      this.#writes--;
+      this.#writtenAtMs = this.#deps.clock.monotonic();
+    };
   }
 
-  #changed(): void {
-    if (this.#due !== undefined || this.#isStopped) return;
-    const { clock, onCheckDue } = this.#deps;
-    const restMs = this.#lastMs + checkPeriodMs - clock.monotonic();
-    this.#due = clock.schedule(Math.max(settleMs, restMs), () => {
-      this.#due = undefined;
-      this.#lastMs = clock.monotonic();
-      onCheckDue();
-    });
+  #changed(change: Change): void {
+    const sinceWriteMs = this.#deps.clock.monotonic() - this.#writtenAtMs;
+    const mayBeOwn = this.#writes > 0 || sinceWriteMs < ownChangeMs;
+    const isUrgent = change === 'broken' || (change === 'deleted' && !mayBeOwn);
+    this.#checkAfter(isUrgent ? pauseMinMs : checkPeriodMs);
+  }
+
+  #checkAfter(pauseMs: number): void {
+    this.#pauseMs = Math.min(this.#pauseMs, pauseMs);
+    if (this.#isChecking || this.#isStopped || !Number.isFinite(this.#pauseMs)) return;
+    const { clock } = this.#deps;
+    const restMs = Math.max(0, this.#checkedAtMs + this.#pauseMs - clock.monotonic());
+    this.#timer?.cancel();
+    this.#timer = clock.schedule(restMs, () => void this.#check());
+  }
+
+  async #check(): Promise<void> {
+    this.#pauseMs = Number.POSITIVE_INFINITY;
+    this.#isChecking = true;
+    const isRepaired = await this.#deps.check();
+    this.#isChecking = false;
+    this.#checkedAtMs = this.#deps.clock.monotonic();
+    // A repair may fail at first: the kernel frees the links of a deleted namespace later.
+    this.#checkAfter(isRepaired ? Number.POSITIVE_INFINITY : this.#retryMs);
+    this.#retryMs = isRepaired ? pauseMinMs : Math.min(2 * this.#retryMs, checkPeriodMs);
   }
 }

@@ -6,7 +6,7 @@ import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createNetworkTable } from '#proto/gen/shoal';
 import { checkPeriodMs, firstCheckMs } from './change-monitor.ts';
-import { type VerifiedParts, Verifier } from './verifier.ts';
+import { type Findings, type VerifiedParts, Verifier } from './verifier.ts';
 
 const periodMs = 30_000;
 
@@ -32,6 +32,8 @@ async function withVerifier(
       lans: async () => new Map(),
       encryption: async () => '',
       gatewayId: () => 'gw',
+      warnings: () => [],
+      measurePaths: async () => [],
       gateway: async (checkNow) => {
         checks.push(checkNow);
         return [];
@@ -82,7 +84,7 @@ test('verifier: request of a manager → checks everything at once', () =>
     const [first, second] = await Promise.all([verifier.request(), verifier.request()]);
     assert.deepEqual(checks, [false, true], 'requests share a check');
     assert.equal(first.get('secret'), 'route missing');
-    assert.equal(second, first);
+    assert.deepEqual(second, first);
   }));
 
 test('verifier: repaired just before a request → reported once', async () => {
@@ -90,7 +92,7 @@ test('verifier: repaired just before a request → reported once', async () => {
   const gateway = async () => words;
   await withVerifier({ gateway }, async ({ verifier, clock }) => {
     words = ['missing route'];
-    assert.equal((await verifier.request()).get('gw'), 'repaired: missing link\nmissing route');
+    assert.equal((await verifier.request()).get('gw'), 'missing route\nrepaired: missing link');
     words = [];
     assert.equal((await verifier.request()).get('gw'), '');
     words = ['repaired: extra route'];
@@ -101,9 +103,28 @@ test('verifier: repaired just before a request → reported once', async () => {
   });
 });
 
+test('verifier: request → measures the paths first; their warnings cause no further repairs', async () => {
+  let warnings: readonly string[] = [];
+  const measurePaths = async (): Promise<readonly string[]> => {
+    warnings = ['small MTU'];
+    return [];
+  };
+  const overlays = async (): Promise<Findings> => new Map([['open', 'repaired: missing link']]);
+  await withVerifier({ overlays, measurePaths, warnings: () => warnings }, async ({ verifier }) => {
+    assert.equal((await verifier.request()).get('gw'), 'small MTU');
+    assert.equal(await verifier.check(), true);
+  });
+  await withVerifier({}, async ({ verifier }) => assert.equal(await verifier.check(), false));
+});
+
 test('verifier: thousands of faults → report is cut', () =>
   withVerifier(
-    { overlays: async () => new Map([['open', 'missing route\n'.repeat(10_000)]]) },
+    {
+      overlays: async () =>
+        new Map([
+          ['open', Array.from({ length: 10_000 }, (_, at) => `missing route ${at}`).join('\n')],
+        ]),
+    },
     async ({ verifier }) => {
       const text = verifier.findings.get('open') ?? '';
       assert.ok(text.startsWith('missing route') && text.length < 5_000, `${text.length}`);
@@ -147,7 +168,7 @@ test('verifier: WireGuard check fails → fault of all encrypted networks; LAN c
         [
           ['open', ''],
           ['secret', 'wg is gone\nroute missing'],
-          ['gw', 'repaired: missing link\nmissing route'],
+          ['gw', 'missing route\nrepaired: missing link'],
         ],
       );
     },

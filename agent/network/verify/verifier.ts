@@ -8,11 +8,12 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type Deferred, deferred } from '#lib/signal';
+import { parseDifferences, renderDifferences } from '#proto/model/mesh/verification';
 import type { NodeTables } from '../../tables/tables.ts';
 import { firstCheckMs } from './change-monitor.ts';
 import { NextCheck } from './next-check.ts';
 
-/** A manager that asks within this time is told the findings of periodic checks, too. */
+/** A manager that asks within this time is told the repairs of other checks, too. */
 const unreportedMaxMs = 60_000;
 
 /** Characters of one network's findings. Those of many networks must fit into one message. */
@@ -31,6 +32,10 @@ export interface VerifiedParts {
   gatewayId(): string | undefined;
   /** Faults of gateway network and mesh since the last call. With `checkNow` it compares first. */
   gateway(checkNow: boolean): Promise<readonly string[]>;
+  /** Problems of the gateway network that only a person can solve. */
+  warnings(): readonly string[];
+  /** Probes the paths to the other nodes, which may change the warnings. Says what it left out. */
+  measurePaths(): Promise<readonly string[]>;
 }
 
 export interface VerifierDeps {
@@ -48,8 +53,13 @@ export class Verifier {
   readonly #loop: ReconcileLoop;
   /** Shared by all requests that wait for the next check to begin. */
   #requested: Deferred<Findings> | undefined;
+  /** Like `#requested`, for checks that the node itself asks for. */
+  #prompted: Deferred<boolean> | undefined;
   #findings: Findings = new Map();
-  /** Findings of periodic checks that no requested check has reported yet. */
+  /** Whether the last check left nothing to repair. */
+  #isRepaired = true;
+  #isStopped = false;
+  /** Findings of other checks that no requested check has reported yet. */
   #unreported: { readonly atMs: number; readonly findings: Findings }[] = [];
   readonly #nextCheck: NextCheck;
 
@@ -66,7 +76,9 @@ export class Verifier {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     await this.#loop.stop();
+    this.#prompted?.resolve(true);
     this.#requested?.reject(new ShoalError('unavailable', 'the agent stops'));
   }
 
@@ -76,16 +88,33 @@ export class Verifier {
     this.#loop.wake();
   }
 
-  /** The findings of the last check. */
+  /** Runs a full check. Resolves to false if something could not be repaired. */
+  async check(): Promise<boolean> {
+    if (this.#isStopped) return true;
+    this.#prompted ??= deferred();
+    this.#loop.wake();
+    return this.#prompted.promise;
+  }
+
+  /** The findings of the last check, with the current warnings. */
   get findings(): Findings {
-    return this.#findings;
+    return this.#withWarnings(this.#findings, []);
   }
 
   /** For managers: the findings of a full check that begins after this call, and recent repairs. */
-  request(): Promise<Findings> {
+  async request(): Promise<Findings> {
     this.#requested ??= deferred();
     this.#loop.wake();
-    return this.#requested.promise;
+    const findings = await this.#requested.promise;
+    // The probes need the tunnel, which the check may have restored.
+    return this.#withWarnings(findings, await this.#parts.measurePaths());
+  }
+
+  #withWarnings(findings: Findings, more: readonly string[]): Findings {
+    const id = this.#parts.gatewayId();
+    const own = id === undefined ? undefined : findings.get(id);
+    if (id === undefined || own === undefined) return findings;
+    return new Map(findings).set(id, joinTexts([...this.#parts.warnings(), ...more, own]));
   }
 
   /**
@@ -95,49 +124,60 @@ export class Verifier {
   async verify(checkNow = false): Promise<Findings> {
     const { log, tables } = this.#deps;
     const parts = this.#parts;
+    // The gateway network goes first: it restores the names of the containers' namespaces.
+    const gateway = joinTexts(await parts.gateway(checkNow));
     const own = [...(await parts.overlays()), ...(await this.#lans())];
     const found = new Map(own.map(([id, text]) => [id, joinTexts([text])]));
     await this.#addEncryption(found);
     const gatewayId = parts.gatewayId();
-    if (gatewayId !== undefined) found.set(gatewayId, joinTexts(await parts.gateway(checkNow)));
-    for (const [network, differences] of found) {
-      if (differences !== '') log.warn('network repaired', { network, differences });
+    if (gatewayId !== undefined) found.set(gatewayId, gateway);
+    for (const [id, text] of found) {
+      const network = tables.table(id)?.name ?? id;
+      const { repaired, remaining } = parseDifferences(text);
+      if (repaired.length > 0) log.warn('network repaired', { network, repaired });
+      if (remaining.length > 0 && text !== this.#findings.get(id)) {
+        log.error('a network could not be repaired', { network, remaining });
+      }
     }
+    const texts = [gateway, ...found.values()];
+    this.#isRepaired = texts.every((text) => parseDifferences(text).remaining.length === 0);
     this.#findings = found;
     tables.reportChanged();
-    return found;
+    return this.findings;
   }
 
   async #round(): Promise<number> {
     const { clock, checkPeriodMs } = this.#deps;
-    const request = this.#requested;
+    const [request, prompt] = [this.#requested, this.#prompted];
     this.#requested = undefined;
-    const isRequested = request !== undefined;
-    if (!isRequested && !this.#nextCheck.isDue) return this.#nextCheck.dueAtMs;
+    this.#prompted = undefined;
+    const isFull = request !== undefined || prompt !== undefined;
+    if (!isFull && !this.#nextCheck.isDue) return this.#nextCheck.dueAtMs;
     this.#nextCheck.postpone(checkPeriodMs());
-    const findings = await this.verify(isRequested).catch((error: unknown) => {
+    await this.verify(isFull).catch((error: unknown) => {
       request?.reject(error);
+      prompt?.resolve(false);
       throw error;
     });
     const nowMs = clock.monotonic();
     this.#unreported = this.#unreported.filter(({ atMs }) => nowMs - atMs < unreportedMaxMs);
-    if (isRequested) this.#addUnreported(findings);
-    else if ([...findings.values()].some((text) => text !== '')) {
-      this.#unreported.push({ atMs: nowMs, findings });
+    if (request !== undefined) this.#addUnreported();
+    else if ([...this.#findings.values()].some((text) => text !== '')) {
+      this.#unreported.push({ atMs: nowMs, findings: this.#findings });
     }
     request?.resolve(this.#findings);
+    prompt?.resolve(this.#isRepaired);
     return this.#nextCheck.dueAtMs;
   }
 
-  /** Adds recent unreported findings: managers would miss a repair just before their request. */
-  #addUnreported(now: Findings): void {
-    const all = [...this.#unreported.map(({ findings }) => findings), now];
-    this.#unreported = [];
-    const linesOf = (id: string): string[] =>
-      all.flatMap((findings) => (findings.get(id) ?? '').split('\n'));
-    this.#findings = new Map(
-      [...now.keys()].map((id) => [id, joinTexts([...new Set(linesOf(id))])]),
-    );
+  /** Adds recent unreported repairs: managers would miss one just before their request. */
+  #addUnreported(): void {
+    const earlier = this.#unreported.splice(0).map(({ findings }) => findings);
+    const withRepairs = (id: string, now: string): string => {
+      const { repaired } = parseDifferences(earlier.map((each) => each.get(id) ?? '').join('\n'));
+      return joinTexts([renderDifferences({ remaining: [], repaired }), now]);
+    };
+    this.#findings = new Map([...this.#findings].map(([id, now]) => [id, withRepairs(id, now)]));
   }
 
   /** A fault of the WireGuard mesh is a fault of every encrypted network. */
@@ -170,6 +210,9 @@ export class Verifier {
 }
 
 function joinTexts(texts: readonly string[]): string {
-  const text = texts.filter((each) => each !== '').join('\n');
-  return text.length <= findingLengthMax ? text : `${text.slice(0, findingLengthMax)}…`;
+  const text = renderDifferences(parseDifferences(texts.join('\n')));
+  if (text.length <= findingLengthMax) return text;
+  // Cut between lines: a part of a line may lack its mark as repaired.
+  const lineEnd = text.lastIndexOf('\n', findingLengthMax);
+  return `${text.slice(0, lineEnd < 0 ? findingLengthMax : lineEnd)}…`;
 }

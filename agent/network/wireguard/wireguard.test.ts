@@ -140,15 +140,15 @@ test('wireguard: changed by hand → reported and repaired; new handshakes where
   node.routes.clear();
   assert.equal(
     await wireguard.verify(),
-    `missing nft table inet shoal_wg\nmissing route 169.254.2.2 dev ${link}`,
+    `repaired: missing nft table inet shoal_wg\nrepaired: missing route 169.254.2.2 dev ${link}`,
   );
   assert.equal(await wireguard.verify(), '');
   assert.deepEqual(state.handshakes, ['169.254.2.2'], 'the peer kept its keys');
   node.device?.peers.clear();
-  assert.equal(await wireguard.verify(), 'missing WireGuard peer host-b');
+  assert.equal(await wireguard.verify(), 'repaired: missing WireGuard peer host-b');
   assert.equal(state.handshakes.length, 2);
   node.loseLink();
-  assert.equal(await wireguard.verify(), `missing link ${link}`);
+  assert.equal(await wireguard.verify(), `repaired: missing link ${link}`);
   assert.equal(await wireguard.verify(), '');
   assert.equal(state.handshakes.length, 3);
 });

@@ -16,9 +16,17 @@ export function checkSwarm({ machine, info }: Facts): Finding[] {
   const warnings = new Set(texts.map((text) => text.replace(/^WARNING: /, '')));
   return [
     ...(error === '' ? [] : [{ topic, level: 'problem', message: error } as const]),
-    ...[...warnings].map((message): Finding => ({ topic, level: 'advice', message })),
+    ...[...warnings].map(
+      (message): Finding =>
+        lostPackets.test(message)
+          ? { topic: 'Network', level: 'problem', message }
+          : { topic, level: 'advice', message },
+    ),
   ];
 }
+
+/** The daemon's warning about a path between nodes whose MTU is too small. */
+const lostPackets = /^packets to \S+ larger than \d+ bytes are lost/i;
 
 const managersMax = 7;
 const certificateDaysMax = 90;

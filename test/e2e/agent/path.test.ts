@@ -77,12 +77,8 @@ test(
   options,
   async () => {
     await narrowPath(two, pathMtu);
-    await one.restart();
-    const warning = await waitFor('a warning about the narrow path', deadlineMs, async () => {
-      const [words] = one.networks.warnings;
-      return words;
-    });
-    const found = Number(/packets to node2 larger than (\d+) bytes/.exec(warning)?.[1]);
+    const warning = (await one.networks.verifyForManager()).get(gatewayId) ?? '';
+    const found = Number(/Packets to node2 larger than (\d+) bytes/.exec(warning)?.[1]);
     // The tunnel adds 50 bytes of headers; a bridge accepts 4 more bytes for a VLAN tag.
     assert.ok(found > pathMtu - 54 && found <= pathMtu - 46, warning);
     assert.match(await verified(), /larger than .* are lost on the way/);
@@ -94,6 +90,5 @@ test('path: carries the full size → no warning', options, async () => {
   answered.clear();
   await one.restart();
   await waitFor('the full size is answered', deadlineMs, async () => answered.has(mtu));
-  assert.deepEqual(one.networks.warnings, []);
   assert.equal(await verified(), '');
 });

@@ -300,8 +300,11 @@ export function encryptedNetworks(): void {
     const peer = await on('w2', `wg show ${link} allowed-ips | grep 169.254.2.1/32 | cut -f1`);
     await on('w2', `wg set ${link} peer ${peer} remove; ip address flush dev ${link}`);
     const expected = [
-      ['m1', /^missing nft table inet shoal_wg$/],
-      ['w2', /^missing WireGuard peer m1\nmissing address shoal-wg 169\.254\.2\.\d\/32/],
+      ['m1', /^repaired: missing nft table inet shoal_wg$/],
+      [
+        'w2',
+        /^repaired: missing WireGuard peer m1\nrepaired: missing address shoal-wg 169\.254\.2\.\d\/32/,
+      ],
     ] as const;
     const seen = await differences('secret');
     for (const [host, words] of expected) assert.match(seen.get(host) ?? '', words);

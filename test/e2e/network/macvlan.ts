@@ -284,7 +284,7 @@ export function macvlanNetworks(): void {
       const { Networks } = await verifyNetworks(lab);
       const nodes = Networks.find(({ Name }) => Name === 'lan')?.Nodes ?? [];
       const differences = nodes.find(({ Hostname }) => Hostname === 'w1')?.Differences ?? '';
-      assert.match(differences, /^container [0-9a-f]{12}: missing link eth1$/);
+      assert.match(differences, /^repaired: container [0-9a-f]{12}: missing link eth1$/);
       return true;
     });
     assert.equal(await clientSeen('w2', `http://${container.address}/`), addresses.w2);

@@ -3,16 +3,18 @@
  * now, and shows the results. Managers answer, after ten seconds at the latest.
  */
 import type { NodeVerification } from '#proto/gen/shoal';
+import { parseDifferences } from '#proto/model/mesh/verification';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from './find.ts';
 
+/** A node that has repaired all its differences is healthy. */
 export function isHealthy(node: NodeVerification): boolean {
   return (
     node.current &&
-    node.differences === '' &&
+    parseDifferences(node.differences).remaining.length === 0 &&
     node.appliedVersion === node.tableVersion &&
     node.silentNodes.length === 0
   );

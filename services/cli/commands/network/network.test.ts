@@ -272,6 +272,13 @@ describe('network verify', () => {
     );
   });
 
+  test('all differences repaired → says which, exit code 0', async () => {
+    const repaired = node('w1', { Differences: 'repaired: missing link vx4097', Healthy: true });
+    const { code, out } = await shoal(reportOf(repaired), ['verify']);
+    assert.equal(code, 0);
+    assert.match(out, /w1 +repaired .* repaired: missing link vx4097\n/);
+  });
+
   test('a node did not answer → the reason, and its last report marked as such', async () => {
     const silent = node('w1', { Current: false, Error: 'too slow', Differences: 'link is down' });
     const { code, out } = await shoal(reportOf(silent), ['verify']);
@@ -290,7 +297,7 @@ describe('network verify', () => {
     );
     const { code, out, err } = await shoal(answers, ['verify']);
     assert.equal(code, 1);
-    assert.equal(err, 'Error: not as they should be: back (5 of 6 nodes)\n');
+    assert.equal(err, 'Error: networks with problems that remain: back (5 of 6 nodes)\n');
     const gap = ' '.repeat(3);
     assert.equal(
       out,

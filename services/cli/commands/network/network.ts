@@ -202,7 +202,8 @@ export function networkCommand(context: Context): Command {
     .command('verify')
     .summary('Check the networks on every node')
     .description(
-      'Check that the kernel of every node matches its network tables. Exits with code 1 if not.',
+      'Compare the kernel of every node with its network tables, repair what differs, and probe the ' +
+        'MTU between the nodes. Exits with code 1 if a problem remains.',
     )
     .argument('[network]')
     .option('--format <string>', 'Format output: "json"')

@@ -1,4 +1,5 @@
 /** Renders the differences that nodes find between their kernels and the network tables. */
+import { parseDifferences } from '#proto/model/mesh/verification';
 import { ago } from '../../output/human.ts';
 import { renderTable } from '../../output/table.ts';
 
@@ -30,9 +31,11 @@ export interface VerifyJson {
 
 function stateOf(node: NodeReportJson): string {
   if (!node.Current) return 'no answer';
-  if (node.Differences !== '') return 'differs';
+  const { remaining, repaired } = parseDifferences(node.Differences);
+  if (remaining.length > 0) return 'differs';
   if (node.AppliedVersion !== node.TableVersion) return 'behind';
-  return node.SilentNodes.length > 0 ? 'cut off' : 'ok';
+  if (node.SilentNodes.length > 0) return 'cut off';
+  return repaired.length > 0 ? 'repaired' : 'ok';
 }
 
 function versionOf({ AppliedVersion, TableVersion }: NodeReportJson): string {
@@ -77,5 +80,5 @@ export function complaintOf({ Healthy, Networks }: VerifyJson): string | undefin
     const bad = Nodes.filter((node) => !node.Healthy).length;
     return `${Name} (${bad} of ${Nodes.length} nodes)`;
   });
-  return `not as they should be: ${parts.join(', ')}`;
+  return `networks with problems that remain: ${parts.join(', ')}`;
 }
