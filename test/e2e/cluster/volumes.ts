@@ -111,7 +111,7 @@ export function volumes(): void {
     await lab.mustDocker('m3', 'volume', 'rm', 'copy');
   });
 
-  test('a damaged record and a scale to 0 → the data is found; removing the volume → said aloud', async () => {
+  test('a damaged record and a scale to 0 → the data is found; the volume removed → a note', async () => {
     const m1 = (...args: readonly string[]): Promise<string> => lab.mustDocker('m1', ...args);
     const constraint = 'node.hostname==w1';
     const scale = async (replicas: number): Promise<void> => {
