@@ -25,7 +25,8 @@ import { ContainerNetworks } from './network/container-networks.ts';
 import { openProbe } from './network/mesh/probe-socket.ts';
 import type { NodeNetwork } from './network/network.ts';
 import { readUnderlayMtu } from './network/overlay/underlay.ts';
-import { type ProbeReport, probeOncePerBoot } from './network/probe/probe.ts';
+import { NodeProbe } from './network/probe/node-probe.ts';
+import type { ProbeReport } from './network/probe/probe.ts';
 import { NodeResolver } from './network/resolver/node-resolver.ts';
 import { planDns } from './network/resolver/render-dns.ts';
 import { keyPath, loadKey, type WireguardKey } from './network/wireguard/key.ts';
@@ -82,7 +83,7 @@ export class Agent {
   readonly #orphans: ReconcileLoop;
   readonly #describer: Describer;
   readonly #dependencies: DependencyStore;
-  #warnings: readonly string[] = [];
+  readonly #probe: NodeProbe;
   #underlayMtu = 0;
   #hasIpv6 = false;
   #hasMacvlan = false;
@@ -104,6 +105,7 @@ export class Agent {
   constructor(options: AgentOptions, deps: AgentDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#probe = new NodeProbe(options, deps);
     this.#dependencies = new DependencyStore(new SavedDependencies(options.dataRoot, deps));
     const directory = join(options.dataRoot, 'volumes');
     this.#volumes = deps.volumes ?? new LocalVolumes({ directory }, deps);
@@ -133,12 +135,11 @@ export class Agent {
     await mkdir(execRoot, { recursive: true, mode: 0o711 });
     const { runCommand } = this.#deps;
     const [probe, underlayMtu] = await Promise.all([
-      probeOncePerBoot(this.#options, runCommand),
+      this.#probe.start(),
       readUnderlayMtu(runCommand, this.#options.dataPathAddress),
       this.#tables.start(),
       this.#describer.readVolumes(),
     ]);
-    this.#warnings = probe.warnings;
     this.#hasIpv6 = probe.hasIpv6;
     this.#hasMacvlan = probe.hasMacvlan;
     this.#underlayMtu = underlayMtu;
@@ -221,7 +222,7 @@ export class Agent {
   async stop(): Promise<void> {
     this.#stop.abort(new ShoalError('cancelled', 'the agent stops'));
     this.#stopWatching();
-    await this.#relay.stop();
+    await Promise.all([this.#relay.stop(), this.#probe.stop()]);
     await this.#session.stop();
     await Promise.all([this.#orphans.stop(), this.#describer.stop(), this.#reporting]);
     await this.#parts?.worker.stop();
@@ -244,7 +245,7 @@ export class Agent {
 
   /** What this node's kernel lacks, for `docker info`. */
   get warnings(): readonly string[] {
-    return [...this.#warnings, ...(this.#parts?.networks.warnings ?? [])];
+    return [...this.#probe.warnings, ...(this.#parts?.networks.warnings ?? [])];
   }
 
   get volumes(): LocalVolumes {
