@@ -46,6 +46,11 @@ export class Bridges {
     this.#repairLoop.start();
   }
 
+  /** Compares the networks with the kernel as soon as possible. */
+  checkSoon(): void {
+    this.#repairLoop.wake();
+  }
+
   /** The networks stay in the kernel. */
   stop(): Promise<void> {
     return this.#repairLoop.stop();
@@ -194,12 +199,16 @@ export class Bridges {
   }
 
   async #repair(): Promise<number> {
-    const { sandboxes, clock } = this.#deps;
+    const { sandboxes, clock, log } = this.#deps;
     await sandboxes.removeLeftovers();
     const failures: unknown[] = [];
-    for (const { id } of this.list()) {
-      sandboxes.doubt(id);
-      await sandboxes.apply(id).catch((error: unknown) => failures.push(error));
+    for (const { id, name } of this.list()) {
+      try {
+        const repaired = await sandboxes.verify(id);
+        if (repaired.length > 0) log.warn('network repaired', { network: name, repaired });
+      } catch (error) {
+        failures.push(error);
+      }
     }
     if (failures.length > 0) throw failures[0];
     return clock.now() + repairPeriodMs;

@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createHealthConfig, createMount, MountType } from '#proto/gen/swarm';
+import { networksWaitMs } from './networks/networks-wait.ts';
 import { onNetworks } from './testing/records.ts';
 import { inWorld, refusal } from './testing/world.ts';
 
@@ -57,9 +58,23 @@ describe('standalone containers', () => {
       assert.equal(both.filter((outcome) => outcome === 'accepted').length, 1);
     }));
 
+  test('the daemon is starting → a start waits for the networks, but not for ever', () =>
+    inWorld(async (world) => {
+      const id = await world.create();
+      await world.crash(false);
+      const late = refusal(world.standalone.start(id));
+      await world.clock.advanceAsync(networksWaitMs);
+      assert.match(await late, /^unavailable: the networks of this node/);
+      const started = world.standalone.start(id);
+      await world.clock.advanceAsync(networksWaitMs - 1);
+      world.standalone.online(world.node.networking);
+      assert.equal(await started, true);
+    }));
+
   test('the node has no networks → created and removed, but not started, with the reason', () =>
     inWorld(async (world) => {
       await world.standalone.offline();
+      world.standalone.settled();
       const id = await world.create();
       assert.match(
         await refusal(world.standalone.start(id)),
@@ -131,7 +146,7 @@ describe('standalone containers', () => {
       await start(() => undefined);
       world.node.network.refusal = new ShoalError('failed_precondition', 'port 80 is taken');
       await start(() => undefined);
-      await start(() => world.standalone.offline());
+      await start(() => world.standalone.offline().then(() => world.standalone.settled()));
     }));
 
   test('a failed start → its reason, and the exit code that shells have for it', () =>

@@ -25,6 +25,7 @@ import { containersMax, leaveGraceMsMax, offlineWaitMs } from './limits.ts';
 import { checkName, makeName, nameConflict } from './names.ts';
 import type { NodeNetworking } from './networking.ts';
 import { Connections } from './networks/connections.ts';
+import { NetworksWait } from './networks/networks-wait.ts';
 import { refuseBridgeSettings, withBridges } from './networks/on-bridges.ts';
 import { afterDaemonStart, afterStartByUser, isRestarting, markStopped } from './next-step.ts';
 import type { Presence } from './presence.ts';
@@ -53,6 +54,7 @@ export class Standalone {
   readonly #deps: StandaloneDeps;
   readonly #reconciler: ContainerReconciler;
   readonly #connections: Connections;
+  readonly #networksWait: NetworksWait;
   readonly #mutex = new KeyedMutex();
   readonly #loops = new Map<string, ReconcileLoop>();
   /** The names of containers that are being created. */
@@ -65,6 +67,7 @@ export class Standalone {
   private constructor(options: CreationOptions, deps: StandaloneDeps, records: Records) {
     this.#options = options;
     this.#deps = deps;
+    this.#networksWait = new NetworksWait(deps.clock);
     this.#reconciler = new ContainerReconciler(options, records, deps, {
       onDue: (id) => this.#loops.get(id)?.wake(),
       onRemoved: (id, info) => this.#handleRemoval(id, info),
@@ -111,13 +114,20 @@ export class Standalone {
   /** Call when the node has its networks, in a swarm or alone. Idempotent. */
   online(networking: Omit<NodeNetworking, 'signal'>): void {
     const { signal } = this.#online;
+    networking.network.onKernelChange?.(() => this.#deps.bridges.checkSoon());
     this.#reconciler.node = {
       ...networking,
       signal,
       attach: (requested) => abortable(networking.attach(requested), signal),
       detach: (id) => abortable(networking.detach(id), signal),
     };
+    this.#networksWait.end();
     this.#wakeAll();
+  }
+
+  /** Call when a start or a change of membership has ended. Without networks, requests now fail. */
+  settled(): void {
+    this.#networksWait.end();
   }
 
   /**
@@ -126,6 +136,7 @@ export class Standalone {
    */
   async offline(): Promise<void> {
     this.#reconciler.node = undefined;
+    this.#networksWait.begin();
     this.#online.abort(new ShoalError('cancelled', 'this node has no networks at the moment'));
     this.#online = new AbortController();
     await within(this.#deps.clock, offlineWaitMs, this.#mutex.settled());
@@ -212,6 +223,7 @@ export class Standalone {
     wanted: NetworkSettings,
     work: (network: LentNetwork) => Promise<T>,
   ): Promise<T> {
+    await this.#networksWait.wait();
     const place = withBridges(wanted, this.#deps.bridges);
     const id = Buffer.from(this.#deps.random.bytes(32)).toString('hex');
     try {
@@ -253,7 +265,8 @@ export class Standalone {
   }
 
   /** Returns false if the container already runs. After a failure, it is not on any network. */
-  start(id: string): Promise<boolean> {
+  async start(id: string): Promise<boolean> {
+    await this.#networksWait.wait();
     return this.#mutex.run(id, () => this.#start(id));
   }
 
@@ -285,7 +298,8 @@ export class Standalone {
   }
 
   /** Both under one lock: in between, the loop would remove a container with `autoRemove`. */
-  restart(id: string, graceMs: number | undefined): Promise<void> {
+  async restart(id: string, graceMs: number | undefined): Promise<void> {
+    await this.#networksWait.wait();
     return this.#mutex.run(id, async () => {
       await this.#stop(id, graceMs);
       await this.#start(id);
@@ -394,7 +408,8 @@ export class Standalone {
   }
 
   /** Adds a network: at once if the container is up, otherwise at its next start. */
-  connect(id: string, wanted: WantedNetwork): Promise<void> {
+  async connect(id: string, wanted: WantedNetwork): Promise<void> {
+    if (this.presence.isUp(id)) await this.#networksWait.wait();
     return this.#mutex.run(id, () => this.#connections.connect(id, wanted));
   }
 

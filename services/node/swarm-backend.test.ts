@@ -79,7 +79,11 @@ async function withBackend(
         log: nullLogger,
         runtime: new FakeRuntime({}, { clock }),
         volumes: {} as LocalVolumes,
-        standalone: { presence: {}, offline: async () => {} } as unknown as Standalone,
+        standalone: {
+          presence: {},
+          offline: async () => {},
+          settled: () => {},
+        } as unknown as Standalone,
         localNetworks,
         files: new FullFiles(directory, lock),
         lock,

@@ -108,6 +108,7 @@ export class SwarmBackend implements Swarm {
     if (this.#node === undefined && this.#notMemberReason() === undefined) {
       await this.#deps.localNetworks.open();
     }
+    this.#deps.standalone.settled();
   }
 
   /**
@@ -461,7 +462,7 @@ export class SwarmBackend implements Swarm {
         const reachable = voters.filter((m) => m.reachable || m.raftId === status.raftId).length;
         throw new ShoalError('unavailable', leaveNeedsForce(voters.length, reachable));
       }
-      await node.leave();
+      await node.leave(force);
       this.#node = undefined;
     });
   }

@@ -19,7 +19,7 @@ import type { LocalVolumes } from '#agent/volumes/volumes';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { systemDisks } from '#lib/disk/space';
-import { explain } from '#lib/errors';
+import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader/leader-client';
@@ -298,21 +298,27 @@ export class SwarmNode {
 
   /**
    * Ends the membership: informs the other managers, removes the swarm's containers and all state.
+   * With `force`, containers that cannot be stopped do not keep the node in the swarm.
    */
-  async leave(): Promise<void> {
+  async leave(force = false): Promise<void> {
     const { log, standalone } = this.#deps;
+    const leaveBehind = (error: unknown): void => {
+      if (!isShoalError(error)) throw error;
+      log.error('containers of the swarm may still run on this node', { reason: explain(error) });
+    };
     // The manager leaves the Raft group at once, but containers need time to stop. Do not rejoin
     // the group meanwhile.
     await this.#roles.pause();
     try {
       await this.#announceLeave();
-      await standalone.leave();
+      await (force ? standalone.leave().catch(leaveBehind) : standalone.leave());
     } catch (error) {
       this.#roles.resume();
       throw error;
     }
     await this.stop();
-    await removeTaskContainers(this.#deps);
+    // The node has stopped, so there is no way back.
+    await removeTaskContainers(this.#deps).catch(leaveBehind);
     await this.#agent.networks?.clear(new Set(standalone.presence.idsOutsideSwarm()));
     await removeMembership(this.#options.paths, this.#deps.lock);
     log.info('this node has left the swarm');
