@@ -246,6 +246,7 @@ export class NetworkTables {
     });
     const watcher: Watcher = new Watcher(nodeId, request.known, stream, this.#deps.clock);
     this.#watchers.set(nodeId, watcher);
+    const known = this.#reports.of(nodeId).lacks;
     const holder = this.#reports.connect(nodeId, request);
     if (holder !== undefined) {
       this.#deps.log.error(
@@ -256,8 +257,11 @@ export class NetworkTables {
         },
       );
     }
-    if (request.lacks.length > 0) {
-      this.#deps.log.warn('node lacks features for networks', { nodeId, lacks: request.lacks });
+    for (const text of this.#reports.of(nodeId).lacks.filter((each) => !known.includes(each))) {
+      // A missing feature matters only to a task that needs it, and that task then says so.
+      if (text.startsWith('Without '))
+        this.#deps.log.info('node lacks a feature', { nodeId, text });
+      else this.#deps.log.warn('node has a problem with its network', { nodeId, text });
     }
     this.#tables.markNode(nodeId);
     this.#opened.add(nodeId);

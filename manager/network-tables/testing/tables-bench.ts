@@ -3,7 +3,7 @@
  * that read their streams and report what they have applied.
  */
 import { must } from '#lib/assert';
-import { nullLogger } from '#lib/log';
+import { type Logger, nullLogger } from '#lib/log';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/store/testing/test-store';
@@ -55,6 +55,7 @@ export class TablesBench {
   readonly store = createTestStore(this.clock);
   /** The nodes that take calls, by id. */
   readonly agents = new Map<string, VerifyingAgent>();
+  log: Logger = nullLogger;
   #tables: NetworkTables | undefined;
   #epoch = 1;
 
@@ -65,7 +66,7 @@ export class TablesBench {
 
   lead(): void {
     const { store, clock } = this;
-    const deps = { store, clock, log: nullLogger, epoch: this.#epoch++ };
+    const deps = { store, clock, log: this.log, epoch: this.#epoch++ };
     this.#tables = new NetworkTables({ ...deps, agentOf: (id) => this.agents.get(id) });
     this.#tables.start();
   }
