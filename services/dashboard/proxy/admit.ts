@@ -14,7 +14,7 @@ export type Verdict =
   | { readonly kind: 'refuse'; readonly status: number; readonly message: string };
 
 /** Another name may be that of a site that resolves to loopback. Any port: `ssh -L` may change it. */
-const loopbackHost = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
+const loopbackHost = /^(127\.0\.0\.\d{1,3}|localhost|\[::1\])(:\d{1,5})?$/;
 const assetPath = /^\/dashboard\/([\w-]+\.\w+)?$/;
 
 export function admit(

@@ -16,6 +16,8 @@ import {
 } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
+import { type Clock, systemClock } from '#lib/clock';
+import { isReachable, ownLoopback } from '#lib/ip/own-loopback';
 import type { Random } from '#lib/random';
 import { securityHeaders } from '../headers.ts';
 import { pagePath, socketProtocol, tokenFragment } from '../protocol.ts';
@@ -73,9 +75,18 @@ export class DashboardProxy {
     this.#server.on('upgrade', (message, socket) => this.#upgrade(message, socket));
   }
 
-  /** Port 0 chooses a free one. */
-  async listen(port: number): Promise<void> {
+  /**
+   * Port 0 chooses a free one. On a node, a service may have published the port, and its tasks
+   * would get the browser's requests with the token. The server then moves to another address.
+   */
+  async listen(port: number, clock: Clock = systemClock): Promise<void> {
     await once(this.#server.listen(port, '127.0.0.1'), 'listening');
+    if (await isReachable(this.#server, clock)) return;
+    await once(this.#server.close(), 'close');
+    await once(this.#server.listen(port, ownLoopback), 'listening');
+    if (await isReachable(this.#server, clock)) return;
+    this.#server.close();
+    throw new Error('a service of the swarm has published it');
   }
 
   /** Returns a link that signs in one browser. */

@@ -115,6 +115,11 @@ describe('confinement', () => {
     }
     const EndpointSpec = { Ports: [{ TargetPort: 22, PublishedPort: 22 }] };
     await olga.refused(403, /port 22/, update, { ...serviceOf('shop', 'app'), EndpointSpec });
+    const ephemeral = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 41_000 }] } };
+    await olga.refused(403, /port 41000 .* 32768 to/, update, {
+      ...serviceOf('shop', 'app'),
+      ...ephemeral,
+    });
     const Networks = [{ Target: 'bank_app' }];
     await olga.refused(404, /not found/, update, { ...serviceOf('shop', 'app'), Networks });
   });

@@ -127,13 +127,24 @@ export function nodeObjections(
   const isKept = deepEqual(driver, before?.task?.logDriver);
   const ports = (spec.endpoint?.ports ?? []).filter(
     (port) =>
-      nodePorts.includes(port.publishedPort) &&
+      (nodePorts.includes(port.publishedPort) || isEphemeral(port.publishedPort)) &&
       !before?.endpoint?.ports.some((kept) => deepEqual(kept, port)),
   );
   return [
     ...when(!isLocal && !isKept, `the log driver ${driver?.name}`),
-    ...ports.map(({ publishedPort }) => `the nodes' port ${publishedPort}`),
+    ...ports.map(({ publishedPort: port }) =>
+      nodePorts.includes(port)
+        ? `the nodes' port ${port}`
+        : `port ${port} (programs of the nodes get their ports from ${ephemeralPorts.join(' to ')})`,
+    ),
   ];
+}
+
+/** The kernel's default range for programs that ask for any free port. */
+const ephemeralPorts = [32_768, 60_999] as const;
+
+function isEphemeral(port: number): boolean {
+  return port >= ephemeralPorts[0] && port <= ephemeralPorts[1];
 }
 
 /** The fields of a spec that are maps. A key counts even if its value is empty. */
