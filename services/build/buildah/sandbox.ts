@@ -45,10 +45,11 @@ root=$1
 shift
 share() {
   [ -e "$2" ] || return 0
-  if [ -d "$2" ]; then mkdir -p "$root$3"
-  elif [ ! -e "$root$3" ]; then mkdir -p "$root\${3%/*}"; : >"$root$3"
+  if [ ! -d "$2" ]; then
+    [ -d "$root\${3%/*}" ] || mkdir -p "$root\${3%/*}"
+    [ -e "$root$3" ] || : >"$root$3"
   fi
-  mount -n -o "rbind,$1" -- "$2" "$root$3"
+  mount -n -o "rbind,$1,X-mount.mkdir" -- "$2" "$root$3"
 }
 mount -n -t tmpfs -o mode=755 build "$root"
 mkdir -p "$root/tmp" "$root/var/tmp" "$root/run" "$root/.node"
