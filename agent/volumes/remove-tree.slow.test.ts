@@ -18,7 +18,7 @@ async function makeDeep(directory: string): Promise<void> {
   await run('sh', ['-c', script, 'sh', 'x'.repeat(200)], { cwd: directory });
 }
 
-test('remove: a tree deeper than the longest path → nothing is left', async () => {
+test('remove: a tree deeper than the longest path → only the note of the removal is left', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-volumes-'));
   const volumes = new LocalVolumes({ directory }, { clock: new FakeClock() });
   const request = { name: 'v1', labels: {}, options: {}, ownerTaskId: '' };
@@ -28,6 +28,6 @@ test('remove: a tree deeper than the longest path → nothing is left', async ()
   await assert.rejects(plain, { code: 'ENAMETOOLONG' }, 'it is deep enough');
   await volumes.remove('v1', []);
   assert.deepEqual(await volumes.list(), []);
-  assert.deepEqual(await readdir(directory), []);
+  assert.deepEqual(await readdir(directory), ['.removed']);
   await rm(directory, { recursive: true });
 });
