@@ -3,6 +3,7 @@
  * pipes.
  */
 import { TemplateError } from './error.ts';
+import type { Functions } from './functions.ts';
 
 export type Expression =
   | { readonly kind: 'literal'; readonly value: unknown }
@@ -67,11 +68,11 @@ function unquote(text: string): string {
 
 class Parser {
   readonly #tokens: readonly Token[];
-  readonly #functions: ReadonlySet<string>;
+  readonly #functions: Functions;
   #position = 0;
   #depth = 0;
 
-  constructor(text: string, functions: ReadonlySet<string>) {
+  constructor(text: string, functions: Functions) {
     this.#tokens = tokenize(text);
     this.#functions = functions;
   }
@@ -145,13 +146,13 @@ class Parser {
     }
     if (text === 'true' || text === 'false') return { kind: 'literal', value: text === 'true' };
     if (text === 'nil') return { kind: 'literal', value: undefined };
-    if (this.#functions.has(text)) return { kind: 'call', name: text, args: [] };
+    if (Object.hasOwn(this.#functions, text)) return { kind: 'call', name: text, args: [] };
     if (goNames.has(text)) throw new TemplateError(`function "${text}" not defined`);
     throw new TemplateError('unknown function', `function "${text}" not defined`);
   }
 }
 
 /** Throws a TemplateError for text that is not an expression, and for unknown functions. */
-export function parseExpression(text: string, functions: ReadonlySet<string>): Expression {
+export function parseExpression(text: string, functions: Functions): Expression {
   return new Parser(text, functions).whole();
 }

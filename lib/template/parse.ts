@@ -53,10 +53,10 @@ const actionPattern = /\{\{(-(?=\s))?((?:"(?:[^"\\]|\\.)*"|`[^`]*`|[^"`}]|\}(?!\
 
 class Builder {
   readonly root: Node[] = [];
-  readonly #functions: ReadonlySet<string>;
+  readonly #functions: Functions;
   readonly #frames: Frame[] = [{ block: undefined, target: this.root, isChained: false }];
 
-  constructor(functions: ReadonlySet<string>) {
+  constructor(functions: Functions) {
     this.#functions = functions;
   }
 
@@ -152,7 +152,8 @@ function withoutEndSpace(text: string): string {
   return text.slice(0, end);
 }
 
-/** Parsing an action costs about as much as one step of rendering for each few characters. */
+/** What parsing an action costs in steps of rendering: a fixed part, and one by its length. */
+const actionSteps = 6;
 const actionCharsPerStep = 4;
 
 /**
@@ -165,7 +166,7 @@ export function parseTemplate(
   budget: Budget = unlimitedBudget(),
 ): Template {
   budget.chargeBytes(text.length);
-  const builder = new Builder(new Set(Object.keys(functions)));
+  const builder = new Builder(functions);
   let position = 0;
   let trimsNext = false;
   for (;;) {
@@ -175,7 +176,7 @@ export function parseTemplate(
     if (trimsNext) before = withoutStartSpace(before);
     builder.text(action?.trimsBefore ? withoutEndSpace(before) : before);
     if (action === undefined) break;
-    budget.chargeSteps(1 + Math.ceil((action.end - open) / actionCharsPerStep));
+    budget.chargeSteps(actionSteps + Math.ceil((action.end - open) / actionCharsPerStep));
     builder.action(action.text);
     trimsNext = action.trimsAfter;
     position = action.end;

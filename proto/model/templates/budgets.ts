@@ -5,12 +5,12 @@ const KiB = 1024;
 const advice = 'use fewer or simpler templates';
 
 /**
- * All templates in the spec of one task. `{{.Task.Slot}}` takes 9 steps, so each variable of the
- * largest environment may have two such fields.
+ * All templates in the spec of one task. `{{.Task.Slot}}` takes 14 steps, so each variable of the
+ * largest environment may have such a field.
  */
 export const specTemplateLimits: BudgetLimits = {
   subject: 'the templates of one service',
-  stepsMax: 50_000,
+  stepsMax: 40_000,
   bytesMax: 4096 * KiB,
   advice,
 };

@@ -28,8 +28,8 @@ describe('the budget of a service’s templates', () => {
     });
   }
 
-  it('the largest environment, with two fields in each variable → accepted', () => {
-    const entry = (index: number): string => `A${index}={{.Service.Name}}.{{.Task.Slot}}`;
+  it('the largest environment, with a field in each variable → accepted', () => {
+    const entry = (index: number): string => `A${index}=db-{{.Task.Slot}}`;
     validate({ env: Array.from({ length: environmentMax }, (_, index) => entry(index)) });
   });
 
