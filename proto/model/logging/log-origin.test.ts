@@ -40,3 +40,19 @@ describe('log attributes', () => {
 
   it('no options → none', () => assert.deepEqual(shownAttributes({}, origin), {}));
 });
+
+describe('attributes over a limit', () => {
+  const labels = { long: 'x'.repeat(100_000) };
+  const cases: [Record<string, string>, RegExp][] = [
+    [{ labels: 'long' }, /select more than 16384 characters/],
+    [{ tag: '{{.ContainerLabels.long}}'.repeat(20) }, /log option tag: .* more than 1048576 bytes/],
+    [{ 'env-regex': 'a{1000}'.repeat(100) }, /log option env-regex: .* more than 2000 bytes/],
+  ];
+  for (const [options, reason] of cases) {
+    it(`${Object.keys(options)} → one attribute says why, so that the log can be read`, () => {
+      const { error = '', ...others } = shownAttributes(options, { ...origin, labels });
+      assert.match(error, reason);
+      assert.deepEqual(others, {});
+    });
+  }
+});

@@ -3,12 +3,13 @@
  * the labels and variables that the log options select.
  */
 import { Budget, type BudgetLimits } from '#lib/budget/budget';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
+import { shortened } from '#lib/text/printable';
 import { tagTemplateLimits } from '../templates/budgets.ts';
 import type { LogOptions } from './option-values.ts';
 
@@ -135,10 +136,23 @@ export function logAttributes(options: LogOptions, origin: LogOrigin): Texts {
   return Object.fromEntries([...selected('labels'), ...selected('env')]);
 }
 
-/** What `docker logs --details` shows: the tag only if the options have one. */
+/** A manager holds the attributes of all tasks whose logs it merges, and repeats them per line. */
+export const shownAttributesLengthMax = 16 * 1024;
+
+/**
+ * What `docker logs --details` shows: the tag only if the options have one. If they are over a
+ * limit, the only attribute says so, and the log can still be read.
+ */
 export function shownAttributes(options: LogOptions, origin: LogOrigin): Texts {
-  const tag = logTag(options, origin, '');
-  return { ...logAttributes(options, origin), ...(tag === '' ? {} : { tag }) };
+  try {
+    const tag = logTag(options, origin, '');
+    const all = { ...logAttributes(options, origin), ...(tag === '' ? {} : { tag }) };
+    if (JSON.stringify(all).length <= shownAttributesLengthMax) return all;
+    return { error: `the log options select more than ${shownAttributesLengthMax} characters` };
+  } catch (error) {
+    if (!isShoalError(error, 'invalid_argument')) throw error;
+    return { error: shortened(error.message) };
+  }
 }
 
 /** Throws `invalid_argument` for options that fail for every container. */

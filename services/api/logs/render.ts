@@ -1,6 +1,7 @@
 /** Writes lines of logs as the stock client expects them. */
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
-import { endOfLine, type LineRun, timeOfLine } from '#proto/model/logging/line-run';
+import { nextTurn } from '#lib/pace/slices';
+import { endOfLine, type LineRun, splitRun, timeOfLine } from '#proto/model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';
 
@@ -15,7 +16,9 @@ export interface LogFormat {
 function escaped(text: string): string {
   const percentOf = (letter: string): string =>
     `%${letter.charCodeAt(0).toString(16).toUpperCase()}`;
-  return encodeURIComponent(text)
+  // A template can cut a character in half, which encodeURIComponent refuses.
+  const whole = Buffer.from(text).toString();
+  return encodeURIComponent(whole)
     .replace(/[!'()*]/g, percentOf)
     .replaceAll('%20', '+');
 }
@@ -73,18 +76,30 @@ function writeRun(target: Buffer, run: StreamRun, details: Uint8Array, format: L
   }
 }
 
-/** `detailsFor` returns what stands between the time and the text of each line. */
-export function renderRuns<T extends StreamRun>(
-  runs: readonly T[],
-  format: LogFormat,
-  detailsFor: (run: T) => string,
-): Uint8Array {
-  const parts = runs.map((run) => {
-    const details = Buffer.from(format.hasDetails ? `${detailsFor(run)} ` : '');
-    const bytes = run.data.length + (run.moreLines + 1) * prefixBytes(run, details, format);
-    return { run, details, bytes };
-  });
-  const target = Buffer.alloc(parts.reduce((sum, { bytes }) => sum + bytes, 0));
+/** Each line repeats its details, so a small batch of short lines can be huge as an answer. */
+export const chunkBytesMax = 1024 * 1024;
+
+interface Part {
+  readonly run: StreamRun;
+  readonly details: Uint8Array;
+  readonly bytes: number;
+}
+
+/** Splits a run so that the prefixes of each part fit into a chunk. */
+function* partsOf(whole: StreamRun, details: Uint8Array, format: LogFormat): Generator<Part> {
+  const prefix = prefixBytes(whole, details, format);
+  const linesMax = Math.max(1, Math.floor(chunkBytesMax / prefix));
+  for (let rest: StreamRun | undefined = whole; rest !== undefined; ) {
+    const halves: readonly [StreamRun, StreamRun] | undefined =
+      rest.moreLines < linesMax ? undefined : splitRun(rest, timeOfLine(rest, linesMax - 1));
+    const run: StreamRun = halves?.[0] ?? rest;
+    yield { run, details, bytes: run.data.length + (run.moreLines + 1) * prefix };
+    rest = halves?.[1];
+  }
+}
+
+function chunkOf(parts: readonly Part[], size: number, format: LogFormat): Uint8Array {
+  const target = Buffer.alloc(size);
   let at = 0;
   for (const { run, details, bytes } of parts) {
     writeRun(target.subarray(at, at + bytes), run, details, format);
@@ -94,9 +109,32 @@ export function renderRuns<T extends StreamRun>(
   return target;
 }
 
+/** `detailsFor` returns what stands between the time and the text of each line. */
+export async function* renderRuns<T extends StreamRun>(
+  runs: readonly T[],
+  format: LogFormat,
+  detailsFor: (run: T) => string,
+): AsyncGenerator<Uint8Array> {
+  let parts: Part[] = [];
+  let size = 0;
+  for (const run of runs) {
+    const details = Buffer.from(format.hasDetails ? `${detailsFor(run)} ` : '');
+    for (const part of partsOf(run, details, format)) {
+      parts.push(part);
+      size += part.bytes;
+      if (size < chunkBytesMax) continue;
+      yield chunkOf(parts, size, format);
+      parts = [];
+      size = 0;
+      await nextTurn();
+    }
+  }
+  if (size > 0) yield chunkOf(parts, size, format);
+}
+
 export async function* renderEntries(
   batches: AsyncIterable<readonly LogEntry[]>,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
-  for await (const entries of batches) yield renderRuns(entries, format, detailsOf);
+  for await (const entries of batches) yield* renderRuns(entries, format, detailsOf);
 }

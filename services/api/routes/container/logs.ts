@@ -48,7 +48,7 @@ async function* render(
       data,
       moreLines,
     }));
-    yield renderRuns(runs, format, () => details);
+    yield* renderRuns(runs, format, () => details);
   }
 }
 
