@@ -38,6 +38,8 @@ export interface ControlDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly random: Random;
+  /** The memory that this manager may give to tasks. Without it, there is no limit. */
+  readonly taskMemoryBytes?: number;
   readonly membership: () => Membership;
   /** Replaces the tokens of the given roles. */
   readonly rotateJoinTokens: (

@@ -17,8 +17,10 @@ export const configBytesMax = 1000 * KiB;
 export const labelsMax = 1000;
 export const labelsBytesMax = 128 * KiB;
 
-/** One encoded service spec. */
+/** One encoded spec of a service or a network. */
 export const specBytesMax = 512 * KiB;
+/** What a task copies from its service and its networks, in memory. It must fit into an entry. */
+export const taskCopyBytesMax = 1024 * KiB;
 /** Tasks of one service. With more, each pass over them would block the manager for too long. */
 export const replicasMax = 100_000;
 /** Completions of one job. Each of them causes a pass over all tasks, which must stay short. */
