@@ -17,9 +17,16 @@ function byteOf(key: string): number | undefined {
   return controlSigns.get(letter);
 }
 
+/** Enough for a hundred keys; people choose two or three. */
+const textLengthMax = 1_024;
+
 /** Returns the bytes that the keys send; the default for an empty text. */
 export function parseDetachKeys(text: string): readonly number[] {
   if (text === '') return defaultKeys;
+  if (text.length > textLengthMax) {
+    const message = `Invalid detach keys provided: they have over ${textLengthMax} characters`;
+    throw new ShoalError('invalid_argument', message);
+  }
   return text.split(',').map((key) => {
     const byte = byteOf(key);
     if (byte !== undefined) return byte;

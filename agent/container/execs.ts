@@ -5,6 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { copyBytes } from '#lib/memory/heap';
 import type { Random } from '#lib/random';
 import type { ContainerProcess, ProcessRequest, TerminalSize } from '../containerd/process.ts';
 import type { Runtime } from '../containerd/types.ts';
@@ -14,6 +15,8 @@ import { exitCodeOfFailure } from './exit-codes.ts';
 /** As in Docker. Clients ask for the exit code right after the end. */
 const keptMs = 5 * 60_000;
 const execsMax = 4_096;
+/** What the requests of all execs take in memory. One may have megabytes. */
+export const execsBytesMax = 32 * 1024 * 1024;
 
 export interface ExecRequest extends ProcessRequest {
   /** Empty for the default. */
@@ -69,6 +72,7 @@ export class Execs {
       const message = `${execsMax} commands run in the containers of this node: end some first`;
       throw new ShoalError('resource_exhausted', message);
     }
+    this.#makeRoom(copyBytes(request));
     const id = Buffer.from(this.#deps.random.bytes(32)).toString('hex');
     this.#set({
       id,
@@ -155,6 +159,20 @@ export class Execs {
   #end(id: string, exitCode: number): void {
     const { process: _process, ...entry } = this.#get(id);
     this.#set({ ...entry, state: 'ended', exitCode });
+  }
+
+  /** Forgets the oldest commands that have ended, as far as a new request needs their memory. */
+  #makeRoom(neededBytes: number): void {
+    const entries = [...this.#entries.values()];
+    let bytes = entries.reduce((sum, { request }) => sum + copyBytes(request), neededBytes);
+    for (const { id, state, request } of entries) {
+      if (bytes <= execsBytesMax || state !== 'ended') continue;
+      this.#entries.delete(id);
+      bytes -= copyBytes(request);
+    }
+    if (bytes <= execsBytesMax) return;
+    const problem = `the commands on this node have more than ${execsBytesMax} bytes together`;
+    throw new ShoalError('resource_exhausted', `${problem}: end some first, or send less`);
   }
 
   #forgetOld(): void {

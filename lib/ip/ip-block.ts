@@ -85,7 +85,7 @@ function longestZeroRun(groups: readonly number[]): { at: number; length: number
 
 /** Parses CIDR text whose host bits may be set, and returns the block that contains the address. */
 export function blockAround(text: string): IpBlock | undefined {
-  const [address = '', length = '', ...rest] = text.split('/');
+  const [address = '', length = '', ...rest] = text.split('/', 3);
   const ip = parseIp(address);
   if (ip === undefined || rest.length > 0 || !/^\d{1,3}$/.test(length)) return undefined;
   const prefix = Number(length);

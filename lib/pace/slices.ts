@@ -60,3 +60,18 @@ export async function flatMapInTurns<T, U>(
 export function filterInTurns<T>(items: Iterable<T>, passes: (item: T) => boolean): Promise<T[]> {
   return flatMapInTurns(items, (item) => (passes(item) ? [item] : []));
 }
+
+/** Calls that run side by side share a round trip, but also a turn of the event loop. */
+const callsPerBatch = 50;
+
+/** Like `Promise.all` over `map`, for thousands of calls. The first failure ends the work. */
+export async function mapInBatches<T, U>(
+  items: readonly T[],
+  call: (item: T) => Promise<U>,
+): Promise<U[]> {
+  const results: U[] = [];
+  for await (const batch of slices(items, callsPerBatch)) {
+    results.push(...(await Promise.all(batch.map((item) => call(item)))));
+  }
+  return results;
+}

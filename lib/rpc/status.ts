@@ -4,6 +4,7 @@
  */
 import { Metadata, type StatusObject } from '@grpc/grpc-js';
 import { codeOfGrpcStatus, type ErrorDetails, grpcStatusOf, ShoalError } from '#lib/errors';
+import { shortened } from '#lib/text/printable';
 
 /** Every error status from an `RpcServer` has this trailer, even without details. */
 export const detailsTrailer = 'shoal-details-bin';
@@ -19,7 +20,7 @@ export function statusOf(error: ShoalError): Status {
   const details = Buffer.from(JSON.stringify(error.details));
   metadata.set(detailsTrailer, details.length <= detailsBytesMax ? details : Buffer.from('{}'));
   // Encode and decode as UTF-8 to replace lone surrogates, which percent-encoding cannot handle.
-  const message = Buffer.from(error.message.slice(0, messageCharsMax)).toString();
+  const message = Buffer.from(shortened(error.message, messageCharsMax - 1)).toString();
   return { code: grpcStatusOf(error.code), details: message, metadata };
 }
 

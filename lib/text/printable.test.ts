@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { printable } from './printable.ts';
+import { printable, shortened } from './printable.ts';
 
 test('printable: untrusted text → one line of limited length without control characters', () => {
   const cases: readonly [string, string][] = [
@@ -14,4 +14,9 @@ test('printable: untrusted text → one line of limited length without control c
   for (const [text, expected] of cases) {
     assert.equal(printable(text, text === '123456' ? 5 : undefined), expected);
   }
+});
+
+test('shortened: a long message → keeps its start and its end', () => {
+  assert.equal(shortened(`name ${'x'.repeat(1_000)} is bad`, 14), 'name xx… is bad');
+  assert.equal(shortened('name is bad', 14), 'name is bad');
 });

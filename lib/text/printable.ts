@@ -17,5 +17,6 @@ export function printable(text: string, lengthMax = 1_000): string {
 export function shortened(message: string, lengthMax = 2_000): string {
   if (message.length <= lengthMax) return message;
   const half = lengthMax >> 1;
-  return `${message.slice(0, half)}…${message.slice(-half)}`;
+  // `join` copies the parts. A slice would keep the whole message in memory.
+  return [message.slice(0, half), message.slice(-half)].join('…');
 }

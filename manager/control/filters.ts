@@ -55,12 +55,17 @@ export function emptyOrSome<T>(list: readonly T[], fits: (item: T) => boolean): 
   return list.length === 0 || list.some(fits);
 }
 
+/** Built once per list, like `sets`. */
+const labelEntries = new WeakMap<object, readonly (readonly [string, string])[]>();
+
 /** Whether all `wanted` labels exist. A wanted label without a value matches any value. */
 export function hasLabels(
   wanted: Readonly<Record<string, string>>,
   actual: Readonly<Record<string, string>>,
 ): boolean {
-  return Object.entries(wanted).every(
+  const entries = labelEntries.get(wanted) ?? Object.entries(wanted);
+  labelEntries.set(wanted, entries);
+  return entries.every(
     ([key, value]) => Object.hasOwn(actual, key) && (value === '' || actual[key] === value),
   );
 }

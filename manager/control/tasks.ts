@@ -63,13 +63,16 @@ function candidates(view: ReadTx, filters: ListTasksRequestFilters | undefined):
 
 function matches(view: ReadTx, filters: ListTasksRequestFilters | undefined, task: Task): boolean {
   if (filters === undefined) return true;
-  const labels = { ...task.serviceAnnotations?.labels, ...task.annotations?.labels };
+  const { labels: own = {} } = task.annotations ?? {};
+  const { labels: ofService = {} } = task.serviceAnnotations ?? {};
+  // Few tasks have labels of their own, and those of a service may be too many to copy each time.
+  const labels = Object.keys(own).length === 0 ? ofService : { ...ofService, ...own };
   return (
     matchesFilters(filters, { id: task.id, name: taskName(task), labels }) &&
     emptyOrIncludes(filters.serviceIds, task.serviceId) &&
     emptyOrIncludes(filters.nodeIds, task.nodeId) &&
     emptyOrSome(filters.desiredStates, (state) => state === task.desiredState) &&
-    emptyOrSome(filters.runtimes, (runtime) => runtime === runtimeOf(task.spec)) &&
+    emptyOrIncludes(filters.runtimes, runtimeOf(task.spec)) &&
     (!filters.upToDate || isUpToDate(view, task))
   );
 }

@@ -1,4 +1,5 @@
 /** Limits of the API server, each with its reason. */
+import type { JsonLimits } from '#lib/text/nested-json';
 
 /**
  * Enough for a spec with hundreds of mounts and labels, and for the largest config (1,000 KiB) in
@@ -6,11 +7,29 @@
  */
 export const jsonBodyBytesMax = 4 * 1024 * 1024;
 
+/** A service with all its lists at their limits has about 20,000 values; the longest has 2,000. */
+export const bodyJsonLimits: JsonLimits = { valuesMax: 25_000, entriesMax: 2_500 };
+
+/** `docker run -p` sends five values for each port of a range. Only admins create containers. */
+export const containerJsonLimits: JsonLimits = { valuesMax: 400_000, entriesMax: 140_000 };
+
+/** An error may quote the request. A longer one loses its middle. */
+export const errorCharsMax = 4_000;
+
 /**
  * Path, query and headers of a request together. As large as in Docker's own server, because
  * clients name hundreds of objects in one query.
  */
 export const headerBytesMax = 1024 * 1024;
+
+/** The longest real path has the name of an image, with 255 characters and a digest. */
+export const urlPathCharsMax = 4_096;
+
+/** `docker save` and `docker build` repeat a parameter for each image. */
+export const queryParametersMax = 5_000;
+
+/** The kernel's limit for the path of a file. */
+export const filePathBytesMax = 4_096;
 
 /**
  * Longer than Docker's clients keep an idle connection (90 s). The client then closes it first and

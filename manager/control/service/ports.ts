@@ -17,9 +17,11 @@ import { tunnelPortsOf } from '#proto/model/mesh/tunnel-ports';
 export function refusePortConflicts(view: ReadTx, serviceId: string, spec: ServiceSpec): void {
   const requested = (spec.endpoint?.ports ?? []).filter(({ publishedPort }) => publishedPort !== 0);
   if (requested.length === 0) return;
+  const numbers = new Set(requested.map(({ publishedPort }) => publishedPort));
   for (const service of view.service.all()) {
     if (service.id === serviceId) continue;
     for (const taken of portsOf(service)) {
+      if (!numbers.has(taken.publishedPort)) continue;
       const port = requested.find((candidate) => areInConflict(candidate, taken));
       if (port !== undefined) throw conflict(port, taken, service);
     }

@@ -5,12 +5,18 @@
 import { ShoalError } from '#lib/errors';
 import type { Duration } from '#proto/gen/google';
 import type { Annotations } from '#proto/gen/swarm';
-import { labelsBytesMax, labelsMax, nameLengthMax } from '../limits.ts';
+import { labelsBytesMax, labelsMax, nameLengthMax, specBytesMax } from '../limits.ts';
 import { msOfDuration } from '../time.ts';
 
 /** An `invalid_argument` error for the field at `path`, such as `TaskTemplate.Resources.Limits`. */
 export function invalid(path: string, reason: string): ShoalError {
   return new ShoalError('invalid_argument', `${reason} (${path})`, { details: { field: path } });
+}
+
+/** Call this first: it bounds the work of all other checks. */
+export function validateSize({ length }: Uint8Array): void {
+  if (length <= specBytesMax) return;
+  throw invalid('Spec', `the spec has ${length} bytes, ${specBytesMax} are allowed`);
 }
 
 const namePattern = /^[a-zA-Z0-9](?:[-_A-Za-z0-9]*[A-Za-z0-9])?$/;

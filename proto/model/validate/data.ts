@@ -14,6 +14,7 @@ export function validateSecretSpec(spec: SecretSpec | undefined): asserts spec i
     const reason = `secret driver ${spec.driver?.name} is not available: send the data itself`;
     throw invalid('Driver', reason);
   }
+  validateLabels('Driver.Options', spec.driver?.options ?? {});
   validateTemplating(spec.templating);
   validateData('secret', spec.data, secretBytesMax);
 }
@@ -37,6 +38,7 @@ function validateName(annotations: Annotations | undefined): void {
 }
 
 function validateTemplating(driver: Driver | undefined): void {
+  validateLabels('Templating.Options', driver?.options ?? {});
   const name = driver?.name ?? '';
   if (name === '' || name === templateDriver) return;
   throw invalid('Templating', `template driver ${name} is not known: use ${templateDriver}`);

@@ -13,16 +13,23 @@ import {
   parseIp,
   parseIpBlock,
 } from '#lib/ip/ip-block';
-import type { IPAMConfig, NetworkSpec } from '#proto/gen/swarm';
+import { type IPAMConfig, NetworkSpec } from '#proto/gen/swarm';
 import { reservedAddressesMax, subnetHostBitsMin, subnetsMax, vniMax } from '../limits.ts';
 import { driverOf, macvlanDriver, mtuOption, overlayDriver, vniOption } from '../network.ts';
-import { invalid, validateAnnotations, validateCount, validateLabels } from './common.ts';
+import {
+  invalid,
+  validateAnnotations,
+  validateCount,
+  validateLabels,
+  validateSize,
+} from './common.ts';
 import { validateMacvlan } from './macvlan.ts';
 import { validateMtu } from './mtu.ts';
 
 /** Throws `invalid_argument` with the name of the field. */
 export function validateNetworkSpec(spec: NetworkSpec | undefined): asserts spec is NetworkSpec {
   if (spec === undefined) throw invalid('Spec', 'a network needs a spec');
+  validateSize(NetworkSpec.encode(spec));
   validateAnnotations('', spec.annotations);
   validateDriver(spec);
   validateIpam(spec);
@@ -81,6 +88,7 @@ export function validateIpam({ ipam, ipv6Enabled }: NetworkSpec): void {
   if (driver !== '' && driver !== 'default') {
     throw invalid('IPAM.Driver', `address management by "${driver}": only default is there`);
   }
+  validateLabels('IPAM.Options', ipam.driver?.options ?? {});
   const path = 'IPAM.Config';
   validateCount(path, ipam.configs, subnetsMax);
   const blocks: IpBlock[] = [];

@@ -14,7 +14,7 @@ import {
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
 import { validateDependsOn } from '../depends-on/depends-on.ts';
-import { completionsMax, portMax, portsMax, replicasMax, specBytesMax } from '../limits.ts';
+import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
 import { affinities, affinityLabel } from '../mesh/affinity.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
@@ -28,6 +28,7 @@ import {
   validateCount,
   validateDistinct,
   validateDuration,
+  validateSize,
   validateWhole,
 } from './common.ts';
 import { validateAttachments, validateTask } from './task.ts';
@@ -42,6 +43,7 @@ export function validateServiceSpec(
   before?: ServiceSpec,
 ): asserts spec is ServiceSpec {
   if (spec === undefined) throw invalid('Spec', 'a service needs a spec');
+  validateSize(ServiceSpec.encode(spec));
   validateAnnotations('', spec.annotations);
   validateTask('TaskTemplate', spec.task);
   refuseNew(unsupportedIn(spec), before && unsupportedIn(before));
@@ -56,10 +58,6 @@ export function validateServiceSpec(
   parseRebalancePolicy(spec);
   validateAway(spec);
   validateDependsOn(spec);
-  const bytes = ServiceSpec.encode(spec).length;
-  if (bytes > specBytesMax) {
-    throw invalid('Spec', `the spec has ${bytes} bytes, ${specBytesMax} are allowed`);
-  }
   checkServiceTemplates(spec);
 }
 

@@ -117,13 +117,17 @@ export const textBytes: Codec<Uint8Array> = {
   isEmpty: (value) => value.length === 0,
 };
 
-export function list<T>(items: Codec<T>): Codec<readonly T[]> {
+/** `countMax` is for lists whose items cause work before the spec is validated. */
+export function list<T>(items: Codec<T>, countMax: number = Infinity): Codec<readonly T[]> {
   const wants = `a list of ${items.wantsMany}`;
   return {
     wants,
     wantsMany: 'lists',
     decode: (value, path) => {
       if (!Array.isArray(value)) throw mismatch(path, wants, value);
+      if (value.length > countMax) {
+        throw invalidJson(path, `there are ${value.length} entries, ${countMax} are allowed`);
+      }
       return value.map((item, position) => items.decode(item, `${path}[${position}]`));
     },
     encode: (value) => value.map((item) => items.encode(item)),

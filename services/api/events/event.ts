@@ -98,22 +98,20 @@ const objectKeys = [
   'volume',
 ] as const;
 
-function isNamed(event: ApiEvent, value: string): boolean {
-  return event.Actor.ID === value || event.Actor.Attributes.name === value;
-}
+type Names = readonly (string | undefined)[];
 
 /** The event of a task also matches the task's service and node. */
-function isAbout(event: ApiEvent, type: string, value: string): boolean {
-  if (event.Type === type) return isNamed(event, value);
+function namesOf({ Type, Actor, scope }: ApiEvent, type: string): Names {
+  const { ID, Attributes } = Actor;
+  if (Type === type) return [ID, Attributes.name];
   // The attributes of a container are its labels, which may have any name.
-  if (event.scope !== 'swarm') return false;
-  const { Attributes } = event.Actor;
-  return Attributes[`${type}.id`] === value || Attributes[`${type}.name`] === value;
+  return scope === 'swarm' ? [Attributes[`${type}.id`], Attributes[`${type}.name`]] : [];
 }
 
 /** `user:ann` matches itself, `user` and `ann`. */
-function isBy({ by = '' }: ApiEvent, value: string): boolean {
-  return by === value || by.startsWith(`${value}:`) || by.endsWith(`:${value}`);
+function actorNames({ by = '' }: ApiEvent): Names {
+  const colons = [...by.matchAll(/:/g)];
+  return [by, ...colons.flatMap(({ index }) => [by.slice(0, index), by.slice(index + 1)])];
 }
 
 function withoutTag(image: string): string {
@@ -121,30 +119,35 @@ function withoutTag(image: string): string {
   return colon > image.lastIndexOf('/') ? image.slice(0, colon) : image;
 }
 
-function matchesImage(event: ApiEvent, value: string): boolean {
+function imageNames(event: ApiEvent): Names {
   const { ID, Attributes } = event.Actor;
   const name = Attributes[event.Type === 'image' ? 'name' : 'image'] ?? '';
-  return [ID, name, withoutTag(ID), withoutTag(name)].includes(value);
+  return [ID, name, withoutTag(ID), withoutTag(name)];
 }
 
-function matchesContainer(event: ApiEvent, value: string): boolean {
-  if (event.Type !== 'container') return false;
-  return isNamed(event, value) || event.Actor.ID.startsWith(value);
+/** The name of a container, and each prefix of its id. */
+function containerNames({ Type, Actor: { ID, Attributes } }: ApiEvent): Names {
+  if (Type !== 'container') return [];
+  return [Attributes.name, ...Array.from({ length: ID.length + 1 }, (_, end) => ID.slice(0, end))];
+}
+
+/** Ignores what follows a colon in both: `exec_start: sh` matches `exec_start`. */
+function matchesAction({ Action }: ApiEvent, filters: Filters): boolean {
+  const [action = ''] = Action.split(':', 1);
+  const withDetails = `${action}:`;
+  return filters.allows('event', (value) => value === action || value.startsWith(withDetails));
 }
 
 export function matchesEvent(event: ApiEvent, filters: Filters): boolean {
   return (
-    filters.allows('type', (value) => value === event.Type) &&
-    filters.allows('scope', (value) => value === event.scope) &&
-    filters.allows('event', (value) => event.Action.split(':', 1)[0] === value.split(':', 1)[0]) &&
-    filters.allows('by', (value) => isBy(event, value)) &&
-    filters.allows(
-      'stack',
-      (value) => value === (event.stack ?? stackOfLabels(event.Actor.Attributes)),
-    ) &&
+    filters.allowsOneOf('type', () => [event.Type]) &&
+    filters.allowsOneOf('scope', () => [event.scope]) &&
+    matchesAction(event, filters) &&
+    filters.allowsOneOf('by', () => actorNames(event)) &&
+    filters.allowsOneOf('stack', () => [event.stack ?? stackOfLabels(event.Actor.Attributes)]) &&
     filters.allowsLabels(event.Actor.Attributes) &&
-    filters.allows('image', (value) => matchesImage(event, value)) &&
-    filters.allows('container', (value) => matchesContainer(event, value)) &&
-    objectKeys.every((key) => filters.allows(key, (value) => isAbout(event, key, value)))
+    filters.allowsOneOf('image', () => imageNames(event)) &&
+    filters.allowsOneOf('container', () => containerNames(event)) &&
+    objectKeys.every((key) => filters.allowsOneOf(key, () => namesOf(event, key)))
   );
 }

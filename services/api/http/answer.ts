@@ -1,6 +1,6 @@
 /** The answers that routes return and the server writes to the connection. */
 
-import { slices } from '#lib/pace/slices';
+import { nextTurn } from '#lib/pace/slices';
 import type { RawConnection } from './raw-connection.ts';
 
 export type Chunk = string | Uint8Array;
@@ -41,22 +41,35 @@ export function json(value: unknown, status = 200): Answer {
   return { kind: 'whole', status, contentType: jsonType, body, headers: {} };
 }
 
-/** Converting this many tasks takes one or two milliseconds. */
+/** Converting this many usual tasks takes one or two milliseconds. */
 const itemsPerChunk = 25;
+/** Large items, such as configs, end a chunk sooner. */
+const chunkChars = 256 * 1024;
 
 /**
  * A JSON array. A long one is converted as the client reads it, so that it neither blocks the event
  * loop nor is in memory as a whole.
  */
 export function jsonList<T>(items: readonly T[], convert: (item: T) => unknown): Answer {
-  if (items.length <= itemsPerChunk) return json(items.map((item) => convert(item)));
-  async function* chunks(): AsyncGenerator<Chunk> {
-    let separator = '[';
-    for await (const part of slices(items, itemsPerChunk)) {
-      yield separator + JSON.stringify(part.map((item) => convert(item))).slice(1, -1);
-      separator = ',';
+  let next = 0;
+  const nextChunk = (): string => {
+    let chunk = next === 0 ? '[' : '';
+    const end = Math.min(items.length, next + itemsPerChunk);
+    for (; next < end && chunk.length < chunkChars; next++) {
+      chunk += (next === 0 ? '' : ',') + JSON.stringify(convert(items[next] as T));
     }
-    yield ']\n';
+    return next === items.length ? `${chunk}]\n` : chunk;
+  };
+  const first = nextChunk();
+  if (next === items.length) {
+    return { kind: 'whole', status: 200, contentType: jsonType, body: first, headers: {} };
+  }
+  async function* chunks(): AsyncGenerator<Chunk> {
+    yield first;
+    while (next < items.length) {
+      await nextTurn();
+      yield nextChunk();
+    }
   }
   return fileStream(chunks(), jsonType);
 }

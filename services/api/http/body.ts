@@ -1,8 +1,8 @@
 /** Reads JSON request bodies of limited size. */
 
 import { jsonProblem } from '#lib/text/json-problem';
-import { parseNestedJson } from '#lib/text/nested-json';
-import { jsonBodyBytesMax } from '../limits.ts';
+import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
+import { bodyJsonLimits, jsonBodyBytesMax } from '../limits.ts';
 import { HttpError } from './http-error.ts';
 import type { RequestSource } from './raw-connection.ts';
 
@@ -45,13 +45,16 @@ async function readBounded(message: RequestSource): Promise<Buffer> {
 }
 
 /** Returns the parsed body, or undefined if there is none. Throws `HttpError` 400 and 413. */
-export async function readJson(message: RequestSource): Promise<unknown> {
+export async function readJson(
+  message: RequestSource,
+  limits: JsonLimits = bodyJsonLimits,
+): Promise<unknown> {
   checkContentType(message);
   const bytes = await readBounded(message);
   const body = bytes.toString('utf8').trim();
   if (body === '') return undefined;
   try {
-    return parseNestedJson(body);
+    return parseNestedJson(body, limits);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw new HttpError(400, `the request body is not JSON: ${jsonProblem(error)}`);

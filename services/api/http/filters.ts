@@ -5,7 +5,7 @@
 import { Budget } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
-import { parseNestedJson } from '#lib/text/nested-json';
+import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
 import { printable } from '#lib/text/printable';
 import { isObject } from '../convert/codec.ts';
 
@@ -14,9 +14,14 @@ export const filterValuesMax = 1_000;
 /** Clients list objects in these filters, for example all services of a cluster. */
 const listingKeys: ReadonlySet<string> = new Set(['id', 'name', 'node', 'service']);
 export const listingValuesMax = 10_000;
+/** Looser than the limits above, whose errors name the filter. */
+const filterJsonLimits: JsonLimits = { valuesMax: 25_000, entriesMax: 12_000 };
 
 export class Filters {
   readonly #values: ReadonlyMap<string, readonly string[]>;
+  /** Made at their first use, because a stream of events uses its filters again and again. */
+  readonly #sets = new Map<string, ReadonlySet<string>>();
+  readonly #labels = new Map<string, readonly Pair[]>();
   readonly #patternBudget = new Budget(patternLimits);
 
   constructor(values: ReadonlyMap<string, readonly string[]>) {
@@ -37,6 +42,14 @@ export class Filters {
     return values.length === 0 || values.some(matches);
   }
 
+  /** True if the key was not given or has one of these values. Any number of them costs the same. */
+  allowsOneOf(key: string, candidates: () => readonly (string | undefined)[]): boolean {
+    if (!this.has(key)) return true;
+    const values = this.#sets.get(key) ?? new Set(this.get(key));
+    this.#sets.set(key, values);
+    return candidates().some((value) => value !== undefined && values.has(value));
+  }
+
   /**
    * Reads the values of a key as regular expressions. The result is true for a text if the key was
    * not given or one of them matches. Call it once per request, and go through the objects with
@@ -51,8 +64,9 @@ export class Filters {
 
   /** True if all `label` filters (`key` or `key=value`) match. */
   allowsLabels(labels: Readonly<Record<string, string>>, key = 'label'): boolean {
-    return this.get(key).every((wanted) => {
-      const { name, value } = splitPair(wanted);
+    const wanted = this.#labels.get(key) ?? this.get(key).map(splitPair);
+    this.#labels.set(key, wanted);
+    return wanted.every(({ name, value }) => {
       const actual = Object.hasOwn(labels, name) ? labels[name] : undefined;
       return actual !== undefined && (value === '' || actual === value);
     });
@@ -74,7 +88,12 @@ export class Filters {
   }
 }
 
-function splitPair(pair: string): { readonly name: string; readonly value: string } {
+interface Pair {
+  readonly name: string;
+  readonly value: string;
+}
+
+function splitPair(pair: string): Pair {
   const at = pair.indexOf('=');
   return at < 0
     ? { name: pair, value: '' }
@@ -100,7 +119,7 @@ function valuesOf(entry: unknown, raw: string): readonly string[] {
 
 function parseJson(raw: string): unknown {
   try {
-    return parseNestedJson(raw);
+    return parseNestedJson(raw, filterJsonLimits);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw invalidFilters(raw);
@@ -124,7 +143,7 @@ export function parseFilters(raw: string, allowed: readonly string[]): Filters {
       const message = `filter '${key}' has ${given.length} values, ${countMax} are allowed`;
       throw new ShoalError('invalid_argument', `${message}: ask in several requests`);
     }
-    values.set(key, given);
+    values.set(key, [...new Set(given)]);
   }
   return new Filters(values);
 }

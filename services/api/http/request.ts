@@ -1,13 +1,35 @@
 /** A request as routes see it, with parameters read as Docker's own server reads them. */
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '#lib/errors';
+import type { JsonLimits } from '#lib/text/nested-json';
+import { queryParametersMax, urlPathCharsMax } from '../limits.ts';
 import { readJson } from './body.ts';
 import { type Filters, parseFilters } from './filters.ts';
+import { HttpError } from './http-error.ts';
 import type { RequestSource } from './raw-connection.ts';
 import { compareVersions } from './versions.ts';
 
 /** Query values that mean false, as in Docker's own server. */
 const falseValues = new Set(['', '0', 'no', 'false', 'none']);
+
+/**
+ * Separates path and query. The path stays encoded; the router decodes it segment by segment. Throws
+ * `HttpError` 414 if either is over its limit.
+ */
+export function splitUrl(url: string): { readonly path: string; readonly query: URLSearchParams } {
+  const [path = ''] = url.split('?', 1);
+  const query = url.slice(path.length + 1);
+  if (path.length > urlPathCharsMax) {
+    throw new HttpError(
+      414,
+      `the path has ${path.length} characters, ${urlPathCharsMax} are allowed`,
+    );
+  }
+  if (query.split('&', queryParametersMax + 1).length > queryParametersMax) {
+    throw new HttpError(414, `the query has more than ${queryParametersMax} parameters`);
+  }
+  return { path, query: new URLSearchParams(query) };
+}
 
 export class ApiRequest {
   readonly path: string;
@@ -93,8 +115,8 @@ export class ApiRequest {
   }
 
   /** The body as JSON; undefined when there is none. */
-  json(): Promise<unknown> {
-    return readJson(this.#message);
+  json(limits?: JsonLimits): Promise<unknown> {
+    return readJson(this.#message, limits);
   }
 
   /** The raw body, of any size. */

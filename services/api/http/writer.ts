@@ -2,11 +2,13 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
+import { shortened } from '#lib/text/printable';
+import { errorCharsMax } from '../limits.ts';
 import { type Answer, type Chunk, jsonType } from './answer.ts';
 import { HttpError } from './http-error.ts';
 
 export function errorBody(message: string): string {
-  return `${JSON.stringify({ message })}\n`;
+  return `${JSON.stringify({ message: shortened(message, errorCharsMax) })}\n`;
 }
 
 export function writeError(response: ServerResponse, status: number, error: unknown): void {

@@ -1,4 +1,5 @@
 /** Reads fields of request bodies that have no protobuf message. */
+import type { JsonLimits } from '#lib/text/nested-json';
 import { type Input, inputOf } from '../convert/codec.ts';
 import { flag, list, text, uint32 } from '../convert/values.ts';
 import { HttpError } from '../http/http-error.ts';
@@ -39,8 +40,8 @@ export class Body {
 }
 
 /** Returns the JSON body. Throws `HttpError` 400 if there is none. */
-export async function requiredJson(request: ApiRequest): Promise<unknown> {
-  const value = await request.json();
+export async function requiredJson(request: ApiRequest, limits?: JsonLimits): Promise<unknown> {
+  const value = await request.json(limits);
   if (value === undefined) throw new HttpError(400, 'the request has no body: send a JSON object');
   return value;
 }

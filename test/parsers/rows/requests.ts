@@ -4,6 +4,7 @@ import { context, createFixture } from '#manager/control/testing/fixture';
 import { ListTasksRequest, ListTasksRequestFilters, Task } from '#proto/gen/swarm';
 import { networkSettingsOf } from '#services/api/convert/run/network-settings';
 import { Reader } from '#services/api/convert/run/reader';
+import { bodyJsonLimits } from '#services/api/limits';
 import type { Parse, ParserRow } from '../row.ts';
 
 /** Lists one task of each service, filtered by service IDs like `docker service ps`. */
@@ -33,7 +34,7 @@ export const requestRows: readonly ParserRow[] = [
     usual: 10,
     prepare: (size) => {
       const text = '['.repeat(size) + ']'.repeat(size);
-      return () => parseNestedJson(text);
+      return () => parseNestedJson(text, bodyJsonLimits);
     },
     refused: { size: 101, message: /more than 100 nested lists and objects/ },
   },

@@ -10,6 +10,7 @@ import {
   HealthConfig,
   ContainerSpecIsolation as Isolation,
 } from '#proto/gen/swarm';
+import { referencesMax } from '#proto/model/limits';
 import { type Codec, fieldsOf, record } from '../codec.ts';
 import {
   duration,
@@ -85,8 +86,8 @@ export const containerSpec: Codec<ContainerSpec> = record(ContainerSpec, [
   of.field('Healthcheck', 'healthcheck', optional(healthcheck)),
   of.field('Hosts', 'hosts', texts),
   of.field('DNSConfig', 'dnsConfig', optional(dnsConfig)),
-  of.field('Secrets', 'secrets', list(secretReference)),
-  of.field('Configs', 'configs', list(configReference)),
+  of.field('Secrets', 'secrets', list(secretReference, referencesMax)),
+  of.field('Configs', 'configs', list(configReference, referencesMax)),
   of.field('Isolation', 'isolation', isolation),
   of.field('Sysctls', 'sysctls', textMap),
   of.field('CapabilityAdd', 'capabilityAdd', texts),

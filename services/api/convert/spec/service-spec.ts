@@ -12,6 +12,7 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder as UpdateOrder,
 } from '#proto/gen/swarm';
+import { networksMax } from '#proto/model/limits';
 import { defaultReplicas } from '#proto/model/spec-defaults';
 import { type Codec, type Field, fieldsOf, inputOf, record } from '../codec.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';
@@ -102,7 +103,7 @@ const fields = record(ServiceSpec, [
   of.group('Mode', modeFields, 'always'),
   of.field('UpdateConfig', 'update', optional(updateConfig)),
   of.field('RollbackConfig', 'rollback', optional(updateConfig)),
-  of.field('Networks', 'networks', list(networkAttachment)),
+  of.field('Networks', 'networks', list(networkAttachment, networksMax)),
   of.field('EndpointSpec', 'endpoint', optional(endpointSpec)),
 ]);
 

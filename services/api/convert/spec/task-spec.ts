@@ -19,6 +19,7 @@ import {
   SpreadOver,
   TaskSpec,
 } from '#proto/gen/swarm';
+import { networksMax } from '#proto/model/limits';
 import { type Codec, type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
 import {
   duration,
@@ -158,7 +159,7 @@ const commonFields: readonly Field<TaskSpec>[] = [
   pidsLimit,
   of.field('RestartPolicy', 'restart', optional(restartPolicy)),
   of.field('Placement', 'placement', optional(placement)),
-  of.field('Networks', 'networks', list(networkAttachment)),
+  of.field('Networks', 'networks', list(networkAttachment, networksMax)),
   of.field('LogDriver', 'logDriver', optional(driver)),
   of.field('ForceUpdate', 'forceUpdate', uint64, 'always'),
 ];

@@ -27,7 +27,7 @@ import {
   secretJson,
   secretSpec,
 } from '../../convert/spec/secret-and-config.ts';
-import { type Answer, empty, json } from '../../http/answer.ts';
+import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
@@ -117,7 +117,7 @@ function routesOf<T extends { readonly id: string }, S>(
       idPrefixes: wanted.get('id'),
       labels: wanted.pairs('label'),
     });
-    return json(found.map(toJson));
+    return jsonList(found, toJson);
   };
   const create = async (request: ApiRequest): Promise<Answer> => {
     const init = { spec: await specOf(request), replace: request.flag('replace') };

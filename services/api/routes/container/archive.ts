@@ -8,6 +8,7 @@ import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
+import { filePathBytesMax } from '../../limits.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { emit } from './containers.ts';
@@ -18,6 +19,9 @@ type CopiedFiles = Omit<FileAccess, 'readAll'>;
 function pathParam(request: ApiRequest): string {
   const path = request.text('path');
   if (path === '') throw new HttpError(400, 'bad parameter: path cannot be empty');
+  if (Buffer.byteLength(path) > filePathBytesMax) {
+    throw new HttpError(400, `bad parameter: path is longer than ${filePathBytesMax} bytes`);
+  }
   return path;
 }
 

@@ -4,6 +4,7 @@ import type { Exec, ExecRequest } from '#agent/container/execs';
 import type { ContainerProcess, TerminalSize } from '#agent/containerd/process';
 import { isShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
+import { shortened } from '#lib/text/printable';
 import { taskIdLabel } from '#proto/model/task-name';
 import { list, uint32 } from '../../convert/values.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
@@ -59,6 +60,11 @@ export function execRequestOf(body: Body): ExecRequest {
   };
 }
 
+/** The node keeps its last events in memory, so they hold only a part of a long script. */
+function commandText({ command }: ExecRequest): string {
+  return shortened(command.join(' '), 4_096);
+}
+
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const wanted = execRequestOf(await readBody(request));
   const container = await requireRunning(deps.backend, request.param('id'));
@@ -67,7 +73,7 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { nodeId } = deps.backend.swarm.membership();
   const place = { nodeId, ...(taskId === undefined ? {} : { taskId }), containerId };
   const execID = deps.backend.containers.execs.create(place, wanted);
-  emit(deps, `exec_create: ${wanted.command.join(' ')}`, container, { execID });
+  emit(deps, `exec_create: ${commandText(wanted)}`, container, { execID });
   return json({ Id: execID }, 201);
 }
 
@@ -119,7 +125,7 @@ async function start(deps: RouteDeps, request: ApiRequest, how: StartOptions): P
   const asking = backend.requesterOf(request.connection);
   const launch = async (changes: Partial<ExecRequest>): Promise<ContainerProcess> => {
     const process = await execs.start(id, await asking, changes);
-    tell(`exec_start: ${exec.request.command.join(' ')}`);
+    tell(`exec_start: ${commandText(exec.request)}`);
     ignoreRejection(process.exit.then((code) => tell('exec_die', { exitCode: String(code) })));
     return process;
   };

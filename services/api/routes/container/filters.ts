@@ -17,6 +17,8 @@ export const containerFilterKeys = [
 const states = 'created restarting running removing paused exited dead'.split(' ');
 const healths = 'none starting healthy unhealthy'.split(' ');
 const portMax = 65_535;
+/** A repository has at most 255 characters, a tag 128 and a digest 135. */
+const imageNameLengthMax = 520;
 
 type Test = (container: ContainerInfo) => boolean;
 type PortTest = (port: number | undefined, type: string) => boolean;
@@ -90,6 +92,10 @@ export function containerFilter(
   requireWord(filters, 'isolation', ['default']);
   const badCode = filters.get('exited').find((value) => !/^-?\d+$/.test(value));
   if (badCode !== undefined) throw invalidFilter('exited', badCode, 'an exit code');
+  if (filters.get('ancestor').some((value) => value.length > imageNameLengthMax)) {
+    const message = `invalid filter 'ancestor': a name has over ${imageNameLengthMax} characters`;
+    throw new ShoalError('invalid_argument', message);
+  }
   const isNamed = filters.patterns('name');
   const published = filters.get('publish').map((value) => portTest('publish', value));
   const exposed = filters.get('expose').map((value) => portTest('expose', value));

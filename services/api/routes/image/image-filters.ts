@@ -13,6 +13,8 @@ import { requireImage } from './find-image.ts';
 /** Matches a shell-like pattern, in which `*` and `?` do not match slashes. */
 function globExpression(pattern: string, budget: Budget): Matches {
   const source = pattern
+    // The budget refuses a longer pattern, so there is no need to translate all of it.
+    .slice(0, patternLimits.bytesMax)
     .replace(/[.+^${}()|\\[\]]/g, '\\$&')
     .replace(/\*/g, '[^/]*')
     .replace(/\?/g, '[^/]');
@@ -56,8 +58,10 @@ export async function imageFilter(
   dangling: boolean | undefined,
 ): Promise<(image: NamedImage) => boolean> {
   const timesOf = async (key: string): Promise<readonly number[]> => {
-    const images = filters.get(key).map((name) => requireImage(backend, name));
-    return (await Promise.all(images)).map(createdMs);
+    const times: number[] = [];
+    // One after the other, because each lookup may list all images.
+    for (const name of filters.get(key)) times.push(createdMs(await requireImage(backend, name)));
+    return times;
   };
   const before = await timesOf('before');
   const since = await timesOf('since');
