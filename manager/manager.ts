@@ -42,6 +42,7 @@ import { updatedRootCa } from './ca/rotation/next-root.ts';
 import { standingOf } from './ca/standing.ts';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
 import { type ClusterCopy, copyCluster } from './control/dry-run.ts';
+import { taskMemoryBytes } from './control/service/capacity.ts';
 import type { ControlDeps } from './control/types.ts';
 import { EventLog } from './events/event-log.ts';
 import { ImageDirectory } from './images/directory.ts';
@@ -122,6 +123,7 @@ export class Manager {
       store: this.store,
       clock,
       random,
+      taskMemoryBytes: taskMemoryBytes(),
       membership: () => this.#controlMembership(),
       allocateNetwork: (view, network) => allocateNetwork(view, network, this.#releases),
       rotateJoinTokens: ({ joinTokens }, roles) =>

@@ -25,11 +25,12 @@ import { newJobStatus } from '#proto/model/schedule/status';
 import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../store/types.ts';
-import { emptyOrSome, matchesFilters } from '../filters.ts';
+import { emptyOrIncludes, matchesFilters } from '../filters.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireObject } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
+import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
@@ -90,10 +91,11 @@ function withName<T extends ServiceSpec | undefined>(spec: T, view: ReadTx, rand
 }
 
 function createService(
-  { store, random, clock }: ControlDeps,
+  deps: ControlDeps,
   sent: ServiceSpec,
   rights: VolumeRights | undefined,
 ): Promise<Service> {
+  const { store, random, clock } = deps;
   const id = newId(random);
   return store.update((tx) => {
     // Choose the name in the transaction, so that concurrent requests get different ones.
@@ -105,12 +107,14 @@ function createService(
     refusePortConflicts(tx, id, spec);
     refuseChangedVolumeOptions(tx, spec);
     recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
+    const attached = withNetworkIds(tx, spec);
+    refuseOverCapacity(tx, deps, attached);
     // The first spec has version 0, so each update has a higher one.
     const specVersion = { index: 0 };
     const jobStatus = newJobStatus(spec, clock.now());
     const service = tx.create(
       'service',
-      Service.create({ id, ...withAutoscaling(withNetworkIds(tx, spec)), specVersion, jobStatus }),
+      Service.create({ id, ...withAutoscaling(attached), specVersion, jobStatus }),
     );
     recordCreation(tx, service);
     return service;
@@ -137,8 +141,7 @@ function matches(filters: ListServicesRequestFilters | undefined, { id, spec }: 
   const { name = '', labels = {} } = spec?.annotations ?? {};
   const runtime = runtimeOf(spec?.task);
   return (
-    matchesFilters(filters, { id, name, labels }) &&
-    emptyOrSome(filters.runtimes, (r) => r === runtime)
+    matchesFilters(filters, { id, name, labels }) && emptyOrIncludes(filters.runtimes, runtime)
   );
 }
 

@@ -30,6 +30,7 @@ import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireObject, requireVersion } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
+import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
@@ -79,6 +80,7 @@ async function replaceSpec(
     });
     const attached = withNetworkIds(tx, spec);
     refuseAgainstPolicy(tx, attached, service.spec);
+    refuseOverCapacity(tx, deps, attached, service);
     const next = withAuth(attached, service, request.registryAuthFrom);
     const seen = versionToUpdate(service, meta);
     const nowMs = deps.clock.now();
@@ -121,6 +123,7 @@ function rollBack(
       isRollback: true,
     });
     const spec = withNetworkIds(tx, previousSpec);
+    refuseOverCapacity(tx, deps, spec, service);
     const nowMs = deps.clock.now();
     const seen = versionToUpdate(service, meta);
     const after = tx.update('service', {

@@ -11,14 +11,20 @@ import { explain } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { headerBytesMax, headersTimeoutMs, keepAliveMs, stopGraceMs } from '../limits.ts';
+import {
+  headerBytesMax,
+  headersTimeoutMs,
+  keepAliveMs,
+  stopGraceMs,
+  urlPathCharsMax,
+} from '../limits.ts';
 import { RequestTiming } from '../request-timing.ts';
 import type { Answer } from './answer.ts';
 import { hasBody } from './body.ts';
 import { HttpError, statusOf } from './http-error.ts';
 import { listenInherited, listenUnix, type UnixListener } from './listener.ts';
 import { serveRaw, takeSocket, upgradeOf, upgradeSource } from './raw-connection.ts';
-import { ApiRequest } from './request.ts';
+import { ApiRequest, splitUrl } from './request.ts';
 import type { Match } from './router.ts';
 import { splitVersion } from './versions.ts';
 import { acceptWebSocket, wantsWebSocket } from './web-socket.ts';
@@ -41,13 +47,6 @@ export const serverOptions = {
   headersTimeout: headersTimeoutMs,
   keepAliveTimeout: keepAliveMs,
 } as const;
-
-/** Separates path and query. The path stays encoded; the router decodes it segment by segment. */
-function splitUrl(url: string): { readonly path: string; readonly query: URLSearchParams } {
-  const at = url.indexOf('?');
-  if (at < 0) return { path: url, query: new URLSearchParams() };
-  return { path: url.slice(0, at), query: new URLSearchParams(url.slice(at + 1)) };
-}
 
 export class HttpServer {
   readonly #deps: HttpServerDeps;
@@ -167,7 +166,10 @@ export class HttpServer {
   #fail(message: IncomingMessage, response: ServerResponse, error: unknown): void {
     if (response.destroyed) return;
     const status = statusOf(error);
-    const info = { method: message.method, path: splitUrl(message.url ?? '').path };
+    const info = {
+      method: message.method,
+      path: message.url?.slice(0, urlPathCharsMax).split('?', 1)[0],
+    };
     if (status === undefined) {
       const id = newId(this.#deps.random);
       const stack = error instanceof Error ? error.stack : undefined;

@@ -3,6 +3,7 @@
  * resolved ids, exactly as the leader will. A method that is not listed here is for admins.
  */
 
+import { flatMapInTurns } from '#lib/pace/slices';
 import type { Service as RpcService } from '#lib/rpc/service';
 import type { CallOptions } from '#lib/rpc/types';
 import {
@@ -121,7 +122,11 @@ export function enteringControl(scope: Scope, control: Control): Control {
       const response = await control.listTasks(request, options);
       const running = response.tasks.filter((task) => task.desiredState === TaskState.RUNNING);
       const keyOf = (task: Task): string => JSON.stringify([task.serviceId, task.spec]);
-      const distinct = new Map(running.map((task) => [keyOf(task), task]));
+      // Replicas mostly share one spec object, which may be too large to print for each of them.
+      const samples = [...new Map(running.map((task) => [task.spec, task])).values()];
+      const distinct = new Map(
+        await flatMapInTurns(samples, (task) => [[keyOf(task), task] as const]),
+      );
       for (const task of distinct.values()) await scope.requireEntry(task, options);
       for (const task of running) scope.requireVerifiedVolumes(task);
       return response;

@@ -1,5 +1,6 @@
 /** The part of the cluster that one viewer or operator sees and may change. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { mapInBatches } from '#lib/pace/slices';
 import type { CallOptions } from '#lib/rpc/types';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -34,14 +35,17 @@ export function notFound(kind: string, id: string): ShoalError {
 }
 
 /** Leaves out objects that do not exist: no task can get their data. */
-async function annotationsOf(
-  reads: readonly Promise<Labelled | undefined>[],
+async function annotationsOf<T>(
+  references: readonly T[],
+  read: (reference: T) => Promise<Labelled | undefined>,
 ): Promise<Annotations[]> {
-  return (await Promise.allSettled(reads)).flatMap((read) => {
-    if (read.status === 'fulfilled') return read.value?.spec?.annotations ?? [];
-    if (isShoalError(read.reason, 'not_found')) return [];
-    throw read.reason;
-  });
+  const found = await mapInBatches(references, (reference) =>
+    read(reference).catch((error: unknown) => {
+      if (isShoalError(error, 'not_found')) return undefined;
+      throw error;
+    }),
+  );
+  return found.flatMap((object) => object?.spec?.annotations ?? []);
 }
 
 function entryAction({ serviceAnnotations }: Task): string {
@@ -138,8 +142,8 @@ export class Scope {
       user: this.user,
       service: annotations,
       networks: attached.flatMap(({ network }) => network ?? []),
-      secrets: await annotationsOf(secrets.map(secret)),
-      configs: await annotationsOf(configs.map(config)),
+      secrets: await annotationsOf(secrets, secret),
+      configs: await annotationsOf(configs, config),
       view: this.view,
     });
   }

@@ -1,6 +1,7 @@
 /** `/tasks`: the tasks of the cluster. */
 
 import { ShoalError } from '#lib/errors';
+import { mapInBatches } from '#lib/pace/slices';
 import {
   ListTasksRequest,
   ListTasksRequestFilters,
@@ -48,8 +49,8 @@ async function listFilters(
   filters: Filters,
 ): Promise<ListTasksRequestFilters> {
   const [services, nodes] = await Promise.all([
-    Promise.all(filters.get('service').map((name) => resolveService(control, request, name))),
-    Promise.all(filters.get('node').map((name) => resolveNode(control, request, name))),
+    mapInBatches(filters.get('service'), (name) => resolveService(control, request, name)),
+    mapInBatches(filters.get('node'), (name) => resolveNode(control, request, name)),
   ]);
   const runtimes = filters.get('runtime');
   return ListTasksRequestFilters.create({

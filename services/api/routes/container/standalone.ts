@@ -15,6 +15,7 @@ import { ignoredSecurityOptions } from '../../convert/run/security.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
+import { containerJsonLimits } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { checkPlatform } from '../image/find-image.ts';
@@ -59,7 +60,7 @@ async function findPeers(backend: Backend, body: unknown): Promise<Peers> {
 }
 
 async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const body = await requiredJson(request);
+  const body = await requiredJson(request, containerJsonLimits);
   const image = await backend.runtime.images.find(imageNameOf(body));
   const { cgroupVersion } = backend.machine();
   const peers = await findPeers(backend, body);
