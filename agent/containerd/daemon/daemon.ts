@@ -108,13 +108,13 @@ export class PrivateContainerd {
     await this.#awaitReady(signal);
   }
 
-  /** The snapshotter that has stored layers, if containerd's disk takes no writes now. */
+  /** The snapshotter that containerd could use last, if containerd's disk takes no writes now. */
   async snapshotterIfDiskRefuses(): Promise<string | undefined> {
     const { root } = this.paths;
     if ((await systemDisks.tryWrite(root)) === undefined) return undefined;
-    const hasLayers = (name: string): boolean =>
-      existsSync(join(root, `io.containerd.snapshotter.v1.${name}`, 'metadata.db'));
-    return ['overlayfs', 'native'].find(hasLayers);
+    const wasUsable = (name: string): boolean =>
+      existsSync(join(root, `io.containerd.snapshotter.v1.${name}`, 'snapshots'));
+    return ['overlayfs', 'native'].find(wasUsable);
   }
 
   /** Returns false if containerd does not answer in time or has ended. */
