@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
 import { conditionsOf } from '#proto/model/node/conditions';
@@ -54,6 +55,17 @@ test('disk watch: a look that fails → the last known state stays', async (t) =
   const { after } = await watched(t);
   await after({ freeBytes: 0 });
   assert.equal(await after({ failure: new Error('EMFILE') }), 'disk full: /data');
+});
+
+test('disk watch: a disk hangs → callers go on, and the watch continues when it answers', async (t) => {
+  const { disk, after } = await watched(t);
+  const answer = deferred<void>();
+  disk.delay = answer.promise;
+  const room = disk.watch.makeRoom();
+  assert.equal(await after({ freeBytes: 0 }, 60_000), '');
+  await room;
+  answer.resolve();
+  assert.equal(await after({}, 2 * watchPeriodMs), 'disk full: /data');
 });
 
 test('disk watch: removals on a full disk → the reserve is spent as needed, and filled later', async (t) => {

@@ -3,7 +3,7 @@
  * read-only or failing. It also makes room for removals on a full disk.
  */
 import { join } from 'node:path';
-import type { Clock } from '#lib/clock';
+import { type Clock, within } from '#lib/clock';
 import type { Disks } from '#lib/disk/space';
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -18,6 +18,8 @@ import { pieceBytes, piecesMax, type Reserve } from './reserve.ts';
 export const watchPeriodMs = 3_000;
 /** Only a write shows a quota. It may wake a sleeping disk, so it is rare while all is well. */
 export const writePeriodMs = 60_000;
+/** A disk that hangs, such as a lost network share, must not hold up the callers for longer. */
+const answerMsMax = 5_000;
 /** Folders of the data directory that operators put on disks of their own. */
 const mountPoints = ['containerd', 'container-logs', 'volumes'];
 /** The reserve is filled only if it takes at most a quarter of the free space. */
@@ -52,6 +54,7 @@ export class DiskWatch {
   #states = new Map<string, DiskState | undefined>();
   #writeDueMs = 0;
   #isReserveFull = false;
+  #isHanging = false;
 
   constructor(options: DiskWatchOptions, deps: DiskWatchDeps) {
     this.#options = options;
@@ -91,7 +94,9 @@ export class DiskWatch {
     return this.#attempt('no room was made on the disk', async () => {
       if (!this.#states.has(dataRoot) || (await disks.isReadOnly(dataRoot))) return;
       const { freeBytes, freeInodes } = await disks.space(dataRoot);
-      const isShort = freeBytes < pieceBytes / 2 || (await disks.tryWrite(dataRoot)) === 'full';
+      // A quota does not show in the free space.
+      const isRefused = this.problem !== undefined && (await disks.tryWrite(dataRoot)) === 'full';
+      const isShort = isRefused || freeBytes < pieceBytes / 2;
       const pieces = Math.max(Number(isShort), removalInodes - freeInodes);
       for (let spent = 0; spent < pieces && (await reserve.spend()); spent++) {
         this.#isReserveFull = false;
@@ -108,10 +113,21 @@ export class DiskWatch {
     return clock.now() + watchPeriodMs;
   }
 
-  /** Logs a failure, after which the last known state stays. */
+  /** Logs a failure. The last known state stays after a failure, and while a disk hangs. */
   async #attempt(failure: string, action: () => Promise<void>): Promise<void> {
-    await this.#mutex.run('', action).catch((error: unknown) => {
-      this.#deps.log.warn(failure, { reason: explain(error) });
+    if (this.#isHanging) return;
+    const done = this.#mutex.run('', action).then(
+      () => true,
+      (error: unknown) => {
+        this.#deps.log.warn(failure, { reason: explain(error) });
+        return true;
+      },
+    );
+    if ((await within(this.#deps.clock, answerMsMax, done)) === true) return;
+    this.#deps.log.warn(failure, { reason: 'a disk does not answer' });
+    this.#isHanging = true;
+    void done.then(() => {
+      this.#isHanging = false;
     });
   }
 

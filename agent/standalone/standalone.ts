@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { within } from '#lib/clock';
+import { isSystemError } from '#lib/disk/problem';
 import { explain, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Random } from '#lib/random';
@@ -467,7 +468,7 @@ function isEndSignal(signal: string, stopSignal: string): boolean {
 
 /** A full or failing disk is not a bug: the loop tries again a little later. */
 function toRetryable(error: unknown): unknown {
-  if (!(error instanceof Error) || !('syscall' in error)) return error;
+  if (!isSystemError(error)) return error;
   return new ShoalError('unavailable', error.message, { cause: error });
 }
 

@@ -31,8 +31,12 @@ export function diskProblemOf(error: unknown): DiskProblem | undefined {
   return undefined;
 }
 
+export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
+  return error instanceof Error && 'syscall' in error;
+}
+
 /** Adds the path to a system error. Node.js leaves it out for calls on an open file. */
 export function withPath(error: unknown, path: string): unknown {
-  if (!(error instanceof Error) || !('syscall' in error) || 'path' in error) return error;
+  if (!isSystemError(error) || error.path !== undefined) return error;
   return Object.assign(error, { path, message: `${error.message} '${path}'` });
 }

@@ -4,7 +4,7 @@
  */
 
 import { readIfExists } from '#lib/durable-file';
-import { explain, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { parseHostPort } from './address.ts';
 import { writeStateFile } from './lock/write.ts';
 
@@ -89,9 +89,7 @@ export function parseNodeState(text: string, path: string): NodeState {
 
 /** Undefined if this node is not part of a swarm. */
 export async function readNodeState(path: string): Promise<NodeState | undefined> {
-  const content = await readIfExists(path).catch((cause: unknown) => {
-    throw new ShoalError('data_loss', `${path} cannot be read: ${explain(cause)}`);
-  });
+  const content = await readIfExists(path);
   return content === undefined ? undefined : parseNodeState(content.toString(), path);
 }
 

@@ -3,6 +3,7 @@
  * and the control service of the cluster. Only one change of membership runs at a time.
  */
 import { networkInterfaces } from 'node:os';
+import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Client } from '#lib/rpc/types';
@@ -97,7 +98,9 @@ export class SwarmBackend implements Swarm {
       if (isLocked) log.warn('this manager is locked: it waits for "swarm unlock"');
       else await this.#resumeMember();
     } catch (error) {
-      if (!isShoalError(error)) throw error;
+      // A file of the membership that cannot be read must not keep the other containers from use.
+      const isUnreadable = this.#node === undefined && isSystemError(error);
+      if (!isShoalError(error) && !isUnreadable) throw error;
       this.#resumeFailed(error);
     }
     await this.#changes.startFinished();
@@ -124,7 +127,7 @@ export class SwarmBackend implements Swarm {
     return false;
   }
 
-  #resumeFailed(error: ShoalError): void {
+  #resumeFailed(error: Error): void {
     this.#problem = error.message;
     const reason = explain(error);
     this.#deps.log.error('the membership of this node was not resumed', { reason });

@@ -17,6 +17,8 @@ export class FakeDisk {
   writeProblem: DiskProblem | undefined;
   /** Thrown by the look at the space. */
   failure: Error | undefined;
+  /** The look at the space waits for this. */
+  delay: Promise<void> | undefined;
   /** Files of the reserve. */
   pieces = 0;
   readonly conditions = new NodeConditions({ log: nullLogger });
@@ -28,6 +30,7 @@ export class FakeDisk {
       isReadOnly: async () => this.isReadOnly,
       tryWrite: async () => this.writeProblem,
       space: async () => {
+        await this.delay;
         if (this.failure !== undefined) throw this.failure;
         const { freeBytes, freeInodes } = this;
         return { sizeBytes, availableBytes: freeBytes, freeBytes, freeInodes };

@@ -335,8 +335,10 @@ export class ContainerdContainers implements Containers {
   async #outputFiles(): Promise<readonly OutputFiles[]> {
     const { logs } = this.#deps;
     return (await this.list()).flatMap(({ id, pid, request }) => {
-      const hasFiles = !request.tty && request.log?.driver !== noLogDriver && !logs.isPiped(id);
-      return pid !== 0 && hasFiles ? [{ pid, ...rawPaths(logs.folder(id)) }] : [];
+      const hasFiles = request.log?.driver !== noLogDriver && !logs.isPiped(id);
+      return pid !== 0 && hasFiles
+        ? [{ pid, hasTerminal: request.tty, ...rawPaths(logs.folder(id)) }]
+        : [];
     });
   }
 }

@@ -6,6 +6,7 @@
  */
 import { Backoff } from '#lib/backoff';
 import { sleep } from '#lib/clock';
+import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
@@ -247,7 +248,7 @@ export class ExitWatcher {
 
   /**
    * Retries while containerd does not answer, for example during a restart, and after system
-   * errors.
+   * errors such as no free file descriptors: the exit of the container would be lost.
    */
   async #retry<T>(action: () => Promise<T>): Promise<T> {
     const { clock, random } = this.#deps;
@@ -268,13 +269,6 @@ export class ExitWatcher {
       await sleep(clock, backoff.nextMs(), this.#signal);
     }
   }
-}
-
-/**
- * For example, no free file descriptors. Worth a retry, or the exit of the container would be lost.
- */
-function isSystemError(error: unknown): boolean {
-  return error instanceof Error && 'syscall' in error;
 }
 
 function endOf(task: Process): TaskEnd {

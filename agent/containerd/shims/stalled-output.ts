@@ -26,6 +26,8 @@ done`;
 /** A running container whose shim writes its output to files. */
 export interface OutputFiles {
   readonly pid: number;
+  /** A terminal has only `stdout`. */
+  readonly hasTerminal: boolean;
   readonly stdout: string;
   readonly stderr: string;
 }
@@ -36,8 +38,8 @@ export interface StalledOutputDeps {
   running(): Promise<readonly OutputFiles[]>;
 }
 
-/** `copied`: the link in /proc by which the shim has the file open. */
-type Stream = { readonly copied: string } | 'taken over';
+/** The link in /proc by which the shim has the file open, unless it has given up the stream. */
+type Stream = { readonly copied: string } | 'given up';
 
 export class StalledOutput {
   readonly #deps: StalledOutputDeps;
@@ -64,11 +66,9 @@ export class StalledOutput {
 
   async #round(): Promise<number> {
     const streams = new Map<string, Stream>();
-    for (const { pid, stdout, stderr } of await this.#deps.running()) {
-      for (const [descriptor, path] of [
-        [1, stdout],
-        [2, stderr],
-      ] as const) {
+    for (const { pid, hasTerminal, stdout, stderr } of await this.#deps.running()) {
+      for (const [index, path] of (hasTerminal ? [stdout] : [stdout, stderr]).entries()) {
+        const descriptor = index + 1;
         const key = `${pid} ${path}`;
         try {
           streams.set(key, this.#check(this.#streams.get(key), { pid, descriptor, path }));
@@ -90,7 +90,7 @@ export class StalledOutput {
     // The kernel shows resolved paths, so only `ID/raw/STREAM` is compared.
     const name = join(basename(dirname(dirname(path))), basename(dirname(path)), basename(path));
     const isFile = (link: string): boolean => targetOf(link).includes(name);
-    if (known === 'taken over' || (known !== undefined && isFile(known.copied))) return known;
+    if (known === 'given up' || (known !== undefined && isFile(known.copied))) return known;
     const links = linksOfParent(pid);
     const copied = links.find(isFile);
     if (copied !== undefined) return { copied };
@@ -98,7 +98,13 @@ export class StalledOutput {
     const pipe = targetOf(`/proc/${pid}/fd/${descriptor}`);
     const source = links.find((link) => pipe.startsWith('pipe:') && targetOf(link) === pipe);
     if (source !== undefined) this.#takeOver(source, path);
-    return 'taken over';
+    else if (pipe.startsWith('/dev/pts/')) {
+      // The shim's end of a terminal cannot be opened a second time.
+      const message =
+        'the disk refused output of a container with a terminal: restart it, or it blocks';
+      this.#deps.logger.error(message, { path });
+    }
+    return 'given up';
   }
 
   #takeOver(pipe: string, path: string): void {

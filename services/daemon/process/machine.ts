@@ -1,6 +1,7 @@
 /** Reads the machine's properties for `docker info` and `docker version`, once at start. */
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
+import { diskProblemOf } from '#lib/disk/problem';
 import { readIfExists, writeDurable } from '#lib/durable-file';
 import type { Random } from '#lib/random';
 import type { EngineInfo } from '#services/api/backend';
@@ -15,13 +16,16 @@ export function operatingSystemOf(osRelease: string): string {
   return /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(osRelease)?.[1] ?? 'Linux';
 }
 
-/** The id of this data directory, created on first use. */
+/** The id of this data directory, created on first use and when its file is damaged. */
 async function daemonIdAt(path: string, random: Random): Promise<string> {
-  const content = await readIfExists(path);
-  if (content !== undefined) return content.toString().trim();
+  const saved = (await readIfExists(path))?.toString().trim();
+  if (saved !== undefined && /^[\w:-]+$/.test(saved)) return saved;
   const hex = Buffer.from(random.bytes(idBytes)).toString('hex');
   const id = hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
-  await writeDurable(path, `${id}\n`);
+  await writeDurable(path, `${id}\n`).catch((error: unknown) => {
+    // The node reports such a disk, and the next start creates another id.
+    if (diskProblemOf(error) === undefined) throw error;
+  });
   return id;
 }
 

@@ -5,7 +5,7 @@ import type { ServiceRow, TaskRow } from '../overview.ts';
 import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
-import { serviceHealth } from './health.ts';
+import { nodeHealth, serviceHealth } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
 import { isPresent, moveText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
@@ -166,4 +166,11 @@ describe('dashboard: figures and texts', () => {
       'running → failed, on up: exit 1',
     );
   });
+});
+
+it('node: has a full disk → its badge says so, unless it is down', () => {
+  const Conditions = ['disk full: /var/lib/shoal'];
+  const health = (State: string) => nodeHealth(new Cluster(), nodeRow('n', { State, Conditions }));
+  assert.deepEqual(health('ready'), { label: 'Disk full', tone: 'warn' });
+  assert.equal(health('down').label, 'Down');
 });

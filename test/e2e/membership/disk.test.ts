@@ -100,7 +100,12 @@ describe('a manager’s disk', () => {
     await lab.awaitRunning('m1', 'talker', 1);
     const before = await running();
     await fill();
-    await awaitConditions(`disk full: ${data()}`);
+    const full = `disk full: ${data()}`;
+    await awaitConditions(full);
+    const events = ['events', '--since', '0', '--until', '0s', '--filter', 'type=node'];
+    for (const command of [['node', 'ls'], ['info', '--format', '{{.Warnings}}'], events]) {
+      assert.ok((await docker(...command)).includes(full), command.join(' '));
+    }
     await lab.lab('stop', victim);
     await fill();
     await lab.lab('start', victim);
@@ -119,6 +124,27 @@ describe('a manager’s disk', () => {
     await awaitConditions('');
     await lab.awaitRunning('m1', 'late', 1);
     await lab.mustDocker('m1', 'service', 'rm', 'talker', 'late');
+  });
+
+  test('read-only at a start without containerd → the node says so, and resumes by itself', async () => {
+    const id = (
+      await docker('run', '--detach', '--network', 'none', 'busybox', 'sleep', '999')
+    ).trim();
+    const host = (script: string) => lab.exec(victim, 'sh', '-ec', script);
+    await lab.lab('stop', victim);
+    const { pid } = JSON.parse((await host('cat /run/shoal/containerd/containerd.pid')).stdout);
+    await host(
+      `kill -9 ${pid}; mount --bind ${data()} ${data()}; mount -o remount,bind,ro ${data()}`,
+    );
+    await lab.lab('start', victim);
+    const log = `manager stopped (disk read-only: ${raft()})`;
+    await awaitConditions(`disk read-only: ${data()}; ${log}`);
+    await host(`mount -o remount,bind,rw ${data()}`);
+    await awaitConditions('');
+    await waitFor('the container has run on', deadlineMs, async () =>
+      (await running()).includes(id),
+    );
+    await docker('rm', '--force', id);
   });
 
   test('end of the log, a network’s record and a container’s log damaged → all else goes on', async () => {

@@ -1,6 +1,6 @@
 /** Keeps requests that remove something working on a full disk, and explains those that fail. */
 import type { NodeDisk } from '#agent/conditions/disk-watch';
-import { diskProblemOf } from '#lib/disk/problem';
+import { diskProblemOf, isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Route } from '../../http/router.ts';
 
@@ -31,9 +31,8 @@ export function withFullDisk(
         try {
           return await route.handle(request);
         } catch (error) {
-          const isSystemError = error instanceof Error && 'syscall' in error;
           const isOfDisk = diskProblemOf(error) !== undefined;
-          if (!isOfDisk && !isSystemError) throw error;
+          if (!isOfDisk && !isSystemError(error)) throw error;
           // A recursive `mkdir` reports a read-only disk as ENOENT, so the disk decides.
           const problem = await disk.check();
           if (problem === undefined && (isShoalError(error) || !isOfDisk)) throw error;
