@@ -12,6 +12,7 @@ import {
 import { join } from 'node:path';
 import { assert } from '#lib/assert';
 import { readIfExists, writeDurable } from '#lib/durable-file';
+import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { isWireguardKey } from '#proto/model/wireguard';
 
@@ -58,7 +59,11 @@ export async function loadKey(path: string, log: Logger): Promise<WireguardKey> 
     log.warn('the key for encrypted networks is damaged; creating a new one', { path });
   }
   const made = WireguardKey.generate();
-  await writeDurable(path, `${made.reveal()}\n`);
+  await writeDurable(path, `${made.reveal()}\n`).catch((error: unknown) => {
+    log.warn('the key for encrypted networks was not saved; the next start creates another', {
+      err: explain(error),
+    });
+  });
   log.info('created a key for encrypted networks', { publicKey: made.publicKey });
   return made;
 }
