@@ -35,7 +35,7 @@ export class ContainerdContent implements ImageContent {
       digest: found.targetDigest,
       platform: found.config.platform,
       isImported: found.digest === '',
-      namedAtMs: msOfTimestamp(image?.updatedAt),
+      namedAtMs: store.namingTimes.of(found.name, msOfTimestamp(image?.updatedAt)),
     };
   }
 

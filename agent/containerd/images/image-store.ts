@@ -19,7 +19,8 @@ import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
 import { AbandonedLeases } from './lease.ts';
 import { fullName, isIdOf, matchImages, repositoryOf } from './match.ts';
-import { planNaming } from './naming.ts';
+import { planNaming } from './naming/naming.ts';
+import { NamingTimes } from './naming/naming-times.ts';
 
 /** The immutable data of an image: its digest determines all of it. */
 export interface ImageDetails {
@@ -80,6 +81,7 @@ export interface ImageStoreDeps {
 }
 
 export class ImageStore {
+  readonly namingTimes: NamingTimes;
   readonly abandonedLeases: AbandonedLeases;
   readonly #options: ImageStoreOptions;
   readonly #deps: ImageStoreDeps;
@@ -99,6 +101,7 @@ export class ImageStore {
   constructor(options: ImageStoreOptions, deps: ImageStoreDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.namingTimes = new NamingTimes(deps.clock);
     this.abandonedLeases = new AbandonedLeases(deps.connection);
     this.#connection = deps.connection;
     this.#content = new ContentStore(deps.connection.clients);
@@ -258,11 +261,13 @@ export class ImageStore {
       this.#lookups.clear();
     }
     this.#damaged.delete(name);
+    this.namingTimes.note(name);
   }
 
   /** With `sync`, this waits until the garbage collector has removed the unused content. */
   async delete(name: string, sync: boolean): Promise<void> {
     if (sync) await this.abandonedLeases.release();
+    this.namingTimes.forget(name);
     const request = { name, sync, target: undefined };
     try {
       await this.#connection.clients.images.delete(request, { deadlineMs: callDeadlineMs });
