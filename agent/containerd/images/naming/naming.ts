@@ -4,7 +4,7 @@
  * an image: one whose tag moves stays until it is removed or pruned. Pure.
  */
 import type { ImageInfo } from '../../types.ts';
-import { repositoryOf } from './match.ts';
+import { repositoryOf } from '../match.ts';
 
 export interface NamedRecord extends Pick<ImageInfo, 'name' | 'digest' | 'configDigest'> {
   readonly targetDigest: string;
