@@ -9,7 +9,7 @@ import { killedCode } from '../command-shell.ts';
 import { findFirewalls } from '../firewall/firewall.ts';
 import type { WireguardMode } from '../wireguard/probe.ts';
 import { probeWireguard } from '../wireguard/probe.ts';
-import { BootCache, type ProbeCache } from './boot-cache.ts';
+import type { ProbeCache } from './boot-cache.ts';
 
 export interface ProbeReport {
   /** For `docker info`: what is missing or unknown, and firewalls that drop packets of containers. */
@@ -144,17 +144,6 @@ exit 1
 
 /** Repeats every probe. */
 const noCache: ProbeCache = { hasPassed: () => false, passed: () => undefined };
-
-/** Probes the network, without the probes that have passed since the last boot. */
-export async function probeOncePerBoot(
-  options: ProbeOptions & { readonly execRoot: string },
-  run: RunCommand,
-): Promise<ProbeReport> {
-  const cache = await BootCache.open(options.execRoot);
-  const report = await probeNetwork(options, run, cache);
-  await cache.save();
-  return report;
-}
 
 /** Runs some twenty programs of a few milliseconds, without cached ones. Leaves nothing behind. */
 export async function probeNetwork(

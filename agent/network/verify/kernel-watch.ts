@@ -13,7 +13,7 @@ import { MergedWork } from '../sandbox/merged-work.ts';
 import { type Change, judgeIpOutput, judgeNftOutput } from './changes.ts';
 import { groupMs, MonitorProgram, type MonitorProgramDeps } from './monitor-program.ts';
 
-/** Sandboxes whose tables are watched. Each has a process, which takes 0.6 MB. */
+/** Sandboxes whose tables are watched. Each has a process, which takes about 1 MB. */
 export const tableMonitorsMax = 64;
 
 export interface KernelWatchOptions {
