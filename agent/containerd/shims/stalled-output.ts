@@ -8,6 +8,7 @@ import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'no
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
+import { type HeldTerminal, readingTerminal } from '#lib/kernel/read-terminal';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 
@@ -97,36 +98,52 @@ export class StalledOutput {
     // The container may have replaced its descriptor, so only a pipe of the shim counts.
     const pipe = targetOf(`/proc/${pid}/fd/${descriptor}`);
     const source = links.find((link) => pipe.startsWith('pipe:') && targetOf(link) === pipe);
-    if (source !== undefined) this.#takeOver(source, path);
-    else if (pipe.startsWith('/dev/pts/')) {
-      // The shim's end of a terminal cannot be opened a second time.
-      const message =
-        'the disk refused output of a container with a terminal: restart it, or it blocks';
-      this.#deps.logger.error(message, { path });
+    const terminal = masterOf(pipe, links);
+    const copy = ['sh', '-c', copyScript, 'shoal-output', path];
+    if (terminal !== undefined) this.#takeOver(readingTerminal(terminal, path, copy), path);
+    else if (source !== undefined) {
+      const input = openSync(source, 'r');
+      try {
+        this.#takeOver(copy, path, input);
+      } finally {
+        closeSync(input);
+      }
     }
     return 'given up';
   }
 
-  #takeOver(pipe: string, path: string): void {
+  #takeOver([program = '', ...args]: readonly string[], path: string, input?: number): void {
     const { logger } = this.#deps;
-    const input = openSync(pipe, 'r');
-    try {
-      const child = spawn('sh', ['-c', copyScript, 'shoal-output', path], {
-        detached: true,
-        stdio: [input, 'ignore', 'ignore'],
-        cwd: '/',
-      });
-      child.on('error', (error) => {
-        logger.error('a container may block on its output', { path, reason: explain(error) });
-        // The next look tries again.
-        this.#streams.clear();
-      });
-      child.unref();
-    } finally {
-      closeSync(input);
-    }
+    const child = spawn(program, args, {
+      detached: true,
+      stdio: [input ?? 'ignore', 'ignore', 'ignore'],
+      cwd: '/',
+    });
+    const onFailure = (reason: string): void =>
+      logger.error('a container may block on its output', { path, reason });
+    child.on('error', (error) => {
+      onFailure(explain(error));
+      // The next look tries again.
+      this.#streams.clear();
+    });
+    child.on('exit', (code) => {
+      if (input === undefined && code !== 0) onFailure('its terminal cannot be read');
+    });
+    child.unref();
     logger.warn('the disk refused output of a container; copying continues', { path });
   }
+}
+
+/** The shim's end of the terminal `/dev/pts/N`; undefined for any other file. */
+function masterOf(target: string, links: readonly string[]): HeldTerminal | undefined {
+  const index = /^\/dev\/pts\/(\d+)$/.exec(target)?.[1];
+  if (index === undefined) return undefined;
+  for (const link of links.filter((each) => targetOf(each).endsWith('/ptmx'))) {
+    const info = readFileSync(link.replace('/fd/', '/fdinfo/'), 'latin1');
+    if (/^tty-index:\s*(\d+)/m.exec(info)?.[1] !== index) continue;
+    return { pid: Number(basename(dirname(dirname(link)))), fd: Number(basename(link)) };
+  }
+  return undefined;
 }
 
 function hasEnded(error: unknown): boolean {

@@ -96,8 +96,9 @@ describe('a manager’s disk', () => {
     // Each round writes more than a pipe holds.
     const talk = 'while seq 20000; do date +%s >/dev/shm/alive; sleep 0.5; done';
     await docker(...here, '--name', 'talker', 'busybox', 'sh', '-c', talk);
+    await docker(...here, '--name', 'terminal', '--tty', 'busybox', 'sh', '-c', talk);
     await docker('run', '--network', 'none', 'busybox', 'true');
-    await lab.awaitRunning('m1', 'talker', 1);
+    for (const name of ['talker', 'terminal']) await lab.awaitRunning('m1', name, 1);
     const before = await running();
     await fill();
     const full = `disk full: ${data()}`;
@@ -113,9 +114,11 @@ describe('a manager’s disk', () => {
     await waitFor('the new task says why it waits', deadlineMs, async () =>
       /disk full/.test(await lab.mustDocker('m1', 'service', 'ps', '--no-trunc', 'late')),
     );
-    const alive = (): Promise<string> => docker('exec', before.trim(), 'cat', '/dev/shm/alive');
-    const last = await alive();
-    await waitFor('its output does not block it', deadlineMs, async () => (await alive()) > last);
+    for (const id of before.trim().split('\n')) {
+      const alive = (): Promise<string> => docker('exec', id, 'cat', '/dev/shm/alive');
+      const last = await alive();
+      await waitFor('its output does not block it', deadlineMs, async () => (await alive()) > last);
+    }
     await fill();
     const pruned = await docker('system', 'prune', '--all', '--force');
     assert.match(pruned, /Deleted Containers.*untagged: whoami:2/s);
@@ -123,7 +126,7 @@ describe('a manager’s disk', () => {
     rmSync(data('ballast'));
     await awaitConditions('');
     await lab.awaitRunning('m1', 'late', 1);
-    await lab.mustDocker('m1', 'service', 'rm', 'talker', 'late');
+    await lab.mustDocker('m1', 'service', 'rm', 'talker', 'terminal', 'late');
   });
 
   test('read-only at a start without containerd → the node says so, and resumes by itself', async () => {
