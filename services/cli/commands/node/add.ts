@@ -96,7 +96,7 @@ export function addCommand(context: Context): Command {
     .option('--ssh-option <list>', 'Option for ssh, as in its configuration file', collect, [])
     .examples(
       'shoal node add root@192.168.1.12',
-      'shoal node add --package shoal_0.2.0_amd64.deb admin@192.168.1.12',
+      'shoal node add --package shoal_0.3.0_amd64.deb admin@192.168.1.12',
     )
     .action((target: string, flags: AddFlags) => add(context, target, flags));
 }
