@@ -207,4 +207,7 @@ test('resolver: a daemon that does not know its process has the PID file → not
     seen.push(await isOlderDaemonRunning(installed.files));
   }
   assert.deepEqual(seen, [false, false, true, false]);
+  writeFileSync(pidfile, `${process.pid}\n`);
+  await recordDaemon(installed.files, { pid: 2 ** 23, pidfile });
+  assert.equal(await isOlderDaemonRunning(installed.files), false, 'a second daemon was refused');
 });

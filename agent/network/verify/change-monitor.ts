@@ -16,6 +16,8 @@ export const idleCheckPeriodMs = 10 * 60_000;
 export const firstCheckMs = 10_000;
 /** The pause after a comparison. It limits the cost of a program that keeps deleting. */
 export const pauseMinMs = 1_000;
+/** A comparison that is not urgent waits this long, because it would delay further writes. */
+const unhurriedMs = 5_000;
 /** A deletion that is reported this soon after a write of our own is probably part of it. */
 export const ownChangeMs = 500;
 
@@ -78,14 +80,16 @@ export class ChangeMonitor {
     const sinceWriteMs = this.#deps.clock.monotonic() - this.#writtenAtMs;
     const mayBeOwn = this.#writes > 0 || sinceWriteMs < ownChangeMs;
     const isUrgent = change === 'broken' || (change === 'deleted' && !mayBeOwn);
-    this.#checkAfter(isUrgent ? pauseMinMs : checkPeriodMs);
+    const pauseMs = isUrgent ? pauseMinMs : checkPeriodMs;
+    if (pauseMs < this.#pauseMs) this.#checkAfter(pauseMs);
   }
 
   #checkAfter(pauseMs: number): void {
     this.#pauseMs = Math.min(this.#pauseMs, pauseMs);
     if (this.#isChecking || this.#isStopped || !Number.isFinite(this.#pauseMs)) return;
     const { clock } = this.#deps;
-    const restMs = Math.max(0, this.#checkedAtMs + this.#pauseMs - clock.monotonic());
+    const leastMs = this.#pauseMs < checkPeriodMs ? 0 : unhurriedMs;
+    const restMs = Math.max(leastMs, this.#checkedAtMs + this.#pauseMs - clock.monotonic());
     this.#timer?.cancel();
     this.#timer = clock.schedule(restMs, () => void this.#check());
   }

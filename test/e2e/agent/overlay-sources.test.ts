@@ -145,7 +145,7 @@ test('overlay, IPv6: neighbour discovery of the gateway → answered', options, 
 test('overlay, IPv6: source check deleted → reported and repaired', options, async () => {
   await inside(sandboxOf(one), 'nft', 'delete', 'table', 'ip6', 'sources');
   const found = await one.networks.verify();
-  assert.equal(found.get(networkId), 'missing nft table ip6 sources');
+  assert.equal(found.get(networkId), 'repaired: missing nft table ip6 sources');
   assert.equal((await one.networks.verify()).get(networkId), '');
   const rules = await inside(sandboxOf(one), 'nft', 'list', 'table', 'ip6', 'sources');
   assert.match(rules, /fib saddr \. iif oif missing drop/);

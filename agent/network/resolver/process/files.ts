@@ -49,8 +49,29 @@ export async function endResolverProcess(files: ResolverFiles, clock: Clock): Pr
   await rm(files.process, { force: true });
 }
 
-/** A daemon calls this before it writes its PID file; see `isOlderDaemonRunning`. */
+async function readDaemon({ daemon }: ResolverFiles): Promise<KnownDaemon> {
+  return JSON.parse(await readFile(daemon, 'utf8')) as KnownDaemon;
+}
+
+/** The running process that the PID file names, and whether it has called `recordDaemon`. */
+async function findDaemon(files: ResolverFiles): Promise<'none' | 'recorded' | 'older'> {
+  try {
+    const pid = Number(await readFile((await readDaemon(files)).pidfile, 'utf8'));
+    if ((await identify(pid)) === undefined) return 'none';
+    // Read the record again: a daemon may have written both files meanwhile.
+    return pid === (await readDaemon(files)).pid ? 'recorded' : 'older';
+  } catch {
+    // A file is missing, or a daemon is writing it.
+    return 'none';
+  }
+}
+
+/**
+ * A daemon calls this before it writes its PID file; see `isOlderDaemonRunning`. The record of a
+ * running daemon stays, because a second one will not start.
+ */
 export async function recordDaemon(files: ResolverFiles, daemon: KnownDaemon): Promise<void> {
+  if ((await findDaemon(files)) === 'recorded') return;
   await makeFolder(files);
   await writeFile(files.daemon, JSON.stringify(daemon));
 }
@@ -60,14 +81,5 @@ export async function recordDaemon(files: ResolverFiles, daemon: KnownDaemon): P
  * process and needs its port. It writes the PID file without calling `recordDaemon`.
  */
 export async function isOlderDaemonRunning(files: ResolverFiles): Promise<boolean> {
-  const readKnown = async (): Promise<KnownDaemon> =>
-    JSON.parse(await readFile(files.daemon, 'utf8')) as KnownDaemon;
-  try {
-    const pid = Number(await readFile((await readKnown()).pidfile, 'utf8'));
-    // Read the record again: a daemon may have written both files meanwhile.
-    return pid !== (await readKnown()).pid && (await identify(pid)) !== undefined;
-  } catch {
-    // No daemon runs, or one is writing the files. Neither shows an older daemon.
-    return false;
-  }
+  return (await findDaemon(files)) === 'older';
 }

@@ -62,7 +62,8 @@ export class ResolverPlacement {
   #nextStartMs = Number.NEGATIVE_INFINITY;
   #nextUpgradeMs = Number.NEGATIVE_INFINITY;
   #neededAtMs = Number.NEGATIVE_INFINITY;
-  #isNeeded = false;
+  /** Whether the node has containers; undefined before the first `sync`. */
+  #isNeeded: boolean | undefined;
   /** The build of the program when this daemon last looked. */
   #installedBuild: string | undefined;
 
@@ -86,7 +87,7 @@ export class ResolverPlacement {
   get #lacksProcess(): boolean {
     const canStart = this.#deps.resolverProcess !== undefined;
     const isInDaemon = this.#server?.kind === 'daemon' && this.#successor === undefined;
-    return canStart && this.#isNeeded && isInDaemon;
+    return canStart && this.#isNeeded === true && isInDaemon;
   }
 
   /**
@@ -114,7 +115,7 @@ export class ResolverPlacement {
 
   /** The daemon stops. The process goes on answering if the node has containers. */
   async leave(): Promise<void> {
-    if (!this.#isNeeded) return this.end();
+    if (this.#isNeeded === false) return this.end();
     const { clock } = this.#deps;
     if (this.#starting !== undefined) await within(clock, lastHandOverMs, this.#starting);
     if (this.#successor !== undefined) await this.#handOver(this.#successor);
