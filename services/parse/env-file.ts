@@ -2,6 +2,7 @@
  * Parses environment variables from `--env` and `--env-file`. Errors never repeat a value, which
  * may be a password.
  */
+import { shortened } from '#lib/text/printable';
 
 export type Lookup = (name: string) => string | undefined;
 
@@ -22,7 +23,9 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup): string
     if (entry === '' || entry.startsWith('#')) return [];
     const name = entry.split('=', 1)[0] ?? '';
     if (name === '' || /\s/.test(name)) {
-      throw new Error(`${file}, line ${index + 1}: "${name}" is not a valid variable name`);
+      throw new Error(
+        `${file}, line ${index + 1}: "${shortened(name, 100)}" is not a valid variable name`,
+      );
     }
     const whole = envEntry(entry, lookup);
     return whole.includes('=') ? [whole] : [];

@@ -1,12 +1,5 @@
-/**
- * Measures each row of the table and prints the results as JSON. Work is the number of executions
- * of functions, branches and loop bodies as counted by V8, which does not depend on the machine or
- * its load. It runs in a separate process, because V8 only counts exactly if it starts before the
- * code is optimized. Native work is not counted, for example in regular expressions, except on
- * lists.
- */
-import { type Profiler, Session } from 'node:inspector/promises';
-import { countLists } from './counted-lists.ts';
+/** A program that measures each row of the table and prints the results as JSON. */
+import { startCounting, type TakeWork } from './count-work.ts';
 import type { Parse, ParserRow } from './row.ts';
 
 export interface Measured {
@@ -16,14 +9,6 @@ export interface Measured {
   readonly largeWork: number;
   /** The error for the first size above the limit; undefined if that size is accepted. */
   readonly refusal: string | undefined;
-}
-
-/** Sums up the counts without Node's own scripts, because the work of streams depends on timing. */
-function sum(scripts: readonly Profiler.ScriptCoverage[]): number {
-  const ranges = scripts
-    .filter(({ url }) => url.startsWith('file:'))
-    .flatMap(({ functions }) => functions.flatMap((entry) => entry.ranges));
-  return ranges.reduce((total, { count }) => total + count, 0);
 }
 
 /**
@@ -40,12 +25,12 @@ async function refusalOf(parse: Parse): Promise<string | undefined> {
   }
 }
 
-async function measure(session: Session, row: ParserRow): Promise<Measured> {
+async function measure(takeWork: TakeWork, row: ParserRow): Promise<Measured> {
   const workOf = async (size: number): Promise<number> => {
     const parse = await row.prepare(size);
-    await session.post('Profiler.takePreciseCoverage');
+    await takeWork();
     await refusalOf(parse);
-    return sum((await session.post('Profiler.takePreciseCoverage')).result);
+    return takeWork();
   };
   // Run once without measuring, because the first run includes one-time work such as filling
   // tables.
@@ -58,13 +43,9 @@ async function measure(session: Session, row: ParserRow): Promise<Measured> {
   };
 }
 
-const session = new Session();
-session.connect();
-await session.post('Profiler.enable');
-await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-countLists();
+const takeWork = await startCounting();
 // Import the parsers only now, because counting must start before they run.
 const { parserRows } = await import('./table.ts');
 const results: Measured[] = [];
-for (const row of parserRows) results.push(await measure(session, row));
+for (const row of parserRows) results.push(await measure(takeWork, row));
 process.stdout.write(JSON.stringify(results));

@@ -4,6 +4,7 @@
  * `parse/env-file.ts`.
  */
 import { explain } from '#lib/errors';
+import { shortened } from '#lib/text/printable';
 import { chargeText, lineBreak, projectBudget } from './budget.ts';
 import { substitute, type Variables } from './interpolate.ts';
 
@@ -86,7 +87,7 @@ export function parseDotEnv(
     } catch (error) {
       const { message } = error as Error;
       const problem = message || 'a $ is followed by no variable: write $$ for the character';
-      throw new Error(`${file}, line ${reader.line}: ${problem}`);
+      throw new Error(`${file}, line ${reader.line}: ${shortened(problem)}`);
     }
   }
   return result;
