@@ -3,6 +3,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { copyBytes } from '#lib/memory/heap';
 import {
   Cluster,
   Config,
@@ -20,6 +21,7 @@ import {
   Volume,
 } from '#proto/gen/swarm';
 import { deepFreeze } from './freeze.ts';
+import { defaultLimits } from './limits.ts';
 import { tableNames } from './schema.ts';
 import { withSharedParts } from './sharing/task-parts.ts';
 import type { Tables, UntypedChange } from './state.ts';
@@ -52,9 +54,32 @@ function actionOf({ table, kind, object }: Change): StoreAction {
   return StoreAction.create({ action: actionKinds[kind], [table]: target });
 }
 
-/** Returns an encoded `StoreTransaction`. */
+/**
+ * Tasks share their spec in memory, but each is encoded with a copy, so 200 of them can take 100 MB.
+ * If their specs are large, this measures them one by one and stops at the limit of an entry.
+ */
+function refuseLargeTasks(actions: readonly StoreAction[]): void {
+  const { entryBytesMax } = defaultLimits;
+  const tasks = actions.flatMap(({ task }) => task ?? []);
+  if (tasks.reduce((sum, task) => sum + sharedBytes(task), 0) <= entryBytesMax) return;
+  let bytes = 0;
+  for (const task of tasks) {
+    bytes += Task.encode(task).length;
+    if (bytes <= entryBytesMax) continue;
+    const message = `the transaction is too large: its tasks have over ${entryBytesMax} bytes`;
+    throw new ShoalError('resource_exhausted', message);
+  }
+}
+
+function sharedBytes({ spec, serviceAnnotations, endpoint, networks }: Task): number {
+  const own = copyBytes(spec) + copyBytes(serviceAnnotations) + copyBytes(endpoint?.spec);
+  return networks.reduce((sum, { network }) => sum + copyBytes(network), own);
+}
+
+/** Returns an encoded `StoreTransaction`. Throws `resource_exhausted` if its tasks are too large. */
 export function encodeTransaction({ state, changes, ...rest }: Outcome): Uint8Array {
   const actions = changes.map(actionOf);
+  refuseLargeTasks(actions);
   return StoreTransaction.encode(
     StoreTransaction.create({ ...rest, version: state.version, actions }),
   );
