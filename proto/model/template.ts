@@ -4,7 +4,7 @@
  * are Go templates with Swarm's fields.
  */
 import { Budget } from '#lib/budget/budget';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, goFunctions, joined, show, type Value } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
@@ -96,6 +96,17 @@ export function expandTemplates(texts: readonly string[], context: TemplateConte
  */
 export function expandNames(texts: readonly string[], context: TemplateContext): string[] {
   return expandAll(texts, context, new Budget(nameTemplateLimits));
+}
+
+/** The steps that `expandNames` takes, whether it succeeds or not. */
+export function stepsOfNames(texts: readonly string[], context: TemplateContext): number {
+  const budget = new Budget(nameTemplateLimits);
+  try {
+    expandAll(texts, context, budget);
+  } catch (error) {
+    if (!isShoalError(error, 'invalid_argument')) throw error;
+  }
+  return budget.used.steps;
 }
 
 function expandAll(texts: readonly string[], context: TemplateContext, budget: Budget): string[] {
