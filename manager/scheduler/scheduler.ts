@@ -23,6 +23,7 @@ import { timestampOfMs } from '#proto/model/time';
 import type { Decision } from './decision.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { planSchedule } from './plan.ts';
+import { Portions } from './portions.ts';
 import { readHomes } from './volumes/homes.ts';
 import { VolumeKeeper } from './volumes/keeper.ts';
 import { claimVolumes } from './volumes/records.ts';
@@ -42,6 +43,7 @@ export class Scheduler implements Planner {
   readonly #keeper: LeaderLoop;
   /** Undefined before the first round and after a failed one. */
   #mirror: Mirror | undefined;
+  #portions = new Portions();
   #steps: readonly Step[] = [];
   /** Index of the first step that is not written yet. */
   #next = 0;
@@ -68,23 +70,26 @@ export class Scheduler implements Planner {
     return mirror !== undefined && (mirror.hasWork || mirror.abandoned.size > 0);
   }
 
-  /** Plans all pending tasks together. */
+  /** Plans all pending tasks together, unless that would take too long for one round. */
   collect(): void {
     const { view } = this.#deps.store;
     const mirror = this.#mirror ?? new Mirror(view);
     this.#mirror = mirror;
     const endTiming = probes.schedulerRound.start(this.#deps.clock);
-    const decisions = mirror.hasWork
-      ? planSchedule(
-          mirror.pending.values(),
-          mirror.nodes,
-          this.#deps.clock.monotonic(),
-          readHomes(view),
-          allowedIn(view),
-        )
-      : [];
+    const continues = this.#portions.isAmidPass;
+    const decisions =
+      mirror.hasWork || continues
+        ? planSchedule(
+            this.#portions.take(mirror.pending),
+            mirror.nodes,
+            this.#deps.clock.monotonic(),
+            readHomes(view),
+            allowedIn(view),
+          )
+        : [];
     if (decisions.length > 0) endTiming?.({});
-    mirror.hasWork = false;
+    // A change during a pass needs another one, for the tasks that have had their turn.
+    if (!continues) mirror.hasWork = false;
     const steps: Step[] = decisions.filter(changesTask);
     for (const { kind, task } of steps) if (kind === 'assign') mirror.pending.delete(task.id);
     for (const task of mirror.abandoned.values()) steps.push({ kind: 'shut-down', task });
@@ -97,6 +102,10 @@ export class Scheduler implements Planner {
     return this.#next < this.#steps.length;
   }
 
+  get dueAtMs(): number {
+    return this.#portions.isAmidPass || this.#mirror?.hasWork === true ? 0 : Infinity;
+  }
+
   fill(tx: WriteTx, changesMax: number): void {
     const steps = this.#steps.slice(this.#next, this.#next + changesMax);
     this.#next += changesMax;
@@ -105,6 +114,7 @@ export class Scheduler implements Planner {
 
   /** The mirror counts assignments that were not written, so it has to be loaded again. */
   failed(): void {
+    this.#portions = new Portions();
     this.#mirror = undefined;
   }
 

@@ -23,6 +23,7 @@ import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { labelObjections } from './service-labels.ts';
 import { mayUse, nodeObjections, onlyScalesOrRestarts, taskObjections } from './service-spec.ts';
+import { taskCountObjections } from './task-count.ts';
 import { unverifiedVolumes } from './volumes.ts';
 
 export interface Labelled {
@@ -158,10 +159,11 @@ export class Scope {
     options?: CallOptions,
   ): Promise<VolumeRights> {
     const shared = sharedNames(this.user, 'volume');
+    const action = `${before ? 'update' : 'create'} service ${spec.annotations?.name}`;
+    this.refuseUse(action, taskCountObjections(spec, before));
     if (before === undefined) this.requireCreatable('service', spec.annotations);
     else if (onlyScalesOrRestarts(spec, before)) return { shared, keepsSpec: true };
     else this.requireOwn('update service', spec.annotations);
-    const action = `${before ? 'update' : 'create'} service ${spec.annotations?.name}`;
     this.refuseUse(action, [
       ...(await this.objections(spec, options)),
       ...nodeObjections(spec, before, this.#nodePorts),
