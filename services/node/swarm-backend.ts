@@ -53,6 +53,7 @@ import {
   isWorkerText,
   leaveLockedNeedsForce,
   leaveNeedsForce,
+  leaveStoppedNeedsForce,
   lockedSwarm,
   notInSwarm,
 } from './texts.ts';
@@ -465,6 +466,8 @@ export class SwarmBackend implements Swarm {
         const reachable = voters.filter((m) => m.reachable || m.raftId === status.raftId).length;
         throw new ShoalError('unavailable', leaveNeedsForce(voters.length, reachable));
       }
+      // A manager that has stopped, for example on a full disk, still has the state of the swarm.
+      if (node.isManager && !force) throw new ShoalError('unavailable', leaveStoppedNeedsForce);
       await node.leave(force);
       this.#node = undefined;
     });

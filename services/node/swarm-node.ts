@@ -325,9 +325,11 @@ export class SwarmNode {
   }
 
   async #announceLeave(): Promise<void> {
-    if (this.#localManager === undefined) return;
-    const { raftId, members } = this.#localManager.manager.raft.status();
-    if (members.length > 1) {
+    // A manager that has stopped is still a member of the group.
+    const status = this.#localManager?.manager.raft.status();
+    const raftId = status?.raftId || this.state.raftId;
+    const members = status?.members.length || this.state.managers.length;
+    if (raftId !== 0 && members > 1 && (status !== undefined || this.isManager)) {
       await announceLeave(() => this.#addresses(), raftId, this.#managerDeps());
     }
   }

@@ -36,3 +36,5 @@ export function leaveNeedsForce(managers: number, reachable: number): string {
       : '';
   return `${leaving}${losing}The only way to restore a swarm that has lost consensus is to reinitialize it with \`--force-new-cluster\`. Use \`--force\` to suppress this message.`;
 }
+
+export const leaveStoppedNeedsForce = `${leaving}It takes no part at the moment, and "docker info" says why. Leaving erases its copy of the swarm's state, which may be the only one. Use \`--force\` to ignore this message.`;

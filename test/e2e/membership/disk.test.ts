@@ -142,6 +142,7 @@ describe('a manager’s disk', () => {
     await lab.lab('start', victim);
     const log = `manager stopped (disk read-only: ${raft()})`;
     await awaitConditions(`disk read-only: ${data()}; ${log}`);
+    assert.match((await lab.docker(victim, 'swarm', 'leave')).stderr, /Use `--force`/);
     await host(`mount -o remount,bind,rw ${data()}`);
     await awaitConditions('');
     await waitFor('the container has run on', deadlineMs, async () =>
