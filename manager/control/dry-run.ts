@@ -26,11 +26,16 @@ export function copyCluster(
 ): ClusterCopy {
   const store = deps.store.detachedCopy(charge);
   const peer: Peer = { role: 'manager', nodeId, organization: '', address: '' };
-  const calls = Object.entries(createControl({ ...deps, store })).map(([name, handler]) => [
-    name,
-    async (request: unknown, { signal = new AbortController().signal, actor }: CallOptions = {}) =>
-      (handler as AnyHandler)(request, { peer, actor, signal }),
-  ]);
+  const refreshNodes = (): Promise<void> => copyDescriptions(deps.store, store);
+  const calls = Object.entries(createControl({ ...deps, store, refreshNodes })).map(
+    ([name, handler]) => [
+      name,
+      async (
+        request: unknown,
+        { signal = new AbortController().signal, actor }: CallOptions = {},
+      ) => (handler as AnyHandler)(request, { peer, actor, signal }),
+    ],
+  );
   const control = Object.fromEntries(calls) as Control;
   const updateService: Control['updateService'] = async (request, options) => {
     const response = await control.updateService(request, options);
@@ -38,6 +43,16 @@ export function copyCluster(
     return response;
   };
   return { store, control: { ...control, updateService } };
+}
+
+function copyDescriptions(from: Store, to: Store): Promise<void> {
+  return to.update((tx) => {
+    for (const { id, description } of from.view.node.all()) {
+      const node = tx.node.get(id);
+      if (node === undefined || node.description === description) continue;
+      tx.update('node', { ...node, description });
+    }
+  });
 }
 
 /** Frees the ports that a service no longer publishes, as the leader's allocator would. */

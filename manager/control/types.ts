@@ -40,6 +40,8 @@ export interface ControlDeps {
   readonly random: Random;
   /** The memory that this manager may give to tasks. Without it, there is no limit. */
   readonly taskMemoryBytes?: number;
+  /** For a copy of the store: takes over what the nodes have reported since it was made. */
+  readonly refreshNodes?: () => Promise<void>;
   readonly membership: () => Membership;
   /** Replaces the tokens of the given roles. */
   readonly rotateJoinTokens: (

@@ -18,6 +18,7 @@ import {
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
 import { optionsDigest } from '#proto/model/volumes/report';
+import { copyCluster } from '../dry-run.ts';
 import {
   addNode,
   context,
@@ -26,7 +27,7 @@ import {
   type Fixture,
   serviceSpec,
 } from '../testing/fixture.ts';
-import { reportWaitMs } from './volume-options.ts';
+import { volumeReportWaitMs } from './volume-options.ts';
 
 const bound = (device: string): Record<string, string> => ({ type: 'none', o: 'bind', device });
 
@@ -100,14 +101,26 @@ test('volume options: differ from a reported volume → refused, unless it is ju
   for (const volume of [other, { name: 'share' }]) {
     await report(fixture, volume);
     const refused = assert.rejects(create(fixture, wanted), refusal('share'));
-    await fixture.clock.advanceAsync(reportWaitMs);
+    await fixture.clock.advanceAsync(volumeReportWaitMs);
     await refused;
   }
   await create(fixture, mounting('share', '/srv/c', ['node.hostname!=w1']));
   const updated = update(fixture, wanted);
   await report(fixture);
-  await fixture.clock.advanceAsync(reportWaitMs);
+  await fixture.clock.advanceAsync(volumeReportWaitMs);
   await updated;
   await report(fixture, other);
   await update(fixture, mounting('share', '/srv/a'));
+});
+
+test('volume options: a dry run begins before the node reports the removal → accepted', async () => {
+  const fixture = createFixture();
+  await addNode(fixture, 'w1');
+  await report(fixture, { name: 'share' });
+  const { control } = copyCluster({ ...fixture.deps, store: fixture.store }, 'm1', () => {});
+  const spec = mounting('share', '/srv/b');
+  const created = control.createService(CreateServiceRequest.create({ spec }));
+  await report(fixture);
+  await fixture.clock.advanceAsync(volumeReportWaitMs);
+  assert.ok((await created).service);
 });

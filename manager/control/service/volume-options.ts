@@ -23,7 +23,7 @@ import { optionsDigest, reportedVolume, volumeReportPeriodMs } from '#proto/mode
 import type { ControlDeps } from '../types.ts';
 
 /** The time in which a node reports that a volume was removed, with a margin for its way. */
-export const reportWaitMs = volumeReportPeriodMs + 500;
+export const volumeReportWaitMs = volumeReportPeriodMs + 500;
 
 interface Conflict {
   readonly name: string;
@@ -55,11 +55,13 @@ export function refuseChangedVolumeOptions(
 
 /** Call before the transaction. The user may have removed the volume a moment ago. */
 export async function awaitVolumeReports(
-  { store, clock }: ControlDeps,
+  { store, clock, refreshNodes }: ControlDeps,
   spec: ServiceSpec,
   before?: ServiceSpec,
 ): Promise<void> {
-  if (findConflict(store.view, spec, before)?.isInUse === false) await sleep(clock, reportWaitMs);
+  if (findConflict(store.view, spec, before)?.isInUse !== false) return;
+  await sleep(clock, volumeReportWaitMs);
+  await refreshNodes?.();
 }
 
 function hasOptions(mount: Mount): boolean {

@@ -37,6 +37,7 @@ export interface Fixture {
   readonly clock: FakeClock;
   /** The Raft group. The first member leads. */
   readonly members: GroupMember[];
+  readonly deps: ControlDeps;
   readonly control: Required<ControlHandlers>;
 }
 
@@ -49,7 +50,7 @@ export function createFixture(overrides: Partial<ControlDeps> = {}): Fixture {
   const clock = new FakeClock();
   const store = createTestStore(clock);
   const members: GroupMember[] = [];
-  const control = createControl({
+  const deps: ControlDeps = {
     store,
     clock,
     random: seededRandom(1),
@@ -68,8 +69,8 @@ export function createFixture(overrides: Partial<ControlDeps> = {}): Fixture {
     newUnlockKey: () =>
       EncryptionKey.create({ subsystem: managerSubsystem, key: Uint8Array.of(1, 2, 3) }),
     ...overrides,
-  });
-  return { store, clock, members, control: control as Required<ControlHandlers> };
+  };
+  return { store, clock, members, deps, control: createControl(deps) as Required<ControlHandlers> };
 }
 
 export function addCluster(store: MemoryStore): Promise<Cluster> {
