@@ -165,7 +165,8 @@ function finishIfDone(
   { monitorMs }: EffectiveUpdateConfig,
 ): string {
   assert(isUnderWay(draft.service), 'only an update under way completes');
-  if (states.some(({ progress }) => progress.kind !== 'done')) return '';
+  // The delay separates two batches, so none follows the last one.
+  if (states.some(({ progress }) => !['done', 'settling'].includes(progress.kind))) return '';
   const keys = states.map(({ key }) => key);
   const monitoring = monitoringOf(draft, keys, monitorMs);
   if (monitoring.kind === 'open') {

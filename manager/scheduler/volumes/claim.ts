@@ -11,6 +11,7 @@ import {
   type VolumeReset,
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { volumeNoteStart } from '#proto/model/volumes/away';
 import { sourceKey } from '#proto/model/volumes/mounts';
 import { reportedVolume } from '#proto/model/volumes/report';
 import {
@@ -102,7 +103,7 @@ function lossOf(
   if (left !== undefined) {
     const isUnused = places.some(({ nodeId, state }) => nodeId === node.id && state === UNUSED);
     const what = present === undefined || isUnused ? 'an empty volume' : 'another copy of volume';
-    return `starts with ${what} "${name}": ${whereabouts(left, nodeOf)}`;
+    return `${volumeNoteStart} ${what} "${name}": ${whereabouts(left, nodeOf)}`;
   }
   return home && recreationOf(home, node, name);
 }
@@ -114,7 +115,7 @@ function recreationOf(
 ): string | undefined {
   const now = reportedVolume(node, name)?.createdAt;
   if (createdAt === undefined || now === undefined || deepEqual(createdAt, now)) return undefined;
-  return `starts with a new volume "${name}": it was created again on node ${hostname}`;
+  return `${volumeNoteStart} a new volume "${name}": it was created again on node ${hostname}`;
 }
 
 /**

@@ -27,3 +27,6 @@ function checkLabel(path: string, labels: Labels): void {
 export function mayLeaveVolumes({ spec }: Task, service: Labels): boolean {
   return (spec?.container?.labels[awayLabel] ?? service?.[awayLabel]) === 'move';
 }
+
+/** Begins the note of a task that does not get the data of its replica. Clients know it by this. */
+export const volumeNoteStart = 'starts with';

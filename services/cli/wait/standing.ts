@@ -1,4 +1,5 @@
 /** Says how a service stands at one moment, by its tasks. Pure; `watch.ts` adds what takes time. */
+import { volumeNoteStart } from '#proto/model/volumes/away';
 import type { TaskJson } from '../../parse/json.ts';
 import {
   checkConvergence,
@@ -43,6 +44,11 @@ const startingStates = ['assigned', 'accepted', 'preparing', 'starting'];
 /** Whether the task may start now. One that should be ready waits for a delay or a service. */
 function isReleased({ DesiredState }: TaskJson): boolean {
   return DesiredState === 'running' || DesiredState === 'complete';
+}
+
+/** Whether the task's error keeps it from starting. A note about its volumes does not. */
+function isHindered({ Status: { Err = '' } }: TaskJson): boolean {
+  return Err !== '' && !Err.startsWith(volumeNoteStart);
 }
 
 /**
@@ -97,7 +103,7 @@ function obstacleOf(seen: Observation, hasNoTasks: boolean, holdText: string): P
   if (hasNoTasks) return { what, reason: 'no node takes any' };
   const open = seen.tasks.filter((task) => !hasEnded(task));
   const blocked = open.find(
-    (task) => isReleased(task) && task.Status.State !== 'running' && task.Status.Err,
+    (task) => isReleased(task) && task.Status.State !== 'running' && isHindered(task),
   );
   if (blocked !== undefined) return { what, reason: blocked.Status.Err ?? '' };
   const down = nodesThat(seen, ({ Status }) => Status.State === 'down');
@@ -162,8 +168,8 @@ export function standingOf(seen: Observation): Standing {
     job === undefined ? serviceCounts(seen, reason) : jobCounts(seen, job, reason);
   const { held, text } = holdOf(seen);
   const isCycle = text.startsWith('waiting for itself');
-  const isStarting = ({ Status }: TaskJson): boolean =>
-    startingStates.includes(Status.State) && !Status.Err;
+  const isStarting = (task: TaskJson): boolean =>
+    startingStates.includes(task.Status.State) && !isHindered(task);
   const isBusy = (job?.running ?? 0) > 0 || tasks.filter(isReleased).some(isStarting);
   return {
     ...counts,

@@ -112,6 +112,23 @@ function crashLoop(seconds: number, how: (turn: number) => Partial<Task> = () =>
 }
 
 describe('waiting: success', () => {
+  test('the new task looks well, but its node reports a failure late → no success', async () => {
+    const { errors } = await wait(
+      (s) => ({ web: { tasks: [running], update: s < 12 ? 'updating' : 'paused' } }),
+      web,
+    );
+    assert.match(errors.join(), /paused/);
+  });
+
+  test('a task with a note about its volume starts slowly → waited for', async () => {
+    const Err = 'starts with an empty volume "db": its data stays on node n2';
+    const { errors } = await wait(
+      (s) => ({ web: { tasks: [{ ID: 'd', Err, State: s < 100 ? 'starting' : 'running' }] } }),
+      web,
+    );
+    assert.deepEqual(errors, []);
+  });
+
   test('a service that ran dies while another one starts → no success', async () => {
     const { errors } = await wait(
       (s) => ({
@@ -137,7 +154,9 @@ describe('waiting: success', () => {
   });
 
   test('a rollback to what was asked for → success; away from it → fails at once', async () => {
-    const cluster: Cluster = () => ({ web: { update: 'rollback_started', tasks: [running] } });
+    const cluster: Cluster = (s) => ({
+      web: { update: s < 5 ? 'rollback_started' : 'rollback_completed', tasks: [running] },
+    });
     assert.deepEqual((await wait(cluster, [{ name: 'web', isRollback: true }])).errors, []);
     const { errors, seconds } = await wait(cluster, web);
     assert.deepEqual([errors, seconds], [['service update rolled back: why'], 0]);

@@ -127,6 +127,11 @@ export class Watch {
     const ids = live.map(({ ID }) => ID).join();
     const sinceMs = this.#stable?.ids === ids ? this.#stable.sinceMs : nowMs;
     this.#stable = isReady ? { ids, sinceMs } : undefined;
+    // The managers end an update only when the nodes have confirmed that its tasks still run.
+    const isOpen = ['updating', 'rollback_started'].includes(
+      seen.service.UpdateStatus?.State ?? '',
+    );
+    if (isOpen && this.#goal.isDependency !== true) return false;
     return isReady && nowMs - sinceMs >= this.#holdMs(seen);
   }
 
@@ -136,7 +141,6 @@ export class Watch {
     if (rolloutOf(service).kind === 'completed' && !hasFailures) return 0;
     const monitorMs = (service.Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
     const isOld = this.#goal.isUnchanged === true && this.#goal.resumes !== true;
-    const isSettled = isOld && service.UpdateStatus?.State !== 'updating';
-    return isSettled ? Math.min(monitorMs, monitorDefaultMs) : monitorMs;
+    return isOld ? Math.min(monitorMs, monitorDefaultMs) : monitorMs;
   }
 }
