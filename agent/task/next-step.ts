@@ -47,7 +47,7 @@ export interface TaskView {
   readonly retryAtMs: number | undefined;
   /**
    * Monotonic time from which a `lost` container is started again. Undefined if it must not be,
-   * because managers are there to replace the task or its restart policy is `none`.
+   * because managers are there to replace a task that has run, or its restart policy is `none`.
    */
   readonly restartAtMs: number | undefined;
   /** Whether the task holds addresses or host ports. */
@@ -187,7 +187,7 @@ function runningStep(view: TaskView, nowMs: number): Step {
   }
 }
 
-/** No manager can replace the task, so its container starts again in place. */
+/** Starts the container again in place if no manager can replace the task, or if it never ran. */
 function lostStep(view: TaskView, nowMs: number): Step {
   const { restartAtMs } = view;
   if (restartAtMs === undefined) {

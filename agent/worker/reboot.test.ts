@@ -58,6 +58,19 @@ test('reboot: a manager answers in time → FAILED, so that the managers replace
     assert.equal(node.runtime.starts.size, 0);
   }));
 
+test('a start is cut off, and a manager answers → the task starts again and does not fail', () =>
+  onNode(async (node) => {
+    const task = checkedTask();
+    node.runtime.health = { code: 1, output: 'not yet' };
+    await node.complete([task]);
+    await node.until('started', () => node.runtime.starts.size === 1);
+    await node.change([task], []);
+    await node.reboot();
+    node.runtime.health = { code: 0, output: '' };
+    await node.complete([task]);
+    await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
+  }));
+
 test('reboot: a manager returns after the restart → the container keeps running', () =>
   onNode(async (node) => {
     await start(node, [taskOf('a'), taskOf('b')]);

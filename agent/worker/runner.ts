@@ -134,8 +134,10 @@ export class Runner {
 
   get #restartAtMs(): number | undefined {
     const { condition } = restartPolicyOf(this.#task.spec);
-    const mayRestart = condition !== RestartPolicyRestartCondition.NONE;
-    return mayRestart ? this.#deps.managersDueMs() : undefined;
+    if (condition === RestartPolicyRestartCondition.NONE) return undefined;
+    // A start that was cut off says nothing about the task, and must not fail an update.
+    const wasCutOff = this.#status.state === TaskState.STARTING;
+    return this.#deps.managersDueMs() ?? (wasCutOff ? 0 : undefined);
   }
 
   /** Takes a new assignment. The desired state only moves forward; a lower one is ignored. */
@@ -242,7 +244,7 @@ export class Runner {
     this.#explainDelay(`waiting for the node: ${summary}`);
   }
 
-  /** Users can read the reason in the status while the task waits. */
+  /** Users can read the reason in the status while the task waits. Empty ends the wait. */
   #explainDelay(err: string): void {
     const { state, message } = this.#status;
     if (this.#status.err !== err) this.#report({ state, message, err });
@@ -299,6 +301,7 @@ export class Runner {
         if (this.#container.kind === 'lost') this.#beginRestart();
         const { pid } = await executor.start(task, signal);
         this.#container = { kind: 'running', pid };
+        this.#explainDelay('');
         this.#completeRestart();
         break;
       }
@@ -332,7 +335,7 @@ export class Runner {
     if (!this.#isRestarting || this.#container.kind !== 'running') return;
     this.#isRestarting = false;
     const { executor, log } = this.#deps;
-    log.info('container restarted after a reboot: no manager is reachable', {
+    log.info('container started again: it ended while this node did not watch it', {
       task: this.#task.id,
     });
     this.#health = executor.hasHealthCheck(this.#task) ? 'starting' : 'unchecked';
