@@ -8,6 +8,8 @@ import {
   type Mount,
   MountType,
   type Network,
+  type PortConfig,
+  PortConfigProtocol,
   type ServiceSpec,
   type TaskSpec,
   type UserSpec,
@@ -127,7 +129,7 @@ export function nodeObjections(
   const isKept = deepEqual(driver, before?.task?.logDriver);
   const ports = (spec.endpoint?.ports ?? []).filter(
     (port) =>
-      (nodePorts.includes(port.publishedPort) || isEphemeral(port.publishedPort)) &&
+      (nodePorts.includes(port.publishedPort) || isEphemeral(port)) &&
       !before?.endpoint?.ports.some((kept) => deepEqual(kept, port)),
   );
   return [
@@ -143,8 +145,10 @@ export function nodeObjections(
 /** The kernel's default range for programs that ask for any free port. */
 const ephemeralPorts = [32_768, 60_999] as const;
 
-function isEphemeral(port: number): boolean {
-  return port >= ephemeralPorts[0] && port <= ephemeralPorts[1];
+function isEphemeral({ protocol, publishedPort: port }: PortConfig): boolean {
+  return (
+    protocol === PortConfigProtocol.TCP && port >= ephemeralPorts[0] && port <= ephemeralPorts[1]
+  );
 }
 
 /** The fields of a spec that are maps. A key counts even if its value is empty. */
