@@ -172,7 +172,14 @@ export class Daemon {
     await this.#api.start();
     this.#archive?.start();
     await swarm.resume();
-    const pruning = { ...parts, swarm, builds, tasks: backend.tasks, events: this.#api.events };
+    const pruning = {
+      ...parts,
+      disk,
+      swarm,
+      builds,
+      tasks: backend.tasks,
+      events: this.#api.events,
+    };
     this.#autoPrune = startAutoPrune(this.#flags, pruning);
   }
 

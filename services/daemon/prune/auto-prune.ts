@@ -2,6 +2,7 @@
  * Keeps the disk from filling up: above a threshold it removes the build cache, then images that
  * can be pulled again. plan.ts decides which.
  */
+import type { NodeDisk } from '#agent/conditions/disk-watch';
 import type { ImageStore } from '#agent/containerd/images/image-store';
 import type { Containers } from '#agent/containerd/types';
 import type { Clock } from '#lib/clock';
@@ -32,6 +33,7 @@ export interface AutoPruneDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly disks: Pick<Disks, 'space'>;
+  readonly disk: Pick<NodeDisk, 'makeRoom'>;
   readonly images: Pick<ImageStore, 'directory' | 'list' | 'idleMs' | 'removeIfIdle'> & {
     readonly abandonedLeases: { release(): Promise<void> };
   };
@@ -127,6 +129,8 @@ export class AutoPrune {
     for (const { id, names } of candidates.filter((image) => unused.has(image.id))) {
       signal.throwIfAborted();
       if (excessBytes(await disks.space(directory), thresholdPercent) === 0) break;
+      // containerd must write in order to delete.
+      await this.#deps.disk.makeRoom();
       // Earlier removals may have taken long enough for a new container to use this image.
       if ((await this.#usedIds()).has(id) || !(await images.removeIfIdle(id, idleMsMin))) continue;
       const name = names.map(shortImageName).join(', ');

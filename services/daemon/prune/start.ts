@@ -5,7 +5,7 @@ import { AutoPrune, type AutoPruneDeps } from './auto-prune.ts';
 import { findUnused, type Membership } from './find-unused.ts';
 
 export interface DaemonParts
-  extends Pick<AutoPruneDeps, 'clock' | 'log' | 'builds' | 'events' | 'tasks'> {
+  extends Pick<AutoPruneDeps, 'clock' | 'log' | 'disk' | 'builds' | 'events' | 'tasks'> {
   readonly runtime: ContainerdRuntime;
   readonly swarm: Membership;
 }
