@@ -100,6 +100,7 @@ export class ContainerNetworks {
         encryption: () => this.#wireguard.verify(),
         gatewayId: () => this.#mesh.table?.networkId,
         warnings: () => [...this.#mesh.warnings, ...this.#probes.pathWarnings],
+        overlayWarnings: (table) => this.#probes.pathWarningsOf(table),
         measurePaths: () => this.#probes.measurePaths(),
         gateway: async (checkNow) => [
           ...(await this.#gateway.findings(checkNow)),

@@ -93,6 +93,11 @@ export class NodeProbes {
     return shortened(this.#paths.warnings);
   }
 
+  /** Those of `pathWarnings` that concern the overlay. */
+  pathWarningsOf(overlay: NetworkTable): readonly string[] {
+    return shortened(this.#paths.warningsFor(overlay));
+  }
+
   /** The silent nodes, for users. `gateway` is the table of the gateway network. */
   warnings(gateway: NetworkTable | undefined): readonly string[] {
     return shortened(describeSilentNodes(this.silent, gateway));

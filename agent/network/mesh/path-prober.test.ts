@@ -90,6 +90,12 @@ test('path prober: path loses large packets → warning with the size that works
   assert.deepEqual(asked.slice(0, 2), ['b 576', 'b 1450']);
   assert.equal(prober.warnings.length, 1);
   assert.match(prober.warnings[0] ?? '', /Packets to w2 larger than 13\d\d bytes.*up to 1450/);
+  const ofOverlay = (mtu: number, nodeId: string): number =>
+    prober.warningsFor({ mtu, nodes: [createTableNode({ nodeId: `id-${nodeId}` })] }).length;
+  assert.deepEqual(
+    [ofOverlay(1_450, 'w2'), ofOverlay(1_300, 'w2'), ofOverlay(1_450, 'w1')],
+    [1, 0, 0],
+  );
   assert.equal(changes(), 1);
   assert.equal(open.size, 0);
   carried.set('c', 1_500);

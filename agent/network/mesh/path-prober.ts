@@ -127,12 +127,19 @@ export class PathProber {
 
   /** For users: paths that carry less than the networks across them send. */
   get warnings(): readonly string[] {
+    return this.warningsFor(undefined);
+  }
+
+  /** With an overlay: only the paths to its nodes, if they are too narrow for its own MTU. */
+  warningsFor(overlay: Pick<NetworkTable, 'mtu' | 'nodes'> | undefined): readonly string[] {
     return [...this.#sizeLimits].flatMap(([nodeId, arrived]) => {
       const target = this.#targets.get(nodeId);
-      if (target === undefined) return [];
+      const isUsed = overlay?.nodes.some((node) => node.nodeId === nodeId) ?? true;
+      const sentBytes = overlay?.mtu ?? target?.packetBytes ?? 0;
+      if (target === undefined || !isUsed || sentBytes <= arrived) return [];
       return [
         `Packets to ${target.hostname} larger than ${arrived} bytes are lost on the way, and ` +
-          `containers send up to ${target.packetBytes}: give the interface between the nodes the MTU ` +
+          `containers send up to ${sentBytes}: give the interface between the nodes the MTU ` +
           'that the path really has, or create networks with ' +
           `--opt com.docker.network.driver.mtu=${arrived}`,
       ];

@@ -33,6 +33,7 @@ async function withVerifier(
       encryption: async () => '',
       gatewayId: () => 'gw',
       warnings: () => [],
+      overlayWarnings: () => [],
       measurePaths: async () => [],
       gateway: async (checkNow) => {
         checks.push(checkNow);
@@ -45,7 +46,8 @@ async function withVerifier(
       random: seededRandom(1),
       log: nullLogger,
       tables: {
-        table: (id) => createNetworkTable({ networkId: id, encrypted: id === 'secret' }),
+        table: (id) =>
+          createNetworkTable({ networkId: id, vni: 4_097, encrypted: id === 'secret' }),
         reportChanged: () => {
           reports++;
         },
@@ -70,6 +72,13 @@ test('verifier: not asked → periodic checks, which leave the gateway network t
     assert.deepEqual(checks, [false, false]);
     assert.equal(reports(), 2);
   }));
+
+test('verifier: a path is too narrow for an overlay → a finding of that network', () =>
+  withVerifier(
+    { overlayWarnings: ({ networkId }) => (networkId === 'open' ? ['packets are lost'] : []) },
+    async ({ verifier }) =>
+      assert.equal((await verifier.request()).get('open'), 'packets are lost'),
+  ));
 
 test('verifier: wall clock set back → checks continue', () =>
   withVerifier({}, async ({ clock, checks }) => {

@@ -8,6 +8,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type Deferred, deferred } from '#lib/signal';
+import type { NetworkTable } from '#proto/gen/shoal';
 import { parseDifferences, renderDifferences } from '#proto/model/mesh/verification';
 import type { NodeTables } from '../../tables/tables.ts';
 import { firstCheckMs } from './change-monitor.ts';
@@ -34,6 +35,8 @@ export interface VerifiedParts {
   gateway(checkNow: boolean): Promise<readonly string[]>;
   /** Problems of the gateway network that only a person can solve. */
   warnings(): readonly string[];
+  /** Such problems of an overlay. */
+  overlayWarnings(table: NetworkTable): readonly string[];
   /** Probes the paths to the other nodes, which may change the warnings. Says what it left out. */
   measurePaths(): Promise<readonly string[]>;
 }
@@ -111,10 +114,13 @@ export class Verifier {
   }
 
   #withWarnings(findings: Findings, more: readonly string[]): Findings {
-    const id = this.#parts.gatewayId();
-    const own = id === undefined ? undefined : findings.get(id);
-    if (id === undefined || own === undefined) return findings;
-    return new Map(findings).set(id, joinTexts([...this.#parts.warnings(), ...more, own]));
+    const warningsOf = (id: string): readonly string[] => {
+      if (id === this.#parts.gatewayId()) return [...this.#parts.warnings(), ...more];
+      const table = this.#deps.tables.table(id);
+      const isOverlay = table !== undefined && table.vni !== 0;
+      return isOverlay ? [...this.#parts.overlayWarnings(table), ...more] : [];
+    };
+    return new Map([...findings].map(([id, own]) => [id, joinTexts([...warningsOf(id), own])]));
   }
 
   /**
