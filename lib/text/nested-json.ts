@@ -53,10 +53,12 @@ function excessOf(text: string, { valuesMax, entriesMax }: JsonLimits): string |
 
 /** Returns the position of the closing quote, or the length of the text if there is none. */
 function endOfString(text: string, start: number): number {
-  for (let at = text.indexOf('"', start); at !== -1; at = text.indexOf('"', at + 1)) {
-    let escapes = 0;
-    while (text.charCodeAt(at - 1 - escapes) === backslash) escapes++;
-    if (escapes % 2 === 0) return at;
+  const first = text.indexOf('"', start);
+  if (first !== -1 && text.charCodeAt(first - 1) !== backslash) return first;
+  for (let at = start; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === quote) return at;
+    if (code === backslash) at++;
   }
   return text.length;
 }

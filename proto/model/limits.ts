@@ -14,6 +14,8 @@ export const dataNameLengthMax = 64;
 /** As in Swarm. A log entry holds the largest config. */
 export const secretBytesMax = 500 * KiB;
 export const configBytesMax = 1000 * KiB;
+/** All secrets and configs of one service. A node receives and saves them together. */
+export const serviceDataBytesMax = 8192 * KiB;
 export const labelsMax = 1000;
 export const labelsBytesMax = 128 * KiB;
 
@@ -40,6 +42,9 @@ export const templateLengthMax = 1024 * KiB;
 export const expandedDataBytesMax = 4096 * KiB;
 /** The kernel's limit. */
 export const hostnameBytesMax = 64;
+/** The kernel's limits for a path, and for one argument or variable of a process. */
+export const pathBytesMax = 4 * KiB;
+export const argumentBytesMax = 128 * KiB;
 export const argumentsMax = 2000;
 export const mountsMax = 500;
 export const portsMax = 1000;

@@ -28,9 +28,6 @@ export const urlPathCharsMax = 4_096;
 /** `docker save` and `docker build` repeat a parameter for each image. */
 export const queryParametersMax = 5_000;
 
-/** The kernel's limit for the path of a file. */
-export const filePathBytesMax = 4_096;
-
 /**
  * Longer than Docker's clients keep an idle connection (90 s). The client then closes it first and
  * never sends a request into a connection that the server is closing.

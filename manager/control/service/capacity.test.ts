@@ -3,8 +3,12 @@ import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
 import {
   Annotations,
+  Config,
+  ConfigReference,
+  ConfigSpec,
   ContainerSpec,
   CreateServiceRequest,
+  FileTarget,
   Network,
   NetworkAttachmentConfig,
   NetworkSpec,
@@ -55,6 +59,20 @@ describe('the capacity of a manager', () => {
     const small = createFixture({ taskMemoryBytes, store: roomy.store });
     await assert.rejects(update(small, stored, specOf('web', 6_000)), noRoom);
     await update(small, stored, specOf('web', 4_000, ['A=1']));
+  });
+
+  it('more secrets and configs than a node should receive at once → refused', async () => {
+    const fixture = createFixture();
+    const annotations = Annotations.create({ name: 'big' });
+    const spec = ConfigSpec.create({ annotations, data: new Uint8Array(1_000_000) });
+    await fixture.store.update((tx) => tx.create('config', Config.create({ id: 'c', spec })));
+    const configs = Array.from({ length: 9 }, (_, index) => {
+      const file = FileTarget.create({ name: `/${index}`, uid: '0', gid: '0' });
+      return ConfigReference.create({ configId: 'c', configName: 'big', file });
+    });
+    const task = TaskSpec.create({ container: ContainerSpec.create({ image: 'web', configs }) });
+    const refusal = errorWith('failed_precondition', 'have 9000000 bytes, 8388608 are allowed');
+    await assert.rejects(create(fixture, serviceSpec('web', { task })), refusal);
   });
 
   it('networks so large that no log entry holds a task → refused', async () => {

@@ -7,7 +7,7 @@ import { ShoalError } from '#lib/errors';
 import { copyBytes, heapLimitBytes } from '#lib/memory/heap';
 import type { ReadTx } from '#manager/store/types';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
-import { taskCopyBytesMax } from '#proto/model/limits';
+import { serviceDataBytesMax, taskCopyBytesMax } from '#proto/model/limits';
 import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
 import { replicasOf } from '#proto/model/spec-defaults';
 import type { ControlDeps } from '../types.ts';
@@ -55,6 +55,26 @@ function mebibytes(bytes: number): string {
   return `${Math.ceil(bytes / 2 ** 20)} MiB`;
 }
 
+/** The size of the secrets and configs that a node needs for a task. */
+function dataBytes(view: ReadTx, spec: ServiceSpec | undefined): number {
+  const { secrets = [], configs = [] } = spec?.task?.container ?? {};
+  const objects = [
+    ...secrets.map(({ secretId }) => view.secret.get(secretId)),
+    ...configs.map(({ configId }) => view.config.get(configId)),
+  ];
+  return objects.reduce((sum, object) => sum + (object?.spec?.data.length ?? 0), 0);
+}
+
+function refuseMuchData(view: ReadTx, spec: ServiceSpec, before: ServiceSpec | undefined): void {
+  const bytes = dataBytes(view, spec);
+  if (bytes <= Math.max(serviceDataBytesMax, dataBytes(view, before))) return;
+  throw new ShoalError(
+    'failed_precondition',
+    `service ${spec.annotations?.name}: its secrets and configs have ${bytes} bytes, ` +
+      `${serviceDataBytesMax} are allowed: put large files into an image or a volume`,
+  );
+}
+
 /**
  * Throws `failed_precondition`. `spec` names its networks by id. A change that needs no more than
  * the service had `before` always passes, so that a full cluster can be updated and scaled down.
@@ -65,6 +85,7 @@ export function refuseOverCapacity(
   spec: ServiceSpec,
   before?: Service,
 ): void {
+  refuseMuchData(view, spec, before?.spec);
   const needed = bytesOf(view, spec, mostReplicas(spec));
   if (needed - bytesOf(view, before?.spec, mostReplicas(before?.spec)) <= uncheckedBytes) return;
   const name = `service ${spec.annotations?.name}`;

@@ -7,12 +7,13 @@ import type { ContainerSpec } from '#proto/gen/swarm';
 import { validateHostAccess } from '../host-access/validate.ts';
 import { capabilityName, sysctlOwner, ulimitNames } from '../kernel/names.ts';
 import { signalNumber } from '../kernel/signals.ts';
-import { hostnameBytesMax } from '../limits.ts';
+import { hostnameBytesMax, pathBytesMax } from '../limits.ts';
 import { invalid, validateLine, within } from './common.ts';
 
 /** Yields an `invalid_argument` error with the name of the field for each such setting. */
 export function* unsupportedSettings(path: string, spec: ContainerSpec): Generator<ShoalError> {
   yield* inLines(path, spec);
+  yield* longNames(path, spec);
   yield* refusalOf(() => validateHostAccess(path, spec));
   const bytes = Buffer.byteLength(spec.hostname);
   // Only the node knows the expanded text of a template; it checks the length again.
@@ -37,6 +38,27 @@ export function* unsupportedSettings(path: string, spec: ContainerSpec): Generat
     if (ulimitNames.includes(name)) continue;
     const reason = `ulimit ${JSON.stringify(name)} does not exist: ${ulimitNames.join(', ')}`;
     yield invalid(`${path}.Ulimits`, reason);
+  }
+}
+
+/** No such container could start, and the runtime's error would be too long for its connection. */
+function* longNames(path: string, spec: ContainerSpec): Generator<ShoalError> {
+  const references = [...spec.secrets, ...spec.configs];
+  const names: Readonly<Record<string, readonly string[]>> = {
+    // The first of the arguments may be a script for the image's entrypoint.
+    Command: spec.command.slice(0, 1),
+    Dir: [spec.dir],
+    User: [spec.user],
+    Groups: spec.groups,
+    Sysctls: Object.entries(spec.sysctls).flat(),
+    Mounts: spec.mounts.flatMap(({ source, target }) => [source, target]),
+    'Secrets or Configs': references.map(({ file }) => file?.name ?? ''),
+    'HealthCheck.Test':
+      spec.healthcheck?.test[0] === 'CMD' ? spec.healthcheck.test.slice(1, 2) : [],
+  };
+  for (const [field, texts] of Object.entries(names)) {
+    if (texts.every((text) => Buffer.byteLength(text) <= pathBytesMax)) continue;
+    yield invalid(`${path}.${field}`, `a name or path has more than ${pathBytesMax} bytes`);
   }
 }
 

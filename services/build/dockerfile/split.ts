@@ -28,6 +28,8 @@ type Place = Pick<Instruction, 'line'>;
 export const flagsMax = 100;
 /** A step is a line or a word. An instruction makes about as many objects as this many words. */
 const instructionSteps = 40;
+/** A flag or a declaration is read character by character, and expanded later. */
+const quotedWordSteps = 15;
 
 export function lineError({ line }: Place, problem: string): ShoalError {
   const message = `dockerfile parse error on line ${line}: ${printable(problem)}`;
@@ -76,7 +78,7 @@ function takeWords(text: string, prefix: string, escaper: string, budget: Budget
   const words: string[] = [];
   let rest = text;
   while (rest !== '' && rest.startsWith(prefix)) {
-    budget.chargeSteps(2);
+    budget.chargeSteps(quotedWordSteps);
     const end = endOfWord(rest, 0, escaper);
     words.push(rest.slice(0, end));
     rest = rest.slice(end).trimStart();

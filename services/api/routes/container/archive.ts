@@ -2,13 +2,14 @@
  * `/containers/{id}/archive`, `export` and `changes`: the files of a container of this node, as tar
  * archives and as a list of what differs from its image.
  */
+
 import type { FileAccess, PathStat } from '#agent/container/container-files';
 import type { FileChange } from '#agent/containerd/types';
+import { pathBytesMax } from '#proto/model/limits';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
-import { filePathBytesMax } from '../../limits.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { emit } from './containers.ts';
@@ -19,8 +20,8 @@ type CopiedFiles = Omit<FileAccess, 'readAll'>;
 function pathParam(request: ApiRequest): string {
   const path = request.text('path');
   if (path === '') throw new HttpError(400, 'bad parameter: path cannot be empty');
-  if (Buffer.byteLength(path) > filePathBytesMax) {
-    throw new HttpError(400, `bad parameter: path is longer than ${filePathBytesMax} bytes`);
+  if (Buffer.byteLength(path) > pathBytesMax) {
+    throw new HttpError(400, `bad parameter: path is longer than ${pathBytesMax} bytes`);
   }
   return path;
 }

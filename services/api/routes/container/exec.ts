@@ -5,6 +5,7 @@ import type { ContainerProcess, TerminalSize } from '#agent/containerd/process';
 import { isShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { shortened } from '#lib/text/printable';
+import { argumentBytesMax, pathBytesMax } from '#proto/model/limits';
 import { taskIdLabel } from '#proto/model/task-name';
 import { list, uint32 } from '../../convert/values.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
@@ -38,9 +39,20 @@ export function sizeParams(request: ApiRequest): TerminalSize {
   return { rows: read('h'), columns: read('w') };
 }
 
+function refuseLong(field: string, texts: readonly string[], bytesMax: number): void {
+  const bytes = texts.reduce((most, text) => Math.max(most, Buffer.byteLength(text)), 0);
+  if (bytes <= bytesMax) return;
+  throw new HttpError(400, `${field} has a text of ${bytes} bytes, ${bytesMax} are allowed`);
+}
+
 export function execRequestOf(body: Body): ExecRequest {
   const command = body.texts('Cmd');
   if (command.length === 0) throw new HttpError(400, 'No exec command specified');
+  // No such command could start, and the runtime's error would be too long for its connection.
+  refuseLong('Cmd', command.slice(0, 1), pathBytesMax);
+  refuseLong('Cmd', command, argumentBytesMax);
+  refuseLong('Env', body.texts('Env'), argumentBytesMax);
+  for (const field of ['User', 'WorkingDir']) refuseLong(field, [body.text(field)], pathBytesMax);
   const detachKeys = body.text('DetachKeys');
   parseDetachKeys(detachKeys);
   return {
@@ -60,9 +72,11 @@ export function execRequestOf(body: Body): ExecRequest {
   };
 }
 
+const eventCommandCharsMax = 4_096;
+
 /** The node keeps its last events in memory, so they hold only a part of a long script. */
 function commandText({ command }: ExecRequest): string {
-  return shortened(command.join(' '), 4_096);
+  return shortened(command.join(' '), eventCommandCharsMax);
 }
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
