@@ -13,10 +13,17 @@ export interface ManagerAddress {
 const weightMax = 64;
 const weightMin = 1;
 const weightInitial = 16;
+/**
+ * How long a manager that did not answer is left out. Each attempt at it takes seconds, and a new
+ * leader waits only so long for this node. If it leads, the others name it.
+ */
+export const silentPauseMs = 15_000;
 
 export class Remotes {
   #managers: readonly ManagerAddress[];
   readonly #weights = new Map<string, number>();
+  /** On the monotonic clock. */
+  readonly #silentUntilMs = new Map<string, number>();
 
   constructor(managers: readonly ManagerAddress[]) {
     this.#managers = managers;
@@ -32,24 +39,35 @@ export class Remotes {
     this.#managers = managers;
     const addresses = new Set(managers.map(({ address }) => address));
     for (const address of this.#weights.keys()) {
-      if (!addresses.has(address)) this.#weights.delete(address);
+      if (addresses.has(address)) continue;
+      this.#weights.delete(address);
+      this.#silentUntilMs.delete(address);
     }
     return true;
   }
 
   /** Chooses a manager at random, by weight; undefined if none is known. */
-  choose(random: Random): string | undefined {
-    const weights = this.#managers.map(({ address }) => this.#weightOf(address));
+  choose(random: Random, nowMs: number): string | undefined {
+    const all = this.#managers.map(({ address }) => address);
+    const answering = all.filter((address) => (this.#silentUntilMs.get(address) ?? 0) <= nowMs);
+    const addresses = answering.length > 0 ? answering : all;
+    const weights = addresses.map((address) => this.#weightOf(address));
     let point = random.fraction() * weights.reduce((sum, weight) => sum + weight, 0);
-    for (const [index, manager] of this.#managers.entries()) {
+    for (const [index, address] of addresses.entries()) {
       point -= weights[index] ?? 0;
-      if (point < 0) return manager.address;
+      if (point < 0) return address;
     }
-    return this.#managers.at(-1)?.address;
+    return addresses.at(-1);
   }
 
   succeeded(address: string): void {
+    this.#silentUntilMs.delete(address);
     this.#weights.set(address, Math.min(weightMax, this.#weightOf(address) * 2));
+  }
+
+  /** Call this besides `failed` if the manager gave no answer at all. */
+  wasSilent(address: string, nowMs: number): void {
+    this.#silentUntilMs.set(address, nowMs + silentPauseMs);
   }
 
   /** One failure is enough to prefer the other managers; each success doubles the weight again. */

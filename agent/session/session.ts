@@ -29,6 +29,8 @@ const retryCapMs = 3_000;
  * from the heartbeat period, which grows with the cluster: none up to 250 nodes, 15 s with 1,000.
  */
 const queue = { spreadFromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
+/** A manager that runs refuses an attempt sooner than this. */
+const silentAfterMs = 2_000;
 /** A report that takes longer is sent again, to the leader at that time. */
 const reportDeadlineMs = 5_000;
 
@@ -167,8 +169,8 @@ export class Session {
   async #run(): Promise<void> {
     const signal = this.#stop.signal;
     while (!signal.aborted && !this.#isStopping) {
-      const first = this.#remotes.choose(this.#deps.random);
       const startMs = this.#deps.clock.monotonic();
+      const first = this.#remotes.choose(this.#deps.random, startMs);
       if (first === undefined) {
         this.#disconnected('no manager is known: join the node to a cluster again');
         this.#warnIfLasting();
@@ -206,6 +208,7 @@ export class Session {
     });
     this.#registration = registration;
     let isRegistered = false;
+    const startMs = this.#deps.clock.monotonic();
     try {
       return await registration.run(signal, () => {
         isRegistered = true;
@@ -214,6 +217,11 @@ export class Session {
     } catch (error) {
       // Leaders keep sessions in memory: one can be resumed only after a broken stream.
       this.#lastSessionId = isRegistered && isSessionKnown(error) ? registration.sessionId : '';
+      const nowMs = this.#deps.clock.monotonic();
+      const isSilent = isRegistered
+        ? isShoalError(error, 'deadline_exceeded')
+        : nowMs - startMs >= silentAfterMs && redirectOf(error, address) === undefined;
+      if (isSilent) this.#remotes.wasSilent(address, nowMs);
       return signal.aborted ? undefined : this.#afterFailure(address, error, isRegistered);
     } finally {
       this.#periodMs = registration.heartbeatPeriodMs;

@@ -186,7 +186,7 @@ describe('dispatcher', () => {
     dispatcher.start();
     await clock.advanceAsync(5_000);
     assert.equal(store.view.node.get('w1')?.status?.state, NodeStatusState.UNKNOWN);
-    await clock.advanceAsync(1_500);
+    await clock.advanceAsync(3_400);
     assert.equal(store.view.node.get('w1')?.status?.state, NodeStatusState.DOWN);
     dispatcher.stop();
   });

@@ -156,8 +156,10 @@ export class Dispatcher {
   async #awaitManagers(): Promise<void> {
     const { managers, isMachineUp } = this.#deps;
     const asked = managers().map(async ({ peer }) => {
-      if (peer === undefined || peer.nodeId === this.#nodeId) return;
-      const isUp = (await isMachineUp?.(peer.addr).catch(() => false)) ?? false;
+      if (peer === undefined) return;
+      const isUp =
+        peer.nodeId === this.#nodeId ||
+        (await isMachineUp?.(peer.addr).catch(() => false)) === true;
       if (isUp && !this.#sessions.has(peer.nodeId)) this.#liveness.awaitDaemon(peer.nodeId);
     });
     await Promise.all(asked);

@@ -29,6 +29,11 @@ export const delayFade = 0.8;
  * CPU time or restarts after a crash, too little for one that hangs.
  */
 export const hungMsMax = 15_000;
+/**
+ * How long a new leader waits for a worker at least. An agent pauses up to 3 s between two attempts,
+ * and may lose 3 s more at the manager that has failed.
+ */
+export const workerReturnMs = 8_000;
 /** A Docker Engine pauses up to 8 s between two attempts to register, and each may take 5 s. */
 export const engineReturnMs = 15_000;
 /** If more than this share of the live nodes falls silent at once, the fault is probably ours. */

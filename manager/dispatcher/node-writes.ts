@@ -4,6 +4,7 @@ import type { WriteTx } from '#manager/store/types';
 import {
   type Node,
   type NodeDescription,
+  NodeRole,
   NodeStatus,
   NodeStatusState,
   TaskState,
@@ -12,7 +13,7 @@ import {
 import { restartMsMax, tasksThatFit } from '#proto/model/limits';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
-import { engineReturnMs, hungMsMax, upgradeMs } from './limits.ts';
+import { engineReturnMs, hungMsMax, upgradeMs, workerReturnMs } from './limits.ts';
 
 export function mustGetNode(tx: { node: { get(id: string): Node | undefined } }, id: string): Node {
   const node = tx.node.get(id);
@@ -75,7 +76,8 @@ export function awayMsOf(node: Node): number {
   // The former leader may be restarting for its upgrade.
   const ownMs = restartMsOf(node) ?? (announcesStops(node) ? 0 : upgradeMs);
   const isEngine = node.description !== undefined && !node.description.networkTables;
-  return Math.max(ownMs, isEngine ? engineReturnMs : 0);
+  const workerMs = node.role === NodeRole.WORKER ? workerReturnMs : 0;
+  return Math.max(ownMs, isEngine ? engineReturnMs : workerMs);
 }
 
 /** Marks the node as down, and says whether it was the daemon or the machine that stayed away. */

@@ -10,6 +10,7 @@ import {
   DispatcherConfig,
   HeartbeatRequest,
   Node,
+  NodeRole,
   NodeStatusState,
   WeightedPeer,
 } from '#proto/gen/swarm';
@@ -65,10 +66,17 @@ describe('dispatcher: a new leader', () => {
   }
 
   test('the former leader is silent → 15 s if its machine is up, else 6 s', async () => {
-    const node = Node.create({ id: 'm2', description });
+    const node = Node.create({ id: 'm2', description, role: NodeRole.MANAGER });
     const managers = () => [WeightedPeer.create({ peer: { nodeId: 'm2', addr: 'm2:2377' } })];
     assert.equal(await secondsUntilDown(node, { managers, isMachineUp: async () => true }), 15);
     assert.equal(await secondsUntilDown(node, { managers, isMachineUp: async () => false }), 6);
+  });
+
+  test('its own agent is late → 15 s; a worker → 8 s', async () => {
+    const own = Node.create({ id: 'm1', description, role: NodeRole.MANAGER });
+    const managers = () => [WeightedPeer.create({ peer: { nodeId: 'm1', addr: 'm1:2377' } })];
+    assert.equal(await secondsUntilDown(own, { managers }), 15);
+    assert.equal(await secondsUntilDown(Node.create({ id: 'w1', description })), 8);
   });
 
   test('a Docker Engine, which pauses longer between attempts → 15 s', async () => {
