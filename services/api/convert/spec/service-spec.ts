@@ -14,6 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { networksMax } from '#proto/model/limits';
 import { defaultReplicas } from '#proto/model/spec-defaults';
+import { validateSize } from '#proto/model/validate/common';
 import { type Codec, type Field, fieldsOf, inputOf, record } from '../codec.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';
 import { annotationFields, port } from './common.ts';
@@ -112,6 +113,8 @@ export const serviceSpec: Codec<ServiceSpec> = {
   ...fields,
   decode: (value, path) => {
     const spec = fields.decode(value, path);
+    // The checks of a user's rights read the spec before the leader validates it.
+    validateSize(ServiceSpec.encode(spec));
     const modes = [spec.replicated, spec.global, spec.replicatedJob, spec.globalJob];
     const count = modes.filter((mode) => mode !== undefined).length;
     if (count > 1) {
