@@ -60,7 +60,7 @@ function recovery({ reached, needed, missing }: VoterCount, sinceMs: number): st
 
 export function explainNoLeader(status: RaftStatus, nowMs: number): string {
   if (status.condition === 'failed') {
-    return `this manager has stopped taking part: ${status.failure ?? 'its disk failed'}; use another manager, or see "docker info"`;
+    return `this manager has stopped taking part: ${status.failure ?? 'its disk failed'}; "docker info" says what to do`;
   }
   const counted = countVoters(status);
   const { voters, reached, needed } = counted;

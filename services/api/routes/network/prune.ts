@@ -1,5 +1,5 @@
 /** `POST /networks/prune`: removes unused networks of this node and of the swarm. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
@@ -65,7 +65,13 @@ export async function pruneNetworks(deps: RouteDeps, request: ApiRequest): Promi
   const { bridges, swarm } = deps.backend;
   const matches = (network: NetworkJson): boolean => matchesFilters(network, filters, beforeMs);
   const deleted: string[] = [];
-  for (const { Id, Name } of (await unusedSwarmNetworks(deps, request)).filter(matches)) {
+  const unused = await unusedSwarmNetworks(deps, request).catch((error: unknown) => {
+    // `system prune` ends at the first error, and must free a full disk that has stopped the manager.
+    if (!isShoalError(error, 'unavailable')) throw error;
+    deps.log.warn("the swarm's networks are not pruned", { reason: explain(error) });
+    return [];
+  });
+  for (const { Id, Name } of unused.filter(matches)) {
     const query = RemoveNetworkRequest.create({ networkId: Id });
     const removal = swarm.control().removeNetwork(query, callOptions(request));
     if (await isRemoved(removal, 'failed_precondition')) deleted.push(Name);

@@ -200,7 +200,10 @@ describe('stack deploy', () => {
     await write('compose.yml', compose.replace('8080:80', '8080:80", "8080:81'));
     const failed = await deploy();
     assert.equal(failed.code, 1);
-    assert.match(failed.err, /^Nothing was changed.\nError: failed to create service shop_web: .*8080/);
+    assert.match(
+      failed.err,
+      /^Nothing was changed.\nError: failed to create service shop_web: .*8080/,
+    );
     assert.equal(failed.out, '');
     await write('compose.yml', compose);
     const mended = await deploy();
