@@ -58,18 +58,29 @@ test('reboot: a manager answers in time → FAILED, so that the managers replace
     assert.equal(node.runtime.starts.size, 0);
   }));
 
-test('a start is cut off, and a manager answers → the task starts again and does not fail', () =>
-  onNode(async (node) => {
-    const task = checkedTask();
-    node.runtime.health = { code: 1, output: 'not yet' };
-    await node.complete([task]);
-    await node.until('started', () => node.runtime.starts.size === 1);
-    await node.change([task], []);
-    await node.reboot();
-    node.runtime.health = { code: 0, output: '' };
-    await node.complete([task]);
-    await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
-  }));
+for (const isShimLost of [false, true]) {
+  const how = isShimLost ? 'with its shim' : 'without a known exit';
+  test(`a start is cut off ${how}, and a manager answers → the task starts again`, (t) =>
+    onNode(async (node) => {
+      const task = checkedTask();
+      node.runtime.health = { code: 1, output: 'not yet' };
+      await node.complete([task]);
+      await node.until('started', () => node.runtime.starts.size === 1);
+      await node.change([task], []);
+      const { containers } = node.runtime.fake;
+      const { inspect } = containers;
+      t.mock.method(containers, 'inspect', async (id: string) => {
+        const info = await inspect(id);
+        if (!isShimLost || info?.exit === undefined) return info;
+        const { exitedAt } = info.exit;
+        return { ...info, exit: { code: 137, oomKilled: false, exitedAt, isShimLost } };
+      });
+      await node.reboot();
+      node.runtime.health = { code: 0, output: '' };
+      await node.complete([task]);
+      await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
+    }));
+}
 
 test('reboot: a manager returns after the restart → the container keeps running', () =>
   onNode(async (node) => {

@@ -92,6 +92,8 @@ export class Runner {
   #failing: { readonly kind: StepKind; readonly sinceMs: number } | undefined;
   /** Whether a container whose end was missed is being started again. */
   #isRestarting = false;
+  /** Whether this run of the daemon has started the container. */
+  #hasStarted = false;
   /** Where the image came from. It stays in the status, because a copy is often over at once. */
   #imageNote = '';
   #operation: Operation | undefined;
@@ -285,7 +287,9 @@ export class Runner {
     const task = this.#task;
     switch (kind) {
       case 'inspect':
-        this.#container = await executor.inspect(task, this.#status.state, this.#shouldRun, signal);
+        this.#container = this.#judged(
+          await executor.inspect(task, this.#status.state, this.#shouldRun, signal),
+        );
         this.#health = this.#currentHealth();
         this.#completeRestart();
         break;
@@ -299,6 +303,7 @@ export class Runner {
         break;
       case 'start': {
         if (this.#container.kind === 'lost') this.#beginRestart();
+        this.#hasStarted = true;
         const { pid } = await executor.start(task, signal);
         this.#container = { kind: 'running', pid };
         this.#explainDelay('');
@@ -322,6 +327,15 @@ export class Runner {
         this.#container = { kind: 'unknown' };
         break;
     }
+  }
+
+  /** A shim dies if the daemon crashes in its start. Such a container counts as lost, once. */
+  #judged(container: ContainerView): ContainerView {
+    const isShimLost = container.kind === 'exited' && container.isShimLost === true;
+    const wasCutOff = !this.#hasStarted && this.#status.state === TaskState.STARTING;
+    return isShimLost && wasCutOff && this.#restartAtMs !== undefined
+      ? { kind: 'lost' }
+      : container;
   }
 
   /** The task may be RUNNING for the managers, but must become healthy again. */

@@ -95,7 +95,8 @@ export class Starter {
 
   async #start(id: string, mounts: () => Promise<readonly Mount[]>): Promise<{ pid: number }> {
     const record = await this.#records.get(id);
-    const isRepeatable = record.request.isRestartable === true || record.exit?.isUnknown === true;
+    const wasLost = record.exit?.isUnknown === true || record.exit?.isShimLost === true;
+    const isRepeatable = record.request.isRestartable === true || wasLost;
     if (record.exit !== undefined && isRepeatable) {
       await this.#prepare(record);
       await this.#recreateTask(record, mounts);
