@@ -205,6 +205,9 @@ describe('control route', () => {
 
   test('failed disk: a request → the error says what failed and what to do', () => {
     const text = explainNoLeader(status({ condition: 'failed', failure: 'disk full' }), 0);
-    assert.match(text, /^this manager has stopped taking part: disk full; use another manager/);
+    assert.match(
+      text,
+      /^this manager has stopped taking part: disk full; "docker info" says what to do/,
+    );
   });
 });

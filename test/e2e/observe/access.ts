@@ -61,6 +61,22 @@ export function accessTests(): void {
     assert.match(stderr, /user olga \(operator of olgas\) may not update .* the node's \/srv/);
   });
 
+  it('operator: small requests that expand → refused, and the daemon with its small heap goes on', async () => {
+    const create = `${docker} service create -d --no-resolve-image --name olgas_large --replicas 0 --label com.docker.stack.namespace=olgas`;
+    const loops = '{{$a := split (printf "%3000s" "") ""}}{{range $a}}{{range $a}}{{end}}{{end}}';
+    const texts = '(printf "%q" (printf "%1000000s" "")) '.repeat(400);
+    for (const command of [
+      `${docker} ps --filter 'name=${'a{1000}'.repeat(1_000)}'`,
+      `${create} --log-driver json-file --log-opt 'tag=${loops}' busybox`,
+      `${create} --env 'A={{len (and ${texts})}}' busybox`,
+    ]) {
+      const { code, stderr } = await onWorker(command);
+      assert.equal(code, 1, stderr);
+      assert.match(stderr, /^Error response from daemon: /m);
+    }
+    await outputOf(onWorker(`${docker} service ls`));
+  });
+
   it('operator: a volume that an admin later binds to a directory → the node rejects the task', async () => {
     const create = 'service create -d --no-resolve-image --name olgas_late --replicas 0';
     const flags = `--label com.docker.stack.namespace=olgas --constraint node.hostname==m1`;

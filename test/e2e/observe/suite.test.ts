@@ -13,6 +13,7 @@ import { natsFlags, natsTests, startNats } from './nats.ts';
 describe('one manager and one worker', () => {
   before(async () => {
     lab.environment.SHOALD_ARGS = [accessFlags, metricsFlags, natsFlags].join(' ');
+    lab.environment.NODE_OPTIONS = '--max-old-space-size=256';
     await lab.up('--managers', '1', '--workers', '1');
     await startNats();
     await lab.loadImages(['m1', 'w1']);

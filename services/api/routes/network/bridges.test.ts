@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { requestOf } from '#agent/bridge/testing/fake-bridges';
+import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { linkVariables } from './links.ts';
@@ -31,6 +32,16 @@ describe('routes of bridge networks', () => {
     assert.deepEqual(await names({ type: ['custom'] }), ['used', 'idle']);
     assert.deepEqual(await names({ dangling: ['true'] }), ['idle']);
     assert.equal((await harness.call('DELETE', '/networks/used')).status, 403);
+    const pruned = await harness.call('POST', '/networks/prune');
+    assert.deepEqual(JSON.parse(pruned.text), { NetworksDeleted: ['idle'] });
+  });
+
+  test('prune on a manager that has stopped → the networks of the node are pruned', async (t) => {
+    harness.backend.swarmRole = 'manager';
+    assert.equal(await create({ Name: 'idle' }), 201);
+    t.mock.method(harness.backend.swarm, 'control', () => {
+      throw new ShoalError('unavailable', 'this manager has stopped taking part');
+    });
     const pruned = await harness.call('POST', '/networks/prune');
     assert.deepEqual(JSON.parse(pruned.text), { NetworksDeleted: ['idle'] });
   });
