@@ -7,7 +7,7 @@ import type { Task } from '#proto/gen/swarm';
 import { msOfTimestamp } from '#proto/model/time';
 import type { Group } from '../candidates.ts';
 import { constraintFilter } from '../filters/constraint.ts';
-import { failuresMax, type NodeInfo } from '../node-info.ts';
+import { failuresMax, hostPortsOf, type NodeInfo } from '../node-info.ts';
 import type { NodeSet } from '../node-set.ts';
 import type { Pipeline } from '../pipeline.ts';
 import type { Holder, Homes } from './homes.ts';
@@ -100,7 +100,13 @@ export class VolumeFinder {
     const isBorrowed = (one: Candidate): boolean =>
       one.strangers.length > 0 && one.siblings.length === 0;
     const hasChoice = all.some((one) => isBorrowed(one) && pipeline.allows(one.info));
+    // Services that publish the same host port are meant to have a node and a volume each.
+    const isRival = (one: Candidate): boolean =>
+      isBorrowed(one) &&
+      hostPortsOf(task).some((port) => one.info.usesHostPort(port)) &&
+      one.strangers.some((stranger) => stranger.isWanted());
     return all
+      .filter((one) => !isRival(one))
       .filter((one) => !(hasChoice && isBorrowed(one)) || pipeline.allows(one.info))
       .sort(
         (a, b) =>
