@@ -150,7 +150,10 @@ export function volumes(): void {
     await scale(1);
     const note = /starts with an empty volume "rows": its data was removed from node w1/;
     assert.match(await m1('service', 'ps', '--no-trunc', 'kept'), note);
-    assert.match(await m1('events', '--since', '10m', '--until', '0s', '-f', 'event=reset'), note);
+    // The client rounds `--until` down to a second.
+    await waitFor('the event', deadlineMs, async () =>
+      note.test(await m1('events', '--since', '10m', '--until', '0s', '-f', 'event=reset')),
+    );
     await m1('service', 'rm', 'kept');
   });
 }

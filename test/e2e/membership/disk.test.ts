@@ -105,7 +105,9 @@ describe('a manager’s disk', () => {
     await awaitConditions(full);
     const events = ['events', '--since', '0', '--until', '0s', '--filter', 'type=node'];
     for (const command of [['node', 'ls'], ['info', '--format', '{{.Warnings}}'], events]) {
-      assert.ok((await docker(...command)).includes(full), command.join(' '));
+      await waitFor(command.join(' '), deadlineMs, async () =>
+        (await docker(...command)).includes(full),
+      );
     }
     await lab.lab('stop', victim);
     await fill();
