@@ -4,6 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { must } from '#lib/assert';
+import { recordedPid } from '../support/lab-folder.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import {
@@ -105,13 +107,22 @@ async function wireguardPid(host: string): Promise<number> {
 /** Source address of injected packets, which no container has. */
 const strangeSource = '10.66.6.6';
 
-/** Runs `story` with changed packet rules on a host, then restores the rules. */
+/**
+ * Runs `story` with changed packet rules on a host, then restores the rules. The daemon is paused
+ * meanwhile, because it would repair them at once.
+ */
 async function withoutRules<T>(host: string, change: string, story: () => Promise<T>): Promise<T> {
   const file = lab.path(host, 'rules');
-  await on(host, `nft list table inet shoal_wg >${file} && nft ${change}`);
-  const result = await story();
-  await on(host, `nft delete table inet shoal_wg; nft -f ${file}`);
-  return result;
+  const daemon = must(recordedPid(lab.path(host, 'shoald.proc')), 'the daemon runs');
+  process.kill(daemon, 'SIGSTOP');
+  try {
+    await on(host, `nft list table inet shoal_wg >${file} && nft ${change}`);
+    const result = await story();
+    await on(host, `nft delete table inet shoal_wg; nft -f ${file}`);
+    return result;
+  } finally {
+    process.kill(daemon, 'SIGCONT');
+  }
 }
 
 /** Sends VXLAN packets in the clear, from a host or a container. */
