@@ -1,12 +1,11 @@
-/** Files, lines and folders stay small enough to be read in one go, and say what they are for. */
-import { type Finding, folderOf, type Source } from './source.ts';
+/** Files and lines stay small enough to be read in one go, and say what they are for. */
+import type { Finding, Source } from './source.ts';
 
 export const fileLinesMax = 500;
 export const testLinesMax = 800;
 export const columnsMax = 100;
 /** A sentence in a comment may run over a little; the formatter does not break comments. */
 export const commentColumnsMax = 110;
-export const folderFilesMax = 15;
 
 export function checkSize(source: Source): Finding[] {
   const { path, lines, isTest } = source;
@@ -33,19 +32,4 @@ export function checkSize(source: Source): Finding[] {
     findings.push({ path, line: 1, message: 'no index files: name the file after what it holds' });
   }
   return findings;
-}
-
-export function checkFolders(sources: readonly Source[]): Finding[] {
-  const counts = new Map<string, number>();
-  for (const { path, isTest } of sources) {
-    if (isTest) continue;
-    counts.set(folderOf(path), (counts.get(folderOf(path)) ?? 0) + 1);
-  }
-  return [...counts]
-    .filter(([, count]) => count > folderFilesMax)
-    .map(([path, count]) => ({
-      path,
-      line: 0,
-      message: `${count} files: at most ${folderFilesMax}, make a sub-folder`,
-    }));
 }

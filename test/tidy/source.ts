@@ -40,7 +40,3 @@ export function readSources(root: string): Source[] {
   }
   return sources.sort((a, b) => a.path.localeCompare(b.path));
 }
-
-export function folderOf(path: string): string {
-  return dirname(path);
-}

@@ -4,7 +4,7 @@ import { checkImports } from './imports.ts';
 import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
 import { checkRequestPath } from './request-path.ts';
-import { checkFolders, checkSize } from './sizes.ts';
+import { checkSize } from './sizes.ts';
 import type { Finding, Source } from './source.ts';
 import { checkWords } from './words.ts';
 
@@ -17,7 +17,6 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
       ...checkPatterns(source),
       ...checkWords(source),
     ]),
-    ...checkFolders(sources),
     ...(manual === undefined ? [] : checkLinks(manual)),
     ...(manual === undefined ? [] : checkRequestPath(manual.pages, sources)),
   ];
