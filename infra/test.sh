@@ -61,6 +61,7 @@ main() {
   ensure_test_packages
   ensure_build_packages
   ensure_node_modules
+  infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
   check_sources
   units_and_simulator
   step "checks, unit tests and simulator passed after $((SECONDS - began)) s"
