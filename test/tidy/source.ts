@@ -1,6 +1,6 @@
 /** The source files that the rules look at, with what every rule needs of them. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 
 export interface Source {
   /** Path from the root of the repository, with slashes. */
