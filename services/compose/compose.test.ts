@@ -198,8 +198,8 @@ describe('options of a service', () => {
   });
 
   test('options without effect → a warning that names them', () => {
-    const loaded = load('services: {web: {image: a, build: ., develop: {}}}');
-    assert.deepEqual(loaded.warnings, ['Ignoring unsupported options: build, develop']);
+    const loaded = load('services: {web: {image: a, attach: false, develop: {}}}');
+    assert.deepEqual(loaded.warnings, ['Ignoring unsupported options: attach, develop']);
   });
 
   test('profiles → the service is left out, with a warning', () => {

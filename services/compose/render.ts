@@ -1,6 +1,7 @@
 /** Writes merged Compose files as one, for `stack config`. Reading it again gives the same stack. */
 import { stringify } from 'yaml';
 import { durationText } from '../parse/units.ts';
+import { isList, isMap, type Node } from './document/node.ts';
 import type { Project } from './load.ts';
 
 const durations = new Set([
@@ -30,22 +31,27 @@ function rendered(key: string, value: unknown): unknown {
   );
 }
 
-/** The API's `ADDRESS NAME` as `NAME=ADDRESS`. */
-function withHosts(project: Project): object {
+function plainOf({ value }: Node): unknown {
+  if (isList(value)) return value.map(plainOf);
+  if (!isMap(value)) return value;
+  return Object.fromEntries([...value].map(([key, node]) => [key, plainOf(node)]));
+}
+
+/** Writes `build` as plain data, and the API's `ADDRESS NAME` as `NAME=ADDRESS`. */
+function inFileForms(project: Project): object {
   const services = Object.entries(project.services).map(([name, service]) => {
-    const { extra_hosts: hosts } = service;
-    if (hosts === undefined) return [name, service];
-    const extra_hosts = hosts.map((host) => {
+    const build = service.build && plainOf(service.build);
+    const extra_hosts = service.extra_hosts?.map((host) => {
       const at = host.indexOf(' ');
       return `${host.slice(at + 1)}=${host.slice(0, at)}`;
     });
-    return [name, { ...service, extra_hosts }];
+    return [name, { ...service, build, extra_hosts }];
   });
   return { ...project, services: Object.fromEntries(services) };
 }
 
 export function renderProject(project: Project): string {
-  const filled = Object.entries(withHosts(project)).filter(
+  const filled = Object.entries(inFileForms(project)).filter(
     ([, section]) => Object.keys(section).length > 0,
   );
   const data = Object.fromEntries(filled.map(([key, section]) => [key, rendered(key, section)]));

@@ -3,6 +3,7 @@
  * joined, other values replaced by the later one. Both forms of a key can be mixed.
  */
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
+import { buildMapping } from '../model/build.ts';
 import { device } from '../model/host-access.ts';
 import { portAddress, shortPorts, shortVolume } from '../model/short-forms.ts';
 
@@ -152,7 +153,16 @@ const logging: Merge = (before, after) => {
   return earlier === later || earlier === '' || later === '' ? generic(before, after) : after;
 };
 
+const buildKeys = mapping({
+  args: pairs,
+  labels: pairs,
+  additional_contexts: pairs,
+  ssh: pairs,
+  secrets: listBy(referenceTarget),
+});
+
 const service = mapping({
+  build: (before, after) => buildKeys(buildMapping(before), buildMapping(after)),
   command: replaced,
   entrypoint: replaced,
   healthcheck: mapping({ test: replaced }),

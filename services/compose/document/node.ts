@@ -63,6 +63,13 @@ export function entryOf({ value }: Node, key: string): Node | undefined {
   return isMap(value) ? value.get(key) : undefined;
 }
 
+/** `~` is the user's home. Relative paths start in the project directory of the node's file. */
+export function hostPath({ source }: Node, path: string): string {
+  const home = /^~(?=\/|$)/.test(path) ? source.variable('HOME') : undefined;
+  const whole = home === undefined ? path : home + path.slice(1);
+  return whole.startsWith('/') ? whole : source.resolvePath(whole);
+}
+
 /** Spaces that look like one, but do not separate a key from its value. */
 export const specialSpace = /[\u00a0\u2000-\u200b\u202f\u3000]/;
 

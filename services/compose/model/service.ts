@@ -5,7 +5,7 @@ import { portsMax } from '#proto/model/limits';
 import { splitCommand } from '../../parse/command-line.ts';
 import { addressOf } from '../../parse/port.ts';
 import { parseBytes, parseCpus } from '../../parse/units.ts';
-import { errorAt, isList, isMap, type Node } from '../document/node.ts';
+import { errorAt, hostPath, isList, isMap } from '../document/node.ts';
 import {
   count,
   flag,
@@ -22,6 +22,7 @@ import {
   textOrTexts,
   texts,
 } from '../document/readers.ts';
+import { build } from './build.ts';
 import { dependsOn } from './depends-on.ts';
 import { readDeploy } from './deploy.ts';
 import { environment, environmentFiles } from './environment.ts';
@@ -82,13 +83,6 @@ const volume: Reader<Volume> = (node) => {
   if (read.source === undefined) throw errorAt(node, 'has no source');
   return { ...read, source: hostPath(node, read.source) };
 };
-
-/** Paths on the node: `~` is the user's home, relative ones start at the first Compose file. */
-function hostPath({ source }: Node, path: string): string {
-  const home = /^~(?=\/|$)/.test(path) ? source.variable('HOME') : undefined;
-  const whole = home === undefined ? path : home + path.slice(1);
-  return whole.startsWith('/') ? whole : source.resolvePath(whole);
-}
 
 const longReference = shape({ source: text, target: text, uid: text, gid: text, mode: integer });
 
@@ -156,6 +150,7 @@ const useDeploy = 'use deploy.resources';
 export const readService = shape(
   {
     image: text,
+    build,
     command,
     entrypoint: command,
     environment,
@@ -208,7 +203,7 @@ export const readService = shape(
   },
   {
     ignored: [
-      ...['annotations', 'attach', 'build', 'cgroup_parent', 'container_name'],
+      ...['annotations', 'attach', 'cgroup_parent', 'container_name'],
       ...['develop', 'domainname', 'expose', 'external_links'],
       ...['isolation', 'links', 'mac_address', 'network_mode', 'platform'],
       ...['pull_policy', 'security_opt', 'tmpfs', 'userns_mode'],

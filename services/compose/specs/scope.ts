@@ -6,6 +6,7 @@ import type { Project } from '../load.ts';
 export { imageLabel, stackLabel } from '#services/parse/stack-labels';
 
 export interface Scope {
+  readonly stack: string;
   readonly project: Project;
   /** The swarm's policy. */
   readonly allowed: readonly Permission[];

@@ -3,6 +3,7 @@
 import { mergeCapabilities } from '../../parse/capabilities.ts';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '../../parse/json.ts';
 import type { ProjectService } from '../load.ts';
+import { imageNameOf } from '../model/build.ts';
 import type { Deploy, Rollout } from '../model/deploy.ts';
 import { hostAccessLabels } from './host-access.ts';
 import { mountsOf } from './mounts.ts';
@@ -177,10 +178,9 @@ function portsOf({ ports = [] }: ProjectService) {
 }
 
 export function serviceSpec(name: string, service: ProjectService, scope: Scope): ServiceSpecJson {
-  const { image, deploy = {}, logging } = service;
-  if (image === undefined || image === '') {
-    throw scope.errorIn('image', 'has no image: build one, push it, and name it here');
-  }
+  const { deploy = {}, logging } = service;
+  const image = imageNameOf(scope.stack, name, service);
+  if (image === undefined) throw scope.errorIn('image', 'has no image: give it image or build');
   const driver = logging && { Name: logging.driver ?? '', Options: logging.options ?? {} };
   return {
     Name: scope.nameOf(name),
@@ -190,7 +190,7 @@ export function serviceSpec(name: string, service: ProjectService, scope: Scope)
       ...dependencyLabels(service, scope),
     },
     TaskTemplate: {
-      ...containerOf(service, scope),
+      ...containerOf({ ...service, image }, scope),
       ...given({
         Resources: resourcesOf(service),
         RestartPolicy: restartOf(service, scope) ?? restartOfAwaited(name, scope.project),

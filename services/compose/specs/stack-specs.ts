@@ -94,6 +94,7 @@ export function stackSpecs(
 ): StackSpecs {
   const { project, errorIn } = loaded;
   const names: Names = {
+    stack,
     project,
     allowed,
     nameOf: (name) => `${stack}_${name}`,
