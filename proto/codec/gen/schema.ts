@@ -29,6 +29,14 @@ const files: Readonly<Record<string, string>> = {
   'containerd.runc.v1': 'containerd/runc',
   'containerd.task.v2': 'containerd/shim',
   ttrpc: 'containerd/ttrpc',
+  'moby.buildkit.v1': 'buildkit/control',
+  'moby.buildkit.v1.frontend': 'buildkit/gateway',
+  'moby.buildkit.secrets.v1': 'buildkit/secrets',
+  'moby.filesync.v1': 'buildkit/filesync',
+  'moby.sshforward.v1': 'buildkit/ssh',
+  'moby.upload.v1': 'buildkit/upload',
+  'fsutil.types': 'buildkit/fsutil',
+  pb: 'buildkit/llb',
 };
 
 /** The well-known types in use; the rest of google/protobuf (descriptors) is left out. */
