@@ -7,7 +7,7 @@ import type { BuildRequest, Report } from './types.ts';
 
 export async function findBaseImage(
   { reference, platform }: ImageSource,
-  request: Pick<BuildRequest, 'pulls' | 'credentials'>,
+  request: Pick<BuildRequest, 'pulls' | 'client'>,
   deps: { readonly images: Pick<Images, 'find' | 'pull'>; readonly report: Report },
   signal: AbortSignal,
 ): Promise<ImageInfo> {
@@ -26,7 +26,7 @@ export async function findBaseImage(
     shown.set(id, status);
   };
   show({ id: parsed.tag || parsed.digest, status: `Pulling from ${parsed.path}` });
-  const auth = request.credentials.get(parsed.domain);
+  const auth = await request.client.login(parsed.domain, signal);
   const options = platform === undefined ? {} : { platform: platformText(platform) };
   const image = await deps.images.pull(name, auth, signal, show, options);
   const isSame = image.configDigest === local?.configDigest;

@@ -5,6 +5,7 @@ import type { Platform } from '#agent/containerd/registry/platform';
 import type { Images } from '#agent/containerd/types';
 import type { Standalone } from '#agent/standalone/standalone';
 import type { LentNetwork } from '#agent/standalone/types';
+import { assert } from '#lib/assert';
 import type { LocalRegistry } from '#services/registry/local-registry';
 import { findBaseImage } from './base-images.ts';
 import { buildArguments, sharedPaths } from './buildah/arguments.ts';
@@ -42,12 +43,16 @@ const hereDocumentsVersion = '1.33';
 /** Fills the context and returns its Dockerfile. */
 async function receive(build: Build, context: BuildContext): Promise<string> {
   const { request, workspace, signal } = build;
-  if (request.remote !== '') {
+  const { context: source, dockerfile } = request;
+  if (source.kind === 'remote') {
     const scratch = join(workspace.disk, 'remote');
-    return fetchContext({ ...request, context, scratch, signal }, build);
+    const transfer = { remote: source.url, dockerfile: dockerfile.name, context, scratch, signal };
+    return fetchContext(transfer, build);
   }
-  await context.unpack(request.archive, signal);
-  return request.instructions ?? context.takeDockerfile(request.dockerfile);
+  assert(source.kind === 'archive', 'no route sends a directory');
+  await context.unpack(source.archive, signal);
+  if (dockerfile.from?.kind === 'text') return dockerfile.from.text;
+  return context.takeDockerfile(dockerfile.name);
 }
 
 async function openEndpoint({ localRegistry, workspace }: Build): Promise<Endpoint> {
@@ -85,11 +90,20 @@ async function mayUseCache({ request, images }: Build): Promise<boolean> {
   return request.usesCache && (found.length === 0 || found.some((image) => image !== undefined));
 }
 
+/** Without an id, a secret is named after its target. */
+function secretIds(text: string): ReadonlySet<string> {
+  const mounts = text.match(/--mount=\S*type=secret\S*/g) ?? [];
+  const idOf = (mount: string): RegExpExecArray | null =>
+    /[=,]id=([^,"']+)/.exec(mount) ?? /[=,]target=(?:[^,]*\/)?([^,"']+)/.exec(mount);
+  return new Set(mounts.flatMap((mount) => idOf(mount)?.[1] ?? []));
+}
+
 async function runSteps(build: Build, context: BuildContext, file: Rendered): Promise<string> {
   const { request, workspace } = build;
   const secrets = new Map<string, string>();
-  for (const [id, data] of request.secrets) {
-    secrets.set(id, await workspace.write(`secret-${secrets.size}`, data));
+  for (const id of secretIds(file.text)) {
+    const data = await request.client.secret(id, build.signal);
+    if (data !== undefined) secrets.set(id, await workspace.write(`secret-${secrets.size}`, data));
   }
   const places = {
     context: context.path,

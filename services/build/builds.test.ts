@@ -6,6 +6,7 @@ import type { Images } from '#agent/containerd/types';
 import { makeImage } from '#services/api/testing/objects';
 import { findBaseImage } from './base-images.ts';
 import { Buildah } from './buildah/buildah.ts';
+import { fixedClient } from './fixed-client.ts';
 
 const { signal } = new AbortController();
 
@@ -45,7 +46,7 @@ describe('what a build needs', () => {
       const source = { kind: 'image', reference, platform } as const;
       await findBaseImage(
         source,
-        { pulls, credentials },
+        { pulls, client: fixedClient(new Map(), credentials) },
         { images, report: async () => {} },
         signal,
       );

@@ -10,7 +10,6 @@ import { isArchive, tarHeaderBytes } from '#lib/files/decompress';
 import { keptPaths } from '#lib/files/dockerignore';
 import { packPaths } from '#lib/files/pack';
 import { outputOf, type StartProgram } from '../program.ts';
-import type { BuildRequest } from '../types.ts';
 import { BuildContext } from './context.ts';
 
 export interface RemoteDeps {
@@ -24,7 +23,9 @@ export interface GitSource {
   readonly directory: string;
 }
 
-interface Transfer extends Pick<BuildRequest, 'remote' | 'dockerfile'> {
+interface Transfer {
+  readonly remote: string;
+  readonly dockerfile: string;
   readonly context: BuildContext;
   /** A path that does not exist yet. The caller removes it. */
   readonly scratch: string;

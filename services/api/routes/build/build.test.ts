@@ -16,7 +16,7 @@ before(async () => {
   harness = await Harness.start(new FakeClock(), 'worker');
   harness.backend.builds.build = async (request, report) => {
     seen = request;
-    archive = await text(request.archive);
+    archive = request.context.kind === 'archive' ? await text(request.context.archive) : '';
     await report({ kind: 'stdout', text: 'step\n' });
     if (request.target === '') return id;
     throw new ShoalError('failed_precondition', 'failed', { details: { exitCode: '2' } });
@@ -57,8 +57,10 @@ describe('POST /build', () => {
     const logins = JSON.stringify({ 'https://index.docker.io/v1/': { username: 'ann' } });
     const headers = { 'x-registry-config': Buffer.from(logins).toString('base64url') };
     await build(`preamble=${preamble.length}`, { raw: `${preamble}tar`, headers });
-    assert.ok(key.equals(seen.secrets.get('key') ?? Buffer.alloc(0)));
-    assert.deepEqual([archive, seen.credentials.get('docker.io')?.username], ['tar', 'ann']);
+    const { signal } = new AbortController();
+    assert.ok(key.equals((await seen.client.secret('key', signal)) ?? Buffer.alloc(0)));
+    const login = await seen.client.login('docker.io', signal);
+    assert.deepEqual([archive, login?.username], ['tar', 'ann']);
   });
 
   test('the daemon stops → the last line is an error', async () => {

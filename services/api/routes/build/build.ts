@@ -6,6 +6,7 @@ import { PassThrough } from 'node:stream';
 import { explain, isShoalError } from '#lib/errors';
 import { abortable, deferred } from '#lib/signal';
 import { shortIdLength } from '#services/build/buildah/output';
+import { classicTexts } from '#services/build/classic-text';
 import type { BuildEvent, Report } from '#services/build/types';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
@@ -21,11 +22,11 @@ import { buildRequestOf, classicAdvice } from './request.ts';
 /** A quiet build shows its output only if it fails, and then this much of the end. */
 const heldLengthMax = 256 * 1024;
 
-function lineOf(event: BuildEvent): string {
-  if (event.kind === 'pull') return jsonLine({ ...event.progress, progressDetail: {} });
-  return jsonLine({
-    stream: event.kind === 'stderr' ? `\x1b[91m${event.text}\x1b[0m` : event.text,
-  });
+function linesOf(event: BuildEvent): readonly string[] {
+  if (event.kind === 'pull') return [jsonLine({ ...event.progress, progressDetail: {} })];
+  return classicTexts(event).map((text) =>
+    jsonLine({ stream: event.kind === 'stderr' ? `\x1b[91m${text}\x1b[0m` : text }),
+  );
 }
 
 function failureLine(error: unknown): string {
@@ -61,13 +62,16 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const isQuiet = request.flag('q');
   let held = '';
   const done = run(deps, request, async (event) => {
-    started.resolve();
+    const shown = linesOf(event);
+    if (shown.length > 0) started.resolve();
     if (isQuiet) {
-      if (event.kind !== 'pull') held = (held + event.text).slice(-heldLengthMax);
+      held = (held + classicTexts(event).join('')).slice(-heldLengthMax);
       return;
     }
-    const written = new Promise((resolve) => lines.write(lineOf(event), resolve));
-    await abortable(written, request.signal).catch(() => undefined);
+    for (const line of shown) {
+      const written = new Promise((resolve) => lines.write(line, resolve));
+      await abortable(written, request.signal).catch(() => undefined);
+    }
   });
   await Promise.race([started.promise, done]);
   void done

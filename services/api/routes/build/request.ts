@@ -4,6 +4,7 @@ import { type Platform, parsePlatform } from '#agent/containerd/registry/platfor
 import type { RegistryAuth } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { fixedClient } from '#services/build/fixed-client';
 import type { BuildRequest, StepLimits } from '#services/build/types';
 import { type Codec, isObject } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
@@ -107,14 +108,17 @@ function refuseUnsupported(request: ApiRequest): void {
   }
 }
 
+interface Body {
+  readonly secrets: ReadonlyMap<string, Uint8Array>;
+  readonly instructions: string | undefined;
+  readonly archive: AsyncIterable<Uint8Array>;
+}
+
 /**
  * Docker's API has no field for secrets. `shoal build` sends a JSON object before the archive, and
  * its length in the parameter `preamble`: `Secrets` in base64 by id, and the text of `Dockerfile`.
  */
-async function splitBody(
-  upload: AsyncIterable<Uint8Array>,
-  length: number,
-): Promise<Pick<BuildRequest, 'secrets' | 'instructions' | 'archive'>> {
+async function splitBody(upload: AsyncIterable<Uint8Array>, length: number): Promise<Body> {
   if (length < 0 || length > jsonBodyBytesMax) {
     throw invalid(`the secrets of a build may have ${jsonBodyBytesMax} bytes in base64`);
   }
@@ -156,14 +160,14 @@ export async function buildRequestOf(
     NetworkMode: request.text('networkmode'),
     ExtraHosts: request.texts('extrahosts'),
   };
-  return {
-    remote: request.text('remote'),
-    dockerfile: request.text('dockerfile'),
+  const logins = credentialsByDomain(request);
+  const settings = {
+    namedContexts: new Map(),
+    uncachedStages: [],
     tags: [...new Set(request.texts('t').filter(Boolean).map(tagOf))],
     target: request.text('target'),
     args: mapOf(request.text('buildargs'), 'buildargs'),
     labels: mapOf(request.text('labels'), 'labels'),
-    credentials: credentialsByDomain(request),
     platform: platformOf(request.text('platform')),
     pulls: request.flag('pull'),
     usesCache: !request.flag('nocache'),
@@ -172,6 +176,17 @@ export async function buildRequestOf(
     network: networkSettingsOf(new Reader({}, ''), new Reader(host, ''), []),
     limits: limitsOf(request),
     cgroupParent: request.text('cgroupparent'),
-    ...(await splitBody(upload, request.integer('preamble') ?? 0)),
+  };
+  const body = await splitBody(upload, request.integer('preamble') ?? 0);
+  const url = request.text('remote');
+  const hasText = url === '' && body.instructions !== undefined;
+  return {
+    ...settings,
+    context: url === '' ? { kind: 'archive', archive: body.archive } : { kind: 'remote', url },
+    dockerfile: {
+      name: request.text('dockerfile'),
+      from: hasText ? { kind: 'text', text: body.instructions } : undefined,
+    },
+    client: fixedClient(body.secrets, logins),
   };
 }
