@@ -3,29 +3,12 @@
 import type { MessageType, Method } from '#lib/rpc/service';
 import type { Reader, Writer } from '#proto/codec/runtime';
 
-export interface Any {
-  readonly type_url: string;
-  readonly value: Uint8Array;
-}
-export declare const Any: MessageType<Any>;
-export declare function createAny(init?: Partial<Any>): Any;
-export declare function readAny(reader: Reader, end: number): Any;
-export declare function writeAny(message: Any, writer: Writer): Writer;
-
 export interface Empty {
 }
 export declare const Empty: MessageType<Empty>;
 export declare function createEmpty(init?: Partial<Empty>): Empty;
 export declare function readEmpty(reader: Reader, end: number): Empty;
 export declare function writeEmpty(message: Empty, writer: Writer): Writer;
-
-export interface FieldMask {
-  readonly paths: readonly string[];
-}
-export declare const FieldMask: MessageType<FieldMask>;
-export declare function createFieldMask(init?: Partial<FieldMask>): FieldMask;
-export declare function readFieldMask(reader: Reader, end: number): FieldMask;
-export declare function writeFieldMask(message: FieldMask, writer: Writer): Writer;
 
 export interface Timestamp {
   readonly seconds: number;
@@ -35,6 +18,23 @@ export declare const Timestamp: MessageType<Timestamp>;
 export declare function createTimestamp(init?: Partial<Timestamp>): Timestamp;
 export declare function readTimestamp(reader: Reader, end: number): Timestamp;
 export declare function writeTimestamp(message: Timestamp, writer: Writer): Writer;
+
+export interface Any {
+  readonly type_url: string;
+  readonly value: Uint8Array;
+}
+export declare const Any: MessageType<Any>;
+export declare function createAny(init?: Partial<Any>): Any;
+export declare function readAny(reader: Reader, end: number): Any;
+export declare function writeAny(message: Any, writer: Writer): Writer;
+
+export interface FieldMask {
+  readonly paths: readonly string[];
+}
+export declare const FieldMask: MessageType<FieldMask>;
+export declare function createFieldMask(init?: Partial<FieldMask>): FieldMask;
+export declare function readFieldMask(reader: Reader, end: number): FieldMask;
+export declare function writeFieldMask(message: FieldMask, writer: Writer): Writer;
 
 export interface Duration {
   readonly seconds: number;

@@ -2,35 +2,6 @@
 
 import { emptyBytes, messageType, readBytes, readInt64, writeInt64 } from '#proto/codec/runtime';
 
-export function createAny(init) {
-  return { type_url: '', value: emptyBytes, ...init };
-}
-export function writeAny(m, w) {
-  if (m.type_url !== '') w.uint32(10).string(m.type_url);
-  if (m.value.length > 0) w.uint32(18).bytes(m.value);
-  return w;
-}
-export function readAny(r, end) {
-  const m = createAny();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.type_url = r.string();
-        break;
-      }
-      case 2: {
-        m.value = readBytes(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Any = messageType('google.protobuf.Any', createAny, writeAny, readAny);
-
 export function createEmpty(init) {
   return { ...init };
 }
@@ -49,30 +20,6 @@ export function readEmpty(r, end) {
   return m;
 }
 export const Empty = messageType('google.protobuf.Empty', createEmpty, writeEmpty, readEmpty);
-
-export function createFieldMask(init) {
-  return { paths: [], ...init };
-}
-export function writeFieldMask(m, w) {
-  for (const v of m.paths) w.uint32(10).string(v);
-  return w;
-}
-export function readFieldMask(r, end) {
-  const m = createFieldMask();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.paths.push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const FieldMask = messageType('google.protobuf.FieldMask', createFieldMask, writeFieldMask, readFieldMask);
 
 export function createTimestamp(init) {
   return { seconds: 0, nanos: 0, ...init };
@@ -102,6 +49,59 @@ export function readTimestamp(r, end) {
   return m;
 }
 export const Timestamp = messageType('google.protobuf.Timestamp', createTimestamp, writeTimestamp, readTimestamp);
+
+export function createAny(init) {
+  return { type_url: '', value: emptyBytes, ...init };
+}
+export function writeAny(m, w) {
+  if (m.type_url !== '') w.uint32(10).string(m.type_url);
+  if (m.value.length > 0) w.uint32(18).bytes(m.value);
+  return w;
+}
+export function readAny(r, end) {
+  const m = createAny();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.type_url = r.string();
+        break;
+      }
+      case 2: {
+        m.value = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Any = messageType('google.protobuf.Any', createAny, writeAny, readAny);
+
+export function createFieldMask(init) {
+  return { paths: [], ...init };
+}
+export function writeFieldMask(m, w) {
+  for (const v of m.paths) w.uint32(10).string(v);
+  return w;
+}
+export function readFieldMask(r, end) {
+  const m = createFieldMask();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.paths.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FieldMask = messageType('google.protobuf.FieldMask', createFieldMask, writeFieldMask, readFieldMask);
 
 export function createDuration(init) {
   return { seconds: 0, nanos: 0, ...init };
