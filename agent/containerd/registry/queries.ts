@@ -4,10 +4,11 @@
  */
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Registries, RegistryAuth, RemoteImage } from '../types.ts';
-import { type Authorization, authorize } from './auth/authorization.ts';
+import { type Authorization, accessDeniedError, authorize } from './auth/authorization.ts';
 import { hubDomain, type RegistryEndpoint, resolveEndpoint } from './endpoint.ts';
 import { parseImageConfig } from './image-config.ts';
 import { parseManifest } from './manifest.ts';
+import { readMessage } from './message.ts';
 import { openRepository } from './mirrors.ts';
 import type { Platform } from './platform.ts';
 import { parseReference } from './reference.ts';
@@ -68,7 +69,8 @@ export class RegistryQueries implements Registries {
       return await this.#login(endpoint, domain, auth, signal);
     } catch (error) {
       signal.throwIfAborted();
-      if (isShoalError(error, 'unauthenticated')) throw wrongCredentials(domain, error);
+      if (isShoalError(error, 'unauthenticated'))
+        throw wrongCredentials(domain, error.details.reason);
       if (!(error instanceof HttpFailure)) throw error;
       throw new ShoalError('unavailable', `login to ${domain} failed: ${error.message}`, {
         cause: error,
@@ -114,9 +116,15 @@ export class RegistryQueries implements Registries {
     signal: AbortSignal,
   ): Promise<void> {
     const headers = { authorization: header };
-    const { status, cancel } = await this.#deps.fetch({ ...request, headers }, signal);
-    cancel();
-    if (status === 401 || status === 403) throw wrongCredentials(subject);
+    const response = await this.#deps.fetch({ ...request, headers }, signal);
+    const { status } = response;
+    if (status === 401 || status === 403) {
+      throw accessDeniedError(
+        { auth: undefined, subject },
+        { status, text: await readMessage(response) },
+      );
+    }
+    response.cancel();
     if (status !== 200) throw unexpectedStatus(subject, status);
   }
 
@@ -157,7 +165,7 @@ function unexpectedStatus(subject: string, status: number): ShoalError {
   return new ShoalError('unavailable', `registry ${subject} answered HTTP ${status} to a login`);
 }
 
-function wrongCredentials(subject: string, cause?: unknown): ShoalError {
+function wrongCredentials(subject: string, reason = ''): ShoalError {
   const why = `login to ${subject} failed: unauthorized: incorrect username or password`;
-  return new ShoalError('unauthenticated', why, { cause });
+  return new ShoalError('unauthenticated', `${why}${reason && `; the registry says: ${reason}`}`);
 }

@@ -2,11 +2,11 @@
  * Sends requests to one repository of a registry (distribution API v2) and authenticates when the
  * registry asks for it. Errors have the image's name in the message.
  */
-import { isShoalError, ShoalError } from '#lib/errors';
-import { printable } from '#lib/text/printable';
+import { type ErrorDetails, isShoalError, ShoalError } from '#lib/errors';
 import type { RegistryAuth } from '../types.ts';
 import { accessDeniedError, authorize, registryTokenHeader } from './auth/authorization.ts';
 import type { RegistryEndpoint, Scheme } from './endpoint.ts';
+import { readMessage } from './message.ts';
 import { familiarName, type ImageReference, referenceName } from './reference.ts';
 import { HttpFailure } from './transport/failure.ts';
 import {
@@ -17,14 +17,13 @@ import {
   redirected,
 } from './transport/http.ts';
 
-/** Enough for the registry's error message. */
-const errorBytesMax = 64 * 1024;
-
 export interface RepositoryRequest extends Pick<HttpRequest, 'headers' | 'method' | 'body'> {
   /** Relative to the repository. */
   readonly path: string;
   /** A URL that the registry gave in its answer for `path`. The request goes there instead. */
   readonly location?: string;
+  /** Another repository of the registry that the request reads. */
+  readonly source?: string;
 }
 
 export interface RegistryDeps {
@@ -39,7 +38,10 @@ export class RepositorySession {
   readonly #action: 'pull' | 'push';
   /** Known after the first response. */
   #scheme: Scheme | undefined;
-  #authorization: string | undefined;
+  /** The `WWW-Authenticate` header of the last 401 response. */
+  #challenge: string | undefined;
+  /** The `Authorization` header by the request's source; '' for requests without one. */
+  readonly #authorizations = new Map<string, string>();
 
   constructor(
     reference: ImageReference,
@@ -53,7 +55,6 @@ export class RepositorySession {
     this.#auth = auth;
     this.#deps = deps;
     this.#endpoint = endpoint;
-    this.#authorization = registryTokenHeader(auth);
   }
 
   get hasAnswered(): boolean {
@@ -65,28 +66,31 @@ export class RepositorySession {
   }
 
   async send(wanted: RepositoryRequest, signal: AbortSignal): Promise<HttpResponse> {
+    const { source = '' } = wanted;
+    // A registry may answer a mount without access to its source with 202 instead of a challenge.
+    if (this.#challenge !== undefined && source !== '' && !this.#authorizations.has(source)) {
+      await this.#authorize(this.#challenge, source, signal);
+    }
     const first = await this.#attempt(wanted, signal);
     if (first.status !== 401) return first;
     // The token is missing, has expired or lacks a permission: get a new one and retry once.
     first.cancel();
-    const { insecure, registry } = this.#endpoint;
-    const { header } = await this.#translateErrors(() =>
-      authorize(
-        {
-          challengeHeader: first.headers['www-authenticate'] ?? '',
-          auth: this.#auth,
-          scope: `repository:${this.#reference.path}:${this.#action === 'push' ? 'pull,push' : 'pull'}`,
-          subject: this.subject,
-          action: this.#action,
-          insecure,
-          registry,
-        },
-        this.#deps.fetch,
-        signal,
-      ),
-    );
-    this.#authorization = header;
+    this.#challenge = first.headers['www-authenticate'] ?? '';
+    await this.#authorize(this.#challenge, source, signal);
     return this.#attempt(wanted, signal);
+  }
+
+  async #authorize(challengeHeader: string, source: string, signal: AbortSignal): Promise<void> {
+    const { insecure, registry } = this.#endpoint;
+    const action = this.#action;
+    const own = `repository:${this.#reference.path}:${action === 'push' ? 'pull,push' : 'pull'}`;
+    const scope = source === '' ? own : `${own} repository:${source}:pull`;
+    const { subject } = this;
+    const input = { challengeHeader, auth: this.#auth, scope, subject, action, insecure, registry };
+    const { header } = await this.#translateErrors(() =>
+      authorize(input, this.#deps.fetch, signal),
+    );
+    this.#authorizations.set(source, header);
   }
 
   /** The first request determines whether the registry uses HTTPS or HTTP. */
@@ -112,8 +116,8 @@ export class RepositorySession {
 
   #request(scheme: Scheme, wanted: RepositoryRequest, signal: AbortSignal): Promise<HttpResponse> {
     const { host, insecure, registry } = this.#endpoint;
-    const authorization = this.#authorization;
-    const { path, location, ...rest } = wanted;
+    const { path, location, source = '', ...rest } = wanted;
+    const authorization = this.#authorizations.get(source) ?? registryTokenHeader(this.#auth);
     const url = `${scheme}://${host}/v2/${this.#reference.path}/${path}`;
     const headers = {
       ...wanted.headers,
@@ -152,39 +156,34 @@ export class RepositorySession {
   }
 
   async responseError(response: HttpResponse, what: string): Promise<ShoalError> {
-    const text = registryMessage(await this.read(response, errorBytesMax));
+    const text = await readMessage(response);
     const { status } = response;
-    if (status === 404) {
-      const hint = `manifest or repository unknown in registry ${this.#endpoint.host}`;
+    const { host } = this.#endpoint;
+    const action = this.#action;
+    if (status === 404 && action === 'pull') {
+      const hint = `manifest or repository unknown in registry ${host}`;
       return new ShoalError('not_found', `${this.subject} not found: ${what}: ${text || hint}`);
     }
     if (status === 401 || status === 403) {
-      return accessDeniedError({ auth: this.#auth, subject: this.subject, action: this.#action });
+      const refusal = { status, text };
+      return accessDeniedError({ auth: this.#auth, subject: this.subject, action }, refusal);
     }
     // A registry that refuses what it is sent will do so again.
-    const isFinal = this.#action === 'push' && status < 500;
+    const isFinal = action === 'push' && status < 500 && status !== 408;
     const failure = isFinal ? 'failed_precondition' : 'unavailable';
     const code = status === 429 ? 'resource_exhausted' : failure;
-    const { host } = this.#endpoint;
     const answer = `registry ${host} answered HTTP ${status} for ${what}${text && `: ${text}`}`;
-    return new ShoalError(code, `cannot ${this.#action} ${this.subject}: ${answer}`);
+    const advice = status === 413 ? '; raise the size limit of the registry or of its proxy' : '';
+    const message = `cannot ${action} ${this.subject}: ${answer}${advice}`;
+    return new ShoalError(code, message, { details: askedPause(response) });
   }
 }
 
-/** Returns the messages of a registry's error document as one line, or an empty string. */
-function registryMessage(body: Uint8Array): string {
-  let parsed: { readonly errors?: unknown } | null;
-  try {
-    parsed = JSON.parse(Buffer.from(body).toString('utf8'));
-  } catch (error) {
-    if (error instanceof SyntaxError) return '';
-    throw error;
-  }
-  const errors: readonly unknown[] = Array.isArray(parsed?.errors) ? parsed.errors : [];
-  const messages = errors.flatMap((entry) => {
-    const { message, code } = (entry ?? {}) as { message?: unknown; code?: unknown };
-    const text = message ?? code;
-    return typeof text === 'string' && text !== '' ? [text] : [];
-  });
-  return printable(messages.join('; '));
+/** Reads `Retry-After`. A date counts from the registry's own clock, which may differ from ours. */
+function askedPause({ headers }: HttpResponse): ErrorDetails {
+  const text = headers['retry-after'] ?? '';
+  const ms = /^\d{1,9}$/.test(text)
+    ? Number(text) * 1_000
+    : Date.parse(text) - Date.parse(headers.date ?? '');
+  return ms > 0 ? { retryAfterMs: String(ms) } : {};
 }

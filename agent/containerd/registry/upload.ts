@@ -19,19 +19,20 @@ async function beginUpload(
   { digest, mountFrom }: BlobUpload,
   signal: AbortSignal,
 ): Promise<HttpResponse> {
-  const post = (path: string): Promise<HttpResponse> =>
-    session.send({ path, method: 'POST', headers: {} }, signal);
-  if (mountFrom === undefined) return post(uploadsPath);
+  const plain = { path: uploadsPath, method: 'POST', headers: {} } as const;
+  if (mountFrom === undefined) return session.send(plain, signal);
   try {
-    const query = new URLSearchParams({ mount: digest, from: mountFrom });
-    const response = await post(`${uploadsPath}?${query}`);
+    const path = `${uploadsPath}?${new URLSearchParams({ mount: digest, from: mountFrom })}`;
+    const response = await session.send({ ...plain, path, source: mountFrom }, signal);
     if (response.status === 201 || response.status === 202) return response;
     response.cancel();
   } catch (error) {
-    // The user may write to this repository without access to the other.
-    if (!isShoalError(error, 'unauthenticated')) throw error;
+    // The user may write to this repository without access to the other, and some token servers
+    // refuse a second scope. If the registry itself is down, the next request says so.
+    signal.throwIfAborted();
+    if (!isShoalError(error)) throw error;
   }
-  return post(uploadsPath);
+  return session.send(plain, signal);
 }
 
 /** Sends the content only if the registry lacks it. */
@@ -58,7 +59,14 @@ export async function uploadBlob(
   const location = `${url}${url.includes('?') ? '&' : '?'}${new URLSearchParams({ digest })}`;
   const headers = { 'content-type': 'application/octet-stream', 'content-length': String(size) };
   const request = { path: uploadsPath, location, method: 'PUT', headers, body: open } as const;
-  await requireSuccess(session, await session.send(request, signal), `blob ${digest}`);
+  const response = await session.send(request, signal);
+  // A registry forgets its open uploads when it restarts. A new upload can succeed.
+  if (response.status === 404) {
+    response.cancel();
+    const message = `cannot push ${session.subject}: the registry lost the upload of blob ${digest}`;
+    throw new ShoalError('unavailable', message);
+  }
+  await requireSuccess(session, response, `blob ${digest}`);
   return 'sent';
 }
 

@@ -2,8 +2,6 @@
  * Pushes an image to its registry. The manifest goes last, so the tag in the registry changes only
  * once the image is complete. The image then gets the record `repository@digest`.
  */
-import { sleep } from '#lib/clock';
-import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { BlobReader } from '../../content/blobs.ts';
 import { type BlobDescriptor, mediaTypes, renderManifest } from '../../registry/manifest.ts';
@@ -11,6 +9,11 @@ import { type ImageReference, parseReference, referenceName } from '../../regist
 import { type FetchedManifest, sha256Digest } from '../../registry/registry.ts';
 import type { RepositorySession } from '../../registry/session.ts';
 import { uploadBlob, uploadManifest } from '../../registry/upload.ts';
+import {
+  leavingTimeToRefuse,
+  type RetryContext,
+  retryUpload,
+} from '../../registry/upload-retry.ts';
 import type { PullProgress } from '../../types.ts';
 import { ContentStore } from '../content-store.ts';
 import { targetOf } from '../image-store.ts';
@@ -22,9 +25,6 @@ import { holdImage } from './held-image.ts';
 
 /** Compression takes a thread of Node.js's pool of four, which file access needs, too. */
 const layersAtOnceMax = 3;
-/** A broken upload starts again after a delay that doubles with each attempt. */
-const attemptsMax = 4;
-const retryFirstMs = 500;
 
 export interface PushInput {
   readonly reference: ImageReference;
@@ -61,11 +61,13 @@ class Push {
     const { reference, session } = this.#input;
     const image = await holdImage(this.#deps, referenceName(reference), this.#leased.hold);
     // This small blob goes first, to find a wrong address or login before any layer is compressed.
-    await this.#upload(image.config, undefined, () => {});
+    await this.#upload(image.config, undefined, () => {}, this.#reporter(image.config));
     const layers = await this.#pushLayers(image.layers);
     const isSame = layers.every(({ digest }, index) => digest === image.layers[index]?.digest);
     const manifest = isSame ? image.manifest : await this.#storeManifest(image.config, layers);
-    await this.#retry(() => uploadManifest(session, reference.tag, manifest, this.#signal));
+    await retryUpload(this.#retries(this.#reporter(manifest)), () =>
+      uploadManifest(session, reference.tag, manifest, this.#signal),
+    );
     const { mediaType, digest, bytes } = manifest;
     const target = targetOf(mediaType, digest, bytes.length);
     await this.#deps.store.put(referenceName({ ...reference, digest }), target, 'registry');
@@ -78,8 +80,7 @@ class Push {
     const limiter = new Limiter(layersAtOnceMax);
     const pushed = new Map(layers.map((layer) => [layer.digest, layer]));
     const uploads = [...pushed.values()].map((layer) => {
-      const id = layer.digest.slice(7, 19);
-      const report: Report = (progress) => this.#input.onProgress({ id, ...progress });
+      const report = this.#reporter(layer);
       report({ status: 'Preparing' });
       const work = async (): Promise<void> => {
         const blob = await compressLayer(this.#leased, layer, this.#newRef(), this.#signal);
@@ -111,6 +112,7 @@ class Push {
     { digest, size }: BlobDescriptor,
     mountFrom: string | undefined,
     report: Report,
+    reportRetry: Report = report,
   ): Promise<void> {
     const blobs = new BlobReader(this.#leased.clients);
     const signal = this.#signal;
@@ -122,8 +124,12 @@ class Push {
         report({ status: 'Pushing', current, total: size });
       }
     }
-    const blob = { digest, size, mountFrom, open };
-    const outcome = await this.#retry(() => uploadBlob(this.#input.session, blob, signal), report);
+    const retries = this.#retries(reportRetry);
+    const reopen = (): AsyncIterable<Uint8Array> => leavingTimeToRefuse(open(), retries);
+    const outcome = await retryUpload(retries, (isRepeated) => {
+      const blob = { digest, size, mountFrom, open: isRepeated ? reopen : open };
+      return uploadBlob(this.#input.session, blob, signal);
+    });
     const texts = {
       existed: 'Layer already exists',
       mounted: `Mounted from ${mountFrom}`,
@@ -132,18 +138,14 @@ class Push {
     report({ status: texts[outcome] });
   }
 
-  async #retry<T>(work: () => Promise<T>, report?: Report): Promise<T> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await work();
-      } catch (error) {
-        this.#signal.throwIfAborted();
-        const mayPass = isShoalError(error, 'unavailable') && this.#input.session.hasAnswered;
-        if (!mayPass || attempt === attemptsMax) throw error;
-        report?.({ status: `Retrying after: ${error.message}` });
-        await sleep(this.#deps.clock, retryFirstMs * 2 ** (attempt - 1), this.#signal);
-      }
-    }
+  #reporter({ digest }: Pick<BlobDescriptor, 'digest'>): Report {
+    return (progress) => this.#input.onProgress({ id: digest.slice(7, 19), ...progress });
+  }
+
+  #retries(report: Report): RetryContext {
+    const { session } = this.#input;
+    const { clock } = this.#deps;
+    return { session, clock, signal: this.#signal, onRetry: (status) => report({ status }) };
   }
 
   async #storeManifest(

@@ -21,7 +21,7 @@ import { type PushedImage, pushImage } from './push.ts';
 export interface ImageTransfers {
   /**
    * Pushes a tag to its registry, never to a mirror. Errors: not_found, unauthenticated,
-   * unavailable, failed_precondition (the registry refuses the image).
+   * unavailable, resource_exhausted, failed_precondition (the registry refuses the image).
    */
   push(
     name: string,

@@ -6,6 +6,7 @@
 import { ShoalError } from '#lib/errors';
 import type { RegistryAuth } from '../../types.ts';
 import { parseJson } from '../manifest.ts';
+import { readMessage } from '../message.ts';
 import { type Fetch, type HttpRequest, readAll } from '../transport/http.ts';
 import { type Challenge, parseChallenges } from './challenge.ts';
 
@@ -20,7 +21,10 @@ export interface AuthorizationInput {
   /** The `WWW-Authenticate` header of the 401 response. */
   readonly challengeHeader: string;
   readonly auth: RegistryAuth | undefined;
-  /** For example `repository:library/busybox:pull`. Empty to check only the credentials. */
+  /**
+   * For example `repository:library/busybox:pull`; several are separated by spaces. Empty to check
+   * only the credentials.
+   */
   readonly scope: string;
   /** The image or registry that error messages name. */
   readonly subject: string;
@@ -55,7 +59,7 @@ export function tokenRequest(challenge: Challenge, input: AuthorizationInput): H
   const service = challenge.parameters.service ?? '';
   const scopes = new Set((challenge.parameters.scope ?? input.scope).split(' ').filter(Boolean));
   // The requests of a push share their token, so each token must allow uploads.
-  if (input.action === 'push') scopes.add(input.scope);
+  if (input.action === 'push') for (const each of input.scope.split(' ')) scopes.add(each);
   const scope = [...scopes].join(' ');
   const url = URL.canParse(realm) ? new URL(realm) : undefined;
   if (url?.protocol !== 'https:' && url?.protocol !== 'http:') {
@@ -86,18 +90,31 @@ export function tokenRequest(challenge: Challenge, input: AuthorizationInput): H
   return { url: url.href, headers, insecure, registry };
 }
 
-/** Uses the text of Docker's error, because clients look for it. */
+/** A response with status 401 or 403. */
+export interface Refusal {
+  readonly status: number;
+  /** The reason that the server gave, or ''. */
+  readonly text: string;
+}
+
+function whyDenied(auth: RegistryAuth | undefined, refusal: Refusal | undefined): string {
+  const hasCredentials = auth?.username || auth?.identityToken || auth?.registryToken;
+  const reason = refusal?.text ? `the registry says: ${refusal.text}` : '';
+  if (!hasCredentials) return `no credentials were given${reason && `; ${reason}`}`;
+  // A quota or a policy refuses a valid login with 403.
+  if (refusal?.status === 403) return reason || 'the registry forbids it for the given credentials';
+  return `the registry does not accept the given credentials${reason && `; ${reason}`}`;
+}
+
+/** Begins with the text of Docker's error, because clients look for it. */
 export function accessDeniedError(
   { auth, subject, action }: Pick<AuthorizationInput, 'action' | 'auth' | 'subject'>,
-  cause?: unknown,
+  refusal?: Refusal,
 ): ShoalError {
-  const hasCredentials = auth?.username || auth?.identityToken || auth?.registryToken;
-  const why = hasCredentials
-    ? 'the registry does not accept the given credentials'
-    : 'no credentials were given';
   const start = action === 'push' ? 'push access denied' : accessDenied;
-  const message = `${start} for ${subject}, repository does not exist or may require 'docker login': ${why}`;
-  return new ShoalError('unauthenticated', message, { cause });
+  const message = `${start} for ${subject}, repository does not exist or may require 'docker login': ${whyDenied(auth, refusal)}`;
+  const details = refusal?.text ? { reason: refusal.text } : {};
+  return new ShoalError('unauthenticated', message, { details });
 }
 
 async function fetchToken(
@@ -107,14 +124,14 @@ async function fetchToken(
   signal: AbortSignal,
 ): Promise<Authorization> {
   const response = await fetch(tokenRequest(challenge, input), signal);
-  const body = await readAll(response, tokenBytesMax);
-  if (response.status === 401 || response.status === 403) throw accessDeniedError(input);
-  if (response.status !== 200) {
-    throw new ShoalError(
-      'unavailable',
-      `${input.subject}: the token server answered with HTTP status ${response.status}`,
-    );
+  const { status } = response;
+  if (status !== 200) {
+    const text = await readMessage(response);
+    if (status === 401 || status === 403) throw accessDeniedError(input, { status, text });
+    const answer = `the token server answered with HTTP status ${status}${text && `: ${text}`}`;
+    throw new ShoalError('unavailable', `${input.subject}: ${answer}`);
   }
+  const body = await readAll(response, tokenBytesMax);
   const json = parseJson(body, `${input.subject}: the token server's answer`);
   const token = json.token ?? json.access_token;
   if (typeof token !== 'string' || token === '') throw accessDeniedError(input);

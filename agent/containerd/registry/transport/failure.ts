@@ -1,6 +1,7 @@
 /** Turns connection errors into messages that name the host and say what to do. */
 import { isShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
+import { metPlainText } from '#lib/tls/plain-text';
 import { maskPassword } from './proxy.ts';
 
 /** The message names the host. */
@@ -35,7 +36,7 @@ const timeouts = new Set([
 ]);
 
 function describeReason(host: string, { code, message }: Reason): string {
-  if (/wrong version number|packet length too long|record layer failure/i.test(message)) {
+  if (metPlainText(message)) {
     return `${host} speaks HTTP: add --insecure-registry ${host} on this node`;
   }
   if (unknownAuthority.has(code)) {
