@@ -10,6 +10,7 @@ export const natsOptions = {
   'nats-tlscacert': { type: 'string' },
   'nats-tlscert': { type: 'string' },
   'nats-tlskey': { type: 'string' },
+  'nats-domain': { type: 'string' },
   'nats-exclude': { type: 'string' },
   'nats-max-age': { type: 'string' },
   'nats-max-size': { type: 'string' },
@@ -27,6 +28,7 @@ export const natsUsage = `Archive in NATS JetStream (streams: ${streamKinds.join
       --nats-tlscacert string                Trust only servers of this CA
       --nats-tlscert string                  Path to a client certificate
       --nats-tlskey string                   Path to its key
+      --nats-domain string                   JetStream domain of the streams
       --nats-exclude string                  Comma-separated streams that this
                                              node does not send
       --nats-max-age string                  Age limits of the streams
@@ -56,6 +58,8 @@ export interface NatsSettings {
   readonly servers: readonly NatsServer[];
   /** Paths; empty if not given. */
   readonly files: Readonly<Record<'creds' | 'ca' | 'cert' | 'key', string>>;
+  /** Empty for the domain of the server that the node connects to. */
+  readonly domain: string;
   readonly excluded: readonly StreamKind[];
   /** Only what the user has set: defaults must not undo what an operator has set in NATS. */
   readonly ageMsMax: PerStream;
@@ -144,6 +148,12 @@ function parseReplicas(text: string): number | undefined {
   throw new Error(`${text} must be a number from 1 to 5`);
 }
 
+/** The domain becomes one token of the subjects of requests. */
+function parseDomain(text: string): string {
+  if (!/[\s.*>]/.test(text)) return text;
+  throw new Error('must be a name without spaces, dots, "*" and ">"');
+}
+
 function invalid(name: OptionName, problem: string): ShoalError {
   return new ShoalError('invalid_argument', `--${name}: ${problem}\nSee 'shoald --help'.`);
 }
@@ -176,6 +186,7 @@ export function natsSettingsOf(given: (name: OptionName) => string): NatsSetting
       cert: given('nats-tlscert'),
       key: given('nats-tlskey'),
     },
+    domain: parsed('nats-domain', parseDomain),
     excluded: parsed('nats-exclude', (text) => itemsOf(text).map(parseKind)),
     ageMsMax: parsed('nats-max-age', (text) => parsePerStream(text, parseAge)),
     bytesMax: parsed('nats-max-size', (text) => parsePerStream(text, parseSize)),

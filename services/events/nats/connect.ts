@@ -1,9 +1,16 @@
 /** Connects to NATS. Loaded only with `--nats-url`, and the NATS packages with it. */
+import type { TLSSocket } from 'node:tls';
 import { jetstreamManager } from '@nats-io/jetstream';
-import { NatsConnectionImpl, setTransportFactory } from '@nats-io/transport-node';
+import {
+  type ConnectionOptions,
+  type NatsConnection,
+  NatsConnectionImpl,
+  setTransportFactory,
+} from '@nats-io/transport-node';
 import { NodeTransport } from '@nats-io/transport-node/lib/node_transport.js';
 import type { Clock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
+import { metPlainText } from '#lib/tls/plain-text';
 import type { Broker } from '../broker.ts';
 import { pingPeriodMs, requestTimeoutMs } from '../limits.ts';
 import type { Member } from '../link.ts';
@@ -22,19 +29,24 @@ class ClosingTransport extends NodeTransport {
     this.socket?.destroy();
     return closing;
   }
+
+  /** Dials first, so that `close` knows the socket during the handshake. */
+  override async tlsFirst(address: { hostname: string; port: number }): Promise<TLSSocket> {
+    this.socket = await this.dial(address);
+    if (this.done) this.socket.destroy();
+    return super.tlsFirst(address);
+  }
 }
 
-async function connectTo(
-  server: NatsServer,
-  settings: NatsSettings,
-  { clusterId, nodeId }: Member,
-  clock: Clock,
-): Promise<Broker> {
-  const credentials = await credentialsOf(server, settings.files);
+interface Candidate extends NatsServer {
+  /** Whether the last connection began with the server's greeting. */
+  greetsFirst: boolean;
+}
+
+function open(options: ConnectionOptions, nodeId: string): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new ClosingTransport() });
-  const connection = await NatsConnectionImpl.connect({
-    ...credentials,
-    servers: server.url,
+  return NatsConnectionImpl.connect({
+    ...options,
     name: `shoald ${nodeId}`,
     // Lets the server's permissions keep the nodes from reading each other's answers.
     inboxPrefix: `_INBOX.${nodeId}`,
@@ -45,8 +57,46 @@ async function connectTo(
     timeout: requestTimeoutMs,
     pingInterval: pingPeriodMs,
   });
-  const options = { timeout: requestTimeoutMs, checkAPI: false };
-  const manager = await jetstreamManager(connection, options);
+}
+
+/**
+ * Connects with TLS before or after the server's greeting, whichever the server wants. It begins
+ * with the handshake: a server that greets first fails that at once, while a server with
+ * `handshake_first` never greets.
+ */
+async function openInEitherOrder(
+  options: ConnectionOptions,
+  nodeId: string,
+  server: Candidate,
+): Promise<NatsConnection> {
+  if (options.tls && !server.greetsFirst) {
+    try {
+      return await open({ ...options, tls: { ...options.tls, handshakeFirst: true } }, nodeId);
+    } catch (error) {
+      if (!metPlainText(explain(error))) throw error;
+    }
+  }
+  // The server logs each failed handshake, so the order is kept until it fails.
+  server.greetsFirst = false;
+  const connection = await open(options, nodeId);
+  server.greetsFirst = true;
+  return connection;
+}
+
+async function connectTo(
+  server: Candidate,
+  settings: NatsSettings,
+  { clusterId, nodeId }: Member,
+  clock: Clock,
+): Promise<Broker> {
+  const credentials = await credentialsOf(server, settings.files);
+  const options = { ...credentials, servers: server.url };
+  const connection = await openInEitherOrder(options, nodeId, server);
+  const manager = await jetstreamManager(connection, {
+    timeout: requestTimeoutMs,
+    checkAPI: false,
+    ...(settings.domain !== '' && { domain: settings.domain }),
+  });
   return new JetStreamBroker({ settings, clusterId }, { connection, manager, clock });
 }
 
@@ -58,7 +108,7 @@ export function connector(
   settings: NatsSettings,
   clock: Clock,
 ): (member: Member) => Promise<Broker> {
-  let { servers } = settings;
+  let servers: Candidate[] = settings.servers.map((server) => ({ ...server, greetsFirst: false }));
   return async (member) => {
     const reasons: string[] = [];
     for (const server of servers) {

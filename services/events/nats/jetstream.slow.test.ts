@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { type AddressInfo, connect } from 'node:net';
+import { pipeline } from 'node:stream';
 import { describe, type TestContext, test } from 'node:test';
+import { createServer } from 'node:tls';
 import { nkeys } from '@nats-io/transport-node';
 import { systemRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -175,5 +178,44 @@ describe('nats-server: logins', needsServer, () => {
     await assert.rejects(check({ tlskey: server.write('k', root.keyPem) }), /tlskey .*mismatch/);
     await assert.rejects(check({ tlscacert: files.creds }), /tlscacert .*not in PEM/);
     await assert.rejects(check({ creds: tlskey }), /creds .*must hold user:password/);
+  });
+});
+
+/**
+ * Stands for a server with `handshake_first`, which Debian's nats-server lacks. It takes the TLS
+ * handshake, and then relays to a plain server whose greeting it marks as one with TLS.
+ */
+async function listenHandshakeFirst(t: TestContext, leaf: KeyPair, port: number): Promise<number> {
+  const front = createServer({ cert: leaf.certPem, key: leaf.keyPem }, (client) => {
+    const backend = connect(port, '127.0.0.1');
+    backend.once('data', (greeting) => {
+      client.write(greeting.toString().replace('{', '{"tls_required":true,'));
+      pipeline(client, backend, client, () => {});
+    });
+  }).listen(0, '127.0.0.1');
+  t.after(() => front.close());
+  await once(front, 'listening');
+  return (front.address() as AddressInfo).port;
+}
+
+describe('nats-server: layouts', needsServer, () => {
+  test('the server waits for the TLS handshake → connected, with the same checks', async (t) => {
+    const { server, open } = benchOf(t);
+    await server.start();
+    const { root, leaf } = certificates();
+    const url = `tls://127.0.0.1:${await listenHandshakeFirst(t, leaf, server.port)}`;
+    await checkContract(await open({ url, tlscacert: server.write('ca', root.certPem) }));
+    await assert.rejects(open({ url }), /--nats-tlscacert/);
+  });
+
+  test('a domain → its streams; an unknown one → advice', async (t) => {
+    const { server, open } = benchOf(t);
+    await server.start(
+      `jetstream { store_dir: "${server.folder}", max_file_store: 10G, domain: hub }`,
+      false,
+    );
+    await checkContract(await open({ domain: 'hub' }));
+    await assert.rejects((await open({ domain: 'other' })).head('logs'), /--nats-domain/);
+    assert.throws(() => open({ domain: 'a.b' }), /--nats-domain: must be a name without/);
   });
 });

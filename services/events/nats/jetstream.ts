@@ -23,7 +23,7 @@ const conflictCodes = [StreamWrongLastSequence, StreamWrongLastSequenceUnknown, 
 const idHeader = 'Shoal-Id';
 
 const advice: readonly (readonly [RegExp, string])[] = [
-  [/jetstream is not enabled/i, 'start nats-server with --jetstream'],
+  [/jetstream is not enabled/i, 'start nats-server with --jetstream, or check --nats-domain'],
   [/insufficient (storage )?resources/i, 'lower --nats-max-size, or give the server more space'],
   [/authorization violation/i, 'check --nats-creds'],
   [/self.signed|unable to (get|verify)/i, "name the server's CA with --nats-tlscacert"],

@@ -15,21 +15,21 @@ export const natsProgram: string | undefined = `${process.env.PATH}:/usr/sbin`
 const anyPort = -1;
 
 export class NatsServer {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'shoal-nats-'));
+  readonly folder = mkdtempSync(join(tmpdir(), 'shoal-nats-'));
   #child: ChildProcess | undefined;
   /** Stays the same over restarts. */
   port = anyPort;
 
   /** Returns the path. */
   write(name: string, content: string | Uint8Array): string {
-    const path = join(this.#folder, name);
+    const path = join(this.folder, name);
     writeFileSync(path, content);
     return path;
   }
 
   /** `config` is added to the server's configuration file. */
   async start(config = '', hasJetStream = true): Promise<void> {
-    const store = `jetstream { store_dir: "${this.#folder}", max_file_store: 10G }`;
+    const store = `jetstream { store_dir: "${this.folder}", max_file_store: 10G }`;
     const lines = ['host: 127.0.0.1', `port: ${this.port}`, hasJetStream ? store : '', config];
     const args = ['-c', this.write('conf', `${lines.join('\n')}\n`)];
     const child = spawn(natsProgram ?? 'nats-server', args, {
@@ -55,6 +55,6 @@ export class NatsServer {
 
   async remove(): Promise<void> {
     await this.kill();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.folder, { recursive: true, force: true });
   }
 }
