@@ -1,17 +1,16 @@
 /** `shoal build` and `shoal builder`. */
 import { rm, writeFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
 import type { Command } from 'commander';
 import { envEntry } from '#services/parse/env-file';
 import { parseBytes, parsePairs } from '#services/parse/units';
-import { filtersParameter, linesOf } from '../../client.ts';
+import { filtersParameter } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
 import { confirms } from '../confirm.ts';
-import { allRegistryHeaders } from '../stack/registry-auth.ts';
-import { type BuildSource, buildSource, readSecret } from './sources.ts';
+import { sendBuild } from './send.ts';
+import { readSecret } from './sources.ts';
 
 interface BuildFlags {
   readonly tag: readonly string[];
@@ -37,78 +36,32 @@ interface PruneFlags {
   readonly keepStorage?: string;
 }
 
-interface MessageJson {
-  readonly stream?: string;
-  readonly status?: string;
-  readonly id?: string;
-  readonly error?: string;
-  readonly aux?: { readonly ID: string };
-}
-
-const red = '\x1b[91m';
-const plain = '\x1b[0m';
-
 function bytesParameter(size: string | undefined): string {
   return size === undefined ? '' : String(parseBytes(size));
-}
-
-function queryOf(context: Context, source: BuildSource, flags: BuildFlags): URLSearchParams {
-  const args = flags.buildArg.map((text) => envEntry(text, context.variable));
-  const query = new URLSearchParams({
-    dockerfile: source.dockerfile ?? '',
-    remote: source.remote ?? '',
-    target: flags.target ?? '',
-    platform: flags.platform ?? '',
-    networkmode: flags.network ?? '',
-    buildargs: JSON.stringify(parsePairs(args.filter((text) => text.includes('=')))),
-    labels: JSON.stringify(parsePairs(flags.label)),
-    memory: bytesParameter(flags.memory),
-    shmsize: bytesParameter(flags.shmSize),
-    nocache: String(!flags.cache),
-    pull: String(flags.pull === true),
-    q: String(flags.quiet === true),
-  });
-  for (const tag of flags.tag) query.append('t', tag);
-  for (const host of flags.addHost) query.append('extrahosts', host);
-  return query;
-}
-
-/** Prints the output and returns the id of the image. */
-async function follow(context: Context, answer: IncomingMessage, quiet: boolean): Promise<string> {
-  let imageId = '';
-  for await (const line of linesOf(answer)) {
-    const { stream = '', status, id, error, aux }: MessageJson = JSON.parse(line);
-    if (error !== undefined) throw new Error(error);
-    if (aux !== undefined) imageId = aux.ID;
-    else if (quiet && stream.startsWith('sha256:')) imageId = stream.trim();
-    else if (quiet) context.note(stream);
-    else if (status !== undefined) context.print(`${id ? `${id}: ` : ''}${status}\n`);
-    else if (stream.startsWith(red)) context.note(stream.slice(red.length, -plain.length));
-    else context.print(stream);
-  }
-  if (imageId === '') throw new Error('the daemon stopped before the end of the build');
-  return imageId;
 }
 
 async function build(context: Context, path: string, flags: BuildFlags): Promise<void> {
   // A script must not find the id of an earlier build after a failure.
   if (flags.iidfile !== undefined) await rm(flags.iidfile, { force: true });
   const secrets = await Promise.all(flags.secret.map((text) => readSecret(context, text)));
-  const source = await buildSource(context, path, flags.file);
-  const preamble = Buffer.from(
-    JSON.stringify({ Secrets: Object.fromEntries(secrets), Dockerfile: source.instructions }),
-  );
-  const query = queryOf(context, source, flags);
-  query.set('preamble', String(preamble.length));
-  async function* body(): AsyncGenerator<Uint8Array> {
-    yield preamble;
-    yield* source.archive;
-  }
-  const headers = await allRegistryHeaders(context);
-  const answer = await context
-    .client()
-    .open('POST', `/build?${query}`, { headers, stream: body() });
-  const id = await follow(context, answer, flags.quiet === true);
+  const args = flags.buildArg.map((text) => envEntry(text, context.variable));
+  const id = await sendBuild(context, {
+    path,
+    file: flags.file,
+    tags: flags.tag,
+    args: parsePairs(args.filter((text) => text.includes('='))),
+    labels: parsePairs(flags.label),
+    secrets: Object.fromEntries(secrets),
+    target: flags.target,
+    platform: flags.platform,
+    network: flags.network,
+    extraHosts: flags.addHost,
+    memoryBytes: flags.memory === undefined ? undefined : parseBytes(flags.memory),
+    shmBytes: flags.shmSize === undefined ? undefined : parseBytes(flags.shmSize),
+    usesCache: flags.cache,
+    pulls: flags.pull === true,
+    isQuiet: flags.quiet === true,
+  });
   if (flags.quiet === true) context.print(`${id}\n`);
   if (flags.iidfile !== undefined) await writeFile(flags.iidfile, id);
 }

@@ -41,13 +41,18 @@ async function* packDirectory(path: string, paths: readonly string[]): AsyncGene
   }
 }
 
-async function fromDirectory(context: Context, path: string, file?: string): Promise<BuildSource> {
+async function fromDirectory(
+  context: Context,
+  path: string,
+  file: string | undefined,
+  text: string | undefined,
+): Promise<BuildSource> {
   if (!(await stat(path).catch(() => undefined))?.isDirectory()) {
     throw new Error(`the build context ${path} is not a directory`);
   }
   const files = file === undefined ? [join(path, 'Dockerfile'), join(path, 'dockerfile')] : [file];
-  const instructions =
-    file === '-' ? decodeText(await buffer(context.input()), 'the input') : await readFirst(files);
+  const given = file === '-' ? decodeText(await buffer(context.input()), 'the input') : text;
+  const instructions = given ?? (await readFirst(files));
   if (instructions === undefined) {
     throw new Error(`${files[0]} does not exist: name the Dockerfile with --file`);
   }
@@ -72,15 +77,18 @@ async function fromInput(input: Readable, dockerfile?: string): Promise<BuildSou
   return { archive: [], instructions: decodeText(await buffer(whole()), 'the input') };
 }
 
+/** `instructions` is the text of a Dockerfile that replaces the one in the context. */
 export async function buildSource(
   context: Context,
   path: string,
   file: string | undefined,
+  instructions?: string,
 ): Promise<BuildSource> {
   const isRemote = /^((https?|git|ssh):\/\/|git@)/.test(path);
-  if (!isRemote && path !== '-') return fromDirectory(context, path, file);
+  if (!isRemote && path !== '-') return fromDirectory(context, path, file, instructions);
   if (file === '-') throw new Error('--file - needs a directory as the context');
-  if (isRemote) return { archive: [], remote: path, dockerfile: file };
+  const given = instructions === undefined ? {} : { instructions };
+  if (isRemote) return { archive: [], remote: path, dockerfile: file, ...given };
   return fromInput(context.input(), file);
 }
 
