@@ -1143,6 +1143,8 @@ export interface NodeDescription {
   readonly hasUnlistedVolumes: boolean;
   /** What is wrong on the node now. `lacks` repeats the messages for managers of version 0.2.0. */
   readonly conditions: readonly NodeCondition[];
+  /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines, and for nodes before version 0.3.0, which never set the swappiness of a task. */
+  readonly cgroupVersion: number;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;

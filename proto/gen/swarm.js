@@ -2676,7 +2676,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], cgroupVersion: 0, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2697,6 +2697,7 @@ export function writeNodeDescription(m, w) {
   for (const v of m.removedVolumes) writeNodeVolume(v, w.uint32(8162).fork()).ldelim();
   if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
   for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
+  if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -2774,6 +2775,10 @@ export function readNodeDescription(r, end) {
       }
       case 1030: {
         m.conditions.push(readNodeCondition(r, readEnd(r)));
+        break;
+      }
+      case 1100: {
+        m.cgroupVersion = r.uint32();
         break;
       }
       default:
