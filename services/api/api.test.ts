@@ -42,7 +42,7 @@ describe('API server', () => {
       const { status, headers, text } = await harness.call(method, '/_ping');
       assert.equal(status, 200);
       assert.equal(text, method === 'GET' ? 'OK' : '');
-      assert.equal(headers['api-version'], '1.49');
+      assert.equal(headers['api-version'], '1.52');
       assert.equal(headers.ostype, 'linux');
       assert.equal(headers['docker-experimental'], 'false');
       assert.equal(headers.swarm, 'active/manager');

@@ -68,14 +68,14 @@ export class Filters {
     this.#labels.set(key, wanted);
     return wanted.every(({ name, value }) => {
       const actual = Object.hasOwn(labels, name) ? labels[name] : undefined;
-      return actual !== undefined && (value === '' || actual === value);
+      return actual !== undefined && (value === undefined || actual === value);
     });
   }
 
   /** The `key=value` filters of a key as a map. A bare `key` maps to an empty string. */
   pairs(key: string): Readonly<Record<string, string>> {
     const pairs = this.get(key).map(splitPair);
-    return Object.fromEntries(pairs.map(({ name, value }) => [name, value]));
+    return Object.fromEntries(pairs.map(({ name, value = '' }) => [name, value]));
   }
 
   /** The value of a boolean filter; undefined if it was not given. */
@@ -90,13 +90,14 @@ export class Filters {
 
 interface Pair {
   readonly name: string;
-  readonly value: string;
+  /** Undefined for a bare key. */
+  readonly value: string | undefined;
 }
 
 function splitPair(pair: string): Pair {
   const at = pair.indexOf('=');
   return at < 0
-    ? { name: pair, value: '' }
+    ? { name: pair, value: undefined }
     : { name: pair.slice(0, at), value: pair.slice(at + 1) };
 }
 

@@ -11,7 +11,7 @@ import { compareVersions, splitVersion } from './versions.ts';
 
 describe('versions', () => {
   test('path: without version, oldest and newest version → version removed', () => {
-    assert.deepEqual(splitVersion('/info'), { path: '/info', version: '1.49' });
+    assert.deepEqual(splitVersion('/info'), { path: '/info', version: undefined });
     assert.deepEqual(splitVersion('/v1.24/info'), { path: '/info', version: '1.24' });
     assert.deepEqual(splitVersion('/v1.49/nodes/a/update'), {
       path: '/nodes/a/update',
@@ -31,8 +31,8 @@ describe('versions', () => {
       return assert.fail('taken');
     };
     assert.equal(
-      message('/v1.50/info'),
-      'client version 1.50 is too new. Maximum supported API version is 1.49',
+      message('/v1.53/info'),
+      'client version 1.53 is too new. Maximum supported API version is 1.52',
     );
     assert.match(
       message('/v1.23/info'),

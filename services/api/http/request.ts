@@ -33,8 +33,8 @@ export function splitUrl(url: string): { readonly path: string; readonly query: 
 
 export class ApiRequest {
   readonly path: string;
-  /** The API version that the client speaks. */
-  readonly version: string;
+  /** The API version in the path; undefined if it has none. */
+  readonly version: string | undefined;
   readonly params: Readonly<Record<string, string>>;
   /** Aborts when the client goes away or the server stops. */
   readonly signal: AbortSignal;
@@ -49,7 +49,7 @@ export class ApiRequest {
 
   constructor(init: {
     readonly path: string;
-    readonly version: string;
+    readonly version: string | undefined;
     readonly query: URLSearchParams;
     readonly params: Readonly<Record<string, string>>;
     readonly message: RequestSource;
@@ -110,8 +110,17 @@ export class ApiRequest {
     return Array.isArray(value) ? value.join(', ') : (value ?? '');
   }
 
+  /** Whether the client gets what this version has added. A path without a version gets all. */
   speaks(version: string): boolean {
-    return compareVersions(this.version, version) >= 0;
+    return this.version === undefined || this.asksFor(version);
+  }
+
+  /**
+   * Whether the path names this version or a later one. Only such a client loses what the version
+   * has removed: programs that name no version must keep working after an upgrade.
+   */
+  asksFor(version: string): boolean {
+    return this.version !== undefined && compareVersions(this.version, version) >= 0;
   }
 
   /** The body as JSON; undefined when there is none. */

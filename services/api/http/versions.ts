@@ -1,14 +1,15 @@
 /** The API versions that this server speaks, and the version in a request's path. */
 import { HttpError } from './http-error.ts';
 
-/** 1.49 has everything that services need; every client since 2016 speaks 1.24 or later. */
-export const apiVersion = '1.49';
+/** 1.52 is the version of Docker 29.0; every client since 2016 speaks 1.24 or later. */
+export const apiVersion = '1.52';
 export const minApiVersion = '1.24';
 
 export interface VersionedPath {
   /** The path without the version. */
   readonly path: string;
-  readonly version: string;
+  /** Undefined if the path has none. */
+  readonly version: string | undefined;
 }
 
 const versionPattern = /^\/v(\d{1,4})\.(\d{1,4})(\/.*)$/;
@@ -23,7 +24,7 @@ export function compareVersions(a: string, b: string): number {
 /** Throws `HttpError` 400 for an unsupported version. Clients parse its text. */
 export function splitVersion(path: string): VersionedPath {
   const match = versionPattern.exec(path);
-  if (match === null) return { path, version: apiVersion };
+  if (match === null) return { path, version: undefined };
   const version = `${match[1]}.${match[2]}`;
   if (compareVersions(version, apiVersion) > 0) {
     throw new HttpError(
