@@ -13,8 +13,8 @@ export declare const PacketType: {
 export type PacketType = (typeof PacketType)[keyof typeof PacketType];
 
 export interface Stat {
-  /** Relative, with slashes. */
-  readonly path: string;
+  /** Relative, with slashes. It need not be UTF-8. */
+  readonly path: Uint8Array;
   /** Go's os.FileMode: permissions in the low nine bits; type, setuid, setgid and sticky in the high ones. */
   readonly mode: number;
   readonly uid: number;
@@ -23,7 +23,7 @@ export interface Stat {
   /** Nanoseconds since 1970. As a JavaScript number it is exact to 256 ns. */
   readonly modTime: number;
   /** The target of a symbolic link. For a regular file, the earlier path that it is a hard link to. */
-  readonly linkname: string;
+  readonly linkname: Uint8Array;
   readonly devmajor: number;
   readonly devminor: number;
   readonly xattrs: Readonly<Record<string, Uint8Array>>;

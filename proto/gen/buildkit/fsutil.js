@@ -11,16 +11,16 @@ export const PacketType = globalThis.Object.freeze({
 });
 
 export function createStat(init) {
-  return { path: '', mode: 0, uid: 0, gid: 0, size: 0, modTime: 0, linkname: '', devmajor: 0, devminor: 0, xattrs: {}, ...init };
+  return { path: emptyBytes, mode: 0, uid: 0, gid: 0, size: 0, modTime: 0, linkname: emptyBytes, devmajor: 0, devminor: 0, xattrs: {}, ...init };
 }
 export function writeStat(m, w) {
-  if (m.path !== '') w.uint32(10).string(m.path);
+  if (m.path.length > 0) w.uint32(10).bytes(m.path);
   if (m.mode !== 0) w.uint32(16).uint32(m.mode);
   if (m.uid !== 0) w.uint32(24).uint32(m.uid);
   if (m.gid !== 0) w.uint32(32).uint32(m.gid);
   if (m.size !== 0) writeInt64(w.uint32(40), m.size);
   if (m.modTime !== 0) writeInt64(w.uint32(48), m.modTime);
-  if (m.linkname !== '') w.uint32(58).string(m.linkname);
+  if (m.linkname.length > 0) w.uint32(58).bytes(m.linkname);
   if (m.devmajor !== 0) writeInt64(w.uint32(64), m.devmajor);
   if (m.devminor !== 0) writeInt64(w.uint32(72), m.devminor);
   for (const k of globalThis.Object.keys(m.xattrs)) {
@@ -36,7 +36,7 @@ export function readStat(r, end) {
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        m.path = r.string();
+        m.path = readBytes(r);
         break;
       }
       case 2: {
@@ -60,7 +60,7 @@ export function readStat(r, end) {
         break;
       }
       case 7: {
-        m.linkname = r.string();
+        m.linkname = readBytes(r);
         break;
       }
       case 8: {

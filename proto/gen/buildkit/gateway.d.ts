@@ -65,6 +65,15 @@ export declare function createRef(init?: Partial<Ref>): Ref;
 export declare function readRef(reader: Reader, end: number): Ref;
 export declare function writeRef(message: Ref, writer: Writer): Writer;
 
+export interface FileRequest {
+  readonly ref: string;
+  readonly path: string;
+}
+export declare const FileRequest: MessageType<FileRequest>;
+export declare function createFileRequest(init?: Partial<FileRequest>): FileRequest;
+export declare function readFileRequest(reader: Reader, end: number): FileRequest;
+export declare function writeFileRequest(message: FileRequest, writer: Writer): Writer;
+
 export interface ReturnRequest {
   readonly result: Result | undefined;
   readonly error: Status | undefined;
@@ -79,7 +88,10 @@ export declare const LLBBridgeService: {
   readonly methods: {
     readonly ping: Method<Empty, Capabilities, false, false>;
     readonly solve: Method<BridgeSolveRequest, BridgeSolveResponse, false, false>;
-    readonly evaluate: Method<Empty, Empty, false, false>;
+    readonly evaluate: Method<Ref, Empty, false, false>;
+    readonly statFile: Method<FileRequest, Empty, false, false>;
+    readonly readFile: Method<FileRequest, Empty, false, false>;
+    readonly readDir: Method<FileRequest, Empty, false, false>;
     readonly return: Method<ReturnRequest, Empty, false, false>;
   };
 };

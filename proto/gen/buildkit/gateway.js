@@ -228,6 +228,35 @@ export function readRef(r, end) {
 }
 export const Ref = messageType('moby.buildkit.v1.frontend.Ref', createRef, writeRef, readRef);
 
+export function createFileRequest(init) {
+  return { ref: '', path: '', ...init };
+}
+export function writeFileRequest(m, w) {
+  if (m.ref !== '') w.uint32(10).string(m.ref);
+  if (m.path !== '') w.uint32(18).string(m.path);
+  return w;
+}
+export function readFileRequest(r, end) {
+  const m = createFileRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.ref = r.string();
+        break;
+      }
+      case 2: {
+        m.path = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FileRequest = messageType('moby.buildkit.v1.frontend.FileRequest', createFileRequest, writeFileRequest, readFileRequest);
+
 export function createReturnRequest(init) {
   return { result: undefined, error: undefined, ...init };
 }
@@ -278,7 +307,31 @@ export const LLBBridgeService = {
     },
     evaluate: {
       path: '/moby.buildkit.v1.frontend.LLBBridge/Evaluate',
-      request: Empty,
+      request: Ref,
+      response: Empty,
+      requestStream: false,
+      responseStream: false,
+      roles: [],
+    },
+    statFile: {
+      path: '/moby.buildkit.v1.frontend.LLBBridge/StatFile',
+      request: FileRequest,
+      response: Empty,
+      requestStream: false,
+      responseStream: false,
+      roles: [],
+    },
+    readFile: {
+      path: '/moby.buildkit.v1.frontend.LLBBridge/ReadFile',
+      request: FileRequest,
+      response: Empty,
+      requestStream: false,
+      responseStream: false,
+      roles: [],
+    },
+    readDir: {
+      path: '/moby.buildkit.v1.frontend.LLBBridge/ReadDir',
+      request: FileRequest,
       response: Empty,
       requestStream: false,
       responseStream: false,

@@ -2,10 +2,13 @@
 
 import type { MessageType, Method } from '#lib/rpc/service';
 import type { Reader, Writer } from '#proto/codec/runtime';
+import type { Empty } from '../google.js';
 
 /** A graph. Each operation is an encoded `Op`; the last one only points to the result. */
 export interface Definition {
   readonly operations: readonly Uint8Array[];
+  /** By the digest of an operation. Clients need an entry for each, but not its content. */
+  readonly metadata: Readonly<Record<string, Empty>>;
 }
 export declare const Definition: MessageType<Definition>;
 export declare function createDefinition(init?: Partial<Definition>): Definition;
@@ -48,42 +51,3 @@ export declare const Platform: MessageType<Platform>;
 export declare function createPlatform(init?: Partial<Platform>): Platform;
 export declare function readPlatform(reader: Reader, end: number): Platform;
 export declare function writePlatform(message: Platform, writer: Writer): Writer;
-
-/** A file that an error refers to. */
-export interface SourceInfo {
-  readonly filename: string;
-  readonly data: Uint8Array;
-  readonly language: string;
-}
-export declare const SourceInfo: MessageType<SourceInfo>;
-export declare function createSourceInfo(init?: Partial<SourceInfo>): SourceInfo;
-export declare function readSourceInfo(reader: Reader, end: number): SourceInfo;
-export declare function writeSourceInfo(message: SourceInfo, writer: Writer): Writer;
-
-export interface Range {
-  readonly start: Position | undefined;
-  readonly end: Position | undefined;
-}
-export declare const Range: MessageType<Range>;
-export declare function createRange(init?: Partial<Range>): Range;
-export declare function readRange(reader: Reader, end: number): Range;
-export declare function writeRange(message: Range, writer: Writer): Writer;
-
-export interface Position {
-  /** From 1. */
-  readonly line: number;
-}
-export declare const Position: MessageType<Position>;
-export declare function createPosition(init?: Partial<Position>): Position;
-export declare function readPosition(reader: Reader, end: number): Position;
-export declare function writePosition(message: Position, writer: Writer): Writer;
-
-/** A detail of an error: the client prints these lines of the file. BuildKit calls it `errdefs.Source`. */
-export interface ErrorSource {
-  readonly info: SourceInfo | undefined;
-  readonly ranges: readonly Range[];
-}
-export declare const ErrorSource: MessageType<ErrorSource>;
-export declare function createErrorSource(init?: Partial<ErrorSource>): ErrorSource;
-export declare function readErrorSource(reader: Reader, end: number): ErrorSource;
-export declare function writeErrorSource(message: ErrorSource, writer: Writer): Writer;

@@ -1,12 +1,18 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
-import { emptyBytes, messageType, readBytes, readEnd } from '#proto/codec/runtime';
+import { messageType, readBytes, readEnd, setEntry } from '#proto/codec/runtime';
+import { Empty, createEmpty, readEmpty, writeEmpty } from '../google.js';
 
 export function createDefinition(init) {
-  return { operations: [], ...init };
+  return { operations: [], metadata: {}, ...init };
 }
 export function writeDefinition(m, w) {
   for (const v of m.operations) w.uint32(10).bytes(v);
+  for (const k of globalThis.Object.keys(m.metadata)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    writeEmpty(m.metadata[k], w.uint32(18).fork()).ldelim();
+    w.ldelim();
+  }
   return w;
 }
 export function readDefinition(r, end) {
@@ -16,6 +22,19 @@ export function readDefinition(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.operations.push(readBytes(r));
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = createEmpty();
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readEmpty(r, readEnd(r));
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.metadata, key, value);
         break;
       }
       default:
@@ -136,119 +155,3 @@ export function readPlatform(r, end) {
   return m;
 }
 export const Platform = messageType('pb.Platform', createPlatform, writePlatform, readPlatform);
-
-export function createSourceInfo(init) {
-  return { filename: '', data: emptyBytes, language: '', ...init };
-}
-export function writeSourceInfo(m, w) {
-  if (m.filename !== '') w.uint32(10).string(m.filename);
-  if (m.data.length > 0) w.uint32(18).bytes(m.data);
-  if (m.language !== '') w.uint32(34).string(m.language);
-  return w;
-}
-export function readSourceInfo(r, end) {
-  const m = createSourceInfo();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.filename = r.string();
-        break;
-      }
-      case 2: {
-        m.data = readBytes(r);
-        break;
-      }
-      case 4: {
-        m.language = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const SourceInfo = messageType('pb.SourceInfo', createSourceInfo, writeSourceInfo, readSourceInfo);
-
-export function createRange(init) {
-  return { start: undefined, end: undefined, ...init };
-}
-export function writeRange(m, w) {
-  if (m.start !== undefined) writePosition(m.start, w.uint32(10).fork()).ldelim();
-  if (m.end !== undefined) writePosition(m.end, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readRange(r, end) {
-  const m = createRange();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.start = readPosition(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.end = readPosition(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Range = messageType('pb.Range', createRange, writeRange, readRange);
-
-export function createPosition(init) {
-  return { line: 0, ...init };
-}
-export function writePosition(m, w) {
-  if (m.line !== 0) w.uint32(8).int32(m.line);
-  return w;
-}
-export function readPosition(r, end) {
-  const m = createPosition();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.line = r.int32();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Position = messageType('pb.Position', createPosition, writePosition, readPosition);
-
-export function createErrorSource(init) {
-  return { info: undefined, ranges: [], ...init };
-}
-export function writeErrorSource(m, w) {
-  if (m.info !== undefined) writeSourceInfo(m.info, w.uint32(10).fork()).ldelim();
-  for (const v of m.ranges) writeRange(v, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readErrorSource(r, end) {
-  const m = createErrorSource();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.info = readSourceInfo(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.ranges.push(readRange(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ErrorSource = messageType('pb.ErrorSource', createErrorSource, writeErrorSource, readErrorSource);
