@@ -102,11 +102,12 @@ export class Execs {
 
   /**
    * Starts the command and records who did so. `changes` replace parts of the request. A failed
-   * start gives the exit code that shells have for it.
+   * start gives the exit code that shells have for it. The command counts as running at once, so
+   * that a later start cannot overtake this one while `requester` is not known yet.
    */
   async start(
     id: string,
-    requester: Requester,
+    requester: Requester | Promise<Requester>,
     changes: Partial<ProcessRequest> = {},
   ): Promise<ContainerProcess> {
     this.requireStartable(id);
@@ -114,7 +115,7 @@ export class Execs {
     this.#set({ ...entry, state: 'running' });
     try {
       const request = { ...entry.request, ...changes };
-      const origin = { execId: id, requester };
+      const origin = { execId: id, requester: await requester };
       const process = await recordExec(entry.place, origin, request, this.#deps, () =>
         entry.startElsewhere === undefined
           ? this.#deps.runtime.containers.startProcess(entry.containerId, request)

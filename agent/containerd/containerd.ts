@@ -124,7 +124,7 @@ export class ContainerdRuntime implements Runtime {
     this.features = parts.features;
     this.#client = parts.client;
     this.#forwarders = parts.forwarders;
-    this.containers = parts.createContainers((event) => this.#emit(event));
+    this.containers = parts.createContainers((event) => this.emit(event));
   }
 
   /** Resolves when the runtime can run containers. Errors: failed_precondition, unavailable. */
@@ -189,7 +189,7 @@ export class ContainerdRuntime implements Runtime {
     await this.#client.close();
   }
 
-  #emit(event: RuntimeEvent): void {
+  emit(event: RuntimeEvent): void {
     for (const listener of [...this.#listeners]) {
       try {
         listener(event);
@@ -285,6 +285,7 @@ async function createParts(
   const { store } = images;
   const imageDeps = { ...deps, store, views, layerFiles };
   const imageMounts = new ImageMounts({ snapshotter }, imageDeps);
+  let emit: (event: RuntimeEvent) => void = () => {};
   const containersDeps = {
     ...imageDeps,
     users,
@@ -295,12 +296,11 @@ async function createParts(
     originOf,
     info,
     cgroups,
+    emit: (event: RuntimeEvent) => emit(event),
   };
-  let emit: (event: RuntimeEvent) => void = () => {};
   const containers = new ContainerdContainers(
     containersOptionsOf(options, snapshotter),
     containersDeps,
-    (id, exit) => emit({ kind: 'exit', id, exit }),
     signal,
   );
   return {
@@ -317,7 +317,7 @@ async function createParts(
     client,
     logs,
     forwarders,
-    feedListener: feedListenerOf(containers, (event) => emit(event)),
+    feedListener: feedListenerOf(containers, containersDeps.emit),
     createContainers: (listener) => {
       emit = listener;
       return containers;
@@ -352,9 +352,7 @@ function feedListenerOf(
   emit: (event: RuntimeEvent) => void,
 ): EventFeedListener {
   return {
-    onCreate: (id) => emit({ kind: 'create', id }),
     onDelete: (id) => containers.recordDeletion(id),
-    onStart: (id) => emit({ kind: 'start', id }),
     onOpen: async () => {
       await containers.reconcile();
       emit({ kind: 'reconnected' });

@@ -6,6 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { NodeAccess } from './access.ts';
 import type { ImageContent } from './content/types.ts';
+import type { RuntimeEvent } from './events.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
 import type { ImageConfig } from './registry/image-config.ts';
 import type { ImageSource } from './registry/registry.ts';
@@ -233,12 +234,7 @@ export interface ExecResult {
   readonly output: string;
 }
 
-export type RuntimeEvent =
-  | { readonly kind: 'create' | 'start'; readonly id: string }
-  | { readonly kind: 'exit'; readonly id: string; readonly exit: ExitStatus }
-  | { readonly kind: 'oom'; readonly id: string }
-  /** The event stream was reopened. Events may have been lost: list the containers again. */
-  | { readonly kind: 'reconnected' };
+export type { RuntimeEvent };
 
 /** An image in a registry. */
 export interface RemoteImage {
@@ -353,9 +349,10 @@ export interface Containers {
   /** Resolves with the exit of the container, immediately if it has already exited. */
   wait(id: string, signal: AbortSignal): Promise<ExitStatus>;
   /**
-   * Sends the stop signal and, after `graceMs`, SIGKILL. Resolves when the container has exited.
+   * Sends the stop signal and, after `graceMs`, SIGKILL; `kill` sends only that. Resolves when the
+   * container has exited.
    */
-  stop(id: string, graceMs: number): Promise<ExitStatus>;
+  stop(id: string, graceMs: number, how?: 'kill'): Promise<ExitStatus>;
   kill(id: string, signal: string): Promise<void>;
   /**
    * Kills the container if it runs and deletes all its data, but not its image. Its log can be read
@@ -486,6 +483,8 @@ export interface Runtime {
    * Events may be lost before a 'reconnected': then list and reconcile. Returns a function to stop.
    */
   watch(listener: (event: RuntimeEvent) => void): () => void;
+  /** Passes an event that only the caller knows to the watchers. */
+  emit(event: RuntimeEvent): void;
   /** Version strings of containerd and runc for `docker info`. */
   versions(): Promise<{ containerd: string; runc: string }>;
 }

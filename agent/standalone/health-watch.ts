@@ -11,6 +11,7 @@ import {
   afterReport,
   type HealthCheck,
   type HealthReport,
+  healthChange,
   healthCheckOf,
 } from '../container/health/health.ts';
 import { type ProberDeps, probeUntilChange } from '../container/health/prober.ts';
@@ -20,7 +21,7 @@ const probesMax = 4;
 const retryMs = 1_000;
 
 export interface HealthWatchDeps {
-  readonly runtime: Pick<Runtime, 'containers'>;
+  readonly runtime: Pick<Runtime, 'containers' | 'emit'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -99,7 +100,10 @@ export class HealthWatch {
         // An unhealthy container stays unhealthy until a check succeeds.
         const isStill = state.status === 'starting' && watched.report.status === 'unhealthy';
         const shown = isStill ? { ...state, status: 'unhealthy' as const } : state;
-        watched.report = afterReport(watched.report, shown, probe);
+        const before = watched.report;
+        watched.report = afterReport(before, shown, probe);
+        const status = healthChange(before, watched.report);
+        if (status !== undefined) runtime.emit({ kind: 'health', id, status });
       },
     };
   }

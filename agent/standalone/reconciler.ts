@@ -204,6 +204,8 @@ export class ContainerReconciler {
   async stop(id: string, info: ContainerInfo | undefined, graceMs: number): Promise<void> {
     const { containers } = this.#deps.runtime;
     if (isAlive(info)) await containers.stop(id, graceMs);
+    // The container was waiting for its restart.
+    else this.#deps.runtime.emit({ kind: 'stop', id });
     await this.recordExit(id, await containers.inspect(id));
     await this.markDown(id);
     this.#listener.onDue(id);
@@ -235,7 +237,7 @@ export class ContainerReconciler {
     );
     if (isAlive(info)) {
       await this.changeRecord(id, markStopped('stopping'));
-      await runtime.containers.stop(id, 0);
+      await runtime.containers.stop(id, 0, 'kill');
       info = await runtime.containers.inspect(id);
     }
     await this.recordExit(id, info);

@@ -36,6 +36,9 @@ import { removeTrees } from './remove-tree.ts';
 
 export { anonymousLabel, type Removal, type Volume };
 
+/** Gets the action and the name if a volume was created or removed. */
+export type VolumeWatcher = (change?: { action: 'create' | 'destroy'; name: string }) => void;
+
 export interface VolumeRequest {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -93,7 +96,7 @@ export class LocalVolumes {
   readonly #users = new Map<string, number>();
   /** The last `fill` of each volume, by name. */
   readonly #fillings = new Map<string, Promise<void>>();
-  readonly #watchers = new Set<() => void>();
+  readonly #watchers = new Set<VolumeWatcher>();
   /** The volumes whose content is being replaced, by name. */
   readonly #replaced = new Set<string>();
 
@@ -115,13 +118,13 @@ export class LocalVolumes {
   }
 
   /** Calls `listener` after a volume was created, removed or found damaged, until the result is called. */
-  watch(listener: () => void): () => void {
+  watch(listener: VolumeWatcher): () => void {
     this.#watchers.add(listener);
     return () => this.#watchers.delete(listener);
   }
 
-  #changed(): void {
-    for (const listener of this.#watchers) listener();
+  #changed(change?: Parameters<VolumeWatcher>[0]): void {
+    for (const listener of this.#watchers) listener(change);
   }
 
   /** Where a bind mount of `source` leads; see `resolveNodePath`. */
@@ -238,7 +241,7 @@ export class LocalVolumes {
     const createdAt = present !== undefined ? '' : new Date(this.#clock.now()).toISOString();
     await this.#records.write(name, { labels, options, createdAt, ownerTaskId });
     await this.#removals.forget(name);
-    this.#changed();
+    this.#changed(present === undefined ? { action: 'create', name } : undefined);
     return this.inspect(name);
   }
 
@@ -336,7 +339,7 @@ export class LocalVolumes {
     await rm(folder, { recursive: true, force: true });
     await syncDirectory(this.#directory);
     this.#records.forget(name);
-    this.#changed();
+    this.#changed({ action: 'destroy', name });
   }
 
   /** A full disk must not prevent a removal. The note then lasts until the daemon ends. */

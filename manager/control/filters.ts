@@ -2,6 +2,7 @@
  * The filters that all lists share. Values of one filter are alternatives, different filters must
  * all match, and an empty filter matches everything.
  */
+import { hasPrefixOf, isListed } from '#lib/text/text-lists';
 
 export interface CommonFilters {
   readonly names: readonly string[];
@@ -27,27 +28,14 @@ export function matchesFilters(filters: CommonFilters | undefined, object: Filte
   );
 }
 
-/** Built once per list, because clients may name thousands of objects in one request. */
-const sets = new WeakMap<readonly string[], ReadonlySet<string>>();
-
-function setOf(list: readonly string[]): ReadonlySet<string> {
-  const known = sets.get(list) ?? new Set(list);
-  sets.set(list, known);
-  return known;
-}
-
 /** Whether `list` is empty or contains `text`. */
 export function emptyOrIncludes(list: readonly string[], text: string): boolean {
-  return list.length === 0 || setOf(list).has(text);
+  return list.length === 0 || isListed(list, text);
 }
 
 /** Whether `prefixes` is empty or contains a prefix of `text`. */
 function emptyOrHasPrefixOf(prefixes: readonly string[], text: string): boolean {
-  if (prefixes.length <= text.length)
-    return emptyOrSome(prefixes, (prefix) => text.startsWith(prefix));
-  const wanted = setOf(prefixes);
-  for (let end = 0; end <= text.length; end++) if (wanted.has(text.slice(0, end))) return true;
-  return false;
+  return prefixes.length === 0 || hasPrefixOf(prefixes, text);
 }
 
 /** Whether `list` is empty or has an item that fits. */
@@ -55,7 +43,7 @@ export function emptyOrSome<T>(list: readonly T[], fits: (item: T) => boolean): 
   return list.length === 0 || list.some(fits);
 }
 
-/** Built once per list, like `sets`. */
+/** Built once per list, because clients may name a thousand labels in one request. */
 const labelEntries = new WeakMap<object, readonly (readonly [string, string])[]>();
 
 /** Whether all `wanted` labels exist. A wanted label without a value matches any value. */

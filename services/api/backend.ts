@@ -253,7 +253,7 @@ export interface Backend {
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
   readonly disk?: NodeDisk;
   volumes(): Promise<readonly VolumeInfo[]>;
-  readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes'>;
+  readonly localVolumes: Pick<LocalVolumes, 'create' | 'inspect' | 'remove' | 'bytes' | 'watch'>;
   readonly volumeArchives: Pick<VolumeArchives, 'backup' | 'restore'>;
   /** Addresses of the node's own network; undefined before its first container. */
   bridge(): Promise<BridgeAddresses | undefined>;

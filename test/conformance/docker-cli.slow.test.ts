@@ -97,7 +97,7 @@ describe('docker client', { skip }, () => {
   });
 
   test('version and info → version of Shoal, state of the node', async () => {
-    assert.match(await ok('version'), /Server: Shoal[\s\S]*API version: +1.49/);
+    assert.match(await ok('version'), /Server: Shoal[\s\S]*API version: +1\.52/);
     const info = await ok('info');
     assert.match(info, /Swarm: active/);
     assert.match(info, /Is Manager: true/);

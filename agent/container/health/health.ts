@@ -142,3 +142,11 @@ export function afterReport(
 ): HealthReport {
   return { status, failures, probes: [...before.probes, probe].slice(-probesKept) };
 }
+
+/** The new status, if it differs from the one before. As in Docker, `starting` is not reported. */
+export function healthChange(
+  before: HealthReport,
+  { status }: HealthReport,
+): 'healthy' | 'unhealthy' | undefined {
+  return status === before.status || status === 'starting' ? undefined : status;
+}

@@ -7,12 +7,7 @@ import { type Clock, sleep } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import {
-  ContainerCreate,
-  ContainerDelete,
-  TaskOOM,
-  TaskStart,
-} from '#proto/gen/containerd/lifecycle';
+import { ContainerDelete, TaskOOM } from '#proto/gen/containerd/lifecycle';
 import type { Envelope } from '#proto/gen/containerd/types';
 import { type Connection, callDeadlineMs } from './connection.ts';
 
@@ -24,9 +19,7 @@ const stableMsMin = 5_000;
 export interface EventFeedListener {
   /** The stream was opened, for the first time or again. A rejection closes and reopens it. */
   onOpen(): Promise<void>;
-  onCreate(containerId: string): void;
   onDelete(containerId: string): void;
-  onStart(containerId: string): void;
   onOom(containerId: string): void;
 }
 
@@ -38,9 +31,7 @@ export interface EventFeedDeps {
 }
 
 const topics = {
-  create: '/containers/create',
   delete: '/containers/delete',
-  start: '/tasks/start',
   oom: '/tasks/oom',
 };
 
@@ -102,14 +93,8 @@ export class EventFeed {
 
   #dispatch(topic: string, event: Uint8Array): void {
     switch (topic) {
-      case topics.create:
-        this.#listener.onCreate(ContainerCreate.decode(event).id);
-        break;
       case topics.delete:
         this.#listener.onDelete(ContainerDelete.decode(event).id);
-        break;
-      case topics.start:
-        this.#listener.onStart(TaskStart.decode(event).containerId);
         break;
       case topics.oom:
         this.#listener.onOom(TaskOOM.decode(event).containerId);

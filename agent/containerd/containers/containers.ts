@@ -68,12 +68,7 @@ export class ContainerdContainers implements Containers {
   readonly #mounts = new Map<string, readonly Mount[]>();
 
   /** `signal` ends all waits and log copies. Containers keep running. */
-  constructor(
-    options: ContainersOptions,
-    deps: ContainersDeps,
-    onExit: (id: string, exit: ExitStatus) => void,
-    signal: AbortSignal,
-  ) {
+  constructor(options: ContainersOptions, deps: ContainersDeps, signal: AbortSignal) {
     this.#deps = deps;
     this.#snapshotter = options.snapshotter;
     this.#records = new RecordStore(deps.connection);
@@ -83,7 +78,7 @@ export class ContainerdContainers implements Containers {
       sharedMemory.release(id).catch((error: unknown) => {
         deps.logger.warn('cannot release shared memory', { id, reason: explain(error) });
       });
-      onExit(id, exit);
+      deps.emit({ kind: 'exit', id, exit });
     };
     this.#exits = new ExitWatcher(deps, this.#records, handleExit, signal);
     this.#creation = new Creator(options, deps, this.#records);
@@ -140,8 +135,8 @@ export class ContainerdContainers implements Containers {
     return this.#exits.wait(id, signal);
   }
 
-  stop(id: string, graceMs: number): Promise<ExitStatus> {
-    return this.#ending.stop(id, graceMs);
+  stop(id: string, graceMs: number, how?: 'kill'): Promise<ExitStatus> {
+    return this.#ending.stop(id, graceMs, how);
   }
 
   kill(id: string, signal: string): Promise<void> {

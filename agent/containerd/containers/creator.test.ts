@@ -59,6 +59,7 @@ test('memory limit on a kernel without the controller → created, with a warnin
     users: { read: async () => emptyUserDatabase },
     info: { ...plainHost, controllers: new Set() },
     logger: { ...nullLogger, warn: (message: string) => warnings.push(message) },
+    emit: () => {},
   } as unknown as ContainersDeps;
   const options = { snapshotter: 'overlayfs', cgroupParent: '/shoal' } as ContainersOptions;
   const creator = new Creator(options, deps, new RecordStore(deps.connection));

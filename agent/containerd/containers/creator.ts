@@ -131,6 +131,7 @@ export class Creator {
     });
     try {
       await this.#records.create(container);
+      this.#deps.emit({ kind: 'create', id: request.id });
     } catch (error) {
       if (!isShoalError(error, 'already_exists')) throw error;
       await this.#requireSame(request);

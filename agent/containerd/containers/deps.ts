@@ -4,6 +4,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import type { Connection } from '../connection/connection.ts';
+import type { ContainerEvent } from '../events.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import type { LayerFiles } from '../images/integrity/layer-files.ts';
 import type { ImageViews } from '../images/view.ts';
@@ -52,6 +53,7 @@ export interface ContainersDeps {
   readonly info: HostCapabilities;
   readonly cgroups: CgroupMounts;
   readonly shims: Pick<ShimExits, 'ask' | 'take' | 'forget' | 'release'>;
+  emit(event: ContainerEvent): void;
 }
 
 export const runtimeName = 'io.containerd.runc.v2';

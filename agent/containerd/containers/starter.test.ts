@@ -109,7 +109,7 @@ async function withFixture(
   };
   const nothing = async (): Promise<void> => {};
   const forwarders = { requireSocket: nothing, follow: nothing, finish: nothing };
-  const parts = { connection, logs, forwarders, cgroups, shims };
+  const parts = { connection, logs, forwarders, cgroups, shims, emit: () => {} };
   const deps = { ...common, ...parts } as unknown as ContainersDeps;
   const records = new RecordStore(deps.connection);
   const stopping = new AbortController();

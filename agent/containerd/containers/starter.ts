@@ -114,7 +114,9 @@ export class Starter {
     try {
       const { tasks } = this.#deps.connection.clients;
       const start = tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs });
-      return await this.#records.starting(id, start);
+      const started = await this.#records.starting(id, start);
+      this.#deps.emit({ kind: 'start', id });
+      return started;
     } catch (error) {
       // Delete the task; callers that wait for the container get the exit code of a killed one.
       if (!isUncertain(error)) await this.#exits.deleteTask(id);

@@ -20,6 +20,7 @@ async function removal(log: LogSettings | undefined, keptLogMs: number): Promise
     logs: { retire: nothing, remove: step('deleted') },
     removedLogs: { keep: step('kept') },
     forwarders: { finish: step('last lines sent') },
+    emit: () => {},
   } as unknown as ContainersDeps;
   const request = requestOf('c', 'web', ['x'], log === undefined ? {} : { log });
   const record = { request, cgroupsPath: '/none' };

@@ -11,6 +11,7 @@ import type { ExitStatus } from '../types.ts';
 import { killCgroup, signalMember } from './cgroup.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
+import { containerInfo } from './info.ts';
 import type { ContainerRecord } from './record.ts';
 import type { RecordStore } from './record-store.ts';
 import { isDeadShimError, unlessMissing } from './record-store.ts';
@@ -48,6 +49,8 @@ export class Stopper {
   async kill(id: string, signal: string): Promise<void> {
     const number = signalNumber(signal);
     const record = await this.#records.get(id);
+    const hasProcess = record.startedAt !== undefined && record.exit === undefined;
+    if (hasProcess) this.#deps.emit({ kind: 'kill', id, signal: number });
     if (record.exit === undefined && (await this.#send(id, number, false))) {
       if (number === signalNumber(record.stopSignal)) await this.#thaw(id);
       return;
@@ -59,7 +62,7 @@ export class Stopper {
   }
 
   /** For a container that never started, this returns exit code 0 immediately. */
-  async stop(id: string, graceMs: number): Promise<ExitStatus> {
+  async stop(id: string, graceMs: number, how?: 'kill'): Promise<ExitStatus> {
     const { clock } = this.#deps;
     const record = await this.#records.get(id);
     if (record.exit !== undefined) return record.exit;
@@ -69,10 +72,14 @@ export class Stopper {
     const finished = new AbortController();
     const ended = ignoreRejection(this.#exits.wait(id, finished.signal));
     try {
+      if (how === 'kill') {
+        await this.#thaw(id);
+        return await this.#killAll(id, ended);
+      }
       await this.#sendStopSignal(record);
-      const inTime = await within(clock, graceMs, ended);
-      if (inTime !== undefined) return inTime;
-      return await this.#killAll(id, ended);
+      const exit = (await within(clock, graceMs, ended)) ?? (await this.#killAll(id, ended));
+      this.#deps.emit({ kind: 'stop', id });
+      return exit;
     } finally {
       finished.abort();
     }
@@ -104,6 +111,8 @@ export class Stopper {
     // Delete the record last, so that an interrupted removal can be found and repeated.
     await this.#records.delete(id);
     this.#exits.forget(id);
+    if (record === undefined) return;
+    this.#deps.emit({ kind: 'remove', id, info: containerInfo(record, undefined) });
   }
 
   /** Sends it directly if possible: containerd would start runc for this one system call. */
@@ -114,6 +123,7 @@ export class Stopper {
   }: ContainerRecord): Promise<void> {
     const signal = signalNumber(stopSignal);
     const task = (await this.#records.observe(id))?.task;
+    this.#deps.emit({ kind: 'kill', id, signal });
     if (task?.status === Status.RUNNING && (await signalMember(cgroupsPath, task.pid, signal)))
       return;
     await this.#send(id, signal, false);
@@ -125,6 +135,7 @@ export class Stopper {
     if ((await this.#records.task(id))?.status !== Status.PAUSED) return;
     const { tasks } = this.#deps.connection.clients;
     await unlessMissing(tasks.resume({ containerId: id }, callOptions));
+    this.#deps.emit({ kind: 'unpause', id });
   }
 
   /** Returns false if the process has already ended. */
@@ -142,6 +153,7 @@ export class Stopper {
   }
 
   async #killAll(id: string, ended: Promise<ExitStatus>): Promise<ExitStatus> {
+    this.#deps.emit({ kind: 'kill', id, signal: sigkill });
     await this.#send(id, sigkill, true);
     const exit = await within(this.#deps.clock, killWaitMsMax, ended);
     if (exit !== undefined) return exit;

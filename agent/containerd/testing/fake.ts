@@ -143,7 +143,7 @@ export class FakeRuntime implements Runtime {
 
   /** Emits the event that follows a restart of containerd. */
   reconnect(): void {
-    this.#emit({ kind: 'reconnected' });
+    this.emit({ kind: 'reconnected' });
   }
 
   watch(listener: (event: RuntimeEvent) => void): () => void {
@@ -155,7 +155,7 @@ export class FakeRuntime implements Runtime {
     return Promise.resolve({ containerd: '0.0.0-fake', runc: '0.0.0-fake' });
   }
 
-  #emit(event: RuntimeEvent): void {
+  emit(event: RuntimeEvent): void {
     for (const listener of [...this.#listeners]) listener(event);
   }
 
@@ -250,16 +250,16 @@ export class FakeRuntime implements Runtime {
       throw new ShoalError('not_found', `container ${request.name}: ${why}`);
     }
     const program = this.#options.program?.(request) ?? {};
-    const onExit = (exit: ExitStatus): void => this.#emit({ kind: 'exit', id: request.id, exit });
+    const onExit = (exit: ExitStatus): void => this.emit({ kind: 'exit', id: request.id, exit });
     this.#containers.set(request.id, new FakeContainerState(request, program, this.#clock, onExit));
-    this.#emit({ kind: 'create', id: request.id });
+    this.emit({ kind: 'create', id: request.id });
   }
 
   #start(id: string): { pid: number } {
     const container = this.#get(id);
     const isNew = container.state !== 'running';
     const started = container.start();
-    if (isNew) this.#emit({ kind: 'start', id });
+    if (isNew) this.emit({ kind: 'start', id });
     return started;
   }
 
@@ -305,6 +305,7 @@ export class FakeRuntime implements Runtime {
         const number = signalNumber(signal);
         const container = this.#get(id);
         if (container.state !== 'running') throw notRunning(id);
+        this.emit({ kind: 'kill', id, signal: number });
         container.signal(number);
       },
       remove: async (id) => {

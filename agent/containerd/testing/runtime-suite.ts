@@ -104,9 +104,6 @@ export async function readLogs(
   return lines;
 }
 
-/** The test polls for an event with this many calls to the runtime, each of about a millisecond. */
-const eventRoundsMax = 2_000;
-
 interface Fixture {
   readonly harness: SuiteHarness;
   readonly runtime: Runtime;
@@ -341,7 +338,7 @@ function describeEnds(get: () => Fixture): void {
 }
 
 function describeEvents(get: () => Fixture): void {
-  it('watch: created and started → one event of each, in order', async () => {
+  it('watch: created, started and killed → one event of each, in order', async () => {
     const { runtime, harness, create } = get();
     const kinds = new Map<string, string[]>();
     const stop = runtime.watch((event) => {
@@ -354,13 +351,8 @@ function describeEvents(get: () => Fixture): void {
     await runtime.containers.start(id);
     await runtime.containers.kill(id, 'KILL');
     await runtime.containers.wait(id, never);
-    // The create and start events come from another stream than the exit event.
-    const seen = (): boolean => (kinds.get(id)?.length ?? 0) >= 3;
-    for (let round = 0; round < eventRoundsMax && !seen(); round++) await runtime.versions();
     stop();
-    const own = kinds.get(id) ?? [];
-    assert.deepEqual(own.filter((kind) => kind !== 'exit').slice(0, 2), ['create', 'start']);
-    assert.equal(own.length, 3);
+    assert.deepEqual(kinds.get(id), ['create', 'start', 'kill', 'exit']);
   });
 }
 

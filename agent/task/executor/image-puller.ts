@@ -15,6 +15,8 @@ import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-i
 export interface ImagePullerDeps extends MissingImageDeps {
   readonly images: Pick<Images, 'find' | 'pull' | 'tag'>;
   readonly log: Logger;
+  /** Called after a pull or copy has brought an image that the node did not have by that name. */
+  onPulled?(image: ImageInfo): void;
 }
 
 /** A task that needs an image. */
@@ -51,7 +53,7 @@ export class ImagePuller {
     signal.throwIfAborted();
     const isRefresh = present !== undefined;
     const key = JSON.stringify([reference, auth, isRefresh]);
-    const pull = this.#pulls.get(key) ?? this.#begin(key, reference, auth, isRefresh);
+    const pull = this.#pulls.get(key) ?? this.#begin(key, reference, auth, present);
     pull.waiters.push(waiter);
     try {
       return await abortable(pull.done, signal);
@@ -79,7 +81,13 @@ export class ImagePuller {
     return { ...image, name };
   }
 
-  #begin(key: string, reference: string, auth: RegistryAuth | undefined, isRefresh: boolean): Pull {
+  #begin(
+    key: string,
+    reference: string,
+    auth: RegistryAuth | undefined,
+    present: ImageInfo | undefined,
+  ): Pull {
+    const isRefresh = present !== undefined;
     const abort = new AbortController();
     const { signal } = abort;
     const waiters: Waiter[] = [];
@@ -93,8 +101,12 @@ export class ImagePuller {
     const fetching = isRefresh
       ? this.#deps.images.pull(reference, auth, signal, undefined, { isRefresh })
       : fetchMissingImage({ reference, taskId, signal, onStatus }, auth, this.#deps);
+    const reported = fetching.then((image) => {
+      if (image.configDigest !== present?.configDigest) this.#deps.onPulled?.(image);
+      return image;
+    });
     // Waiting callers handle a failure; after all have left, it does not matter.
-    const pull: Pull = { done: ignoreRejection(fetching.finally(forget)), abort, waiters };
+    const pull: Pull = { done: ignoreRejection(reported.finally(forget)), abort, waiters };
     signal.addEventListener('abort', forget);
     this.#pulls.set(key, pull);
     return pull;

@@ -7,7 +7,6 @@ import type { Logger } from '#lib/log';
 import { Wakeup } from '#lib/signal';
 import type { UserSpec } from '#proto/gen/swarm';
 import { eventFor } from '../access/confine/events.ts';
-import { jsonLine } from '../http/answer.ts';
 import { eventQueueItemsMax, roleCheckPeriodMs } from '../limits.ts';
 import { ClusterTail, type ClusterTailDeps } from './cluster-tail.ts';
 import type { ApiEvent } from './event.ts';
@@ -115,11 +114,13 @@ export class EventStream {
       return this.#bookmark('progress');
     this.#isBookmarkDue = false;
     const events = this.cluster.read();
-    if (events === undefined) return this.#localLines(Number.POSITIVE_INFINITY) || undefined;
+    if (events === undefined)
+      return this.#local.length === 0 ? undefined : this.#localLines(Number.POSITIVE_INFINITY);
     let text = '';
     for (const event of events) {
       const shown = this.#select(event);
-      text += this.#localLines(event.timeNano) + (shown === undefined ? '' : jsonLine(shown));
+      text += this.#localLines(event.timeNano);
+      if (shown !== undefined) text += this.#query.format.event(shown);
     }
     return text;
   }
@@ -131,13 +132,13 @@ export class EventStream {
     );
     return this.#local
       .splice(0, end < 0 ? this.#local.length : end)
-      .map(jsonLine)
+      .map(this.#query.format.event)
       .join('');
   }
 
   /** Keeps the cursor of a client fresh whose filters match few events. */
   #bookmark(Action: 'progress' | 'end'): string {
     this.#bookmarked = this.cluster.cursor;
-    return jsonLine({ Type: 'bookmark', Action, cursor: this.#bookmarked });
+    return this.#query.format.record({ Type: 'bookmark', Action, cursor: this.#bookmarked });
   }
 }

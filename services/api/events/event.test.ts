@@ -12,6 +12,9 @@ describe('event filters', () => {
     colour: 'red',
   });
   const update = event('service', 'update', 's1', { name: 'web' });
+  const healthy = event('container', 'health_status: healthy', 'abcdef');
+  const execDie = event('container', 'exec_die', 'abcdef');
+  const task = event('task', 'update', 't1', { name: 'web.10', 'service.name': 'web' });
 
   const cases: readonly [object, ApiEvent, boolean][] = [
     [{}, die, true],
@@ -21,7 +24,20 @@ describe('event filters', () => {
     [{ event: { die: true } }, die, true],
     [{ event: { start: true } }, die, false],
     [{ container: ['web.1.t'] }, die, true],
+    [{ event: ['health_status'] }, healthy, true],
+    [{ event: ['health_status: healthy'] }, healthy, true],
+    [{ event: ['health_status: unhealthy'] }, healthy, false],
+    [{ event: ['health'] }, healthy, false],
+    [{ event: ['exec_'] }, execDie, false],
+    [{ event: ['exec_start'] }, execDie, false],
+    [{ event: ['exec_start', 'exec_'] }, execDie, true],
     [{ container: ['abc'] }, die, true],
+    [{ container: ['web.'] }, die, true],
+    [{ container: ['eb'] }, die, false],
+    [{ service: ['we'] }, update, true],
+    [{ service: ['we'] }, task, true],
+    [{ task: ['web.1'] }, task, false],
+    [{ label: ['colour='] }, die, false],
     [{ container: ['web.1.t'] }, update, false],
     [{ image: ['busybox'] }, die, true],
     [{ image: ['alpine'] }, die, false],

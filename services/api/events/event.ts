@@ -1,10 +1,15 @@
 /** An event as `docker events` shows it, and the filters that select events. */
+import { hasPrefixOf } from '#lib/text/text-lists';
 import { cursorOf } from '#manager/events/cursor';
 import type { StoreEvent } from '#proto/gen/swarm';
 import { stackOfLabels } from '#proto/model/events/stack';
 import type { Filters } from '../http/filters.ts';
 
 export interface ApiEvent {
+  /** Clients before API 1.52 may read these three instead of `Type`, `Action` and `Actor`. */
+  readonly status?: string;
+  readonly id?: string;
+  readonly from?: string;
   readonly Type: string;
   readonly Action: string;
   readonly Actor: {
@@ -43,10 +48,9 @@ export function stamp(details: EventDetails, nowMs: number): ApiEvent {
     time: Math.floor(nowMs / 1000),
     timeNano: Math.round(nowMs) * nsPerMs,
   };
-  // Old clients read these instead of Type, Action and Actor.
   if (type !== 'container' && type !== 'image') return event;
   const from = type === 'container' ? { from: attributes.image ?? '' } : {};
-  return { ...{ status: action, id, ...from }, ...event };
+  return { status: action, id, ...from, ...event };
 }
 
 export function apiEventOf(event: StoreEvent): ApiEvent {
@@ -88,13 +92,13 @@ export const eventFilterKeys = [
 /** Filters whose key is a type of object and whose values name objects of that type. */
 const objectKeys = [
   'config',
+  'container',
   'daemon',
   'network',
   'node',
   'plugin',
   'secret',
   'service',
-  'task',
   'volume',
 ] as const;
 
@@ -125,17 +129,23 @@ function imageNames(event: ApiEvent): Names {
   return [ID, name, withoutTag(ID), withoutTag(name)];
 }
 
-/** The name of a container, and each prefix of its id. */
-function containerNames({ Type, Actor: { ID, Attributes } }: ApiEvent): Names {
-  if (Type !== 'container') return [];
-  return [Attributes.name, ...Array.from({ length: ID.length + 1 }, (_, end) => ID.slice(0, end))];
+/** Actions that Docker follows with a colon and details, such as `health_status: healthy`. */
+const detailedActions = ['health_status', 'exec_create', 'exec_start'];
+
+/** As in Docker, all values are prefixes if one of them is such an action without its details. */
+function matchesAction({ Action }: ApiEvent, filters: Filters): boolean {
+  if (!filters.has('event')) return true;
+  const hasPrefixes = filters.allowsOneOf('event', () => detailedActions);
+  return hasPrefixes
+    ? hasPrefixOf(filters.get('event'), Action)
+    : filters.allowsOneOf('event', () => [Action]);
 }
 
-/** Ignores what follows a colon in both: `exec_start: sh` matches `exec_start`. */
-function matchesAction({ Action }: ApiEvent, filters: Filters): boolean {
-  const [action = ''] = Action.split(':', 1);
-  const withDetails = `${action}:`;
-  return filters.allows('event', (value) => value === action || value.startsWith(withDetails));
+/** As in Docker, a value is the beginning of an object's name or id. */
+function matchesObject(event: ApiEvent, filters: Filters, type: string): boolean {
+  if (!filters.has(type)) return true;
+  const prefixes = filters.get(type);
+  return namesOf(event, type).some((name) => name !== undefined && hasPrefixOf(prefixes, name));
 }
 
 export function matchesEvent(event: ApiEvent, filters: Filters): boolean {
@@ -147,7 +157,8 @@ export function matchesEvent(event: ApiEvent, filters: Filters): boolean {
     filters.allowsOneOf('stack', () => [event.stack ?? stackOfLabels(event.Actor.Attributes)]) &&
     filters.allowsLabels(event.Actor.Attributes) &&
     filters.allowsOneOf('image', () => imageNames(event)) &&
-    filters.allowsOneOf('container', () => containerNames(event)) &&
-    objectKeys.every((key) => filters.allowsOneOf(key, () => namesOf(event, key)))
+    // Not a prefix: web.1 must not select web.10.
+    filters.allowsOneOf('task', () => namesOf(event, 'task')) &&
+    objectKeys.every((key) => matchesObject(event, filters, key))
   );
 }

@@ -3,21 +3,20 @@
  * for clients that ask with `since`. The cluster's events are in `manager/events`.
  */
 import type { ConditionChange } from '#agent/conditions/node-conditions';
-import type { ContainerInfo, RuntimeEvent } from '#agent/containerd/types';
+import type { ContainerEvent, RuntimeEvent } from '#agent/containerd/events';
+import type { ContainerInfo } from '#agent/containerd/types';
 import { BoundedQueue } from '#lib/bounded-queue';
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Wakeup } from '#lib/signal';
 import type { Backend } from '../backend.ts';
+import { shortImageName } from '../convert/image.ts';
 import { eventContainersMax, eventQueueItemsMax, replayEventsMax } from '../limits.ts';
 import { AuditQueue, type AuditRecord } from './audit-queue.ts';
-import {
-  type ContainerEvent,
-  containerAttributes,
-  containerEventDetails,
-} from './container-events.ts';
+import { containerEvent, eventsOfContainer } from './container-events.ts';
 import { type ApiEvent, type EventDetails, stamp } from './event.ts';
+import { imageEvent, networkEvent, networksOfContainer, volumeEvent } from './object-events.ts';
 
 export interface EventHubDeps {
   readonly backend: Backend;
@@ -35,14 +34,13 @@ export class EventHub {
   readonly #deps: EventHubDeps;
   readonly #listeners = new Set<(event: ApiEvent) => void>();
   readonly #audit: AuditQueue;
-  /** Details of containers that have not exited, kept for their later events. */
+  /** Details of containers, kept for their later events. */
   readonly #containers = new Map<string, ContainerInfo>();
   #lastEmit: Promise<void> = Promise.resolve();
+  /** How many events wait in `#lastEmit` for the details of a container. */
+  #waiting = 0;
   #recent: ApiEvent[] = [];
-  #unwatchRuntime: (() => void) | undefined;
-  #unwatchBridges: (() => void) | undefined;
-  #unwatchRemovals: (() => void) | undefined;
-  #unwatchConditions: (() => void) | undefined;
+  #unwatch: readonly ((() => void) | undefined)[] = [];
 
   constructor(deps: EventHubDeps) {
     this.#deps = deps;
@@ -50,34 +48,25 @@ export class EventHub {
   }
 
   start(): void {
-    const { conditions } = this.#deps.backend;
+    const { conditions, runtime, bridges, standalone, localVolumes } = this.#deps.backend;
     for (const condition of conditions?.all ?? [])
       this.#onCondition({ condition, hasEnded: false });
-    this.#unwatchConditions = conditions?.watch((change) => this.#onCondition(change));
-    this.#unwatchRuntime = this.#deps.backend.runtime.watch((event) => this.#onRuntime(event));
-    this.#unwatchBridges = this.#deps.backend.bridges.onEvent(
-      ({ action, network, containerId }) => {
-        const container = containerId === undefined ? {} : { container: containerId };
-        const attributes = { ...container, name: network.name, type: 'bridge' };
-        this.#emitInOrder(async () => {
-          return { type: 'network', action, id: network.id, attributes, scope: 'local' };
-        });
-      },
-    );
-    this.#unwatchRemovals = this.#deps.backend.standalone.onRemoved((info) => {
-      const attributes = containerAttributes(info);
-      this.#emitInOrder(async () => {
-        return { type: 'container', action: 'destroy', id: info.id, attributes, scope: 'local' };
-      });
-    });
+    this.#unwatch = [
+      conditions?.watch((change) => this.#onCondition(change)),
+      runtime.watch((event) => this.#onRuntime(event)),
+      bridges.onEvent(({ action, network, containerId }) =>
+        this.emit(networkEvent(action, { ...network, driver: 'bridge' }, containerId)),
+      ),
+      standalone.onRemoved((info) => this.#onContainer({ kind: 'remove', id: info.id, info })),
+      localVolumes.watch((change) => {
+        if (change !== undefined) this.emit(volumeEvent(change.action, change.name));
+      }),
+    ];
   }
 
   stop(): void {
-    this.#unwatchConditions?.();
-    this.#unwatchBridges?.();
-    this.#unwatchRemovals?.();
+    for (const unwatch of this.#unwatch) unwatch?.();
     this.#audit.stop();
-    this.#unwatchRuntime?.();
   }
 
   /** Number of subscribed clients. */
@@ -85,7 +74,19 @@ export class EventHub {
     return this.#listeners.size;
   }
 
+  /** Clients get the events in the order in which they happened, whatever their source. */
   emit(details: EventDetails): void {
+    if (this.#waiting === 0) this.#publish(details);
+    else this.#emitInOrder(async () => [details]);
+  }
+
+  /** `info` is the container as it is now. Later events show the same name. */
+  emitContainer(action: string, info: ContainerInfo, more?: EventDetails['attributes']): void {
+    if (action === 'rename' && this.#containers.has(info.id)) this.#remember(info);
+    this.emit(containerEvent(action, info.id, info, more));
+  }
+
+  #publish(details: EventDetails): void {
     const event = stamp(details, this.#deps.clock.now());
     this.#deps.backend.archive?.addLocalEvent(event);
     this.#recent.push(event);
@@ -159,30 +160,52 @@ export class EventHub {
 
   #onRuntime(event: RuntimeEvent): void {
     if (event.kind === 'reconnected') return;
-    this.#emitInOrder(async () => containerEventDetails(event, await this.#infoFor(event)));
+    if (event.kind === 'pull') {
+      const { name, labels } = event.image;
+      this.emit(imageEvent('pull', shortImageName(name), name, labels));
+      return;
+    }
+    // A standalone container is gone only with its record, which holds its name.
+    if (event.kind === 'remove' && this.#deps.backend.standalone.find(event.id)) return;
+    this.#onContainer(event);
   }
 
-  /** Emits events one after the other: a start must not overtake the creation before it. */
-  #emitInOrder(details: () => Promise<EventDetails>): void {
-    this.#lastEmit = this.#lastEmit.then(async () => this.emit(await details()));
+  #onContainer(event: ContainerEvent): void {
+    const changesNetworks = event.kind === 'start' || event.kind === 'exit';
+    // Read at once: the agent releases the networks right after the exit.
+    const networks = changesNetworks ? networksOfContainer(this.#deps.backend, event.id) : [];
+    this.#emitInOrder(async () =>
+      eventsOfContainer(event, { info: await this.#infoFor(event), networks }),
+    );
+  }
+
+  #emitInOrder(read: () => Promise<readonly EventDetails[]>): void {
+    this.#waiting++;
+    this.#lastEmit = this.#lastEmit.then(async () => {
+      for (const details of await read()) this.#publish(details);
+      this.#waiting--;
+    });
   }
 
   /**
    * A container may be removed before the event of its exit is handled, so its details are kept.
+   * Each start renews them, because they include its time.
    */
   async #infoFor(event: ContainerEvent): Promise<ContainerInfo | undefined> {
+    if (event.kind === 'remove') {
+      this.#containers.delete(event.id);
+      return event.info;
+    }
     const known = this.#containers.get(event.id);
-    if (event.kind === 'exit') this.#containers.delete(event.id);
-    if (known !== undefined) return known;
+    if (known !== undefined && event.kind !== 'start') return known;
     try {
-      const { containers } = this.#deps.backend.runtime;
-      const info = await containers.inspect(event.id);
-      if (info !== undefined && event.kind !== 'exit') this.#remember(info);
-      return info;
+      const info = await this.#deps.backend.runtime.containers.inspect(event.id);
+      if (info !== undefined) this.#remember(info);
+      return info ?? known;
     } catch (error) {
       const fields = { container: event.id, error: explain(error) };
       this.#deps.log.warn('cannot read the details of a container for its event', fields);
-      return undefined;
+      return known;
     }
   }
 

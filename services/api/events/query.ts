@@ -8,9 +8,11 @@ import type { Filters } from '../http/filters.ts';
 import type { ApiRequest } from '../http/request.ts';
 import { timeParam } from '../http/times.ts';
 import { type ApiEvent, eventFilterKeys, matchesEvent, ownFilterKeys } from './event.ts';
+import { type EventFormat, eventFormatOf } from './event-format.ts';
 
 export interface EventQuery {
   readonly filters: Filters;
+  readonly format: EventFormat;
   readonly sinceMs: number | undefined;
   readonly untilMs: number | undefined;
   /** A cursor, "oldest" or "now". */
@@ -59,6 +61,7 @@ export function parseEventQuery(request: ApiRequest): EventQuery {
     : ['system', 'changes'];
   return {
     filters,
+    format: eventFormatOf(request),
     sinceMs,
     untilMs,
     start: after ?? ((sinceMs ?? untilMs) === undefined ? 'now' : 'oldest'),

@@ -45,7 +45,7 @@ async function events(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (query.nodes.length > 0) await followNodes(deps, request, query, answer);
   const { cursor } = answer.cluster;
   if (cursor !== undefined) request.answerHeaders.set('shoal-cursor', cursor);
-  return stream(answer.chunks(signal));
+  return stream(answer.chunks(signal), query.format.contentType);
 }
 
 export function eventRoutes(deps: RouteDeps): readonly Route[] {

@@ -12,7 +12,6 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
-import { emit } from './containers.ts';
 import { requireContainer } from './find.ts';
 
 type CopiedFiles = Omit<FileAccess, 'readAll'>;
@@ -59,7 +58,7 @@ async function exportAll(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const container = await requireContainer(deps.backend, request.param('id'));
   const files = deps.backend.containers.files.of(container);
   const archive = await files.readAll(request.signal);
-  emit(deps, 'export', container);
+  deps.events.emitContainer('export', container);
   return fileStream(archive, 'application/octet-stream');
 }
 
@@ -87,7 +86,7 @@ export function containerArchiveRoutes(deps: RouteDeps): readonly Route[] {
       const container = await requireContainer(deps.backend, name);
       const files = deps.backend.containers.files.of({ id: container.id, name });
       const answered = await answer(request, files);
-      if (event !== undefined) emit(deps, event, container);
+      if (event !== undefined) deps.events.emitContainer(event, container);
       return answered;
     };
   return [

@@ -11,7 +11,6 @@ import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { emit } from './containers.ts';
 import { sizeParams } from './exec.ts';
 import { requireContainer, requireRunning } from './find.ts';
 import { connectionAnswer, connectStreams, streamType } from './streams.ts';
@@ -54,10 +53,12 @@ async function attach(deps: RouteDeps, request: ApiRequest, isWebSocket = false)
   const streams = await backend.containers.attach(id, { withLog });
   const input = request.flag('stdin') ? streams.input : undefined;
   if (input === undefined) streams.input?.close();
-  emit(deps, 'attach', container);
+  deps.events.emitContainer('attach', container);
   const type = streamType(request, streams.hasTerminal);
   const isMixed = streams.hasTerminal || isWebSocket;
-  const options = { wanted, detachKeys, endsInput: backend.containers.endsInput(id), isMixed };
+  const onDetached = (): void => deps.events.emitContainer('detach', container);
+  const endsInput = backend.containers.endsInput(id);
+  const options = { wanted, detachKeys, endsInput, isMixed, onDetached };
   return connectionAnswer(type, (connection) =>
     connectStreams({ ...streams, input }, connection, options),
   );
@@ -78,13 +79,15 @@ export async function orConflict<T>(action: Promise<T>): Promise<T> {
   }
 }
 
-async function top({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { id, state } = await requireContainer(backend, request.param('id'));
+async function top({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const container = await requireContainer(backend, request.param('id'));
+  const { id, state } = container;
   if (state !== 'running' && state !== 'paused') {
     throw new HttpError(409, `Container ${id} is not running`);
   }
   const listing = backend.containers.processes(id, request.text('ps_args'));
   const { titles, processes } = await orConflict(listing);
+  events.emitContainer('top', container);
   return json({ Titles: titles, Processes: processes });
 }
 
@@ -95,7 +98,7 @@ async function pause(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (state === 'paused') throw new HttpError(409, `Container ${id} is already paused`);
   if (state !== 'running') throw new HttpError(409, `Container ${id} is not running`);
   await orConflict(containers.pause(id));
-  emit(deps, 'pause', (await runtime.containers.inspect(id)) ?? container);
+  deps.events.emitContainer('pause', (await runtime.containers.inspect(id)) ?? container);
   return empty(204);
 }
 
@@ -104,14 +107,16 @@ async function resume(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { id, state } = container;
   if (state !== 'paused') throw new HttpError(409, `Container ${id} is not paused`);
   await orConflict(deps.backend.containers.resume(id));
-  emit(deps, 'unpause', container);
+  deps.events.emitContainer('unpause', container);
   return empty(204);
 }
 
-async function resize({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function resize({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const size = sizeParams(request);
-  const { id } = await requireRunning(backend, request.param('id'));
-  await orConflict(backend.containers.resize(id, size));
+  const container = await requireRunning(backend, request.param('id'));
+  await orConflict(backend.containers.resize(container.id, size));
+  const attributes = { height: String(size.rows), width: String(size.columns) };
+  events.emitContainer('resize', container, attributes);
   return empty(200);
 }
 
@@ -120,7 +125,7 @@ async function rename(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.text('name').replace(/^\//, '');
   if (name === '') throw new HttpError(400, 'Neither old nor new names may be empty');
   await deps.backend.containers.rename(container.id, name);
-  emit(deps, 'rename', { ...container, name }, { oldName: `/${container.name}` });
+  deps.events.emitContainer('rename', { ...container, name }, { oldName: `/${container.name}` });
   return empty(204);
 }
 

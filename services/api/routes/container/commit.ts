@@ -1,4 +1,5 @@
 /** `/commit`: makes an image of a container. */
+import type { ContainerInfo } from '#agent/containerd/types';
 import { isShoalError } from '#lib/errors';
 import { inputOf } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
@@ -8,7 +9,8 @@ import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { emit, inspected } from './containers.ts';
+import { emitImageEvent } from '../image/events.ts';
+import { inspected } from './containers.ts';
 import { requireContainer } from './find.ts';
 
 /** The fields of a container's configuration that an image has, too. */
@@ -43,9 +45,13 @@ async function configOf(request: ApiRequest, config: ConfigJson): Promise<Config
 }
 
 /** False if the container has ended in the meantime. */
-async function tryPause({ backend }: RouteDeps, id: string): Promise<boolean> {
+async function tryPause(
+  { backend, events }: RouteDeps,
+  container: ContainerInfo,
+): Promise<boolean> {
   try {
-    await backend.containers.pause(id);
+    await backend.containers.pause(container.id);
+    events.emitContainer('pause', container);
     return true;
   } catch (error) {
     if (isShoalError(error, 'failed_precondition')) return false;
@@ -63,14 +69,19 @@ async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const createdBy = container.commandLine.join(' ');
   const { id, state } = container;
   const wantsPause = state === 'running' && (request.text('pause') === '' || request.flag('pause'));
-  const pauses = wantsPause && (await tryPause(deps, id));
+  const pauses = wantsPause && (await tryPause(deps, container));
   try {
     const wanted = { name, author, comment, createdBy, config };
     const imageID = await backend.runtime.containers.commit(id, wanted, request.signal);
-    emit(deps, 'commit', container, { comment, imageID, imageRef: name });
+    emitImageEvent(deps, 'create', imageID, imageID);
+    if (name !== '') emitImageEvent(deps, 'tag', imageID, name);
+    deps.events.emitContainer('commit', container, { comment, imageID, imageRef: name });
     return json({ Id: imageID }, 201);
   } finally {
-    if (pauses) await backend.containers.resume(id);
+    if (pauses) {
+      await backend.containers.resume(id);
+      deps.events.emitContainer('unpause', container);
+    }
   }
 }
 

@@ -9,7 +9,6 @@ import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { Backend } from '../../backend.ts';
 import { containerJson, containerSummaryJson, stateOf } from '../../convert/container.ts';
-import { containerAttributes } from '../../events/container-events.ts';
 import { type Answer, empty, json, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -115,23 +114,12 @@ async function wait({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return stream(exit());
 }
 
-export function emit(
-  { events }: RouteDeps,
-  action: string,
-  container: ContainerInfo,
-  more: Readonly<Record<string, string>> = {},
-): void {
-  const attributes = { ...containerAttributes(container), ...more };
-  events.emit({ type: 'container', action, id: container.id, attributes, scope: 'local' });
-}
-
 async function kill(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const container = await requireContainer(deps.backend, request.param('id'));
   if (!isUp(container, deps.backend)) {
     throw new HttpError(409, `cannot kill container: ${container.name}: container is not running`);
   }
   await deps.backend.containers.kill(container.id, request.text('signal') || 'SIGKILL');
-  emit(deps, 'kill', container);
   return empty(204);
 }
 
@@ -161,9 +149,7 @@ async function stop(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const taskGraceMs = configuredGraceMs(deps.backend, container);
   const { containers } = deps.backend;
   const hasStopped = await containers.stop(container, graceParam(request), taskGraceMs);
-  if (!hasStopped) return empty(304);
-  emit(deps, 'stop', container);
-  return empty(204);
+  return empty(hasStopped ? 204 : 304);
 }
 
 export function containerRoutes(deps: RouteDeps): readonly Route[] {

@@ -3,6 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { after, beforeEach, describe, test } from 'node:test';
 import { type FakeProcess, writeUntilFull } from '#agent/containerd/testing/fake-process';
 import { ShoalError } from '#lib/errors';
+import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
@@ -159,9 +160,25 @@ describe('commands in containers', async () => {
     for (const [method, path, body, expected] of cases) {
       assert.match(await send(method, path, body), expected, path);
     }
+  });
+
+  test('a second start → 409 if detached, else the reason in the stream; the first keeps the command', async (t) => {
     const id = await create();
-    assert.equal(await send('POST', `/exec/${id}/start`, { Detach: true }), '200');
-    assert.match(await send('POST', `/exec/${id}/start`, {}), /^409 .*is already running/);
+    const path = `/exec/${id}/start`;
+    // The second request learns sooner than the first who has sent it.
+    const requester = deferred<object>();
+    t.mock.method(harness.backend, 'requesterOf', () => requester.promise, { times: 1 });
+    const first = new RawClient(harness.socketPath, path, '{}', upgrade);
+    while (first.text === '') await settle();
+    assert.match(await send('POST', path, {}), /^200 .*is already running/s);
+    assert.match(await send('POST', path, { Detach: true }), /^409 .*is already running/);
+    requester.resolve({});
+    const command = await started();
+    command.write('stdout', 'for the first');
+    command.end(0);
+    assert.match(await first.ended, /for the first$/);
+    assert.match(await send('POST', path, {}), /^200 .*has already run/s);
+    assert.equal((await describeExec(id)).ExitCode, 0);
   });
 });
 

@@ -14,7 +14,6 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import { type Body, readBody } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
-import { emit } from './containers.ts';
 import { requireRunning } from './find.ts';
 import { connectionAnswer, connectStreams, errorChunk, streamType } from './streams.ts';
 
@@ -87,7 +86,7 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { nodeId } = deps.backend.swarm.membership();
   const place = { nodeId, ...(taskId === undefined ? {} : { taskId }), containerId };
   const execID = deps.backend.containers.execs.create(place, wanted);
-  emit(deps, `exec_create: ${commandText(wanted)}`, container, { execID });
+  deps.events.emitContainer(`exec_create: ${commandText(wanted)}`, container, { execID });
   return json({ Id: execID }, 201);
 }
 
@@ -134,27 +133,35 @@ async function start(deps: RouteDeps, request: ApiRequest, how: StartOptions): P
   // Events are only about containers of this node.
   const container = exec.isElsewhere ? undefined : await requireRunning(backend, exec.containerId);
   const tell = (action: string, more: Readonly<Record<string, string>> = {}): void => {
-    if (container !== undefined) emit(deps, action, container, { execID: id, ...more });
+    if (container !== undefined)
+      deps.events.emitContainer(action, container, { execID: id, ...more });
   };
   const asking = backend.requesterOf(request.connection);
   const launch = async (changes: Partial<ExecRequest>): Promise<ContainerProcess> => {
-    const process = await execs.start(id, await asking, changes);
+    execs.requireStartable(id);
     tell(`exec_start: ${commandText(exec.request)}`);
-    ignoreRejection(process.exit.then((code) => tell('exec_die', { exitCode: String(code) })));
-    return process;
+    const onEnd = (code: number | undefined): void => tell('exec_die', { exitCode: String(code) });
+    try {
+      const process = await execs.start(id, asking, changes);
+      ignoreRejection(process.exit.then(onEnd));
+      return process;
+    } catch (error) {
+      onEnd(execs.get(id).exitCode);
+      throw error;
+    }
   };
   const size = how.size ?? exec.request.size;
   if (how.isDetached) {
     await launch({ size, streams: noStreams });
     return empty(200);
   }
-  execs.requireStartable(id);
   const { isMixed } = how;
   const options = {
     wanted: streams,
     isMixed,
     detachKeys: how.hasDetachKeys ? parseDetachKeys(detachKeys) : [],
     endsInput: true,
+    onDetached: () => tell('exec_detach'),
   };
   return connectionAnswer(streamType(request, isMixed), async (connection) => {
     let process: ContainerProcess;
@@ -162,7 +169,8 @@ async function start(deps: RouteDeps, request: ApiRequest, how: StartOptions): P
       process = await launch({ size });
     } catch (error) {
       if (!isShoalError(error)) throw error;
-      // The answer has begun, so the user reads the reason where the output would be.
+      // The answer has begun, so the user reads the reason where the output would be. As in Docker,
+      // this includes a second start: Compose starts each exec twice and fails on a refusal.
       await connection.write(errorChunk(error.message, isMixed));
       return;
     }

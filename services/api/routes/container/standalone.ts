@@ -12,6 +12,7 @@ import { type Peer, type Peers, peerNamesOf } from '../../convert/run/peers.ts';
 import { Reader } from '../../convert/run/reader.ts';
 import { obsoleteLimits } from '../../convert/run/resources.ts';
 import { ignoredSecurityOptions } from '../../convert/run/security.ts';
+import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -21,7 +22,7 @@ import type { RouteDeps } from '../deps.ts';
 import { checkPlatform } from '../image/find-image.ts';
 import { removeLink, withLinks } from '../network/links.ts';
 import { parseUntil } from '../network/prune.ts';
-import { emit, graceParam } from './containers.ts';
+import { graceParam } from './containers.ts';
 import { requireContainer } from './find.ts';
 
 /** Finds a standalone container. Throws if the container belongs to a task. */
@@ -85,7 +86,7 @@ async function start(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function restart(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { standalone, container } = await requireStandalone(deps, request);
   await standalone.restart(container.id, graceParam(request));
-  emit(deps, 'restart', container);
+  deps.events.emitContainer('restart', container);
   return empty(204);
 }
 
@@ -96,7 +97,8 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return empty(204);
 }
 
-async function prune({ backend, clock }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend, clock } = deps;
   const { standalone } = backend;
   const filters = request.filters(['label', 'label!', 'until']);
   const [until] = filters.get('until');
@@ -118,6 +120,7 @@ async function prune({ backend, clock }: RouteDeps, request: ApiRequest): Promis
     ids.push(id);
     SpaceReclaimed += bytes;
   }
+  emitPrune(deps, 'container', SpaceReclaimed);
   return json({ ContainersDeleted: ids.length === 0 ? null : ids, SpaceReclaimed });
 }
 

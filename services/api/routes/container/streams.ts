@@ -24,6 +24,8 @@ export interface StreamOptions {
   readonly endsInput: boolean;
   /** Called if the client is gone without having left the process with the detach keys. */
   readonly onLost?: () => void;
+  /** Called when the client has typed the detach keys. */
+  readonly onDetached?: () => void;
   /** Whether both output streams are mixed, without frames. A terminal has only one. */
   readonly isMixed?: boolean;
 }
@@ -36,7 +38,7 @@ export function streamType(request: ApiRequest, hasTerminal: boolean): string {
 export async function connectStreams(
   { hasTerminal, input, output }: ProcessStreams,
   connection: RawConnection,
-  { wanted, detachKeys, endsInput, onLost, isMixed = hasTerminal }: StreamOptions,
+  { wanted, detachKeys, endsInput, onLost, onDetached, isMixed = hasTerminal }: StreamOptions,
 ): Promise<boolean> {
   let hasLeft = false;
   const leave = (): void => {
@@ -51,7 +53,9 @@ export async function connectStreams(
   const copyInput = async (process: ProcessInput): Promise<void> => {
     for await (const data of connection.input) {
       await process.write(filter === undefined ? data : filter.pass(data));
-      if (filter?.isDetached === true) return leave();
+      if (filter?.isDetached !== true) continue;
+      onDetached?.();
+      return leave();
     }
     if (endsInput && !hasTerminal) await process.end();
     else lose();

@@ -10,7 +10,6 @@ import type { Route } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { orConflict } from './attach.ts';
-import { emit } from './containers.ts';
 import { requireContainer } from './find.ts';
 
 async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -28,7 +27,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { resources } = await orConflict(
     backend.standalone.update(container.id, (now) => changeSettings(body, now)),
   );
-  emit(deps, 'update', container);
+  deps.events.emitContainer('update', container);
   const ignored = ignoredLimits(resources, backend.runtime.features);
   return json({ Warnings: [...ignored, ...obsoleteLimits(new Reader(body, ''))] });
 }

@@ -87,6 +87,7 @@ async function* importLines(
   if (source !== '-') yield jsonLine({ status: `Downloading from ${shown}` });
   const files = source === '-' ? body : imageTransfers.download(source, request.signal);
   const id = await imageTransfers.importFiles(files, wanted, request.signal);
+  if (wanted.name !== '') emitImageEvent(deps, 'tag', id, wanted.name);
   emitImageEvent(deps, 'import', id, wanted.name || id);
   yield jsonLine({ status: id });
 }

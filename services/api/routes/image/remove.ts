@@ -2,6 +2,7 @@
 import type { ImageInfo } from '#agent/containerd/types';
 import { isShoalError } from '#lib/errors';
 import { groupImages, shortImageName } from '../../convert/image.ts';
+import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -62,7 +63,7 @@ export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answ
 
 /** Removes unused images without a tag; with `dangling=false` also those with a tag. */
 export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { backend, events } = deps;
+  const { backend } = deps;
   const filters = request.filters(pruneFilterKeys);
   const dangling = filters.flag('dangling') === false ? undefined : true;
   const isChosen = await imageFilter(deps, filters, dangling);
@@ -79,7 +80,6 @@ export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answe
     rest.delete(image);
   }
   const reclaimed = layerUsage(all, records).total - layerUsage([...rest], records).total;
-  const attributes = { reclaimed: String(reclaimed) };
-  events.emit({ type: 'image', action: 'prune', id: '', attributes, scope: 'local' });
+  emitPrune(deps, 'image', reclaimed);
   return json({ ImagesDeleted: changes.length === 0 ? null : changes, SpaceReclaimed: reclaimed });
 }

@@ -16,6 +16,11 @@ import type { Backend, NetworkAttachments } from '../../backend.ts';
 import { inputOf } from '../../convert/codec.ts';
 import { checkPredefinedEndpoint, endpointOf, hardwareOf } from '../../convert/run/endpoint.ts';
 import { Reader } from '../../convert/run/reader.ts';
+import {
+  type EventNetwork,
+  networkEvent,
+  networksOfContainer,
+} from '../../events/object-events.ts';
 import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { Body, requiredJson } from '../body.ts';
@@ -34,12 +39,18 @@ async function containerOf(backend: Backend, body: Body): Promise<ContainerInfo>
   return requireContainer(backend, wanted);
 }
 
-function emit(deps: RouteDeps, action: string, network: string, container: ContainerInfo): void {
-  // Bridge networks report their own events.
-  if (deps.backend.bridges.find(network) !== undefined) return;
-  const type = network === 'bridge' ? 'bridge' : 'overlay';
-  const attributes = { container: container.id, name: network, type };
-  deps.events.emit({ type: 'network', action, id: network, attributes, scope: 'local' });
+/** Reports the change if the container is on the network now, or was before a disconnection. */
+function emit(
+  { events }: RouteDeps,
+  action: 'connect' | 'disconnect',
+  networks: readonly EventNetwork[],
+  wanted: string,
+  container: ContainerInfo,
+): void {
+  const network =
+    networks.find(({ name }) => name === wanted) ??
+    networks.find(({ id }) => id.startsWith(wanted));
+  if (network !== undefined) events.emit(networkEvent(action, network, container.id));
 }
 
 /** `Config.MacAddress` holds for the container's first network, also when it is connected again. */
@@ -68,7 +79,7 @@ export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Prom
     else if (!isLocal) requireAttachments(backend, target);
     const hardware = configuredHardware(backend, container.id, target);
     await backend.standalone.connect(container.id, { target, ...hardware, ...endpoint });
-    emit(deps, 'connect', target, container);
+    emit(deps, 'connect', networksOfContainer(backend, container.id), target, container);
     return empty(200);
   }
   if (isLocal || endpoint.links !== undefined) {
@@ -83,7 +94,7 @@ export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Prom
     throw new ShoalError('failed_precondition', message);
   }
   await attachments.attach({ containerId: container.id, target, ...endpoint });
-  emit(deps, 'connect', target, container);
+  emit(deps, 'connect', networksOfContainer(backend, container.id), target, container);
   return empty(200);
 }
 
@@ -133,14 +144,15 @@ export async function disconnectNetwork(deps: RouteDeps, request: ApiRequest): P
   const wanted = localNameOf(backend, request.param('id'));
   const body = new Body(inputOf(await requiredJson(request), ''));
   const container = await containerOf(backend, body);
+  const before = networksOfContainer(backend, container.id);
   if (backend.containers.isStandalone(container.id)) {
     await backend.standalone.disconnect(container.id, wanted);
-    emit(deps, 'disconnect', wanted, container);
+    emit(deps, 'disconnect', before, wanted, container);
     return empty(200);
   }
   const attachments = requireAttachments(backend, wanted);
   const attachment = findAttachment(backend.tasks(), container, wanted);
   await attachments.detach(attachment.id);
-  emit(deps, 'disconnect', wanted, container);
+  emit(deps, 'disconnect', before, wanted, container);
   return empty(200);
 }

@@ -3,6 +3,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
+import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -79,5 +80,6 @@ export async function pruneNetworks(deps: RouteDeps, request: ApiRequest): Promi
   for (const { Id, Name } of bridges.list().map(bridgeNetworkJson).filter(matches)) {
     if (await isRemoved(bridges.remove(Id), 'permission_denied')) deleted.push(Name);
   }
+  emitPrune(deps, 'network', 0);
   return json({ NetworksDeleted: deleted.length === 0 ? null : deleted });
 }

@@ -7,6 +7,7 @@ import { filterInTurns } from '#lib/pace/slices';
 import type { Backend, VolumeInfo } from '../../backend.ts';
 import { inputOf } from '../../convert/codec.ts';
 import { textMap } from '../../convert/values.ts';
+import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -76,7 +77,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return json(volumeJson(await backend.localVolumes.inspect(request.param('name'))));
 }
 
-async function create({ backend, events, random }: RouteDeps, request: ApiRequest) {
+async function create({ backend, random }: RouteDeps, request: ApiRequest) {
   const body = new Body(inputOf(await requiredJson(request), ''));
   const wanted = body.text('Name');
   const driver = body.text('Driver') || 'local';
@@ -99,14 +100,12 @@ async function create({ backend, events, random }: RouteDeps, request: ApiReques
   const labels = textMap.decode(body.raw('Labels') ?? {}, 'Labels');
   const options = textMap.decode(body.raw('DriverOpts') ?? {}, 'DriverOpts');
   const name = wanted === '' ? anonymousName(random) : wanted;
-  const isNew = !(await backend.volumes()).some((volume) => volume.name === name);
   const volume = await backend.localVolumes.create({
     name,
     labels: wanted === '' ? { ...labels, [anonymousLabel]: '' } : labels,
     options,
     ownerTaskId: '',
   });
-  if (isNew) emit(events, 'create', name);
   return json(volumeJson(volume), 201);
 }
 
@@ -114,12 +113,7 @@ function anonymousName(random: RouteDeps['random']): string {
   return Buffer.from(random.bytes(32)).toString('hex');
 }
 
-function emit(events: RouteDeps['events'], action: string, name: string): void {
-  const attributes = { driver: 'local' };
-  events.emit({ type: 'volume', action, id: name, attributes, scope: 'local' });
-}
-
-async function remove({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
+async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('name');
   const containers = await backend.runtime.containers.list();
   try {
@@ -128,7 +122,6 @@ async function remove({ backend, events }: RouteDeps, request: ApiRequest): Prom
     if (isShoalError(error, 'not_found') && request.flag('force')) return empty(204);
     throw error;
   }
-  emit(events, 'destroy', name);
   return empty(204);
 }
 
@@ -157,8 +150,8 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
     if (!(await isRemoved(backend, name))) continue;
     VolumesDeleted.push(name);
     SpaceReclaimed += bytes;
-    emit(events, 'destroy', name);
   }
+  emitPrune({ events }, 'volume', SpaceReclaimed);
   return json({ VolumesDeleted, SpaceReclaimed });
 }
 
