@@ -148,13 +148,15 @@ function firstMountPerTarget(mounts: readonly MountRequest[]): MountRequest[] {
 }
 
 function resources(task: Task, spec: ContainerSpec): ResourceRequest {
-  const { limits, swapBytes } = task.spec?.resources ?? {};
+  const { limits, swapBytes, memorySwappiness } = task.spec?.resources ?? {};
+  const swappiness = memorySwappiness?.value ?? -1;
   const memoryBytes = limits?.memoryBytes ?? 0;
   return {
     nanoCpus: limits?.nanoCpus ?? 0,
     memoryBytes,
     memorySwapBytes: memoryAndSwap(memoryBytes, swapBytes?.value),
     pids: spec.pidsLimit,
+    ...(swappiness < 0 ? {} : { swappiness }),
   };
 }
 

@@ -19,6 +19,7 @@ import {
   afterReport,
   type HealthCheck,
   type HealthReport,
+  healthChange,
   healthCheckOf,
   mergeHealthcheck,
 } from '../../container/health/health.ts';
@@ -103,7 +104,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   constructor(options: ExecutorOptions, deps: ExecutorDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#images = new ImagePuller({ ...deps, images: deps.runtime.images });
+    const onPulled = (image: ImageInfo): void =>
+      deps.runtime.emit({ kind: 'pull', id: image.configDigest, image });
+    this.#images = new ImagePuller({ ...deps, images: deps.runtime.images, onPulled });
     this.#secretFiles = new ContainerFiles(join(options.execRoot, 'secrets'), deps.runCommand);
   }
 
@@ -241,7 +244,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       limiter: this.#probes,
       exec: (command, timeoutMs) => this.#deps.runtime.containers.exec(id, command, timeoutMs),
       onProbe: (state, probe) => {
-        this.#health.set(id, afterReport(this.#health.get(id) ?? first, state, probe));
+        const before = this.#health.get(id) ?? first;
+        const after = afterReport(before, state, probe);
+        this.#health.set(id, after);
+        const change = healthChange(before, after);
+        if (change !== undefined) this.#deps.runtime.emit({ kind: 'health', id, status: change });
       },
     };
   }
