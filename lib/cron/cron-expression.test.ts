@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { runs } from '#test/support/runs';
 import { CronExpression } from './cron-expression.ts';
+import { plainCronForm } from './plain-form.ts';
 
 function timesFrom(text: string, timezone: string, start: string, count: number): string[] {
   const expression = new CronExpression(text, timezone);
@@ -22,6 +23,35 @@ test('cron: an expression in a time zone → its local times', () => {
   ]);
   assert.deepEqual(timesFrom('@hourly', 'UTC', '2026-01-01T00:59:59.999Z', 1), [
     '2026-01-01T01:00',
+  ]);
+});
+
+test('cron: a step from a start, spaces and tabs → the form of older releases, with the same times', () => {
+  const cases = [
+    ['0/15 * * * *', '0-59/15 * * * *'],
+    [' 1,5/15\t2/6 3/10 jan/3 * \n', '1,5-59/15 2-23/6 3-31/10 jan-DEC/3 *'],
+    ['0 0 * 2/5 1/2', '0 0 * 2-12/5 1-6/2'],
+    ['0 0 * * MON/2', '0 0 * * MON-SAT/2'],
+    [' @daily ', '@daily'],
+    ['*/5  10-20/5 * * MON-FRI/2', '*/5  10-20/5 * * MON-FRI/2'],
+  ] as const;
+  const start = '2026-01-01T00:00:00Z';
+  for (const [text, plain] of cases) {
+    assert.equal(plainCronForm(text), plain);
+    assert.deepEqual(timesFrom(text, 'UTC', start, 3), timesFrom(plain, 'UTC', start, 3));
+  }
+  assert.deepEqual(timesFrom('5/40 * * * *', 'UTC', start, 3), [
+    '2026-01-01T00:05',
+    '2026-01-01T00:45',
+    '2026-01-01T01:05',
+  ]);
+});
+
+test('cron: a day of the month and a day of the week → due on either', () => {
+  assert.deepEqual(timesFrom('0 0 */2 * 1', 'UTC', '2026-01-10T00:00:00Z', 3), [
+    '2026-01-11T00:00',
+    '2026-01-12T00:00',
+    '2026-01-13T00:00',
   ]);
 });
 

@@ -1,5 +1,6 @@
 /** The times that a cron expression means in a time zone. */
 import { Cron } from 'croner';
+import { plainCronForm } from './plain-form.ts';
 
 /** Far more than a useful expression has; parsing takes time in proportion. */
 const lengthMax = 200;
@@ -11,10 +12,11 @@ export class CronExpression {
 
   /** Throws an `Error` that says what is wrong with the expression or the name of the time zone. */
   constructor(text: string, timezone: string) {
-    checkForm(text);
+    const plain = plainCronForm(text);
+    checkForm(plain);
     checkTimezone(timezone);
     try {
-      this.#cron = new Cron(text, { mode: '5-part', timezone });
+      this.#cron = new Cron(plain, { mode: '5-part', timezone });
     } catch (error) {
       const reason = error instanceof Error ? error.message.replace(/^CronPattern: /, '') : '';
       throw new Error(`"${text}" is not a cron expression: ${reason}`);

@@ -3,6 +3,7 @@
  * the schedule.
  */
 import { CronExpression } from '#lib/cron/cron-expression';
+import { plainCronForm } from '#lib/cron/plain-form';
 import { explain, type ShoalError } from '#lib/errors';
 import { parseDuration } from '#lib/text/duration';
 import type { ServiceSpec } from '#proto/gen/swarm';
@@ -39,6 +40,15 @@ type Labels = Readonly<Record<string, string>>;
 /** Whether a job runs by its schedule, also if the schedule is invalid. */
 export function hasSchedule(spec: ServiceSpec | undefined): boolean {
   return isJob(spec) && spec?.annotations?.labels[scheduleLabel] !== undefined;
+}
+
+/**
+ * Returns the labels with the schedule in the form that is stored. A leader of version 0.2.0 cannot
+ * read other spellings, and would never start the job.
+ */
+export function withPlainSchedule(labels: Labels): Labels {
+  const text = labels[scheduleLabel];
+  return text === undefined ? labels : { ...labels, [scheduleLabel]: plainCronForm(text) };
 }
 
 /** Throws `invalid_argument` with the name of the label. */

@@ -2,6 +2,7 @@
  * Reads the spec of a service from a request: decodes it, resolves the names of networks and adds
  * the registry credentials, which travel in a header and survive updates.
  */
+
 import { isShoalError, ShoalError } from '#lib/errors';
 import {
   ContainerSpecPullOptions,
@@ -12,6 +13,7 @@ import {
   type ServiceSpec,
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
+import { withPlainSchedule } from '#proto/model/schedule/schedule';
 import { isSameService } from '#services/parse/history/compare';
 import type { ServiceSpecJson } from '#services/parse/json';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
@@ -61,7 +63,10 @@ export async function readServiceSpec(
   control: Control,
   request: ApiRequest,
 ): Promise<ServiceSpec> {
-  const spec = serviceSpec.decode(await requiredJson(request), '');
+  const sent = serviceSpec.decode(await requiredJson(request), '');
+  const { annotations: given } = sent;
+  const annotations = given && { ...given, labels: withPlainSchedule(given.labels) };
+  const spec = { ...sent, annotations };
   if (spec.networks.length === 0 && (spec.task?.networks.length ?? 0) === 0) return spec;
   return {
     ...spec,

@@ -77,6 +77,14 @@ describe('stack deploy', () => {
     assert.deepEqual([removed.code, removed.err], [0, '']);
   });
 
+  test('a schedule with a step from a start → stored as older leaders read it, and then unchanged', async () => {
+    const labels = 'labels: {shoal.schedule: " 5/15 * * * * "}';
+    await write('compose.yml', compose.replace('replicas: 3', labels));
+    await deploy();
+    assert.equal((await specOf('shop_import')).Labels['shoal.schedule'], '5-59/15 * * * *');
+    assert.equal((await deploy()).out, '');
+  });
+
   test('one service differs → updates only that one', async () => {
     await deploy();
     await write('compose.yml', compose.replace('replicas: 2', 'replicas: 5'));
