@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { parseTimestamp } from '../../parse/timestamp.ts';
 import { type CallOptions, chunksOf } from '../client.ts';
 import type { Context } from '../context.ts';
-import { readFrames } from '../output/frames.ts';
+import { readFrames, readLines } from '../output/frames.ts';
 
 export interface LogFlags {
   readonly follow?: boolean;
@@ -42,20 +42,22 @@ export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOption
 
 const multiplexedType = 'application/vnd.docker.multiplexed-stream';
 
-/** Prints each line as `format` changes it. The output of a terminal is printed unchanged. */
+/** Prints each line as `format` changes it. Without `format`, a part of a line shows at once. */
 export async function printLogs(
   context: Context,
   path: string,
   query: NonNullable<CallOptions['query']>,
-  format: (line: Uint8Array) => Promise<Uint8Array>,
+  format?: (line: Uint8Array) => Promise<Uint8Array>,
 ): Promise<void> {
   const answer = await context.client().open('GET', path, { query });
-  if (answer.headers['content-type'] !== multiplexedType) {
+  const isTerminal = answer.headers['content-type'] !== multiplexedType;
+  if (isTerminal && format === undefined) {
     for await (const chunk of chunksOf(answer)) context.print(chunk);
     return;
   }
-  for await (const { isError, bytes } of readFrames(chunksOf(answer))) {
-    const line = await format(bytes);
+  const read = isTerminal ? readLines : readFrames;
+  for await (const { isError, bytes } of read(chunksOf(answer))) {
+    const line = format === undefined ? bytes : await format(bytes);
     if (isError) context.note(line);
     else context.print(line);
   }

@@ -110,7 +110,7 @@ describe('service logs', () => {
     assert.deepEqual(await harness.get('/tasks'), []);
   });
 
-  test('a terminal → the raw output', async () => {
+  test('a terminal → the raw output, or frames on request', async () => {
     const ContainerSpec = { Image: 'busybox', TTY: true };
     const [task] = await createService([1], { ContainerSpec });
     worker.addTask(task?.id ?? '', ['$ ls\r\n']);
@@ -119,6 +119,8 @@ describe('service logs', () => {
       [text, headers['content-type']],
       ['$ ls\r\n', 'application/vnd.docker.raw-stream'],
     );
+    const framed = await harness.call('GET', '/services/web/logs?stdout=1&frames=1');
+    assert.equal(framed.text, '\x01\0\0\0\0\0\0\x06$ ls\r\n');
   });
 
   test('a node is down → a line on standard error that belongs to its task', async () => {

@@ -53,12 +53,14 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
   const endMs = follow && untilMs !== undefined ? untilMs + untilGraceMs : undefined;
   const { signal, cancel } = signalUntil(deps.clock, endMs, request.signal);
   request.signal.addEventListener('abort', cancel, { once: true });
+  // Without frames, a client cannot tell where the details after a terminal's prompt begin.
+  const isFramed = !isTty || request.flag('frames');
   const format = {
-    isFramed: !isTty,
+    isFramed,
     hasTimestamps: request.flag('timestamps'),
     hasDetails: request.flag('details'),
   };
-  return stream(renderEntries(logs.entries(signal), format), isTty ? rawType : multiplexedType);
+  return stream(renderEntries(logs.entries(signal), format), isFramed ? multiplexedType : rawType);
 }
 
 async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

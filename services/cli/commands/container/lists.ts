@@ -80,7 +80,7 @@ async function ps(context: Context, flags: PsFlags): Promise<void> {
 
 async function logs(context: Context, name: string, flags: LogFlags): Promise<void> {
   const query = logQuery(flags, context.nowMs());
-  await printLogs(context, path`/containers/${name}/logs`, query, async (bytes) => bytes);
+  await printLogs(context, path`/containers/${name}/logs`, query);
 }
 
 export function containerCommands(context: Context): Command[] {

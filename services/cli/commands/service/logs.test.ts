@@ -39,7 +39,8 @@ test('service logs → each line with its task and node, looked up once; errors 
   assert.ok(
     seen.some(
       ({ request }) =>
-        request === 'GET /services/s1/logs?stdout=1&stderr=1&details=1&tail=5&archived=lost',
+        request ===
+        'GET /services/s1/logs?stdout=1&stderr=1&details=1&tail=5&archived=lost&frames=1',
     ),
   );
 });
@@ -65,10 +66,19 @@ test('service logs: the id of a task → its log; neither → refused in Docker�
   assert.deepEqual([none.code, none.err], [1, 'Error: no such task or service: nope\n']);
 });
 
+test('service logs: a terminal’s output without frames → named line by line', async () => {
+  const body = `${details} a b\r\n${details} $ `;
+  const logs = { type: 'application/vnd.docker.raw-stream', body };
+  const { out } = await shoal(['service', 'logs', 'web'], {
+    answers: { ...objects, 'GET /services/s1/logs': logs },
+  });
+  assert.equal(out, 'web.3.task1task1ta@host1     | a b\r\nweb.3.task1task1ta@host1     | $ ');
+});
+
 test('service logs --all: task and node are forgotten → named by the details of the line', async () => {
   const ids = `${prefix}.node.id=n9,${prefix}.service.id=s9,${prefix}.task.id=old`;
   const names = `${prefix}.node.name=w9,${prefix}.service.name=api,${prefix}.task.slot=4`;
   const { out, seen } = await run(['--all', '--details'], [frame(1, `${ids},${names} bye\n`)]);
   assert.equal(out, 'api.4.old@w9    | bye\n');
-  assert.ok(seen.some(({ request }) => request.endsWith('archived=all')));
+  assert.ok(seen.some(({ request }) => request.includes('archived=all')));
 });

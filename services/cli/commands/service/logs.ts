@@ -107,12 +107,13 @@ async function print(
   flags: ServiceLogFlags,
 ): Promise<void> {
   if (flags.raw === true) {
-    await printLogs(context, url, query, async (line) => line);
+    await printLogs(context, url, query);
     return;
   }
   const names = new TaskNames(context.client(), flags);
-  await printLogs(context, url, { ...query, details: '1' }, async (bytes) => {
+  await printLogs(context, url, { ...query, details: '1', frames: '1' }, async (bytes) => {
     const [time, details, text] = partsOf(Buffer.from(bytes), flags.timestamps === true);
+    if (!details.includes(idPrefix)) return bytes;
     const name = await names.nameOf(details);
     const others = details.split(',').filter((pair) => !pair.startsWith(idPrefix));
     const shown = flags.details === true && others.length > 0 ? `${others.join(',')} ` : '';
