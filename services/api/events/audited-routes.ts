@@ -29,7 +29,7 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
 /** These make no commit. They are recorded for users only: local tools make them all day. */
 function changesNode({ verb, pattern }: Route): boolean {
   if (verb === 'GET' || verb === 'HEAD' || /\/(wait|resize)$/.test(pattern)) return false;
-  return /^\/(containers|images|volumes|build|commit|swarm\/leave)\b/.test(pattern);
+  return /^\/(containers|images|volumes|build|grpc|session|commit|swarm\/leave)\b/.test(pattern);
 }
 
 /** Arguments may hold passwords, so they stay in the node's log, under the same id. */
