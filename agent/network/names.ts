@@ -3,11 +3,12 @@
  * only, so all nodes use the same ones.
  */
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import { ingressAddress } from '#proto/model/mesh/ingress-address';
 import type { AddressPair } from './types.ts';
 
 /** The node's end of the link between node and sandbox. */
 export const hostLink = 'up0';
-export const hostAddress = '169.254.200.1';
+export const hostAddress = ingressAddress;
 /** The sandbox's end of that link. */
 export const uplink = 'upl';
 export const uplinkAddress = '169.254.200.2';
@@ -33,6 +34,8 @@ export const bridgeGroup = 0x73_68_01;
 export const internalBridgeGroup = 0x73_68_02;
 /** In the sandbox, marks packets between containers that share a bridge network. */
 export const neighbourMark = '0x02000000';
+/** In the sandbox, marks packets from containers to the published ports of a task. */
+export const taskPortMark = '0x04000000';
 
 /** The port of the node's DNS resolver. Containers on internal networks reach it, too. */
 export const resolverPort = 10053;

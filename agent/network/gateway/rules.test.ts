@@ -108,6 +108,7 @@ table ip gateway {
     type filter hook forward priority 0; policy accept;
     iifname "v-*" oifname "v-*" ip saddr @bridged ip daddr @bridged accept
     iifname "v-*" oifname "v-*" meta mark 0x02000000 accept
+    meta mark 0x04000000 ip saddr != @closed accept
     iifname "v-*" oifname { "v-*", "vx*" } ct state new reject
     iifname "v-*" oifname "upl" ip saddr @closed ct state new reject
   }

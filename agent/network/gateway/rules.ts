@@ -16,6 +16,7 @@ import {
   queriesPerSecondMax,
   resolverPort,
   sandboxTable,
+  taskPortMark,
   uplink,
   uplinkAddress,
   uplinkAddress6,
@@ -237,8 +238,8 @@ function setOf(type: string, keys: readonly string[]): NftMap {
 
 /**
  * The tables in the sandbox. Through the gateway network, containers cannot reach other containers
- * on any node, except those that share a bridge network with them. Containers on internal networks
- * reach only the resolver.
+ * on any node, except those that share a bridge network with them, and the published ports of
+ * tasks. Containers on internal networks reach only the resolver.
  */
 export function sandboxTables(desired: DesiredGateway): NftTable[] {
   return familiesOf(desired).map((family) =>
@@ -249,6 +250,7 @@ export function sandboxTables(desired: DesiredGateway): NftTable[] {
         `iifname "v-*" oifname "v-*" ${family.name} saddr @bridged ` +
           `${family.name} daddr @bridged accept`,
         `iifname "v-*" oifname "v-*" meta mark ${neighbourMark} accept`,
+        ...(family === ipv4 ? [`meta mark ${taskPortMark} ip saddr != @closed accept`] : []),
         'iifname "v-*" oifname { "v-*", "vx*" } ct state new reject',
         `iifname "v-*" oifname "${uplink}" ${family.name} saddr @closed ct state new reject`,
       ],

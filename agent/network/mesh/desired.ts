@@ -28,6 +28,7 @@ import {
 } from '../sandbox/numbers.ts';
 import type { MeshPort, TransportProtocol } from '../types.ts';
 import { ByNodes } from './by-nodes.ts';
+import { withTaskPorts } from './task-ports.ts';
 
 const returnAddress = '169.254.255.254';
 const returnAddress6 = tunnelAddress6(0xffff);
@@ -91,7 +92,9 @@ export function desiredMesh(
     peeringOf({ ...head, nodes }, own, options),
   );
   const families = hasIpv6 ? (['ip', 'ip6'] as const) : (['ip'] as const);
-  const tables = families.map((family) => addressTable(table, peering, silentNodes, family));
+  const tables = families
+    .map((family) => addressTable(table, peering, silentNodes, family))
+    .map((each) => (each.family === 'ip' ? withTaskPorts(each, table) : each));
   return { state: peering.state, tables: [...tables, ...peering.tables] };
 }
 

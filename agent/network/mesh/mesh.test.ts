@@ -100,12 +100,16 @@ delete table ip mesh
 table ip mesh {
   map published { type inet_proto . inet_service : verdict; }
   map marks { type ether_addr : mark; }
+  map task_redirects { type ipv4_addr . inet_service : ipv4_addr . inet_service; }
+  set task_ports { type ipv4_addr . inet_service; }
   chain svc_tcp_8080 {
     meta l4proto tcp dnat ip to numgen inc mod 1 map { 0 : 10.255.2.7 . 80 }
   }
   chain prerouting {
     type nat hook prerouting priority dstnat; policy accept;
     iifname "upl" ip daddr 169.254.200.2 meta l4proto . th dport vmap @published
+    iifname "v-*" dnat ip to ip daddr . tcp dport map @task_redirects
+    ip saddr 169.254.200.1 dnat ip to ip daddr . tcp dport map @task_redirects
   }
   chain refusing {
     type filter hook input priority filter; policy accept;
@@ -119,6 +123,10 @@ table ip mesh {
   chain postrouting {
     type nat hook postrouting priority srcnat; policy accept;
     oifname "vx4096" ip saddr 169.254.200.1 snat to 10.255.1.1
+  }
+  chain opening {
+    type filter hook prerouting priority filter; policy accept;
+    iifname "v-*" ct state new ip daddr . tcp dport @task_ports meta mark set 0x04000000
   }
 }
 add element ip mesh published { tcp . 8080 : goto svc_tcp_8080 }
