@@ -39,6 +39,8 @@ export interface ImageInfo {
    * registry has that digest.
    */
   readonly digest: string;
+  /** Like `digest`, but an imported image has one, too. Services are pinned to it. */
+  readonly targetDigest?: string;
   /** Digest of the image configuration: Docker's image id. */
   readonly configDigest: string;
   readonly sizeBytes: number;

@@ -21,7 +21,13 @@ import type { LocalVolumes } from '#agent/volumes/volumes';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import type { EventLog } from '#manager/events/event-log';
 import type { Commit, Store } from '#manager/store/types';
-import type { AgentService, ImageLocation, VerificationsResponse } from '#proto/gen/shoal';
+import type {
+  AgentService,
+  ImageLocation,
+  ImageNames,
+  NetworkTable,
+  VerificationsResponse,
+} from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
 import type { Builds } from '#services/build/builds';
 import type { LocalRegistry } from '#services/registry/local-registry';
@@ -279,6 +285,10 @@ export interface Backend {
   agentOf(nodeId: string): Client<typeof AgentService>;
   /** Looks for an image on all nodes. Undefined unless this node is a manager with a leader. */
   resolveImage(name: string, signal: AbortSignal): Promise<ImageLocation | undefined>;
+  /** The ids of the images that no service names. Rejects unless the leader answers. */
+  findUnusedImages(images: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]>;
+  /** This node's table of the gateway network; undefined until the leader has sent it. */
+  gatewayTable(): NetworkTable | undefined;
   /** Who is at the other end of a connection to the API. Never rejects. */
   requesterOf(connection: Duplex): Promise<Requester>;
   /** The tasks of this node; empty while it is not in a swarm. */

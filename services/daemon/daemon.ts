@@ -57,6 +57,7 @@ import { readMachine, readVersion } from './process/machine.ts';
 import { requesterOf } from './process/requester.ts';
 import { stopContainers } from './process/stop-containers.ts';
 import type { AutoPrune } from './prune/auto-prune.ts';
+import { findUnused } from './prune/find-unused.ts';
 import { startAutoPrune } from './prune/start.ts';
 
 export interface DaemonDeps {
@@ -362,6 +363,8 @@ function makeBackend(
     agentOf: (nodeId) => swarm.manager().agentOf(nodeId),
     networks: { verifications: (networkId, signal) => verificationsOf(swarm, networkId, signal) },
     resolveImage: async (name, signal) => swarm.node?.images.resolve(name, signal),
+    findUnusedImages: (images, signal) => findUnused(swarm, images, signal),
+    gatewayTable: () => swarm.node?.agent.tables.tables().find(({ gateway }) => gateway),
     requesterOf,
     tasks,
     agentStatus: (id) => {

@@ -38,7 +38,7 @@ export function repositoryOf(name: string): string {
 }
 
 /** Services are also pinned to the digest of an imported image, which only its record has. */
-function digestOf(image: ImageInfo & { readonly targetDigest?: string }): string {
+function digestOf(image: ImageInfo): string {
   return image.targetDigest ?? image.digest;
 }
 

@@ -127,6 +127,8 @@ export class FakeBackend implements Backend {
     cacheUsage: async () => undefined,
   };
   resolveImage: Backend['resolveImage'] = async () => undefined;
+  findUnusedImages: Backend['findUnusedImages'] = async (images) => images.map(({ id }) => id);
+  gatewayTable: Backend['gatewayTable'] = () => undefined;
   localRegistry: Backend['localRegistry'] = {
     open: async () => ({ address: '127.0.0.1:1', username: 'shoal', password: 'secret' }),
   };

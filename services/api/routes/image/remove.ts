@@ -11,6 +11,7 @@ import { emitImageEvent } from './events.ts';
 import { findDamaged, requireImage } from './find-image.ts';
 import { imageFilter } from './image-filters.ts';
 import { planRemoval } from './removal-plan.ts';
+import { imagesOfServices } from './service-images.ts';
 import { containersByImage, usedImageIds } from './users.ts';
 
 const pruneFilterKeys = ['dangling', 'label', 'label!', 'until'] as const;
@@ -67,6 +68,7 @@ export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answe
   const filters = request.filters(pruneFilterKeys);
   const dangling = filters.flag('dangling') === false ? undefined : true;
   const isChosen = await imageFilter(deps, filters, dangling);
+  const named = await imagesOfServices(deps, request.signal);
   const records = await backend.runtime.images.list();
   // Read last, to include every user that has found an image on this node until now.
   const used = usedImageIds(await backend.runtime.containers.list(), backend.tasks(), records);
@@ -75,7 +77,7 @@ export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answe
   const changes: Change[] = [];
   for (const image of all) {
     const { info } = image;
-    if (used.has(info.configDigest) || !isChosen(image)) continue;
+    if (used.has(info.configDigest) || named.has(info.configDigest) || !isChosen(image)) continue;
     changes.push(...(await removeImage(deps, info.configDigest, info)));
     rest.delete(image);
   }
