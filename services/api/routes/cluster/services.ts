@@ -30,6 +30,7 @@ import type { RouteDeps } from '../deps.ts';
 import { historyRoutes } from '../history/history.ts';
 import { rebalanceRoutes } from '../scaling/rebalance.ts';
 import { type Control, callOptions } from './control.ts';
+import { ingressOf } from './ingress.ts';
 import { refuseOlderLeader } from './policy.ts';
 import { resolveService } from './resolve.ts';
 import {
@@ -72,9 +73,9 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const wanted = request.filters(filterKeys);
   const query = ListServicesRequest.create({ filters: listFilters(wanted) });
   const response = await control.listServices(query, callOptions(request));
-  const services = response.services.filter(({ spec }) =>
-    wanted.allows('mode', (mode) => serviceModeOf(spec) === mode),
-  );
+  const services = response.services
+    .filter(({ spec }) => wanted.allows('mode', (mode) => serviceModeOf(spec) === mode))
+    .map(ingressOf(backend).service);
   const withStatus = request.flag('status') && request.speaks('1.41') && services.length > 0;
   if (!withStatus) return jsonList(services, serviceJson);
   const statuses = await statusesOf(control, request, services);
@@ -85,7 +86,8 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const control = backend.swarm.control();
   const insertDefaults = request.flag('insertDefaults');
   const id = request.param('id');
-  return json(serviceJson(await resolveService(control, request, id, insertDefaults)));
+  const service = await resolveService(control, request, id, insertDefaults);
+  return json(serviceJson(ingressOf(backend).service(service)));
 }
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -18,6 +18,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
+import { ingressOf } from './ingress.ts';
 import { resolveNode, resolveService, resolveTask } from './resolve.ts';
 
 const filterKeys = [
@@ -84,12 +85,14 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const filters = await listFilters(control, request, request.filters(filterKeys));
   const query = ListTasksRequest.create({ filters });
   const { tasks } = await control.listTasks(query, callOptions(request));
-  return jsonList(withOrderedTimes(tasks), taskJson);
+  const ingress = ingressOf(backend);
+  return jsonList(withOrderedTimes(tasks), (task) => taskJson(ingress.task(task)));
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  return json(taskJson(await resolveTask(control, request, request.param('id'))));
+  const task = await resolveTask(control, request, request.param('id'));
+  return json(taskJson(ingressOf(backend).task(task)));
 }
 
 export function taskRoutes(deps: RouteDeps): readonly Route[] {

@@ -1,0 +1,81 @@
+/**
+ * Shows services with published ports and their tasks on the network `ingress`, where Prometheus
+ * and Traefik look for them. The addresses are not in the store: nodes assign them, and this node's
+ * table of the gateway network has them.
+ *
+ * A service with a network of its own is shown there only if a label asks for it. Otherwise tools
+ * would find it twice, and a proxy might take the address at which only published ports answer.
+ */
+import { isShoalError } from '#lib/errors';
+import type { ReadTx } from '#manager/store/types';
+import {
+  EndpointVirtualIP,
+  NetworkAttachment,
+  PortConfigProtocol,
+  PortConfigPublishMode,
+  type Service,
+  type Task,
+} from '#proto/gen/swarm';
+import { ingressAddress } from '#proto/model/mesh/ingress-address';
+import type { Backend } from '../../backend.ts';
+
+export interface Ingress {
+  service(service: Service): Service;
+  task(task: Task): Task;
+}
+
+const networkLabels = ['traefik.swarm.network', 'traefik.docker.network'];
+const unchanged: Ingress = { service: (service) => service, task: (task) => task };
+
+/** Whether a port of the routing mesh takes TCP connections on all addresses of the nodes. */
+function isPublished({ endpoint }: Service | Task): boolean {
+  return (endpoint?.ports ?? []).some(
+    ({ publishMode, protocol, hostIp }) =>
+      publishMode === PortConfigPublishMode.INGRESS &&
+      protocol === PortConfigProtocol.TCP &&
+      hostIp === '',
+  );
+}
+
+/** Undefined if the node has stopped being a manager during the request. */
+function viewOf({ swarm }: Pick<Backend, 'swarm'>): ReadTx | undefined {
+  try {
+    return swarm.localStore().view;
+  } catch (error) {
+    if (isShoalError(error, 'unavailable')) return undefined;
+    throw error;
+  }
+}
+
+export function ingressOf(backend: Pick<Backend, 'swarm' | 'gatewayTable'>): Ingress {
+  const table = backend.gatewayTable();
+  const view = viewOf(backend);
+  const network = table && view?.network.get(table.networkId);
+  if (table === undefined || view === undefined || network === undefined) return unchanged;
+  const isAskedFor = (serviceId: string): boolean => {
+    const labels = view.service.get(serviceId)?.spec?.annotations?.labels ?? {};
+    return networkLabels.some((label) => labels[label] === network.spec?.annotations?.name);
+  };
+  let addresses: ReadonlyMap<string, string | undefined> | undefined;
+  return {
+    service: (service) => {
+      const { endpoint } = service;
+      if (endpoint?.virtualIps.length !== 0 || !isPublished(service)) return service;
+      const shared = EndpointVirtualIP.create({
+        networkId: network.id,
+        addr: `${ingressAddress}/32`,
+      });
+      return { ...service, endpoint: { ...endpoint, virtualIps: [shared] } };
+    },
+    task: (task) => {
+      if (!isPublished(task)) return task;
+      const hasOwn = task.networks.some((each) => each.addresses.length > 0);
+      if (hasOwn && !isAskedFor(task.serviceId)) return task;
+      addresses ??= new Map(table.endpoints.map((each) => [each.taskId, each.addresses[0]]));
+      const address = addresses.get(task.id);
+      if (address === undefined) return task;
+      const added = NetworkAttachment.create({ network, addresses: [`${address}/32`] });
+      return { ...task, networks: [...task.networks, added] };
+    },
+  };
+}
