@@ -1,10 +1,11 @@
 /**
  * `/distribution`: resolves the name of an image to a digest. Clients ask before every `service
  * create` and put the digest into the service. The registry is asked first, because the images
- * of the nodes may be old.
+ * of the nodes may be old. With `from=nodes`, for images that a stack builds, it is not asked.
  */
+import { isIdOf } from '#agent/containerd/images/match';
 import type { ImageInfo } from '#agent/containerd/types';
-import { isShoalError, type ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
@@ -95,7 +96,30 @@ async function inspectOnNodes(
   return json(descriptorJson(mediaType, digest, size, isImported ? [{ architecture, os }] : []));
 }
 
+/** A name stands for the image that the leader chooses, an id for the image of this node. */
+async function inspectWithoutRegistry(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const wanted = request.param('name');
+  const local = await findImage(deps.backend, wanted);
+  const isId = local !== undefined && isIdOf(local, wanted);
+  const name = imageReferenceText(parseImageReference(wanted));
+  const location = isId ? undefined : await locate(deps, request, name);
+  const image =
+    location?.image ??
+    (local && {
+      ...local,
+      mediaType: indexType,
+      digest: local.targetDigest ?? local.digest,
+      size: 0,
+      isImported: local.digest === '',
+    });
+  if (image === undefined) throw new ShoalError('not_found', `no node has the image ${wanted}`);
+  const { mediaType, digest, size, os, architecture, isImported } = image;
+  deps.pinWarnings.set(digest, location?.warnings ?? []);
+  return json(descriptorJson(mediaType, digest, size, isImported ? [{ architecture, os }] : []));
+}
+
 async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  if (request.text('from') === 'nodes') return inspectWithoutRegistry(deps, request);
   const reference = parseImageReference(request.param('name'));
   const name = imageReferenceText(reference);
   const local = await findImage(deps.backend, name);
