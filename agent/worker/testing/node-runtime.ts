@@ -6,7 +6,7 @@
 import { ShoalError } from '#lib/errors';
 import type { FakeClock } from '#lib/testing/fake-clock';
 import { FakeRuntime } from '../../containerd/testing/fake.ts';
-import type { ExecResult, Runtime } from '../../containerd/types.ts';
+import type { ExecResult, Runtime, RuntimeEvent } from '../../containerd/types.ts';
 
 type Call = <T>(work: () => Promise<T>) => Promise<T>;
 type AnyMethod = (...args: unknown[]) => Promise<unknown>;
@@ -80,6 +80,7 @@ export class NodeRuntime {
       containers: { ...containers, start },
       watch: this.fake.watch.bind(this.fake),
       content: this.fake.content,
+      emit: (event: RuntimeEvent) => this.fake.emit(event),
       versions: () => call(() => this.fake.versions()),
     };
     return { runtime, cut };
