@@ -3,6 +3,7 @@
  * working directory and stop signal.
  */
 import { ShoalError } from '#lib/errors';
+import { clearsEntrypoint } from '#proto/model/entrypoint';
 import type { ContainerRequest } from '../types.ts';
 
 /** The defaults for containers in an image's configuration. */
@@ -22,14 +23,15 @@ const stopSignalDefault = 'SIGTERM';
 export function mergeCommandLine(request: ContainerRequest, image: ImageDefaults): string[] {
   // A new entrypoint also drops the image's cmd, which belongs to the old entrypoint.
   const overridden = request.command.length > 0;
-  const entrypoint = overridden ? request.command : image.entrypoint;
+  const own = clearsEntrypoint(request.command) ? [] : request.command;
+  const entrypoint = overridden ? own : image.entrypoint;
   const inherited = overridden ? [] : image.cmd;
   const line = [...entrypoint, ...(request.args.length > 0 ? request.args : inherited)];
   if (line.length === 0) {
-    throw new ShoalError(
-      'invalid_argument',
-      `container ${request.name}: image ${request.image} has no command and none was given`,
-    );
+    const reason = overridden
+      ? "an empty entrypoint also removes the image's command: give a command"
+      : `image ${request.image} has no command and none was given`;
+    throw new ShoalError('invalid_argument', `container ${request.name}: ${reason}`);
   }
   return line;
 }
