@@ -90,7 +90,10 @@ function syslogSink(options: LogOptions, origin: LogOrigin, deps: SinkDeps): Log
     tag: logTag(options, origin),
   };
   const render = (lines: readonly SentLine[]): readonly Buffer[] =>
-    lines.map((line) => syslogFrame(syslogMessage(line, source), format, target.kind));
+    // Docker's driver leaves out empty lines, too.
+    lines
+      .filter(({ text }) => text.length > 0)
+      .map((line) => syslogFrame(syslogMessage(line, source), format, target.kind));
   if (target.kind === 'udp') return sinkOf(new UdpLink(target, deps.lookup), render);
   if (target.kind === 'unixgram') return sinkOf(deps.unixDatagrams.open(target.path), render);
   const tls = target.kind === 'tls' ? { tls: () => tlsOptions(settings) } : {};
