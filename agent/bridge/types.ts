@@ -43,6 +43,8 @@ export interface EndpointRequest extends InterfaceSettings {
   readonly addresses: readonly string[];
   /** The container's IPv4 address on the gateway network. */
   readonly gatewayAddress: string;
+  /** Orders the container's networks: the highest gets multicasts that name no interface. */
+  readonly priority?: number;
 }
 
 /** A container on a network. It has one address per pool, in their order. */

@@ -82,6 +82,35 @@ export function planNodeRepair(
   return { faults, steps: faults.length === 0 ? [] : [...planNodeSide(network), ...routes] };
 }
 
+/** Priorities beyond this are ranked as equal, so that a metric fits into 32 bits. */
+const priorityMax = 2 ** 14;
+const positionsMax = 2 ** 14;
+const internalMetric = 2 ** 30;
+
+/**
+ * Ranks a network among those of its container, lowest first: open before internal, then by
+ * priority, then by the number of the interface. An interface without a number is ranked by the id
+ * of its network. Each network has routes of its own, so the next takes over when one is disconnected.
+ */
+function metricOf({ id, isInternal }: BridgeNetwork, { device, priority = 0 }: BridgeEndpoint) {
+  const rank = priorityMax - Math.max(-priorityMax, Math.min(priority, priorityMax));
+  const number = /^eth(\d{1,3})$/.exec(device)?.[1];
+  const position = number ? Number(number) : positionsMax / 2 + Number.parseInt(id.slice(0, 3), 16);
+  return (isInternal ? internalMetric : 0) + rank * positionsMax + position;
+}
+
+/**
+ * Sends multicasts and 255.255.255.255 of programs that name no interface to the network. They would
+ * otherwise follow the default route to the gateway network, where no neighbour listens.
+ */
+function multicastRoutes(network: BridgeNetwork, endpoint: BridgeEndpoint): string[] {
+  const target = `dev ${endpoint.device} metric ${metricOf(network, endpoint)}`;
+  // For IPv6 the kernel has a route to ff00::/8 on every interface, so only longer prefixes win.
+  const groups6 = ['ff00::/9', 'ff80::/9'].map((block) => `multicast ${block} table local`);
+  const groups = ['224.0.0.0/4', '255.255.255.255', ...(network.pools.length > 1 ? groups6 : [])];
+  return groups.map((group) => `route replace ${group} ${target}`);
+}
+
 /** The default route stays on the gateway network. All steps can be repeated. */
 export function planContainerSide(
   network: BridgeNetwork,
@@ -92,6 +121,7 @@ export function planContainerSide(
   const lines = [
     ...withPrefixes(network, addresses).map((address) => addressLine(address, device)),
     `link set dev ${device} up`,
+    ...multicastRoutes(network, endpoint),
   ];
   return [
     // Neighbours may remember the MAC address of the previous owner of the IP address.

@@ -66,7 +66,7 @@ export function refuseBridgeSettings(wanted: WantedNetwork): void {
 
 export function endpointRequestOf(
   { id, name, place }: StandaloneRecord,
-  { target: _target, links: _links, priority: _priority, ...settings }: WantedNetwork,
+  { target: _target, links: _links, ...settings }: WantedNetwork,
   gatewayAddress: string,
 ): EndpointRequest {
   const { hostname, domainname } = place;
