@@ -443,7 +443,8 @@ export class Agent {
       canEncrypt: this.#wireguardKey !== undefined,
       hasMacvlan: this.#hasMacvlan,
     };
-    const description = describeNode(this.#deps.readMachine(), this.#options.engine, abilities, {
+    const machine = { ...this.#deps.readMachine(), generic: this.#deps.defaults?.genericResources };
+    const description = describeNode(machine, this.#options.engine, abilities, {
       lacks: this.warnings,
       dataPathAddress: this.#deps.tunnelAddress(),
       gatewayIpv6: this.#hasIpv6,

@@ -1,6 +1,5 @@
 /** What an agent needs from the program that runs it. */
 import type { Clock } from '#lib/clock';
-import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
 import type { AgentService } from '#proto/gen/shoal';
@@ -10,7 +9,8 @@ import type { NodeConditions } from './conditions/node-conditions.ts';
 import type { Runtime } from './containerd/types.ts';
 import type { EngineSettings, MachineResources } from './description/node-description.ts';
 import type { ImageCopier } from './images/image-copier.ts';
-import type { RunCommand, StartDetached, WatchCommand } from './network/command.ts';
+import type { SavedBlockDeps } from './local/saved-block.ts';
+import type { StartDetached, WatchCommand } from './network/command.ts';
 import type { ReadProcNet } from './network/listeners.ts';
 import type { ResolverProcessSettings } from './network/resolver/process/placement.ts';
 import type { RelayClient } from './relay/relay.ts';
@@ -38,10 +38,9 @@ export interface AgentOptions {
   readonly managers: readonly ManagerAddress[];
 }
 
-export interface AgentDeps {
+export interface AgentDeps extends SavedBlockDeps {
   readonly clock: Clock;
   readonly random: Random;
-  readonly log: Logger;
   readonly runtime: Runtime;
   /** What is wrong on this node; it becomes part of the node's description. */
   readonly conditions?: NodeConditions;
@@ -60,7 +59,6 @@ export interface AgentDeps {
   /** Connects to the manager with this node id, to serve its call. */
   readonly connectRelay: (address: string, managerId: string) => RelayClient;
   readonly copier: Pick<ImageCopier, 'locate' | 'copy'>;
-  readonly runCommand: RunCommand;
   /** Starts the userspace WireGuard program if the kernel has no WireGuard. */
   readonly startDetached: StartDetached;
   /** Reports changes of the node's network; without it, the agent polls more often. */
@@ -75,8 +73,6 @@ export interface AgentDeps {
   tlsInfo?(): NodeTLSInfo;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
   readKernelFile(path: string): string;
-  /** Reads the node's own resolv.conf. The file is short. */
-  readResolvConf(): string;
   /** Saves the list for the next start. The agent logs a failure. */
   saveManagers(managers: readonly ManagerAddress[]): Promise<void>;
   onNode(node: Node): void;

@@ -13,8 +13,15 @@ import {
 import { IPAMConfig, type NetworkSpec } from '#proto/gen/swarm';
 import { invalid, validateLabels } from '#proto/model/validate/common';
 import { isEmpty, validateIpam } from '#proto/model/validate/network';
-import { blockOf, freeBlocks } from '../network/addresses/local-block.ts';
+import { blockOf, specialBlocks, takenBlocks } from '../network/addresses/local-block.ts';
 import { hostLink } from '../network/names.ts';
+import {
+  type Addressing,
+  dockerAddressing,
+  firstFreeSubnet,
+  ipv4Pools,
+  ipv6Pools,
+} from '../network/subnet-pools.ts';
 import type { ObservedNamespace } from '../network/types.ts';
 import { requireBlock } from './endpoints.ts';
 import { settingsOf, validateOptions } from './options.ts';
@@ -23,11 +30,6 @@ import type { BridgeNetwork, BridgePool } from './types.ts';
 /** Each network has a namespace, which is compared with the kernel from time to time. */
 const networksMax = 1_000;
 const nameLengthMax = 255;
-/** Unspecified, loopback, link-local and multicast addresses. */
-const specialBlocks = [
-  ...['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/4'],
-  ...['::/64', 'fe80::/10', 'ff00::/8'],
-];
 
 export interface NodeFacts {
   readonly networks: readonly BridgeNetwork[];
@@ -36,6 +38,7 @@ export interface NodeFacts {
   readonly localBlock: string;
   /** Addresses that the node must reach, which a chosen subnet must not hide. */
   readonly needed: readonly string[];
+  readonly addressing?: Addressing;
 }
 
 export function newNetwork(
@@ -90,9 +93,7 @@ function configOf(spec: NetworkSpec, family: IpFamily, id: string, node: NodeFac
     (each) => !isEmpty(each) && requireBlock(each.subnet).family === family,
   );
   if (more.length > 0) throw invalid('IPAM.Config', `a bridge network has one IPv${family} subnet`);
-  if (config === undefined) {
-    return IPAMConfig.create({ subnet: family === 4 ? freeSubnet(node) : uniqueLocalSubnet(id) });
-  }
+  if (config === undefined) return IPAMConfig.create({ subnet: freeSubnet(family, id, node) });
   const owner = ownerOf(requireBlock(config.subnet), node);
   if (owner === undefined) return config;
   // Docker's text, followed by the reason.
@@ -120,15 +121,25 @@ function ownerOf(block: IpBlock, { networks, host, localBlock }: NodeFacts): str
   return route && `the node's route to ${route.destination}`;
 }
 
-function freeSubnet(node: NodeFacts): string {
-  const found = freeBlocks(node.host.routes, node).find(
-    (subnet) => ownerOf(requireBlock(subnet), node) === undefined,
-  );
-  if (found !== undefined) return found;
+function freeSubnet(family: IpFamily, id: string, node: NodeFacts): string {
+  const { addressing = dockerAddressing, networks, host, localBlock } = node;
+  const pools = family === 4 ? ipv4Pools(addressing) : ipv6Pools(addressing);
+  if (pools.length === 0) return uniqueLocalSubnet(id);
+  const own = [
+    ...networks.flatMap((network) => network.pools.map(({ subnet }) => subnet)),
+    ...host.routes.flatMap(({ device, destination }) => (device === hostLink ? destination : [])),
+    ...[localBlock, addressing.bridge?.subnet ?? localBlock, ...specialBlocks],
+  ];
+  const found = firstFreeSubnet(pools, [
+    ...takenBlocks(host.routes, node),
+    ...own.flatMap(blockOf),
+  ]);
+  if (found !== undefined) return formatIpBlock(found);
   throw new ShoalError(
     'resource_exhausted',
     'all predefined address pools have been fully subnetted: remove unused networks with ' +
-      '"docker network prune", or name a subnet with --subnet',
+      '"docker network prune", name a subnet with --subnet, or add "default-address-pools" to the ' +
+      'settings of shoald',
   );
 }
 

@@ -12,8 +12,8 @@ import type { BridgeNetwork, InterfaceSettings } from './types.ts';
 
 const prefix = 'com.docker.network.';
 const nameOption = `${prefix}bridge.name`;
-const iccOption = `${prefix}bridge.enable_icc`;
-const hostIpOption = `${prefix}bridge.host_binding_ipv4`;
+export const iccOption = `${prefix}bridge.enable_icc`;
+export const hostIpOption = `${prefix}bridge.host_binding_ipv4`;
 const deviceOption = `${prefix}endpoint.ifname`;
 const sysctlsOption = `${prefix}endpoint.sysctls`;
 

@@ -2,6 +2,7 @@
  * What a container may use of its node and of other containers. Without any of these fields it is
  * fully isolated. Devices and other containers are looked up at each start.
  */
+import { posix } from 'node:path';
 import type { GpuRequest } from '#proto/model/host-access/gpus';
 import type { DeviceMapping } from '#proto/model/kernel/devices';
 
@@ -37,6 +38,13 @@ export interface NodeAccess {
 
 /** A device of a later directory replaces one of the same name. */
 export const cdiDirectories: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
+
+/** Converts a path or the name of a slice to a path. systemd keeps `a-b.slice` in `a.slice`. */
+export function cgroupPathOf(parent: string): string {
+  const words = /^([^/-][^/]*)\.slice$/.exec(parent)?.[1]?.split('-');
+  const slices = words?.map((_, index) => `${words.slice(0, index + 1).join('-')}.slice`);
+  return posix.join('/', ...(slices ?? [parent]));
+}
 
 const peerPrefix = 'container:';
 

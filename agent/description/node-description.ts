@@ -3,7 +3,7 @@
  * networks, volumes and logs that it supports.
  */
 import * as os from 'node:os';
-import type { NodeDescription, PluginDescription } from '#proto/gen/swarm';
+import type { GenericResource, NodeDescription, PluginDescription } from '#proto/gen/swarm';
 import {
   createEngineDescription,
   createNodeDescription,
@@ -23,6 +23,8 @@ export interface MachineResources {
   readonly os: string;
   readonly processors: number;
   readonly memoryBytes: number;
+  /** What the operator has declared, such as GPUs. */
+  readonly generic?: readonly GenericResource[] | undefined;
 }
 
 export interface EngineSettings {
@@ -89,6 +91,7 @@ export function describeNode(
     resources: createResources({
       nanoCpus: machine.processors * nanoCpusPerProcessor,
       memoryBytes: machine.memoryBytes,
+      generic: machine.generic ?? [],
     }),
     engine: createEngineDescription({
       engineVersion: engine.version,

@@ -7,12 +7,11 @@ import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
-import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import type { Runtime } from '../containerd/types.ts';
-import type { RunCommand, StartDetached, WatchCommand } from '../network/command.ts';
+import type { StartDetached, WatchCommand } from '../network/command.ts';
 import { ContainerNetworks } from '../network/container-networks.ts';
 import type { ReadProcNet } from '../network/listeners.ts';
 import { openProbe } from '../network/mesh/probe-socket.ts';
@@ -28,10 +27,10 @@ import type { Standalone } from '../standalone/standalone.ts';
 import { noTables } from '../tables/types.ts';
 import { containerIdOf } from '../task/executor/container-request.ts';
 import { type ContainerStatus, networkStatus } from './container-status.ts';
-import { ensureLocalBlock } from './saved-block.ts';
+import { ensureLocalBlock, type SavedBlockDeps } from './saved-block.ts';
 
-/** Ethernet's MTU, because nothing here goes through a tunnel. */
-const mtuBytes = 1_500;
+/** Nothing here goes through a tunnel. */
+const ethernetMtuBytes = 1_500;
 /** Leftovers are removed once after the start. A failed attempt is repeated much sooner. */
 const tidyPeriodMs = 3_600_000;
 
@@ -43,19 +42,15 @@ export interface LocalNetworksOptions {
   readonly namespacePrefix: string;
 }
 
-export interface LocalNetworksDeps {
+export interface LocalNetworksDeps extends SavedBlockDeps {
   readonly clock: Clock;
   readonly random: Random;
-  readonly log: Logger;
   readonly runtime: Runtime;
   readonly standalone: Pick<Standalone, 'online' | 'offline' | 'presence'>;
-  readonly runCommand: RunCommand;
   readonly startDetached: StartDetached;
   readonly watchCommand?: WatchCommand;
   readonly readProcNet: ReadProcNet;
   readonly resolverProcess?: ResolverProcessSettings;
-  /** Reads the node's own resolv.conf. */
-  readResolvConf(): string;
 }
 
 interface Parts {
@@ -205,6 +200,7 @@ export class LocalNetworks {
   }
 
   #makeNetworks(probe: ProbeReport): ContainerNetworks {
+    const mtuBytes = Math.max(ethernetMtuBytes, this.#deps.defaults?.mtuBytes ?? 0);
     return new ContainerNetworks(
       {
         ...this.#options,

@@ -6,6 +6,7 @@ import { Bridges, type BridgesDeps } from '../bridge/bridges.ts';
 import type { BridgeNetwork } from '../bridge/types.ts';
 import { reportDamage } from '../conditions/damaged-file.ts';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
+import { builtInDefaults } from '../container/defaults.ts';
 import { BridgeSandboxes, type SandboxesOptions } from '../network/bridge/sandboxes.ts';
 import { NetworkExecutor } from '../network/executor.ts';
 import { observeNamespace } from '../network/observe.ts';
@@ -39,6 +40,7 @@ export async function openBridges(
   const { runCommand: run, log } = deps;
   const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, log);
   for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
+  const { addressing, dns } = deps.defaults ?? builtInDefaults;
   const executor = new NetworkExecutor(options, { ...deps, run });
   const bridges = new Bridges({
     ...deps,
@@ -52,7 +54,8 @@ export async function openBridges(
     readNode: async () => ({
       host: must(await observeNamespace(run, undefined), "the node's own namespace exists"),
       localBlock: (await savedLocalBlock(dataRoot)) ?? (await ensureLocalBlock(dataRoot, deps)),
-      needed: nameservers(deps),
+      needed: [...nameservers(deps), ...dns.nameservers],
+      addressing,
     }),
   });
   bridges.start();

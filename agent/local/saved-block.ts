@@ -1,20 +1,28 @@
 /**
  * The address block of standalone containers, which the node chooses itself. It is kept until a
- * route of the node overlaps with it, so that addresses and firewall rules stay valid.
+ * route of the node overlaps with it or the operator sets other addresses, so that addresses
+ * and firewall rules stay valid.
  */
 import { join } from 'node:path';
 import { readIfExists, writeDurable } from '#lib/durable-file';
 import { explain, isShoalError } from '#lib/errors';
+import { parseIpBlock } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
-import { chooseLocalBlock } from '../network/addresses/local-block.ts';
+import { builtInDefaults, type DefaultsDeps } from '../container/defaults.ts';
+import { fixedBlockConflict, freeBlock, isFromPools } from '../network/addresses/local-block.ts';
 import type { RunCommand } from '../network/command.ts';
+import { observeNamespace } from '../network/observe.ts';
 import { parseResolvConf } from '../network/resolver/resolv-conf.ts';
 
-export interface SavedBlockDeps {
+export interface SavedBlockDeps extends DefaultsDeps {
   readonly runCommand: RunCommand;
   readonly log: Logger;
   /** The text of the node's own resolv.conf. */
   readResolvConf(): string;
+  /** The subnets of the node's bridge networks. */
+  bridgeSubnets?(): readonly string[];
+  /** Called with the reason why the operator's block is not used; empty if it is used. */
+  onBlockConflict?(problem: string): void;
 }
 
 const pathIn = (dataRoot: string): string => join(dataRoot, 'local-block');
@@ -36,7 +44,18 @@ export async function ensureLocalBlock(
   const path = pathIn(dataRoot);
   const saved = await savedLocalBlock(dataRoot);
   const needed = [...nameservers(deps), ...managers.map((address) => address.replace(/:\d+$/, ''))];
-  const block = await chooseLocalBlock(deps.runCommand, { saved, needed });
+  const { addressing, dns } = deps.defaults ?? builtInDefaults;
+  const routes = (await observeNamespace(deps.runCommand, undefined))?.routes ?? [];
+  const bridgeSubnets = deps.bridgeSubnets?.() ?? [];
+  const request = { saved, needed, addressing, bridgeSubnets, nameservers: dns.nameservers };
+  const block = freeBlock(routes, request);
+  const conflict = fixedBlockConflict(routes, request);
+  deps.onBlockConflict?.(
+    conflict === undefined
+      ? ''
+      : `the network bridge has the subnet ${block} instead of ${addressing.bridge?.subnet}, which ` +
+          `would hide ${conflict} from this node: choose another "bip"`,
+  );
   if (block === saved) return block;
   // After a failure the next start chooses again, most likely the same block.
   await writeDurable(path, `${block}\n`).catch((error: unknown) => {
@@ -59,6 +78,14 @@ export async function loadLocalBlock(
     });
     return undefined;
   }
+}
+
+/** Call at the start: replaces a saved block that the operator's settings no longer allow. */
+export async function updateLocalBlock(dataRoot: string, deps: SavedBlockDeps): Promise<void> {
+  const { addressing } = deps.defaults ?? builtInDefaults;
+  const saved = parseIpBlock((await savedLocalBlock(dataRoot)) ?? '');
+  const isOutdated = saved !== undefined && !isFromPools(saved, addressing);
+  if (isOutdated || addressing.bridge !== undefined) await loadLocalBlock(dataRoot, deps);
 }
 
 /** Returns none if resolv.conf cannot be read. */

@@ -46,7 +46,9 @@ export interface NodeNetworkOptions extends GatewayOptions {
   readonly chooseLocalBlock?: ChooseLocalBlock | undefined;
 }
 
-export interface NodeNetworkDeps extends Pick<NodeAddressesDeps, 'announced'>, ExecutorDeps {
+export interface NodeNetworkDeps
+  extends Pick<NodeAddressesDeps, 'announced' | 'defaults'>,
+    ExecutorDeps {
   readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
   readonly random: Random;
@@ -381,6 +383,8 @@ export class NodeNetwork {
     return {
       block: this.block,
       localBlock: this.#addresses.usedLocalBlock,
+      localAddress: this.#addresses.localAddress,
+      isBridgeIsolating: this.#deps.defaults?.isBridgeIsolating,
       endpoints: this.#desiredEndpoints(),
       hasIpv6,
       mesh: this.#mesh,

@@ -48,6 +48,10 @@ export interface DesiredGateway {
   readonly block: string | undefined;
   /** The node's address block for standalone containers. */
   readonly localBlock?: string | undefined;
+  /** The node's address in that block; by default the first. */
+  readonly localAddress?: string | undefined;
+  /** Whether containers on the network `bridge` are kept from reaching each other. */
+  readonly isBridgeIsolating?: boolean | undefined;
   readonly endpoints: readonly Endpoint[];
   /** Whether the node's kernel supports IPv6. */
   readonly hasIpv6: boolean;

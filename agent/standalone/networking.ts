@@ -12,6 +12,7 @@ import { networkName } from '#proto/model/network';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import type { Bridges } from '../bridge/bridges.ts';
 import { settingsOf } from '../bridge/options.ts';
+import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../container/defaults.ts';
 import {
   readNodeResolvConf,
   replaceOwnAddress,
@@ -54,7 +55,7 @@ export interface NodeNetworking {
   readonly signal: AbortSignal;
 }
 
-export interface NetworkingDeps {
+export interface NetworkingDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly bridges: Bridges;
@@ -314,6 +315,7 @@ export class Networking {
 
   async #writeFiles(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
     const { id, place } = record;
+    const { defaults = builtInDefaults } = this.#deps;
     const fromNode = parseResolvConf(await readNodeResolvConf());
     const render = place.kind === 'own' ? renderResolvConf : renderHostResolvConf;
     await writeEtcFiles(this.#folderOf(id), {
@@ -321,7 +323,8 @@ export class Networking {
       ...(place.domainname ? { domainname: place.domainname } : {}),
       address: this.#ownAddress(record, node),
       hosts: place.hosts,
-      resolvConf: render(place.dns, fromNode),
+      hostGatewayIps: defaults.hostGatewayIps,
+      resolvConf: render(dnsWithDefaults(place.dns, defaults), fromNode),
     });
   }
 }

@@ -10,11 +10,17 @@ import { DiskWatch } from '#agent/conditions/disk-watch';
 import { NodeConditions } from '#agent/conditions/node-conditions';
 import { Reserve } from '#agent/conditions/reserve';
 import { NodeContainers } from '#agent/container/containers';
+import type { NodeDefaults } from '#agent/container/defaults';
 import { ContainerdRuntime } from '#agent/containerd/containerd';
 import { nodePlatform } from '#agent/containerd/registry/platform';
 import { LocalNetworks } from '#agent/local/local-networks';
 import { openBridges } from '#agent/local/open-bridges';
-import { loadLocalBlock, savedLocalBlock } from '#agent/local/saved-block';
+import {
+  loadLocalBlock,
+  type SavedBlockDeps,
+  savedLocalBlock,
+  updateLocalBlock,
+} from '#agent/local/saved-block';
 import { runCommand, startDetached, watchCommand } from '#agent/network/command';
 import { hostAddress } from '#agent/network/names';
 import { mountNetnsDirectory } from '#agent/network/probe/netns-directory';
@@ -36,7 +42,13 @@ import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { ApiServer } from '#services/api/api';
-import type { Backend, EngineInfo, NetworkAttachments, VolumeInfo } from '#services/api/backend';
+import type {
+  Backend,
+  BridgeAddresses,
+  EngineInfo,
+  NetworkAttachments,
+  VolumeInfo,
+} from '#services/api/backend';
 import { serveNodeEvents } from '#services/api/events/node-calls';
 import { listeningSockets } from '#services/api/http/unix-table';
 import { Builds } from '../build/builds.ts';
@@ -70,9 +82,18 @@ export interface DaemonDeps {
   readonly sockets: readonly number[];
 }
 
+/** What the daemon gives to all of its parts. */
+interface SharedDeps extends DaemonDeps, SavedBlockDeps {
+  readonly conditions: NodeConditions;
+  readonly disk: DiskWatch;
+  readonly defaults: NodeDefaults;
+}
+
 export class Daemon {
   readonly #flags: Flags;
-  readonly #deps: DaemonDeps & { readonly conditions: NodeConditions; readonly disk: DiskWatch };
+  readonly #deps: SharedDeps;
+  /** Why the network `bridge` does not have the operator's subnet; empty if it has. */
+  #blockConflict = '';
   #runtime: ContainerdRuntime | undefined;
   #standalone: Standalone | undefined;
   #unmounter: VolumeUnmounter | undefined;
@@ -90,7 +111,17 @@ export class Daemon {
     const conditions = new NodeConditions(deps);
     const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
     const disk = new DiskWatch(flags, { ...deps, disks: systemDisks, reserve, conditions });
-    this.#deps = { ...deps, conditions, disk };
+    this.#deps = {
+      ...deps,
+      ...{ conditions, disk, runCommand, readResolvConf },
+      defaults: flags.defaults,
+      bridgeSubnets: () =>
+        (this.#bridges?.list() ?? []).flatMap(({ pools }) => pools.map(({ subnet }) => subnet)),
+      onBlockConflict: (problem) => {
+        if (problem !== '' && problem !== this.#blockConflict) deps.log.warn(problem);
+        this.#blockConflict = problem;
+      },
+    };
   }
 
   /**
@@ -104,22 +135,16 @@ export class Daemon {
     await mountNetnsDirectory(netnsDirectory, { run: runCommand, log });
     await disk.start();
     const version = await readVersion();
-    const machine = await this.#readMachine(version);
+    const facts = await this.#readMachine(version);
     const runtime = await ContainerdRuntime.open(
-      {
-        dataRoot,
-        execRoot,
-        cgroupParent,
-        registries,
-        socketPath: containerd === '' ? undefined : containerd,
-      },
+      { dataRoot, execRoot, cgroupParent, registries, socketPath: containerd || undefined },
       { clock, random, logger: log },
     );
     this.#runtime = runtime;
     const sockets = await this.#chooseSockets(groupId);
     const volumes = new LocalVolumes(
       { directory: `${dataRoot}/volumes`, apiSocket: sockets.forContainers },
-      { ...this.#deps, runCommand },
+      this.#deps,
     );
     const { standalone, bridges } = await this.#openStandalone(runtime, volumes);
     this.#unmounter = VolumeUnmounter.start({ clock, random, log, runtime, volumes });
@@ -129,7 +154,7 @@ export class Daemon {
         ...this.#deps,
         runtime,
         standalone,
-        ...{ runCommand, startDetached, watchCommand, readProcNet, readResolvConf },
+        ...{ startDetached, watchCommand, readProcNet },
         resolverProcess: resolverProcessOf(execRoot),
       },
     );
@@ -158,6 +183,7 @@ export class Daemon {
     this.#localRegistry = localRegistry;
     const parts = { ...this.#deps, runtime, standalone, bridges, localRegistry };
     const builds = openBuilds(this.#flags, parts);
+    const machine = (): EngineInfo => this.#withWarnings(facts);
     const backend = makeBackend(swarm, parts, machine, volumes, localNetworks, builds);
     this.#archive = await openArchive(this.#flags.nats, swarm, parts);
     this.#api = new ApiServer(
@@ -216,9 +242,23 @@ export class Daemon {
         startedAtMs: clock.now(),
         warnings: [],
         registries,
+        defaults: this.#flags.defaults,
       },
       random,
     );
+  }
+
+  #withWarnings(machine: EngineInfo): EngineInfo {
+    const problems = [
+      ...this.#deps.conditions.all.map(({ message }) => message),
+      this.#blockConflict,
+    ];
+    const warnings = [
+      ...problems.flatMap((problem) => (problem === '' ? [] : `WARNING: ${problem}`)),
+      ...(this.#localNetworks?.warnings ?? []),
+      ...(this.#swarm?.membership().warnings ?? []),
+    ];
+    return { ...machine, warnings };
   }
 
   async #openStandalone(
@@ -227,8 +267,9 @@ export class Daemon {
   ): Promise<Pick<ContainerParts, 'standalone' | 'bridges'>> {
     const options = { dataRoot: this.#flags.dataRoot, netnsDirectory, namespacePrefix };
     const isUp = (id: string): boolean => this.#standalone?.presence.isUp(id) ?? true;
-    const bridges = await openBridges(options, { ...this.#deps, runCommand, readResolvConf, isUp });
+    const bridges = await openBridges(options, { ...this.#deps, isUp });
     this.#bridges = bridges;
+    await updateLocalBlock(options.dataRoot, this.#deps);
     this.#standalone = await Standalone.open(
       { ...options, nodeHostname: hostname },
       { ...this.#deps, runtime, volumes, bridges },
@@ -309,12 +350,11 @@ function labelsOf(labels: readonly string[]): Record<string, string> {
   );
 }
 
-interface ContainerParts extends Pick<DaemonDeps, 'clock' | 'random' | 'log'> {
+interface ContainerParts extends SharedDeps {
   readonly runtime: ContainerdRuntime;
   readonly standalone: Standalone;
   readonly bridges: Bridges;
   readonly localRegistry: LocalRegistry;
-  readonly conditions: NodeConditions;
 }
 
 function openBuilds(flags: Flags, parts: ContainerParts): Builds {
@@ -329,12 +369,13 @@ function openBuilds(flags: Flags, parts: ContainerParts): Builds {
 
 function makeBackend(
   swarm: SwarmBackend,
-  { runtime, standalone, bridges, localRegistry, conditions, clock, random, log }: ContainerParts,
-  machine: EngineInfo,
+  parts: ContainerParts,
+  machine: () => EngineInfo,
   volumes: LocalVolumes,
   localNetworks: LocalNetworks,
   builds: Builds,
 ): Backend {
+  const { runtime, standalone, bridges, localRegistry, clock, random, log } = parts;
   const tasks = (): readonly Task[] => swarm.node?.agent.tasks().map(({ task }) => task) ?? [];
   return {
     swarm,
@@ -376,25 +417,23 @@ function makeBackend(
         ...(own === undefined ? {} : { standalone: own, bridges: bridgesOf(own, bridges) }),
       };
     },
-    machine: () => ({
-      ...machine,
-      warnings: [
-        ...conditions.all.map(({ message }) => `WARNING: ${message}`),
-        ...localNetworks.warnings,
-        ...swarm.membership().warnings,
-      ],
-    }),
-    bridge: async () => {
-      const subnet =
-        (await savedLocalBlock(machine.dataRoot)) ??
-        (await loadLocalBlock(machine.dataRoot, { runCommand, readResolvConf, log }));
-      return subnet === undefined ? undefined : { subnet, gateway: hostAddress };
-    },
+    machine,
+    bridge: () => bridgeAddressesOf(machine().dataRoot, parts),
     volumes: async (): Promise<readonly VolumeInfo[]> =>
       (await volumes.list()).map((volume) => ({ ...volume, driver: 'local' })),
     localVolumes: volumes,
     volumeArchives: new VolumeArchives({ volumes, runtime, tasks, sync: syncFileSystem }),
   };
+}
+
+async function bridgeAddressesOf(
+  dataRoot: string,
+  deps: SharedDeps,
+): Promise<BridgeAddresses | undefined> {
+  const subnet = (await savedLocalBlock(dataRoot)) ?? (await loadLocalBlock(dataRoot, deps));
+  if (subnet === undefined) return undefined;
+  const { bridge } = deps.defaults.addressing;
+  return { subnet, gateway: bridge?.subnet === subnet ? bridge.gateway : hostAddress };
 }
 
 async function verificationsOf(

@@ -11,20 +11,14 @@ import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { Daemon } from './daemon.ts';
 import { delayOptimization } from './process/compiler.ts';
-import { readConfigFile } from './process/config-file.ts';
 import { claimDataRoot } from './process/data-format.ts';
-import {
-  type Flags,
-  flagsOf,
-  mergeValues,
-  parseCommandLine,
-  parseConfigFile,
-  usage,
-} from './process/flags.ts';
 import { readVersion } from './process/machine.ts';
 import { claimPidfile, releasePidfile } from './process/pidfile.ts';
 import { askSystemd, ServiceManager, takeSockets } from './process/service-manager.ts';
 import { stopDaemon } from './process/stop-daemon.ts';
+import { loadSettings, type Settings } from './settings/load.ts';
+import { parseCommandLine } from './settings/options.ts';
+import { usage } from './settings/usage.ts';
 
 /** Exit code 1: the daemon failed to start, or hit a bug. Exit code 2: invalid options. */
 const exitFailed = 1;
@@ -35,19 +29,17 @@ const exitUsage = 2;
  */
 const stopDeadlineMs = 20_000;
 
-async function readFlags(args: readonly string[]): Promise<Flags | 'help' | 'version'> {
-  const commandLine = parseCommandLine(args);
-  if (commandLine.help === true) return 'help';
-  if (commandLine.version === true) return 'version';
-  const path = commandLine['config-file'];
-  if (typeof path !== 'string') return flagsOf(commandLine, process.env);
-  const file = parseConfigFile(await readConfigFile(path), path);
-  return flagsOf(mergeValues(commandLine, file), process.env);
+/** For `--validate`: problems have ended the program before. */
+function printValid({ path, notes }: Settings): void {
+  for (const note of notes) process.stderr.write(`${note}\n`);
+  process.stdout.write(`configuration OK${path === undefined ? '' : `: ${path}`}\n`);
 }
 
-async function run(flags: Flags): Promise<void> {
+async function run({ flags, path, notes }: Settings): Promise<void> {
   delayOptimization();
   const log = stderrLogger(flags.logLevel);
+  if (path !== undefined) log.info('read the config file', { path });
+  for (const note of notes) log.info(note);
   const fail = (what: string) => (error: unknown) => {
     const stack = error instanceof Error ? error.stack : undefined;
     log.error(what, { reason: explain(error), stack });
@@ -80,15 +72,18 @@ async function run(flags: Flags): Promise<void> {
   };
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));
+  // dockerd reloads its file on this signal, and scripts that send it must not end the daemon.
+  process.on('SIGHUP', () => log.warn('settings are not reloaded: restart shoald to apply them'));
   await daemon.start();
   log.info('shoald is up', { hosts: flags.hosts, dataRoot: flags.dataRoot, pid: process.pid });
 }
 
 try {
-  const flags = await readFlags(process.argv.slice(2));
-  if (flags === 'help') process.stdout.write(usage);
-  else if (flags === 'version') process.stdout.write(`shoald version ${await readVersion()}\n`);
-  else await run(flags);
+  const given = parseCommandLine(process.argv.slice(2));
+  if (given.help) process.stdout.write(usage);
+  else if (given.version) process.stdout.write(`shoald version ${await readVersion()}\n`);
+  else if (given.validate) printValid(await loadSettings(given, process.env));
+  else await run(await loadSettings(given, process.env));
 } catch (error) {
   process.stderr.write(`shoald: ${explain(error)}\n`);
   process.exit(isShoalError(error, 'invalid_argument') ? exitUsage : exitFailed);

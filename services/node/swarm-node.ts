@@ -7,6 +7,7 @@ import { arch } from 'node:os';
 import { Agent } from '#agent/agent';
 import type { NodeDisk } from '#agent/conditions/disk-watch';
 import type { NodeConditions } from '#agent/conditions/node-conditions';
+import type { DefaultsDeps } from '#agent/container/defaults';
 import { nodePlatform, platformText } from '#agent/containerd/registry/platform';
 import type { Runtime } from '#agent/containerd/types';
 import { readMachine } from '#agent/description/node-description';
@@ -68,7 +69,7 @@ export interface SwarmNodeOptions {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export interface SwarmNodeDeps {
+export interface SwarmNodeDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -78,10 +79,7 @@ export interface SwarmNodeDeps {
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly volumes: LocalVolumes;
-  /**
-   * Containers made with `docker run`. They can use the swarm's networks while the node is a
-   * member.
-   */
+  /** Containers of `docker run`. They can use the swarm's networks while the node is a member. */
   readonly standalone: Standalone;
   /** The networks of those containers while the node is not in a swarm. */
   readonly localNetworks: Pick<LocalNetworks, 'open' | 'close'>;

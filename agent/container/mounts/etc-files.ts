@@ -17,6 +17,8 @@ export interface EtcFilesInput {
   readonly address: string;
   /** Lines `IP name` from the spec; the address may be `host-gateway`. */
   readonly hosts: readonly string[];
+  /** The addresses of `host-gateway`; empty or absent for the node's on the gateway network. */
+  readonly hostGatewayIps?: readonly string[];
   /** The whole content of resolv.conf. */
   readonly resolvConf: string;
 }
@@ -36,22 +38,24 @@ function requireHostname(hostname: string): void {
   }
 }
 
-function hostLine(entry: string): string {
+function hostLines(entry: string, hostGatewayIps: readonly string[]): string[] {
   const [address = '', ...names] = entry.trim().split(/\s+/);
-  return [address === hostGateway ? hostAddress : address, ...names].join('\t');
+  const gateways = hostGatewayIps.length > 0 ? hostGatewayIps : [hostAddress];
+  return (address === hostGateway ? gateways : [address]).map((ip) => [ip, ...names].join('\t'));
 }
 
 function ownNames(hostname: string, domainname: string): string {
   return domainname === '' ? hostname : `${hostname}.${domainname} ${hostname}`;
 }
 
-export function renderHosts({ hostname, domainname = '', address, hosts }: EtcFilesInput): string {
+export function renderHosts(input: EtcFilesInput): string {
+  const { hostname, domainname = '', address, hosts, hostGatewayIps = [] } = input;
   for (const name of [hostname, domainname]) requireHostname(name);
   const names = ownNames(hostname, domainname);
   const lines = [
     '127.0.0.1\tlocalhost',
     '::1\tlocalhost ip6-localhost ip6-loopback',
-    ...hosts.map(hostLine),
+    ...hosts.flatMap((entry) => hostLines(entry, hostGatewayIps)),
     // In the node's own network, the container has no address of its own.
     `${address === '' ? '127.0.1.1' : address}\t${names}`,
   ];

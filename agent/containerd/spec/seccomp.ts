@@ -129,7 +129,8 @@ function renderProfile(
   };
 }
 
-function parseProfile(text: string): Profile {
+/** Throws `invalid_argument` unless the text has the form of a profile. */
+export function parseProfile(text: string): Profile {
   let profile: Partial<Profile> | null;
   try {
     profile = JSON.parse(text) as Partial<Profile> | null;

@@ -8,7 +8,9 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
-import { AddressPool } from './address-pool.ts';
+import { builtInDefaults, type DefaultsDeps } from '../../container/defaults.ts';
+import type { FixedBlock } from '../subnet-pools.ts';
+import { AddressPool, ownAddress } from './address-pool.ts';
 
 export type AddressSource = 'cluster' | 'local';
 
@@ -23,7 +25,7 @@ interface Pool {
   readonly addresses: AddressPool;
 }
 
-export interface NodeAddressesDeps {
+export interface NodeAddressesDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** Absent where standalone containers get addresses as tasks do. */
@@ -57,17 +59,38 @@ export class NodeAddresses {
   }
 
   /**
-   * The node's own block, if a container has an address in it. Machines elsewhere may have the same
-   * addresses, and a route to an unused block would hide them for nothing.
+   * The node's own block, if a container has an address in it or the operator's settings name it.
+   * Machines elsewhere may have the same addresses, and a route to an unused block would hide them
+   * for nothing.
    */
   get usedLocalBlock(): string | undefined {
     const { local } = this.#pools;
-    return local?.addresses.isUsed === true ? local.block : undefined;
+    if (local === undefined) return undefined;
+    const { dns, hostGatewayIps } = this.#deps.defaults ?? builtInDefaults;
+    const isNamed =
+      this.#fixed(local.block) !== undefined ||
+      [...dns.nameservers, ...hostGatewayIps].includes(this.localAddress ?? '');
+    return isNamed || local.addresses.isUsed ? local.block : undefined;
+  }
+
+  /** The node's address in its own block. */
+  get localAddress(): string | undefined {
+    const block = this.blockOf('local');
+    return block && (this.#fixed(block)?.gateway ?? ownAddress(requireIpv4Block(block)));
+  }
+
+  /** The operator's settings, if they are for this block. */
+  #fixed(block: string): FixedBlock | undefined {
+    const bridge = this.#deps.defaults?.addressing.bridge;
+    return bridge?.subnet === block ? bridge : undefined;
   }
 
   setBlock(source: AddressSource, block: string): void {
     if (block === this.blockOf(source)) return;
-    const addresses = new AddressPool(requireIpv4Block(block), this.#deps.random);
+    const isLocal = source === 'local';
+    const fixed = isLocal ? this.#fixed(block) : undefined;
+    const options = { isLocal, own: fixed?.gateway, range: fixed && requireIpv4Block(fixed.range) };
+    const addresses = new AddressPool(requireIpv4Block(block), this.#deps.random, options);
     const nowMs = this.#deps.clock.monotonic();
     for (const address of this.#deps.announced?.() ?? []) addresses.rest(address, nowMs);
     for (const address of this.#deps.inUse()) addresses.claim(address);

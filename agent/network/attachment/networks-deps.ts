@@ -3,6 +3,7 @@ import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
+import type { DefaultsDeps } from '../../container/defaults.ts';
 import type { NodeTables } from '../../tables/tables.ts';
 import type { RunCommand, StartDetached, WatchCommand } from '../command.ts';
 import type { ReadProcNet } from '../listeners.ts';
@@ -21,7 +22,7 @@ export type TablesClient = Pick<
   'table' | 'tables' | 'onChange' | 'isDrained' | 'forgetDrained' | 'reportChanged'
 >;
 
-export interface ContainerNetworksDeps {
+export interface ContainerNetworksDeps extends DefaultsDeps {
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
   readonly readProcNet: ReadProcNet;

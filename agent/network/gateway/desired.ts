@@ -87,13 +87,16 @@ function nodePart(desired: DesiredGateway): Part {
   }
   // Before the address block is known, keep all routes: containers may need them.
   const hasBlock = desired.block !== undefined || desired.localBlock !== undefined;
+  const hasOldAddresses = oldAddressesOf(desired).length > 0;
   return {
     namespace: undefined,
     links: new Map([[hostLink, up]]),
     addresses: new Set(addresses.map((address) => `${hostLink} ${address}`)),
     routes,
     ownsRoute: (nextHop) => hasBlock && (nextHop === toSandbox || nextHop === toSandbox6),
-    ownsAddress: (text) => text.startsWith(`${hostLink} `) && text.endsWith('/32'),
+    // The node keeps its address in an earlier block while containers of that block may use it.
+    ownsAddress: (text) =>
+      !hasOldAddresses && text.startsWith(`${hostLink} `) && text.endsWith('/32'),
   };
 }
 
@@ -151,27 +154,37 @@ const hostSysctls = {
   [`net.ipv4.conf.${names.hostLink}.rp_filter`]: '0',
 } as const;
 
-/** Routes to the address blocks, and to addresses of earlier blocks that containers still have. */
-function hostRoutes(desired: DesiredGateway): string[] {
-  const subnets = blocksOf(desired);
+/** The addresses of earlier blocks that containers still have. */
+function oldAddressesOf(desired: DesiredGateway): string[] {
   const blocks = [desired.block, desired.localBlock].flatMap((block) =>
     block === undefined ? [] : [requireIpv4Block(block)],
   );
-  const oldAddresses = desired.endpoints
+  return desired.endpoints
     .map(({ address }) => address.v4)
     .filter((address) => {
       const ip = parseIp(address);
       return ip === undefined || !blocks.some((block) => ipBlockHas(block, ip));
     });
+}
+
+/** Routes to the address blocks, and to addresses of earlier blocks. */
+function hostRoutes(desired: DesiredGateway): string[] {
+  const subnets = blocksOf(desired);
+  const oldAddresses = oldAddressesOf(desired);
   const routes6 = desired.hasIpv6
     ? [...subnets.map(gatewaySubnet6Of), ...oldAddresses.map(gatewayAddress6Of)]
     : [];
   return [...subnets, ...oldAddresses, ...routes6];
 }
 
-/** The node has the first address of its own block: many setups expect it at 172.17.0.1. */
-function bridgeAddresses({ localBlock }: DesiredGateway): string[] {
-  return localBlock === undefined ? [] : [ownAddress(requireIpv4Block(localBlock))];
+/**
+ * The node has an address in its own block: many setups expect it at 172.17.0.1. After a change of
+ * the settings a container may have that address, and keeps it until it stops.
+ */
+function bridgeAddresses({ localBlock, localAddress, endpoints }: DesiredGateway): string[] {
+  if (localBlock === undefined) return [];
+  const own = localAddress ?? ownAddress(requireIpv4Block(localBlock));
+  return endpoints.some(({ address }) => address.v4 === own) ? [] : [own];
 }
 
 /** The node's own blocks, and the subnets that contain the blocks of the other nodes. */

@@ -5,6 +5,7 @@
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Differences } from '#proto/model/mesh/verification';
+import type { DefaultsDeps } from '../../container/defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
@@ -32,7 +33,7 @@ export interface GatewayOptions extends EndpointSettings {
   readonly netnsDirectory: string;
 }
 
-export interface GatewayDeps extends ExecutorDeps {
+export interface GatewayDeps extends ExecutorDeps, DefaultsDeps {
   readonly log: Logger;
   /** The desired state at this moment. */
   desired(): DesiredGateway;
@@ -143,9 +144,13 @@ export class Gateway {
     return { name, netnsDirectory: this.#options.netnsDirectory, ownership };
   }
 
-  /** Links get the tunnel's MTU, so that containers send no packet that is too large for it. */
+  /**
+   * Links get the tunnel's MTU, so that containers send no packet that is too large for it, or the
+   * operator's if that is smaller.
+   */
   #write(endpoint: Endpoint, assumed?: Known): Promise<void> {
-    const mtuBytes = this.#deps.desired().mesh?.mtuBytes ?? this.#options.mtuBytes;
+    const fitting = this.#deps.desired().mesh?.mtuBytes ?? this.#options.mtuBytes;
+    const mtuBytes = Math.min(fitting, this.#deps.defaults?.mtuBytes ?? fitting);
     const parts = endpointParts(endpoint, { ...this.#options, mtuBytes }, assumed !== undefined);
     const options = this.#reconcilerOptions(shortId(endpoint.containerId));
     return new Reconciler({ ...options, desired: () => parts, assumed }, this.#kernel).change();

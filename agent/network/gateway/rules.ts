@@ -302,7 +302,7 @@ export function renderQueryLimit(): string {
   ].join('\n');
 }
 
-function memberSets({ endpoints }: DesiredGateway, family: Family): Maps {
+function memberSets({ endpoints, isBridgeIsolating }: DesiredGateway, family: Family): Maps {
   const setWith = (members: readonly Endpoint[]): NftMap =>
     setOf(
       family.type,
@@ -310,6 +310,6 @@ function memberSets({ endpoints }: DesiredGateway, family: Family): Maps {
     );
   return {
     closed: setWith(endpoints.filter(({ isInternal }) => isInternal)),
-    bridged: setWith(endpoints.filter(({ isBridged }) => isBridged)),
+    bridged: setWith(endpoints.filter(({ isBridged }) => isBridged && !isBridgeIsolating)),
   };
 }

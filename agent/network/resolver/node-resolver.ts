@@ -8,6 +8,7 @@ import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Task } from '#proto/gen/swarm';
+import type { DefaultsDeps } from '../../container/defaults.ts';
 import type { NetworkTablesView } from '../../tables/types.ts';
 import { type ClientAttachment, clientsOf, type NodeClients } from './directory/clients.ts';
 import { type PlacementDeps, ResolverPlacement } from './process/placement.ts';
@@ -31,7 +32,7 @@ export interface ResolverNetworks {
   onChange(listener: () => Promise<void>): void;
 }
 
-export interface NodeResolverDeps extends Omit<PlacementDeps, 'sockets' | 'wake'> {
+export interface NodeResolverDeps extends Omit<PlacementDeps, 'sockets' | 'wake'>, DefaultsDeps {
   readonly networks: ResolverNetworks;
   readonly tasks: () => readonly Task[];
   readonly containerIdOf: (taskId: string) => string;
@@ -113,11 +114,12 @@ export class NodeResolver {
   }
 
   #sync(): Promise<void> {
-    const { networks, tasks, containerIdOf, tables } = this.#deps;
+    const { networks, tasks, containerIdOf, tables, defaults } = this.#deps;
     // Nothing announces the task of a container that an earlier run left, so look for it each time.
     const isKnown = this.#clients?.clients.size === this.#clients?.addresses.length;
     const known = isKnown ? this.#clients : undefined;
-    const clients = known ?? clientsOf(networks.attachments(), tasks(), containerIdOf);
+    const clients =
+      known ?? clientsOf(networks.attachments(), tasks(), containerIdOf, defaults?.dns.nameservers);
     this.#clients = clients;
     const hasContainers = clients.addresses.length > 0;
     return this.#placement.sync(hasContainers, (updates) => updates.next(clients, tables));

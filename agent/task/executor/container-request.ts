@@ -9,11 +9,24 @@ import {
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
 import { entriesOf, namespacesLabel } from '#proto/model/host-access/settings';
-import { effectiveLogSettings } from '#proto/model/logging/log-driver';
+import {
+  effectiveLogSettings,
+  fileLogDriver,
+  type LogSettings,
+} from '#proto/model/logging/log-driver';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import type { TemplateContext } from '#proto/model/template';
 import { expandNames, expandTemplates } from '#proto/model/template';
+import {
+  accessWithDefaults,
+  builtInDefaults,
+  defaultSeccompProfile,
+  type LogConfig,
+  logWithDefaults,
+  type NodeDefaults,
+  ulimitsWithDefaults,
+} from '../../container/defaults.ts';
 import type {
   ContainerRequest,
   Healthcheck,
@@ -32,6 +45,7 @@ export interface RequestInput {
   /** The mounts of the spec, resolved, followed by the agent's own files. */
   readonly mounts: readonly MountRequest[];
   readonly netnsPath: string;
+  readonly defaults?: NodeDefaults | undefined;
 }
 
 /**
@@ -60,6 +74,8 @@ export function containerRequest(
   info: RequestInput,
 ): ContainerRequest {
   const hostname = hostnameOf(task, spec, info.context);
+  const { defaults = builtInDefaults } = info;
+  const access = accessWithDefaults(nodeAccessOf(task, spec), defaults);
   return {
     id: containerIdOf(task.id),
     name: taskName(task),
@@ -77,30 +93,31 @@ export function containerRequest(
     tty: spec.tty,
     openStdin: spec.openStdin,
     readOnlyRoot: spec.readOnly,
-    init: spec.init?.value === true,
+    init: spec.init?.value ?? defaults.init,
     stopSignal: spec.stopSignal,
     stopGraceMs: stopGraceMs(task.spec),
     mounts: firstMountPerTarget(info.mounts),
     resources: resources(task, spec),
-    ulimits: spec.ulimits.map(({ name, soft, hard }) => ({ name, soft, hard })),
+    ulimits: ulimitsWithDefaults(spec.ulimits, defaults),
     sysctls: spec.sysctls,
     capabilityAdd: spec.capabilityAdd,
     capabilityDrop: spec.capabilityDrop,
-    noNewPrivileges: spec.privileges?.noNewPrivileges === true,
-    seccompProfile: seccompProfile(spec.privileges),
+    noNewPrivileges: spec.privileges?.noNewPrivileges === true || defaults.noNewPrivileges,
+    seccompProfile: seccompProfile(spec.privileges) ?? defaultSeccompProfile(access, defaults),
     ...(spec.privileges?.apparmor?.mode === AppArmorMode.DISABLED
       ? { appArmorProfile: 'unconfined' }
       : {}),
     oomScoreAdj: spec.oomScoreAdj,
     netnsPath: info.netnsPath,
-    ...logOf(task),
-    ...nodeAccessOf(task, spec),
+    ...logOf(task, defaults),
+    ...access,
   };
 }
 
-function logOf({ logDriver, spec }: Task): Pick<ContainerRequest, 'log'> {
-  const driver = logDriver ?? spec?.logDriver;
-  return driver === undefined ? {} : { log: effectiveLogSettings(driver) };
+function logOf(task: Task, defaults: NodeDefaults): { log?: LogSettings; logConfig?: LogConfig } {
+  const logConfig = logWithDefaults(task.logDriver ?? task.spec?.logDriver, defaults);
+  const isPlain = logConfig.name === fileLogDriver && Object.keys(logConfig.options).length === 0;
+  return isPlain ? {} : { log: effectiveLogSettings(logConfig), logConfig };
 }
 
 function swarmLabels(task: Task): Record<string, string> {
@@ -166,7 +183,8 @@ function memoryAndSwap(memoryBytes: number, swapBytes: number | undefined): numb
   return swapBytes < 0 ? -1 : memoryBytes + swapBytes;
 }
 
-function seccompProfile(privileges: Privileges | undefined): string {
+/** Undefined for the node's default. */
+function seccompProfile(privileges: Privileges | undefined): string | undefined {
   const seccomp = privileges?.seccomp;
   switch (seccomp?.mode) {
     case PrivilegesSeccompOptsSeccompMode.UNCONFINED:
@@ -175,6 +193,6 @@ function seccompProfile(privileges: Privileges | undefined): string {
       return Buffer.from(seccomp.profile).toString();
     case PrivilegesSeccompOptsSeccompMode.DEFAULT:
     case undefined:
-      return 'default';
+      return undefined;
   }
 }

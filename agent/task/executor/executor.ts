@@ -9,12 +9,13 @@ import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
-import { ContainerSpecDNSConfig, MountType, TaskState } from '#proto/gen/swarm';
+import { MountType, TaskState } from '#proto/gen/swarm';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../../container/defaults.ts';
 import {
   afterReport,
   type HealthCheck,
@@ -73,7 +74,7 @@ export type TaskNetwork = Pick<
   'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'waitForDrain'
 >;
 
-export interface ExecutorDeps {
+export interface ExecutorDeps extends DefaultsDeps {
   /** `agent/containerd/containers/containers.ts` implements its `containers`. */
   readonly runtime: Runtime;
   readonly copier: ImagePullerDeps['copier'];
@@ -174,6 +175,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       context,
       mounts: [...mounts, ...files],
       netnsPath: attachment.netnsPath,
+      defaults: this.#deps.defaults,
     });
     await this.#operations.run(() => runtime.containers.create(request), signal);
     this.#prepared.add(request.id);
@@ -339,7 +341,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { containerId } = attachment;
     const directory = this.#directory(containerId);
     const fromNode = parseResolvConf(await readNodeResolvConf());
-    const dns = spec.dnsConfig ?? ContainerSpecDNSConfig.create();
+    const { defaults = builtInDefaults } = this.#deps;
+    const dns = dnsWithDefaults(spec.dnsConfig, defaults);
     // A container with its own network uses the node's resolver, which forwards to the spec's
     // servers.
     const render = attachment.networking.kind === 'own' ? renderResolvConf : renderHostResolvConf;
@@ -350,6 +353,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         ...spec.hosts.map((entry) => expandTemplate(entry, context)),
         ...aliasEntries(task, context),
       ],
+      hostGatewayIps: defaults.hostGatewayIps,
       resolvConf: render(dns, fromNode),
     });
     const secrets = await this.#secretFiles.write(

@@ -5,16 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { listeningSockets, parseListeningSockets } from '#services/api/http/unix-table';
+import { flagsFrom } from '../settings/testing/flags.ts';
 import { chooseSockets, type InheritedSocket, unsharedPaths, withPaths } from './api-sockets.ts';
-import { flagsOf, parseCommandLine } from './flags.ts';
 
 const own: InheritedSocket = { fd: 3, path: '/run/shoal/docker.sock' };
 const docker: InheritedSocket = { fd: 4, path: '/run/docker.sock' };
 const choose = (args: readonly string[], kept: readonly InheritedSocket[]) => {
-  const { hosts, optionalHosts, forContainers } = chooseSockets(
-    flagsOf(parseCommandLine(args)),
-    kept,
-  );
+  const { hosts, optionalHosts, forContainers } = chooseSockets(flagsFrom({ args }), kept);
   return { hosts, optionalHosts, forContainers };
 };
 

@@ -3,17 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { explain } from '#lib/errors';
-import {
-  type Flags,
-  flagsOf,
-  mergeValues,
-  options,
-  parseCommandLine,
-  parseConfigFile,
-  usage,
-} from './flags.ts';
+import { options } from '../settings/options.ts';
+import { flagsFrom } from '../settings/testing/flags.ts';
+import { usage } from '../settings/usage.ts';
+import type { Flags } from './flags.ts';
 
-const flags = (...args: string[]) => flagsOf(parseCommandLine(args));
+const flags = (...args: string[]) => flagsFrom({ args });
 
 /** The settings of one of Shoal's systemd units. */
 async function readUnit(name: string): Promise<ReadonlyMap<string, string>> {
@@ -93,12 +88,12 @@ describe('flags', () => {
 
   test('config file: a fixed setting with the supported value → accepted', () => {
     const text = '{"live-restore": true, "shutdown-timeout": 15, "group": "wheel"}';
-    const { shutdownMs, group } = flagsOf(parseConfigFile(text, 'f'));
+    const { shutdownMs, group } = flagsFrom({ text });
     assert.deepEqual([shutdownMs, group], [15_000, 'wheel']);
   });
 
   test('prune threshold: default → 85; 0 in the config file → off', () => {
-    const off = flagsOf(parseConfigFile('{"prune-threshold": 0}', 'f'));
+    const off = flagsFrom({ text: '{"prune-threshold": 0}' });
     assert.deepEqual([flags().pruneThresholdPercent, off.pruneThresholdPercent], [85, 0]);
   });
 
@@ -121,7 +116,7 @@ describe('flags', () => {
     ],
     ['name of the daemon', ['-H', 'tcp://[::]', '--tls-san', 'a b'], /want a DNS name/],
     ['restart timeout', ['--restart-timeout', '2 days'], /--restart-timeout: invalid duration/],
-    ['long restart', ['--restart-timeout', '1h30m'], /--restart-timeout 1h30m: must be at most 1h/],
+    ['long restart', ['--restart-timeout', '1h30m'], /--restart-timeout: 1h30m must be at most 1h/],
     ['shutdown timeout', ['--shutdown-timeout', '2m'], /must be a number of seconds/],
     ['prune threshold', ['--prune-threshold', '0.9'], /must be a whole percentage/],
     ['label without value', ['--label', 'k'], /key=value/],
@@ -136,8 +131,8 @@ describe('flags', () => {
   }
 
   test('config file: dockerd’s plurals, merged with the command line', () => {
-    const file = parseConfigFile('{"data-root": "/d", "labels": ["a=b"], "debug": true}', 'f');
-    const merged = flagsOf(mergeValues(parseCommandLine(['--exec-root', '/e']), file));
+    const text = '{"data-root": "/d", "labels": ["a=b"], "debug": true}';
+    const merged = flagsFrom({ text, args: ['--exec-root', '/e'] });
     assert.deepEqual(
       [merged.dataRoot, merged.execRoot, merged.labels, merged.logLevel],
       ['/d', '/e', ['a=b'], 'debug'],
@@ -152,8 +147,8 @@ describe('flags', () => {
       NO_PROXY: 'a,b',
       SSL_CERT_FILE: '/ca.pem',
     };
-    const args = parseCommandLine(['--insecure-registry', 'r.test:5000']);
-    const { registries } = flagsOf(mergeValues(args, parseConfigFile(text, 'f')), environment);
+    const args = ['--insecure-registry', 'r.test:5000'];
+    const { registries } = flagsFrom({ args, text, environment });
     assert.deepEqual(registries.insecure, ['r.test:5000']);
     assert.deepEqual(registries.mirrors, ['https://m.test']);
     const expected = { http: 'http://e:2', https: 'http://p.test:1', none: 'a,b' };
@@ -164,32 +159,31 @@ describe('flags', () => {
   const badFiles: [string, string, RegExp][] = [
     ['no JSON', '{', /is not JSON/],
     ['a list', '[]', /must hold a JSON object/],
-    ['unknown key', '{"nope": 1}', /unknown option "nope"/],
-    ['wrong type', '{"data-root": 5}', /"data-root" must be a string/],
+    ['unknown key', '{"nope": 1}', /"nope": unknown option/],
+    ['wrong type', '{"data-root": 5}', /"data-root": must be a string/],
     ['list of numbers', '{"labels": [1]}', /must be a list of strings/],
-    ['what cannot be', '{"live-restore": false}', /"live-restore" must be true/],
-    ['text for a number', '{"shutdown-timeout": "15"}', /"shutdown-timeout" must be a number/],
+    ['text for a number', '{"shutdown-timeout": "15"}', /"shutdown-timeout": must be a number/],
     ['a proxy outside of proxies', '{"http-proxy": "p"}', /belongs in "proxies"/],
-    ['stray proxies', '{"proxies": {"x": "y"}}', /"proxies" must be an object with http-proxy/],
+    ['stray proxies', '{"proxies": {"x": "y"}}', /"proxies": must be an object with http-proxy/],
     ['command line only', '{"config-file": "x"}', /unknown option/],
   ];
   for (const [name, text, message] of badFiles) {
     test(`config file: ${name} → refused with the path`, () => {
-      assert.throws(() => parseConfigFile(text, '/etc/f'), { code: 'invalid_argument', message });
+      assert.throws(() => flagsFrom({ text }), { code: 'invalid_argument', message });
     });
   }
 
   test('config file: a syntax error next to a password → the error does not contain it', () => {
     const text = '{"proxies": {"http-proxy": http://ann:hunter2@proxy}}';
     assert.throws(
-      () => parseConfigFile(text, '/etc/f'),
+      () => flagsFrom({ text }),
       (error) => /is not JSON/.test(explain(error)) && !/hunter2|ann|proxies/.test(explain(error)),
     );
   });
 
   test('an option in both places → refused by name', () => {
-    const merge = () => mergeValues(parseCommandLine(['--data-root', '/a']), { 'data-root': '/b' });
-    assert.throws(merge, { message: /config file: data-root/ });
+    const merge = () => flagsFrom({ args: ['--data-root', '/a'], text: '{"data-root": "/b"}' });
+    assert.throws(merge, { message: /"data-root": is also set by --data-root/ });
   });
 
   test('usage: names every option, in 80 columns', () => {

@@ -1,5 +1,6 @@
 /** Reads the machine's properties for `docker info` and `docker version`, once at start. */
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
+import type { NodeDefaults } from '#agent/container/defaults';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import { diskProblemOf } from '#lib/disk/problem';
 import { readIfExists, writeDurable } from '#lib/durable-file';
@@ -44,6 +45,7 @@ export interface MachineOptions {
   readonly startedAtMs: number;
   readonly warnings: readonly string[];
   readonly registries: RegistrySettings;
+  readonly defaults: NodeDefaults;
 }
 
 export async function readMachine(options: MachineOptions, random: Random): Promise<EngineInfo> {

@@ -27,10 +27,12 @@ export interface NodeClients {
   readonly localTables: ReadonlyMap<string, NetworkTable>;
 }
 
+/** `nameservers` are the upstreams of containers that name none. */
 export function clientsOf(
   attachments: readonly ClientAttachment[],
   tasks: readonly Task[],
   containerIdOf: (taskId: string) => string,
+  nameservers: readonly string[] = [],
 ): NodeClients {
   const byContainer = new Map(tasks.map((task) => [shortId(containerIdOf(task.id)), task]));
   const addresses = new Map(
@@ -53,7 +55,13 @@ export function clientsOf(
       ...(connected.get(shortId(containerId)) ?? []),
       ...(local?.tables.map(({ networkId }) => networkId) ?? []),
     ];
-    clients.set(address.v4, { ...own, networkIds, ...(local && { links: local.links }) });
+    const upstreams = own.upstreams.length > 0 ? own.upstreams : nameservers;
+    clients.set(address.v4, {
+      ...own,
+      networkIds,
+      upstreams,
+      ...(local && { links: local.links }),
+    });
   }
   return { addresses: [...addresses.values()], clients, localTables };
 }

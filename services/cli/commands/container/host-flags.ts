@@ -2,9 +2,9 @@
 import { type Command, Option } from 'commander';
 import { parseGpus } from '#proto/model/host-access/gpus';
 import { isCdiName, parseDevice } from '#proto/model/kernel/devices';
+import { parseUlimit } from '../../../parse/ulimit.ts';
 import { parseBytes, parseCpus, parseInteger, parsePairs } from '../../../parse/units.ts';
 import { collect } from '../../collect.ts';
-import { parseUlimit } from '../service/lists.ts';
 
 type Parse = (text: string, flag: string) => unknown;
 type HostFields = Readonly<Record<string, unknown>>;

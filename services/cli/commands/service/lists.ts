@@ -9,6 +9,7 @@ import { type MountJson, parseMount } from '../../../parse/mount.ts';
 import { type NetworkAttachmentJson, parseNetwork } from '../../../parse/network.ts';
 import { type PortJson, parsePublish } from '../../../parse/port.ts';
 import { parseReferences, type ReferenceFileJson } from '../../../parse/reference.ts';
+import { parseUlimit } from '../../../parse/ulimit.ts';
 import { parseInteger, parsePairs } from '../../../parse/units.ts';
 import type { ServiceFlags } from './flags.ts';
 import { setLabel } from './host-access.ts';
@@ -39,18 +40,6 @@ function mergedLabels(
 ): Record<string, string> {
   const kept = Object.entries(before ?? {}).filter(([key]) => !removed.includes(key));
   return { ...Object.fromEntries(kept), ...parsePairs(added) };
-}
-
-export function parseUlimit(text: string): { Name: string; Soft: number; Hard: number } {
-  const [name = '', values = ''] = text.split('=', 2);
-  const [soft = '', hard = soft, ...more] = values.split(':');
-  if (name === '' || soft === '' || more.length > 0)
-    throw new Error(`invalid ulimit "${text}" (write nofile=1024:2048)`);
-  return {
-    Name: name,
-    Soft: parseInteger(soft, 'ulimit', -1),
-    Hard: parseInteger(hard, 'ulimit', -1),
-  };
 }
 
 /** Converts NAME:IP or NAME=IP to the API's `IP NAME`. */

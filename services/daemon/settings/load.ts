@@ -1,0 +1,58 @@
+/** Reads the settings of shoald from its command line and its config file. Changes nothing. */
+import { existsSync, readFileSync } from 'node:fs';
+import { decodeText } from '#lib/text/text-file';
+import { readConfigFile } from '../process/config-file.ts';
+import { type Environment, type Flags, flagsOf } from '../process/flags.ts';
+import { mergeOptions, parseConfigFile } from './daemon-json.ts';
+import { checkPaths } from './docker-paths.ts';
+import { OptionReader } from './option-reader.ts';
+import type { Values } from './options.ts';
+
+export interface ConfigPaths {
+  /** Read if it exists and `--config-file` names no other. */
+  readonly own: string;
+  /** Read only on request: a Docker Engine on the same machine may depend on its settings. */
+  readonly docker: string;
+}
+
+const usualPaths: ConfigPaths = {
+  own: '/etc/shoal/daemon.json',
+  docker: '/etc/docker/daemon.json',
+};
+
+export interface Settings {
+  readonly flags: Flags;
+  /** The config file that was read; undefined for none. */
+  readonly path: string | undefined;
+  /** What the operator should know: one sentence for each setting that has no effect. */
+  readonly notes: readonly string[];
+}
+
+/** Docker's port for the API without TLS. */
+const plainPort = 2375;
+
+/** Throws `invalid_argument` with all problems of the options. */
+export async function loadSettings(
+  commandLine: Values,
+  environment: Environment,
+  paths = usualPaths,
+): Promise<Settings> {
+  const named = commandLine['config-file'];
+  const path = typeof named === 'string' ? named : [paths.own].find(existsSync);
+  const file = path === undefined ? undefined : parseConfigFile(await readConfigFile(path), path);
+  const read = new OptionReader(file ? mergeOptions(commandLine, file) : { values: commandLine });
+  const readFile = (name: string): string => decodeText(readFileSync(name), name);
+  const flags = flagsOf(read, { environment, readFile });
+  checkPaths(read, flags);
+  read.finish();
+  const notes = Object.entries(file?.ignored ?? {}).map(
+    ([key, reason]) => `"${key}" in ${path} is ignored: ${reason}`,
+  );
+  if (path === undefined && existsSync(paths.docker)) {
+    notes.push(`${paths.docker} is not read: to use its settings, copy it to ${paths.own}`);
+  }
+  if (flags.network?.addresses.some(({ port }) => port === plainPort)) {
+    notes.push(`port ${plainPort} takes only clients with TLS and a certificate, unlike dockerd's`);
+  }
+  return { flags, path, notes };
+}
