@@ -3,6 +3,7 @@
  * the runtime only merges in the defaults of the image.
  */
 import type { FileHandle } from 'node:fs/promises';
+import type { Driver } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { NodeAccess } from './access.ts';
 import type { ImageContent } from './content/types.ts';
@@ -164,6 +165,8 @@ export interface ContainerRequest extends NodeAccess {
   readonly netnsPath: string;
   /** Undefined for the node's default log settings. */
   readonly log?: LogSettings;
+  /** The driver and the options that `log` was made from. Only for display. */
+  readonly logConfig?: Driver;
   /** Whether the container can start again after its exit. It keeps its files and its log. */
   readonly isRestartable?: true;
 }

@@ -8,6 +8,7 @@ import type { Bridges } from '#agent/bridge/bridges';
 import type { NodeDisk } from '#agent/conditions/disk-watch';
 import type { NodeConditions } from '#agent/conditions/node-conditions';
 import type { NodeContainers } from '#agent/container/containers';
+import type { NodeDefaults } from '#agent/container/defaults';
 import type { Requester } from '#agent/container/exec-record';
 import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
@@ -174,6 +175,8 @@ export interface EngineInfo {
   readonly debug: boolean;
   readonly startedAtMs: number;
   readonly registries: RegistrySettings;
+  /** Absent for `builtInDefaults`. */
+  readonly defaults?: NodeDefaults;
   /** What the kernel or the machine lacks, as sentences for the user. */
   readonly warnings: readonly string[];
 }

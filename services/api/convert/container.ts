@@ -187,7 +187,7 @@ function hostConfigJson(
   agentStatus: AgentStatus,
   cgroupVersion: string,
 ): JsonObject {
-  const { resources } = request;
+  const { resources, logConfig } = request;
   const { network, standalone } = agentStatus;
   if (standalone?.shown !== undefined) {
     return { ...standalone.shown.hostConfig, Links: linksJson(agentStatus) };
@@ -197,6 +197,7 @@ function hostConfigJson(
     ...defaultHostConfig(cgroupVersion),
     ...accessJson(request),
     Binds: bindsOf(request),
+    ...(logConfig && { LogConfig: { Type: logConfig.name, Config: logConfig.options } }),
     NetworkMode: networkModeOf(agentStatus),
     PortBindings:
       standalone === undefined ? portMapJson(network) : requestedPortsJson(standalone.place.ports),

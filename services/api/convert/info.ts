@@ -1,5 +1,6 @@
 /** The answers to `docker info` and `docker version`. */
 
+import { builtInDefaults, type NodeDefaults } from '#agent/container/defaults';
 import { cdiDirectories } from '#agent/containerd/access';
 import type { RegistrySettings } from '#agent/containerd/registry/settings';
 import { maskPassword } from '#agent/containerd/registry/transport/proxy';
@@ -11,6 +12,7 @@ import { apiVersion, minApiVersion } from '../http/versions.ts';
 import { clusterInfoJson } from './cluster.ts';
 import { damageText } from './image.ts';
 import { ifSet } from './meta.ts';
+import { genericResource } from './spec/common.ts';
 
 export interface RuntimeVersions {
   readonly containerd: string;
@@ -70,12 +72,28 @@ function limitsJson({ controllers, hasSwapLimit, cgroupVersion }: RuntimeFeature
   };
 }
 
-function securityOptions({ hasAppArmor, hasSeccomp, cgroupVersion }: RuntimeFeatures): string[] {
+function securityOptions(
+  { hasAppArmor, hasSeccomp, cgroupVersion }: RuntimeFeatures,
+  { seccomp, noNewPrivileges }: NodeDefaults,
+): string[] {
   return [
     ...(hasAppArmor ? ['name=apparmor'] : []),
-    ...(hasSeccomp ? ['name=seccomp,profile=builtin'] : []),
+    ...(hasSeccomp ? [`name=seccomp,profile=${seccomp.name}`] : []),
     ...(cgroupVersion === 2 ? ['name=cgroupns'] : []),
+    ...(noNewPrivileges ? ['name=no-new-privileges'] : []),
   ];
+}
+
+/** The fields that the operator's defaults for containers and networks decide. */
+function defaultsJson(features: RuntimeFeatures, defaults = builtInDefaults) {
+  const pools = defaults.addressing.pools.map(({ base, size }) => ({ Base: base, Size: size }));
+  const resources = defaults.genericResources.map((each) => genericResource.encode(each));
+  return {
+    LoggingDriver: defaults.log.name,
+    GenericResources: resources.length === 0 ? null : resources,
+    SecurityOptions: securityOptions(features, defaults),
+    ...(pools.length === 0 ? {} : { DefaultAddressPools: pools }),
+  };
 }
 
 /** Registries on loopback addresses may always use plain HTTP. */
@@ -126,7 +144,7 @@ export function infoJson(
     NFd: 0,
     NGoroutines: 0,
     SystemTime: now.text,
-    LoggingDriver: 'json-file',
+    ...defaultsJson(runtime.features, machine.defaults),
     CgroupDriver: 'cgroupfs',
     CgroupVersion: machine.cgroupVersion,
     NEventsListener: now.eventListeners,
@@ -139,7 +157,6 @@ export function infoJson(
     RegistryConfig: registriesJson(machine.registries),
     NCPU: machine.cpus,
     MemTotal: machine.memoryBytes,
-    GenericResources: null,
     DockerRootDir: machine.dataRoot,
     HttpProxy: maskPassword(machine.registries.proxies.http),
     HttpsProxy: maskPassword(machine.registries.proxies.https),
@@ -155,7 +172,6 @@ export function infoJson(
     ContainerdCommit: { ID: runtime.versions?.containerd ?? '' },
     RuncCommit: { ID: runtime.versions?.runc ?? '' },
     InitCommit: { ID: '' },
-    SecurityOptions: securityOptions(runtime.features),
     Warnings: warningsOf(machine, runtime),
   };
 }

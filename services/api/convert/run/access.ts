@@ -1,6 +1,10 @@
 /** Converts what a container may use of its node, in both directions. */
-import { posix } from 'node:path';
-import type { NamespaceKind, NamespaceMode, NodeAccess } from '#agent/containerd/access';
+import {
+  cgroupPathOf,
+  type NamespaceKind,
+  type NamespaceMode,
+  type NodeAccess,
+} from '#agent/containerd/access';
 import type { GpuRequest } from '#proto/model/host-access/gpus';
 import {
   type DeviceMapping,
@@ -100,16 +104,13 @@ function devicesOf(host: Reader): NodeAccess {
   };
 }
 
-/** systemd keeps the slice `a-b.slice` in `a.slice`. */
 function cgroupParentOf(host: Reader): string {
   const parent = host.get('CgroupParent', text, '');
   if (parent.split('/').includes('..') || /\p{Cc}/u.test(parent)) {
     const reason = `${JSON.stringify(parent)}: want a path without "..", or the name of a slice`;
     throw invalidJson(host.path('CgroupParent'), reason);
   }
-  const words = /^([^/-][^/]*)\.slice$/.exec(parent)?.[1]?.split('-');
-  const slices = words?.map((_, index) => `${words.slice(0, index + 1).join('-')}.slice`);
-  return parent && posix.join('/', ...(slices ?? [parent]));
+  return parent && cgroupPathOf(parent);
 }
 
 export function accessOf(host: Reader, peers: Peers): NodeAccess {

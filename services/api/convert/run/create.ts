@@ -1,4 +1,9 @@
 /** Converts the body of `POST /containers/create` to a request to the agent. */
+import {
+  builtInDefaults,
+  defaultSeccompProfile,
+  type NodeDefaults,
+} from '#agent/container/defaults';
 import type { ImageInfo } from '#agent/containerd/types';
 import type { RestartPolicy, StandaloneRequest } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
@@ -11,6 +16,7 @@ import {
   requireLogDriver,
 } from '#proto/model/logging/log-driver';
 import { stopContainerDefaultMs } from '../../limits.ts';
+import { hostConfigWithDefaults } from '../../node-defaults/host-config.ts';
 import { type Codec, invalidJson } from '../codec.ts';
 import { healthcheck, ulimit } from '../spec/container-spec.ts';
 import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
@@ -41,6 +47,7 @@ export interface CreateContext {
   readonly cgroupVersion: string;
   /** The containers of `peerNamesOf` that exist. */
   readonly peers?: Peers;
+  readonly defaults?: NodeDefaults | undefined;
 }
 
 export function restartOf(host: Reader): RestartPolicy {
@@ -89,8 +96,9 @@ function commandOf(
 /** The longest time that a timer takes, nearly 25 days. It stands for "no limit". */
 const stopGraceMsMax = 2 ** 31 - 1;
 
-function stopGraceMsOf(config: Reader): number {
-  const seconds = config.get('StopTimeout', int32, stopContainerDefaultMs / msPerSecond);
+function stopGraceMsOf(config: Reader, { stopTimeoutSeconds }: NodeDefaults): number {
+  const usual = stopTimeoutSeconds ?? stopContainerDefaultMs / msPerSecond;
+  const seconds = config.get('StopTimeout', int32, usual);
   if (seconds === -1) return stopGraceMsMax;
   if (seconds >= 0) return Math.min(seconds * msPerSecond, stopGraceMsMax);
   throw invalidJson(config.path('StopTimeout'), `want seconds, got ${seconds}`);
@@ -119,13 +127,18 @@ function logOf(host: Reader): { readonly log?: LogSettings } {
 function confinementOf(
   host: Reader,
   peers: Peers,
+  defaults: NodeDefaults,
 ): Pick<StandaloneRequest, 'noNewPrivileges' | 'seccompProfile' | 'appArmorProfile' | 'access'> {
-  const { noNewPrivileges, seccompProfile, appArmorProfile, ...paths } = securityOf(host);
+  const access = accessOf(host, peers);
+  const { noNewPrivileges, seccompProfile, appArmorProfile, ...paths } = securityOf(host, {
+    noNewPrivileges: defaults.noNewPrivileges,
+    seccompProfile: defaultSeccompProfile(access, defaults),
+  });
   return {
     noNewPrivileges,
     seccompProfile,
     ...(appArmorProfile === undefined ? {} : { appArmorProfile }),
-    access: { ...accessOf(host, peers), ...paths },
+    access: { ...access, ...paths },
   };
 }
 
@@ -133,11 +146,11 @@ function confinementOf(
 function placeOf(
   config: Reader,
   host: Reader,
-  image: ImageInfo | undefined,
-  peers: Peers,
+  { image, peers = new Map(), defaults }: CreateContext,
 ): StandaloneRequest['place'] {
   const owner = joinedPeer(host, 'NetworkMode', peers);
-  if (owner === undefined) return networkSettingsOf(config, host, image?.config.exposedPorts ?? []);
+  const exposed = image?.config.exposedPorts ?? [];
+  if (owner === undefined) return networkSettingsOf(config, host, exposed, defaults);
   refuseNetworkSettings(config, host, owner);
   const isolated = new Reader({ NetworkMode: 'none' }, 'HostConfig');
   return networkSettingsOf(new Reader({ Hostname: owner.hostname }, ''), isolated, []);
@@ -156,7 +169,8 @@ export function createRequestOf(
   context: CreateContext,
 ): StandaloneRequest {
   const config = new Reader(body, '');
-  const host = config.object('HostConfig');
+  const { defaults = builtInDefaults } = context;
+  const host = hostConfigWithDefaults(config.object('HostConfig'), defaults);
   refuseUnsupported(config);
   refuseUnsupported(host);
   const image = imageNameOf(body);
@@ -184,9 +198,9 @@ export function createRequestOf(
     ...terminalSizeOf(host),
     hasInput: config.get('OpenStdin', flag, false),
     readOnlyRoot: host.get('ReadonlyRootfs', flag, false),
-    init: host.get('Init', flag, false),
+    init: host.get('Init', flag, defaults.init),
     stopSignal: config.get('StopSignal', text, ''),
-    stopGraceMs: stopGraceMsOf(config),
+    stopGraceMs: stopGraceMsOf(config, defaults),
     healthcheck: check === undefined ? undefined : healthcheck.decode(check, 'Healthcheck'),
     ...mountsOf(config, host, borrowedMountsOf(host, peers)),
     resources: resourcesOf(host),
@@ -196,12 +210,12 @@ export function createRequestOf(
     sysctls: host.get('Sysctls', textMap, {}),
     capabilityAdd: host.get('CapAdd', texts, []),
     capabilityDrop: host.get('CapDrop', texts, []),
-    ...confinementOf(host, peers),
+    ...confinementOf(host, peers, defaults),
     oomScoreAdj: host.get('OomScoreAdj', int32, 0),
     shmBytes: host.get('ShmSize', uint64, 0),
     ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
     ...logOf(host),
-    place: placeOf(config, host, context.image, peers),
+    place: placeOf(config, host, context),
     restart,
     autoRemove,
   };

@@ -2,9 +2,11 @@
  * The `Config` and `HostConfig` that `docker inspect` shows: what was requested, completed from the
  * image and the defaults. Clients can send them back to create the same container again.
  */
+
 import { maskedPaths, readonlyPaths } from '#agent/containerd/spec/spec';
 import type { Healthcheck, ImageInfo } from '#agent/containerd/types';
 import type { ShownContainer, StandaloneRequest } from '#agent/standalone/types';
+import { clearsEntrypoint } from '#proto/model/entrypoint';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
 import { text } from '../values.ts';
 import { isolationJson } from './access.ts';
@@ -47,6 +49,7 @@ export function configWithImage(requested: RequestedConfig, image: ImageDefaults
   const { command, args } = requested;
   // A new entrypoint drops the image's command, which was written for the old one.
   const inherited = command.length === 0 ? (image?.config.cmd ?? []) : [];
+  const entrypoint = command.length > 0 ? command : (image?.config.entrypoint ?? []);
   const stopSignal = requested.stopSignal || image?.config.stopSignal;
   const exposed = image?.config.exposedPorts ?? [];
   return {
@@ -64,7 +67,7 @@ export function configWithImage(requested: RequestedConfig, image: ImageDefaults
     Cmd: listOrNull(args.length > 0 ? args : inherited),
     Volumes: image === undefined || image.volumes.length === 0 ? null : keySet(image.volumes),
     WorkingDir: requested.workingDirectory || (image?.config.workingDirectory ?? ''),
-    Entrypoint: listOrNull(command.length > 0 ? command : (image?.config.entrypoint ?? [])),
+    Entrypoint: clearsEntrypoint(command) ? null : listOrNull(entrypoint),
     OnBuild: null,
     Labels: { ...image?.labels, ...requested.labels },
     ...(stopSignal ? { StopSignal: stopSignal } : {}),

@@ -3,6 +3,7 @@
  */
 
 import { isIP } from 'node:net';
+import { builtInDefaults } from '#agent/container/defaults';
 import type { NetworkSettings, WantedNetwork } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
@@ -71,10 +72,10 @@ function portOf(key: string, path: string) {
   return { targetPort, protocol: (match?.[2] ?? 'tcp') as 'tcp' | 'udp' | 'sctp' };
 }
 
-function portBindingOf(raw: unknown, path: string) {
+function portBindingOf(raw: unknown, path: string, defaultIp: string) {
   const binding = new Reader(raw, path);
   const port = binding.get('HostPort', text, '');
-  const address = binding.get('HostIp', text, '');
+  const address = binding.get('HostIp', text, '') || defaultIp;
   const [publishedPort = 0, last = publishedPort] = port.split('-').map(Number);
   if (!/^(\d*|[1-9]\d*-\d+)$/.test(port) || last < publishedPort || last > portMax) {
     const want = 'want one port, a range to choose from, or nothing for any';
@@ -108,7 +109,7 @@ function exposedPortsToPublish(
     .map((port) => ({ ...port, publishedPort: 0 }));
 }
 
-function portsOf(host: Reader): NetworkSettings['ports'] {
+function portsOf(host: Reader, defaultIp: string): NetworkSettings['ports'] {
   const map = host.raw('PortBindings') ?? {};
   const path = host.path('PortBindings');
   if (!isObject(map)) throw invalidJson(path, 'want an object');
@@ -116,7 +117,7 @@ function portsOf(host: Reader): NetworkSettings['ports'] {
     const at = `${path}.${key}`;
     const target = portOf(key, at);
     const each = Array.isArray(bindings) && bindings.length > 0 ? bindings : [{}];
-    return each.map((binding) => ({ ...target, ...portBindingOf(binding, at) }));
+    return each.map((binding) => ({ ...target, ...portBindingOf(binding, at, defaultIp) }));
   });
   // Clients may send one entry per address family; here one entry covers both.
   const distinct = new Map(ports.map((port) => [JSON.stringify(port), port]));
@@ -143,14 +144,25 @@ export function networkSettingsOf(
   config: Reader,
   host: Reader,
   exposed: readonly string[],
+  defaults = builtInDefaults,
 ): NetworkSettings {
   const isDisabled = config.get('NetworkDisabled', flag, false);
   const mode = isDisabled ? 'none' : host.get('NetworkMode', text, '');
   const kind = mode === 'host' || mode === 'none' ? mode : 'own';
   const requested = isDisabled ? [] : networksOf(config, host, mode);
   const networks = requested.filter(({ target }) => !isPredefined(target));
-  const published = portsOf(host);
-  const ports = [...published, ...exposedPortsToPublish(config, host, exposed, published)];
+  const bridge = defaultBridgeOf(kind === 'own' ? requested : []);
+  const hostIp = bridge.isOnBridge ? defaults.hostIp : '';
+  const published = portsOf(host, hostIp);
+  const others = exposedPortsToPublish(config, host, exposed, published);
+  const ports = [...published, ...others.map((port) => (hostIp ? { ...port, hostIp } : port))];
+  if (defaults.isBridgeIsolating && bridge.defaultEndpoint?.links !== undefined) {
+    const reason = 'this node has "icc": false: put both containers on a network of their own';
+    throw new ShoalError(
+      'failed_precondition',
+      `links on the network bridge cannot work: ${reason}`,
+    );
+  }
   if (kind !== 'own' && (requested[0]?.links ?? requested[0]?.hardware) !== undefined) {
     const message = `a container on network ${mode} cannot have links or a MAC address`;
     throw new ShoalError('invalid_argument', message);
@@ -162,7 +174,7 @@ export function networkSettingsOf(
   return {
     kind,
     networks,
-    ...defaultBridgeOf(kind === 'own' ? requested : []),
+    ...bridge,
     ports: kind === 'own' ? ports : [],
     hostname: lineOf(config, 'Hostname'),
     domainname: lineOf(config, 'Domainname'),

@@ -30,9 +30,10 @@ function optionOf(option: string, path: string): Partial<Security> {
   );
 }
 
-export function securityOf(host: Reader): Security {
+/** `base` has the values of options that the container does not set. */
+export function securityOf(host: Reader, base: Security): Security {
   const options = host.get('SecurityOpt', list(text), []);
-  const security: Security = { noNewPrivileges: false, seccompProfile: 'default' };
+  const security = { ...base };
   for (const option of options) Object.assign(security, optionOf(option, host.path('SecurityOpt')));
   return security;
 }

@@ -63,9 +63,10 @@ async function findPeers(backend: Backend, body: unknown): Promise<Peers> {
 async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const body = await requiredJson(request, containerJsonLimits);
   const image = await backend.runtime.images.find(imageNameOf(body));
-  const { cgroupVersion } = backend.machine();
+  const { cgroupVersion, defaults } = backend.machine();
   const peers = await findPeers(backend, body);
-  const wanted = createRequestOf(body, request.text('name'), { image, cgroupVersion, peers });
+  const context = { image, cgroupVersion, peers, defaults };
+  const wanted = createRequestOf(body, request.text('name'), context);
   await checkPlatform(backend, wanted.image, request.text('platform'));
   const { features } = backend.runtime;
   const host = new Reader(body, '').object('HostConfig');
