@@ -38,6 +38,8 @@ export interface IgnoreRules {
 
 interface Rule {
   readonly isException: boolean;
+  /** Relative to the context. */
+  readonly pattern: string;
   /** The pattern as an absolute path, up to its first wildcard. */
   readonly start: string;
   /** Whether the pattern matches an absolute path or one of its parents. */
@@ -52,7 +54,7 @@ function ruleOf(line: string, number: number, budget: Budget): Rule {
     const glob = new Glob(pattern.slice(start.length));
     const covers: Rule['covers'] = (path, ofPath) =>
       path.startsWith(start) && glob.covers(path.slice(start.length), ofPath);
-    return { isException: line.startsWith('!'), start, covers };
+    return { isException: line.startsWith('!'), pattern: pattern.slice(1) || '.', start, covers };
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof BudgetError)) throw error;
     const problem = error instanceof SyntaxError ? `invalid pattern ${line}` : error.message;
@@ -86,6 +88,14 @@ export function parseIgnoreFile(text: string): IgnoreRules {
     mayKeepBelow: (path) =>
       starts.some((start) => start.startsWith(`/${path}/`) || `/${path}/`.startsWith(start)),
   };
+}
+
+/**
+ * The patterns as Go's clients take them: cleaned, relative, and with `!` before an exception. Errors:
+ * invalid_argument.
+ */
+export function ignorePatterns(text: string): readonly string[] {
+  return rulesOf(text).map(({ isException, pattern }) => `${isException ? '!' : ''}${pattern}`);
 }
 
 /** The paths that are not ignored, as byte strings, parents first. Follows no links. */

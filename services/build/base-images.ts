@@ -1,12 +1,11 @@
 /** Finds the images that a build reads. The node pulls them, with its mirrors and certificates. */
-import { isImageFor, platformText } from '#agent/containerd/registry/platform';
+import { isImageFor, type Platform, platformText } from '#agent/containerd/registry/platform';
 import { familiarName, parseReference, referenceName } from '#agent/containerd/registry/reference';
 import type { ImageInfo, Images, PullProgress } from '#agent/containerd/types';
-import type { ImageSource } from './dockerfile/plan.ts';
 import type { BuildRequest, Report } from './types.ts';
 
 export async function findBaseImage(
-  { reference, platform }: ImageSource,
+  { reference, platform }: { readonly reference: string; readonly platform: Platform | undefined },
   request: Pick<BuildRequest, 'pulls' | 'client'>,
   deps: { readonly images: Pick<Images, 'find' | 'pull'>; readonly report: Report },
   signal: AbortSignal,

@@ -15,13 +15,16 @@ function requireFrom(output: string, code: number): Promise<void> {
     const ended = Promise.resolve(code);
     return { name, stdout: Readable.from([output]), stderr: Readable.from([]), ended };
   });
-  return buildah.requireVersion('1.28', 'this', signal);
+  return buildah.requireVersion(signal);
 }
 
 describe('what a build needs', () => {
   test('buildah is missing or old → the refusal says what to install', async () => {
     await assert.rejects(requireFrom('', 127), /"apt-get install buildah"/);
-    await assert.rejects(requireFrom('buildah version 1.9.0 (', 0), /1.28 or newer.* has 1.9.0/);
+    await assert.rejects(
+      requireFrom('buildah version 1.9.0 (', 0),
+      /1.28 or newer.* has 1.9.0.*buildx create/,
+    );
     await requireFrom('buildah version 1.28.2 (', 0);
   });
 
@@ -43,7 +46,7 @@ describe('what a build needs', () => {
       ['example.com/a:1', false, undefined],
     ] as const;
     for (const [reference, pulls, platform] of cases) {
-      const source = { kind: 'image', reference, platform } as const;
+      const source = { reference, platform };
       await findBaseImage(
         source,
         { pulls, client: fixedClient(new Map(), credentials) },

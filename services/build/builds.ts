@@ -2,21 +2,25 @@
  * The builds of a node and their common cache. Builds run side by side. Work on the cache as a whole
  * is done only while none runs, and new builds wait for it.
  */
-import { existsSync } from 'node:fs';
-import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeTrees } from '#agent/volumes/remove-tree';
 import type { Clock } from '#lib/clock';
-import { explain, isShoalError } from '#lib/errors';
+import { explain } from '#lib/errors';
 import { syncFileSystem } from '#lib/files/sync';
-import { treeBytes } from '#lib/files/tree-bytes';
 import { newId } from '#lib/ids';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
-import { Buildah, type BuildahPaths } from './buildah/buildah.ts';
-import type { BuildRequest, Pruned, PruneRequest, Report } from './types.ts';
+import { Buildah } from './buildah/buildah.ts';
+import { BuildCache, cachePaths } from './cache.ts';
+import type {
+  BuildRequest,
+  BuiltImage,
+  CacheRecord,
+  Pruned,
+  PruneRequest,
+  Report,
+} from './types.ts';
 import { namesIn, Workspace, type WorkspaceRoots } from './workspace.ts';
 
 export interface BuildsOptions extends BuildOptions {
@@ -38,17 +42,16 @@ export interface CacheUsage {
   readonly usedAtMs: number;
 }
 
-/** That of Debian 12. */
-const oldestBuildah = '1.28';
-
 export class Builds {
   readonly #options: BuildsOptions;
   readonly #deps: BuildsDeps;
-  readonly #cache: string;
-  readonly #paths: BuildahPaths;
+  readonly #cache: BuildCache;
   readonly #roots: WorkspaceRoots;
   readonly #buildah: Buildah;
   readonly #mutex = new KeyedMutex();
+  /** The builds that have answered their client, and whose files are being removed. */
+  readonly #closing = new Set<Promise<void>>();
+  /** Includes those that are closing. */
   #running = 0;
   #endedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether a killed buildah may have left its working containers in the cache. */
@@ -57,39 +60,76 @@ export class Builds {
   constructor(options: BuildsOptions, deps: BuildsDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#cache = join(options.dataRoot, 'build/cache');
-    this.#paths = {
-      storage: join(this.#cache, 'storage'),
-      temporary: join(this.#cache, 'tmp'),
-      state: join(options.execRoot, 'build/state'),
-    };
+    const root = join(options.dataRoot, 'build/cache');
+    const paths = cachePaths(root, join(options.execRoot, 'build/state'));
     this.#roots = {
       disk: join(options.dataRoot, 'build/work'),
       memory: join(options.execRoot, 'build/work'),
       cgroups: options.cgroupRoot,
     };
-    this.#buildah = new Buildah(this.#paths, deps.startProgram);
+    this.#buildah = new Buildah(paths, deps.startProgram);
+    const trashPath = (): string => join(this.#roots.disk, newId(deps.random));
+    this.#cache = new BuildCache(root, paths, { buildah: this.#buildah, trashPath });
   }
 
   /** Returns the id of the image. Whatever the outcome, only the cache and the image remain. */
   async build(request: BuildRequest, report: Report, signal: AbortSignal): Promise<string> {
-    const buildah = this.#buildah;
-    await buildah.requireVersion(oldestBuildah, 'building an image', signal);
+    const image = await this.prepare(request, report, signal);
+    try {
+      await image.keep(request.tags, signal);
+      return image.id;
+    } finally {
+      await image.release();
+    }
+  }
+
+  /** Builds an image without giving it to the node. The caller must release it. */
+  async prepare(request: BuildRequest, report: Report, signal: AbortSignal): Promise<BuiltImage> {
+    await this.#buildah.requireVersion(signal);
     const workspace = new Workspace(this.#roots, newId(this.#deps.random));
     await this.#locked(async () => this.#running++);
-    try {
-      await workspace.create();
-      const parts = { request, buildah, workspace, report, signal };
-      return await runBuild({ ...this.#options, ...this.#deps, ...parts });
-    } catch (error) {
+    let released: Promise<void> | undefined;
+    const release = (): Promise<void> => {
+      released ??= this.#release(workspace);
+      return released;
+    };
+    const noteFailure = (error: unknown): never => {
       this.#wasInterrupted = true;
       throw error;
-    } finally {
-      await this.#close(workspace).catch((error: unknown) => this.#warn(error));
-      this.#running--;
-      this.#endedAtMs = this.#deps.clock.monotonic();
-      await this.sweep();
+    };
+    try {
+      await workspace.create();
+      const shared = { buildah: this.#buildah, copies: this.#cache.copies };
+      const own = { request, workspace, report, signal };
+      const image = await runBuild({ ...this.#options, ...this.#deps, ...shared, ...own });
+      await workspace.giveBack((error) => this.#warn(error));
+      return {
+        id: image.id,
+        keep: (tags, ofCall) => image.keep(tags, ofCall).catch(noteFailure),
+        withFiles: (work, ofCall) => image.withFiles(work, ofCall).catch(noteFailure),
+        release,
+      };
+    } catch (error) {
+      this.#wasInterrupted = true;
+      await release();
+      throw error;
     }
+  }
+
+  /** The client does not wait for the disk: the node has synced its own copy of the image. */
+  async #release(workspace: Workspace): Promise<void> {
+    await workspace.giveBack((error) => this.#warn(error));
+    const closing = this.#finish(workspace).finally(() => this.#closing.delete(closing));
+    this.#closing.add(closing);
+  }
+
+  /** Never rejects. */
+  async #finish(workspace: Workspace): Promise<void> {
+    await this.#cache.copies.removeExcess().catch((error: unknown) => this.#warn(error));
+    await this.#close(workspace).catch((error: unknown) => this.#warn(error));
+    this.#running--;
+    this.#endedAtMs = this.#deps.clock.monotonic();
+    await this.sweep();
   }
 
   /** buildah does not sync its layers, so a workspace stays until the cache is on the disk. */
@@ -106,15 +146,12 @@ export class Builds {
       const left = [...new Set([...(await namesIn(disk)), ...(await namesIn(memory))])];
       if (left.length === 0 && !this.#wasInterrupted) return;
       const workspaces = left.map((id) => new Workspace(this.#roots, id));
-      if (workspaces.some((workspace) => workspace.wasCutOff()) && existsSync(this.#cache)) {
+      if (workspaces.some((workspace) => workspace.wasCutOff()) && this.#cache.exists()) {
         this.#deps.log.warn('removing the build cache: the machine went down during a build');
-        await this.#discard();
+        await this.#cache.discard();
       }
       for (const workspace of workspaces) await this.#close(workspace);
-      await this.#buildah.removeContainers(new AbortController().signal);
-      const { temporary } = this.#paths;
-      const names = (await namesIn(temporary)).filter((name) => !name.startsWith('buildah-cache'));
-      await removeTrees(names.map((name) => join(temporary, name)));
+      await this.#cache.tidy();
       this.#wasInterrupted = false;
     }).catch((error: unknown) => this.#warn(error));
   }
@@ -124,56 +161,28 @@ export class Builds {
     return this.#running > 0 ? 0 : this.#deps.clock.monotonic() - this.#endedAtMs;
   }
 
+  async cacheRecords(): Promise<readonly CacheRecord[]> {
+    await Promise.all(this.#closing);
+    return this.#cache.records(this.#running > 0);
+  }
+
   /** Undefined if there is no cache. */
   async cacheUsage(): Promise<CacheUsage | undefined> {
-    const stats = await stat(this.#paths.temporary).catch(() => undefined);
-    if (stats === undefined) return undefined;
-    const bytes = await treeBytes(this.#cache);
-    return { bytes, isInUse: this.#running > 0, usedAtMs: stats.mtimeMs };
+    const records = await this.cacheRecords();
+    if (records.length === 0) return undefined;
+    return {
+      bytes: records.reduce((sum, { bytes }) => sum + bytes, 0),
+      isInUse: this.#running > 0,
+      usedAtMs: Math.max(...records.map(({ usedAtMs }) => usedAtMs)),
+    };
   }
 
   /** Removes nothing while a build runs, because that may use any part of the cache. */
-  prune(request: PruneRequest, signal: AbortSignal): Promise<Pruned> {
-    return this.#locked(async () => {
-      const usage = await this.cacheUsage();
-      if (usage === undefined || usage.isInUse) return { ids: [], freedBytes: 0 };
-      const isAll = request.beforeMs === undefined && request.keptBytes === 0;
-      const ids = await (isAll ? this.#removeAll(signal) : this.#removeOldest(request, signal));
-      return { ids, freedBytes: Math.max(0, usage.bytes - (await treeBytes(this.#cache))) };
-    });
-  }
-
-  async #removeAll(signal: AbortSignal): Promise<readonly string[]> {
-    // This must work for a damaged cache and without buildah, too.
-    const images = await this.#buildah.images(signal).catch(() => []);
-    await this.#discard();
-    return images.map(({ id }) => id);
-  }
-
-  async #discard(): Promise<void> {
-    // After a crash in between, the sweep finds the rest, and no build finds half a cache.
-    const discarded = join(this.#roots.disk, newId(this.#deps.random));
-    await rename(this.#cache, discarded);
-    await removeTrees([this.#paths.state, discarded]);
-  }
-
-  async #removeOldest(
-    { beforeMs = Number.POSITIVE_INFINITY, keptBytes }: PruneRequest,
-    signal: AbortSignal,
-  ): Promise<readonly string[]> {
-    const removed: string[] = [];
-    for (const { id, createdMs } of await this.#buildah.images(signal)) {
-      if (createdMs >= beforeMs) break;
-      if (keptBytes > 0 && (await treeBytes(this.#cache)) <= keptBytes) break;
-      try {
-        await this.#buildah.removeImage(id, signal);
-        removed.push(id);
-      } catch (error) {
-        // Another image needs it, or it went with the last one that did.
-        if (!isShoalError(error, 'failed_precondition')) throw error;
-      }
-    }
-    return removed;
+  async prune(request: PruneRequest, signal: AbortSignal): Promise<Pruned> {
+    await Promise.all(this.#closing);
+    return this.#locked(async () =>
+      this.#running > 0 ? { ids: [], freedBytes: 0 } : this.#cache.prune(request, signal),
+    );
   }
 
   #locked<T>(work: () => Promise<T>): Promise<T> {

@@ -9,6 +9,8 @@ import { ignoreRejection } from '#lib/signal';
 
 export interface Program {
   readonly name: string;
+  /** A process in the program's mount namespace; undefined if it could not be started. */
+  readonly pid?: number | undefined;
   readonly stdout: AsyncIterable<string>;
   readonly stderr: AsyncIterable<string>;
   /** The exit code, once both outputs are read. Rejects with the reason of the signal. */
@@ -50,6 +52,7 @@ export const startProgram: StartProgram = (command, env, signal) => {
   });
   return {
     name: command[0] ?? '',
+    pid: child.pid,
     stdout: child.stdout.setEncoding('utf8'),
     stderr: child.stderr.setEncoding('utf8'),
     ended: ignoreRejection(exit.finally(() => signal.removeEventListener('abort', kill))),
@@ -63,6 +66,10 @@ export async function outputOf({ name, stdout, stderr, ended }: Program): Promis
   if (code === notInstalled) {
     const advice = `install it with "apt-get install ${name}" and build again`;
     throw new ShoalError('unimplemented', `this node needs ${name} for the build: ${advice}`);
+  }
+  if (errors.includes('could not find "netavark"')) {
+    const advice = 'install it with "apt-get install netavark" and build again';
+    throw new ShoalError('unimplemented', `this node's ${name} needs netavark: ${advice}`);
   }
   throw new ShoalError('failed_precondition', `${name}: ${errors.trim() || `exit code ${code}`}`);
 }

@@ -34,6 +34,7 @@ export class Workspace {
   readonly disk: string;
   readonly memory: string;
   readonly #cgroups: string;
+  readonly #deferred: (() => unknown)[] = [];
 
   constructor(roots: WorkspaceRoots, id: string) {
     this.id = id;
@@ -67,6 +68,18 @@ export class Workspace {
     const cgroup = join('/', parent, `build-${this.id}`);
     await this.write('cgroup', cgroup);
     return cgroup;
+  }
+
+  /** Notes how to give back something that the steps need, such as a network. */
+  defer(giveBack: () => unknown): void {
+    this.#deferred.push(giveBack);
+  }
+
+  /** Call it when the last step has ended. */
+  async giveBack(onError: (error: unknown) => void): Promise<void> {
+    await Promise.all(
+      this.#deferred.splice(0).map((each) => (async () => each())().catch(onError)),
+    );
   }
 
   /** Idempotent. Also works on what a crashed daemon has left. */

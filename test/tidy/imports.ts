@@ -185,6 +185,8 @@ const faces: Readonly<Record<string, RegExp>> = {
  * the code that puts a node together may import the rest of its sub-directories.
  */
 const publicFiles = new Set([
+  'agent/container/archive/file-errors.ts',
+  'agent/container/archive/node-files.ts',
   'agent/container/archive/unpack.ts',
   'agent/container/health/health.ts',
   'agent/container/health/prober.ts',
@@ -200,6 +202,7 @@ const publicFiles = new Set([
   'agent/containerd/images/transfer/transfers.ts',
   'agent/containerd/log-drivers/pace.ts',
   'agent/containerd/registry/auth/authorization.ts',
+  'agent/containerd/node/probe.ts',
   'agent/containerd/registry/auth/credentials.ts',
   'agent/containerd/registry/manifest.ts',
   'agent/containerd/registry/platform.ts',

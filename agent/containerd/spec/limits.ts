@@ -187,7 +187,7 @@ const ulimitDefaults: readonly Ulimit[] = [
  */
 export function renderRlimits(
   ulimits: readonly Ulimit[],
-  info: HostCapabilities,
+  info: Pick<HostCapabilities, 'ulimitCeilings'>,
 ): readonly OciRlimit[] {
   const ceilingOf = (name: string): number => info.ulimitCeilings[name] ?? Infinity;
   const wanted = ulimits.map(({ name, soft, hard }) => {

@@ -1,17 +1,16 @@
 /** The command line of `buildah build`. */
 import { platformText } from '#agent/containerd/registry/platform';
 import type { LentNetwork } from '#agent/standalone/types';
+import type { BuildahCall } from '../dockerfile/host.ts';
 import type { BuildRequest, StepLimits } from '../types.ts';
 import type { SharedPath } from './sandbox.ts';
 
 /** Where the parts of one build are on the node. */
-export interface BuildPlaces {
-  readonly context: string;
+export interface BuildPlaces
+  extends Pick<BuildahCall, 'context' | 'directories' | 'secrets' | 'agents' | 'runtime'> {
   readonly dockerfile: string;
   readonly runtimeState: string;
   readonly cgroup: string;
-  /** Files by the id of their secret. */
-  readonly secrets: ReadonlyMap<string, string>;
   /** Undefined if no step runs a command. */
   readonly network: LentNetwork | undefined;
 }
@@ -20,7 +19,6 @@ const always = [
   // The OCI format has no HEALTHCHECK, SHELL and ONBUILD.
   '--format=docker',
   '--isolation=oci',
-  '--runtime=runc',
   '--pull=never',
   '--force-rm',
   '--identity-label=false',
@@ -62,8 +60,10 @@ function networkArguments(network: LentNetwork | undefined): readonly string[] {
 
 /** What buildah must see of these places. */
 export function sharedPaths(places: BuildPlaces): readonly SharedPath[] {
-  const { context, dockerfile, secrets, network, runtimeState } = places;
-  const read = [context, dockerfile, ...secrets.values()];
+  const { context, directories, dockerfile, secrets, agents, network, runtime, runtimeState } =
+    places;
+  const named = [directories, secrets, agents].flatMap((paths) => [...paths.values()]);
+  const read = [context, dockerfile, ...named, ...(runtime.startsWith('/') ? [runtime] : [])];
   const written = [runtimeState, network?.netnsPath || [], Object.values(network?.files ?? {})];
   return [
     ...read.map((path): SharedPath => ({ path, access: 'ro' })),
@@ -72,7 +72,7 @@ export function sharedPaths(places: BuildPlaces): readonly SharedPath[] {
 }
 
 export function buildArguments(
-  request: Pick<BuildRequest, 'args' | 'platform' | 'usesCache' | 'squashes' | 'limits'>,
+  request: Pick<BuildRequest, 'platform' | 'usesCache' | 'squashes' | 'limits'>,
   places: BuildPlaces,
 ): readonly string[] {
   return [
@@ -81,11 +81,13 @@ export function buildArguments(
     `--layers=${!request.squashes}`,
     `--no-cache=${!request.usesCache}`,
     ...(request.platform === undefined ? [] : [`--platform=${platformText(request.platform)}`]),
-    ...[...request.args].map(([name, value]) => `--build-arg=${name}=${value}`),
+    ...[...places.directories].map(([name, path]) => `--build-context=${name}=${path}`),
+    ...[...places.agents].map(([id, path]) => `--ssh=${id}=${path}`),
     ...[...places.secrets].map(([id, path]) => `--secret=id=${id},src=${path}`),
     ...limitArguments(request.limits),
     ...networkArguments(places.network),
     `--cgroup-parent=${places.cgroup}`,
+    `--runtime=${places.runtime}`,
     `--runtime-flag=root=${places.runtimeState}`,
     `--file=${places.dockerfile}`,
     places.context,

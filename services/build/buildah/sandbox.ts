@@ -15,7 +15,11 @@ export interface SharedPath {
 /** Left out where the node does not have them. */
 const systemPaths: readonly SharedPath[] = [
   ...['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'],
-  ...['ld.so.cache', 'alternatives', 'containers', 'passwd', 'group'].map((name) => `/etc/${name}`),
+  ...['ld.so.cache', 'alternatives', 'passwd', 'group'].map((name) => `/etc/${name}`),
+  // Not the whole directory: where netavark is installed, buildah writes a lock file into it.
+  ...['policy.json', 'seccomp.json', 'containers.conf', 'containers.conf.d', 'storage.conf'].map(
+    (name) => `/etc/containers/${name}`,
+  ),
   // For the security profiles of steps.
   ...['/etc/apparmor', '/etc/apparmor.d', '/etc/selinux'],
   // For `ADD URL`.
@@ -37,34 +41,47 @@ const kernelPaths: readonly SharedPath[] = [
   { path: '/proc/sys', access: 'ro' },
 ];
 
-/** Takes the mount point, then access, path and target of each shared path, `--` and the command. */
+/**
+ * Takes the mount point, then path, target and line for fstab(5) of each shared path, `--` and the
+ * command. It starts few programs, because each costs a millisecond or two in every call.
+ */
 const script = `
 set -e
 PATH=$PATH:/usr/sbin:/sbin
 root=$1
 shift
-share() {
-  [ -e "$2" ] || return 0
-  if [ ! -d "$2" ]; then
-    [ -d "$root\${3%/*}" ] || mkdir -p "$root\${3%/*}"
-    [ -e "$root$3" ] || : >"$root$3"
-  fi
-  mount -n -o "rbind,$1,X-mount.mkdir" -- "$2" "$root$3"
-}
 mount -n -t tmpfs -o mode=755 build "$root"
-mkdir -p "$root/tmp" "$root/var/tmp" "$root/run" "$root/.node"
-while [ "$1" != -- ]; do
-  share "$1" "$2" "$3"
-  shift 3
-done
-shift
-for file in "$(command -v buildah)" "$(command -v runc)" "$SSL_CERT_FILE"; do
-  [ -e "$root$file" ] || share ro "$file" "$file"
-done
 cd "$root"
+mkdir -p tmp var/tmp run .node etc/containers dev
+while [ "$1" != -- ]; do
+  if [ -e "$1" ]; then
+    if [ ! -d "$1" ]; then
+      [ -d ".\${2%/*}" ] || mkdir -p ".\${2%/*}"
+      [ -e ".$2" ] || : >".$2"
+    fi
+    printf '%s\\n' "$3"
+  fi
+  shift 3
+done >.fstab
+shift
+mount -n --all --fstab .fstab
+for file in "$(command -v buildah)" "$(command -v runc)" "$SSL_CERT_FILE"; do
+  if [ -f "$file" ] && [ ! -e ".$file" ]; then
+    mkdir -p ".\${file%/*}"
+    : >".$file"
+    mount -n -o bind,ro -- "$file" ".$file"
+  fi
+done
 pivot_root . .node
 umount -n -l /.node
 exec "$@"`;
+
+function fstabField(path: string): string {
+  return path.replaceAll(
+    /[\t-\r \\]/g,
+    (each) => `\\${each.charCodeAt(0).toString(8).padStart(3, '0')}`,
+  );
+}
 
 /**
  * Wraps a command, which must start in a mount namespace of its own. `mountPoint` is an empty
@@ -76,7 +93,10 @@ export function sandboxed(
   shared: readonly SharedPath[],
 ): readonly string[] {
   const mounts = [...systemPaths, ...kernelPaths, ...shared].flatMap(
-    ({ path, access, target = path }) => [access, path, target],
+    ({ path, access, target = path }) => {
+      const places = [path, `${mountPoint}${target}`].map(fstabField).join(' ');
+      return [path, target, `${places} none rbind,${access},X-mount.mkdir`];
+    },
   );
   return ['sh', '-c', script, 'sh', mountPoint, ...mounts, '--', ...command];
 }

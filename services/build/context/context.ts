@@ -1,6 +1,6 @@
 /** The files of one build. No name or link in them leads to other files of the node. */
 import { type FileHandle, mkdir, open, readFile, rm } from 'node:fs/promises';
-import { join, normalize } from 'node:path';
+import { basename, dirname, join, normalize } from 'node:path';
 import { unpack } from '#agent/container/archive/unpack';
 import { ShoalError } from '#lib/errors';
 import { type IgnoreRules, ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
@@ -9,7 +9,16 @@ import { entryPath, FileError, fromBytes, type Place, toBytes, walk } from '#lib
 import { decodeText } from '#lib/text/text-file';
 import { instructionsBytesMax } from '../dockerfile/parse.ts';
 
-const defaultNames = ['Dockerfile', 'dockerfile'];
+/** The names under which to look for the Dockerfile `wanted`, which is empty for the default. */
+export function dockerfileNames(wanted: string): readonly string[] {
+  const name = wanted || 'Dockerfile';
+  return basename(name) === 'Dockerfile' ? [name, join(dirname(name), 'dockerfile')] : [name];
+}
+
+export function noDockerfile(wanted: string): ShoalError {
+  const message = `Cannot locate specified Dockerfile: ${wanted || 'Dockerfile'}`;
+  return new ShoalError('invalid_argument', message);
+}
 
 export class BuildContext {
   readonly path: string;
@@ -33,8 +42,8 @@ export class BuildContext {
    * removed here, so that no COPY finds them.
    */
   async takeDockerfile(wanted: string): Promise<string> {
-    for (const name of wanted === '' || wanted === 'Dockerfile' ? defaultNames : [wanted]) {
-      const text = await this.#readText(name);
+    for (const name of dockerfileNames(wanted)) {
+      const text = await this.readText(name);
       if (text === undefined) continue;
       const rules = await this.ignoreRules();
       for (const path of [normalize(name), ignoreFileName].filter(rules.ignores)) {
@@ -42,12 +51,11 @@ export class BuildContext {
       }
       return text;
     }
-    const message = `Cannot locate specified Dockerfile: ${wanted || 'Dockerfile'}`;
-    throw new ShoalError('invalid_argument', message);
+    throw noDockerfile(wanted);
   }
 
   async ignoreRules(): Promise<IgnoreRules> {
-    return parseIgnoreFile((await this.#readText(ignoreFileName)) ?? '');
+    return parseIgnoreFile((await this.readText(ignoreFileName)) ?? '');
   }
 
   /** A directory of this context as a context; undefined if there is none. */
@@ -60,6 +68,17 @@ export class BuildContext {
   /** The path from the root of the context without links; undefined if it does not exist. */
   resolve(path: string): Promise<string | undefined> {
     return this.#at(path, true, async (place) => fromBytes(place.path));
+  }
+
+  /** Whether a relative path, as a byte string, leads to a regular file without any link. */
+  isPlainFile(path: string): Promise<boolean> {
+    return this.withRoot(async (root) => {
+      const place = await walk(root, path, false).catch((error: unknown) => {
+        if (!(error instanceof FileError)) throw error;
+      });
+      await place?.close();
+      return place?.stats?.isFile() === true && place.path === `/${path}`;
+    });
   }
 
   /** A digest of the names, modes and contents at a path; undefined if it does not exist. */
@@ -78,7 +97,8 @@ export class BuildContext {
     }
   }
 
-  #readText(path: string): Promise<string | undefined> {
+  /** A Dockerfile or a list of patterns; undefined if it does not exist. */
+  readText(path: string): Promise<string | undefined> {
     return this.#at(path, true, async ({ directory, name, stats }) => {
       if (stats?.isFile() !== true || stats.size > instructionsBytesMax) {
         const message = `${path} must be a file of at most ${instructionsBytesMax} bytes`;

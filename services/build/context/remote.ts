@@ -9,6 +9,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { isArchive, tarHeaderBytes } from '#lib/files/decompress';
 import { keptPaths } from '#lib/files/dockerignore';
 import { packPaths } from '#lib/files/pack';
+import type { Repository } from '../dockerfile/host.ts';
 import { outputOf, type StartProgram } from '../program.ts';
 import { BuildContext } from './context.ts';
 
@@ -25,7 +26,6 @@ export interface GitSource {
 
 interface Transfer {
   readonly remote: string;
-  readonly dockerfile: string;
   readonly context: BuildContext;
   /** A path that does not exist yet. The caller removes it. */
   readonly scratch: string;
@@ -40,52 +40,100 @@ export function gitSourceOf(remote: string): GitSource | undefined {
   return { url: url.replace(/^github/, 'https://github'), ref: ref || 'HEAD', directory };
 }
 
-async function clone(source: GitSource, transfer: Transfer, deps: RemoteDeps): Promise<string> {
-  const { scratch, signal, context } = transfer;
+/** Checks a repository out into the new directory `path`, and returns the id of the commit. */
+export async function checkOut(
+  repository: Repository,
+  path: string,
+  startProgram: StartProgram,
+  signal: AbortSignal,
+): Promise<string> {
   // A submodule must not name a repository on this node.
   const env = { GIT_TERMINAL_PROMPT: '0', GIT_ALLOW_PROTOCOL: 'git:http:https:ssh' };
   const git = (...args: string[]): Promise<string> =>
-    outputOf(deps.startProgram(['git', '-C', scratch, ...args], env, signal));
-  await mkdir(scratch);
+    outputOf(startProgram(['git', '-C', path, ...args], env, signal));
+  await mkdir(path);
   await git('init', '--quiet');
-  await git('remote', 'add', '--', 'origin', source.url);
-  const wanted = ['--quiet', '--', 'origin', source.ref];
+  await git('remote', 'add', '--', 'origin', repository.url);
+  const wanted = ['--quiet', '--', 'origin', repository.ref];
   // Plain web servers cannot serve a part of the history.
   await git('fetch', '--depth=1', ...wanted).catch(() => git('fetch', ...wanted));
   await git('checkout', '--quiet', 'FETCH_HEAD');
-  await git('submodule', '--quiet', 'update', '--init', '--recursive');
-  await removeTrees([join(scratch, '.git')]);
+  if (repository.hasSubmodules)
+    await git('submodule', '--quiet', 'update', '--init', '--recursive');
+  const commit = (await git('rev-parse', 'HEAD')).trim();
+  if (!repository.keepsGitDirectory) await removeTrees([join(path, '.git')]);
+  return commit;
+}
+
+async function clone(
+  source: GitSource,
+  { scratch, signal }: Transfer,
+  deps: RemoteDeps,
+): Promise<BuildContext> {
+  const repository = { ...source, keepsGitDirectory: false, hasSubmodules: true };
+  await checkOut(repository, scratch, deps.startProgram, signal);
   const files = await new BuildContext(scratch).below(source.directory);
   if (files === undefined) throw new Error(`it has no directory ${source.directory}`);
-  const rules = await files.ignoreRules();
-  const text = await files.takeDockerfile(transfer.dockerfile);
-  const paths = await keptPaths(files.path, rules);
-  await files.withRoot((root) => context.unpack(packPaths(root, paths, signal), signal));
-  return text;
+  return files;
 }
 
-async function download(transfer: Transfer, deps: RemoteDeps): Promise<string> {
-  const { remote, scratch, signal, context } = transfer;
+async function download({ remote, scratch, signal }: Transfer, deps: RemoteDeps): Promise<void> {
   if (!/^https?:\/\//.test(remote)) throw new Error('want an HTTP URL or a Git repository');
   await writeFile(scratch, deps.download(remote, signal));
-  const start = await buffer(createReadStream(scratch, { end: tarHeaderBytes }));
-  if (isArchive(start)) {
-    await context.unpack(createReadStream(scratch), signal);
-    return context.takeDockerfile(transfer.dockerfile);
-  }
-  await mkdir(context.path);
-  await rename(scratch, join(context.path, 'Dockerfile'));
-  return context.takeDockerfile('');
 }
 
-/** Fills the context and returns its Dockerfile. Errors: invalid_argument. */
-export async function fetchContext(transfer: Transfer, deps: RemoteDeps): Promise<string> {
-  const source = gitSourceOf(transfer.remote);
+async function keepDownload({ context, scratch }: Transfer, name: string): Promise<void> {
+  await mkdir(context.path);
+  await rename(scratch, join(context.path, name));
+}
+
+async function explained<T>({ remote, signal }: Transfer, work: () => Promise<T>): Promise<T> {
   try {
-    return await (source === undefined ? download(transfer, deps) : clone(source, transfer, deps));
+    return await work();
   } catch (error) {
-    transfer.signal.throwIfAborted();
-    const message = `cannot use the context ${maskPassword(transfer.remote)}: ${isShoalError(error) ? error.message : explain(error)}`;
+    signal.throwIfAborted();
+    const reason = isShoalError(error) ? error.message : explain(error);
+    const message = `cannot use the context ${maskPassword(remote)}: ${reason}`;
     throw new ShoalError('invalid_argument', message);
   }
+}
+
+/** Fills the main context, and returns its file `dockerfile` if that is given. Errors: invalid_argument. */
+export function fetchContext(
+  transfer: Transfer & { readonly dockerfile: string | undefined },
+  deps: RemoteDeps,
+): Promise<string | undefined> {
+  const { context, dockerfile, scratch, signal } = transfer;
+  const source = gitSourceOf(transfer.remote);
+  const take = async (files: BuildContext): Promise<string | undefined> =>
+    dockerfile === undefined ? undefined : files.takeDockerfile(dockerfile);
+  return explained(transfer, async () => {
+    if (source !== undefined) {
+      const files = await clone(source, transfer, deps);
+      const rules = await files.ignoreRules();
+      const text = await take(files);
+      const paths = await keptPaths(files.path, rules);
+      await files.withRoot((root) => context.unpack(packPaths(root, paths, signal), signal));
+      return text;
+    }
+    await download(transfer, deps);
+    if (isArchive(await buffer(createReadStream(scratch, { end: tarHeaderBytes })))) {
+      await context.unpack(createReadStream(scratch), signal);
+      return take(context);
+    }
+    await keepDownload(transfer, 'Dockerfile');
+    return dockerfile === undefined ? undefined : context.takeDockerfile('');
+  });
+}
+
+/** As in BuildKit, nothing is ignored, and a download is one file, `context`. Errors: invalid_argument. */
+export function fetchNamedContext(transfer: Transfer, deps: RemoteDeps): Promise<void> {
+  const source = gitSourceOf(transfer.remote);
+  return explained(transfer, async () => {
+    if (source !== undefined) {
+      return rename((await clone(source, transfer, deps)).path, transfer.context.path);
+    }
+    await download(transfer, deps);
+    await keepDownload(transfer, 'context');
+  });
 }
