@@ -21,6 +21,14 @@ packages_build() {
   printf '%s\n' buildah:buildah tini-static:tini
 }
 
+# buildah 1.35 and newer does not start without netavark, and its package does not always bring it.
+packages_buildah() {
+  local version
+  read -r _ _ version _ < <(buildah --version)
+  printf '%s\n' "$version" 1.35 | sort --version-sort --check=quiet ||
+    printf '%s\n' /usr/lib/podman/netavark:netavark
+}
+
 # Only for the end-to-end tests.
 packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
@@ -56,7 +64,7 @@ require_commands() {
 # registry or Docker Engine may start to listen unasked.
 ensure_packages() { packages_needed | install_missing; }
 ensure_node_packages() { packages_node | install_missing; }
-ensure_build_packages() { packages_build | install_missing; }
+ensure_build_packages() { packages_build | install_missing && packages_buildah | install_missing; }
 ensure_test_packages() { packages_test | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
 

@@ -23,6 +23,9 @@ function check(machine: Partial<Machine>, others: Partial<Facts> = {}): readonly
   return findingsOf(facts).map(({ level, message }) => `${level} ${message}`);
 }
 
+const builder = (version: string | undefined): Partial<Machine> => ({
+  builder: { version, hasNetavark: false },
+});
 const disk = (change: Partial<Machine['disk']>): Partial<Machine> => ({
   disk: { ...healthyMachine.disk, ...change },
 });
@@ -39,6 +42,9 @@ const faults: readonly (readonly [fault: Partial<Machine>, finding: string])[] =
   [disk({ type: 0x6969 }), 'problem /var/lib/shoal is on NFS'],
   [{ isTimeSynchronized: false }, 'advice the clock is not synchronized'],
   [{ resolvConf: '# nameserver 192.0.2.1\n' }, 'problem no name server'],
+  [builder(undefined), 'advice this node cannot build images without buildah'],
+  [builder('buildah version 1.23.1 ('), 'advice builds need buildah 1.28 or newer'],
+  [builder('buildah version 1.39.3 ('), 'advice this version of buildah does not start'],
   [{ isDockerRunning: true }, 'advice a Docker Engine runs'],
   [{ shellProxy: 'http://proxy:3128' }, 'advice this shell uses the proxy http://proxy:3128'],
   [

@@ -1,13 +1,20 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
 import { checkFirewall } from './checks/firewall.ts';
-import { checkDisk, checkKernel, checkLinks, checkTime, describeLack } from './checks/machine.ts';
+import {
+  checkBuilds,
+  checkDisk,
+  checkKernel,
+  checkLinks,
+  checkTime,
+  describeLack,
+} from './checks/machine.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
 import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from './types.ts';
 
 const checks = [
   ...[checkKernel, checkFirewall, checkLinks, checkPeers, checkDocker, checkDisk, checkTime],
-  ...[checkNames, checkSwarm, checkBenchmark],
+  ...[checkNames, checkBuilds, checkSwarm, checkBenchmark],
 ];
 
 export function findingsOf(facts: Facts): readonly Finding[] {

@@ -10,6 +10,7 @@ export const topics = [
   'Disk',
   'Time',
   'Names and registries',
+  'Builds',
   'Swarm',
   'CIS Docker Benchmark, section 7',
 ] as const;
@@ -75,6 +76,8 @@ export interface Machine extends Entrance {
   /** Undefined if the machine does not say. */
   readonly isTimeSynchronized: boolean | undefined;
   readonly resolvConf: string;
+  /** `version` is what `buildah --version` prints; undefined if it is not installed. */
+  readonly builder: { readonly version: string | undefined; readonly hasNetavark: boolean };
   /** The proxy of the user's environment; empty for none. */
   readonly shellProxy: string;
 }

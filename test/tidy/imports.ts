@@ -112,7 +112,14 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/compose': ['lib', 'proto/model', 'services/parse', 'node', 'npm'],
   'services/dashboard': ['lib', 'services/parse', 'node', 'npm'],
-  'services/doctor': ['lib', 'agent/containerd', 'agent/network', 'services/node', 'node'],
+  'services/doctor': [
+    'lib',
+    'agent/containerd',
+    'agent/network',
+    'services/build',
+    'services/node',
+    'node',
+  ],
   'services/metrics': [
     'lib',
     'proto/gen',

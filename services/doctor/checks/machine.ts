@@ -1,4 +1,5 @@
 /** Checks what the machine offers containers: kernel, cgroups, disk, clock and links. Pure. */
+import { needsNetavark, versionProblem } from '#services/build/buildah/version';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
 
@@ -103,6 +104,24 @@ export function checkDisk({ machine }: Facts): Finding[] {
     findings.push({ topic, level: 'advice', message, fix });
   }
   return findings;
+}
+
+/** Only advice, because most nodes never build. */
+export function checkBuilds({ machine }: Facts): Finding[] {
+  const { version, hasNetavark } = machine.builder;
+  const advice = (message: string, fix?: string): Finding[] => [
+    { topic: 'Builds', level: 'advice', message, fix },
+  ];
+  if (version === undefined) {
+    return advice('this node cannot build images without buildah', 'apt-get install buildah');
+  }
+  const problem = versionProblem(version);
+  if (problem !== undefined) return advice(problem);
+  if (hasNetavark || !needsNetavark(version)) return [];
+  return advice(
+    'this version of buildah does not start without netavark',
+    'apt-get install netavark',
+  );
 }
 
 export function checkTime({ machine }: Facts): Finding[] {

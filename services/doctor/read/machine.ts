@@ -12,6 +12,7 @@ import { describeUnanswered, probeNetwork } from '#agent/network/probe/probe';
 import { readIfExists } from '#lib/durable-file';
 import { netnsDirectory } from '#services/node/paths';
 import type { Disk, Entrance, Link, Machine } from '../types.ts';
+import { readBuilder } from './builder.ts';
 import { parseListeners } from './listeners.ts';
 import { type Reach, reach } from './reach.ts';
 import { runProgram } from './run-program.ts';
@@ -111,6 +112,7 @@ export async function readMachine(
     disk: await readDisk(dataRoot),
     isTimeSynchronized: await isTimeSynchronized(run),
     resolvConf: await textOf('/etc/resolv.conf'),
+    builder: await readBuilder(run),
     shellProxy: maskPassword(HTTPS_PROXY || https_proxy || ''),
   };
 }

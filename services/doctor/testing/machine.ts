@@ -21,6 +21,7 @@ export const healthyMachine: Machine = {
   },
   isTimeSynchronized: true,
   resolvConf: 'nameserver 192.0.2.53\n',
+  builder: { version: 'buildah version 1.28.2 (', hasNetavark: false },
   isDockerRunning: false,
   shellProxy: '',
 };
