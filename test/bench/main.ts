@@ -7,6 +7,7 @@ const usage = `usage: npm run bench -- SUITE [--rounds N] [--quick] [--only TEXT
   stacks      'docker stack deploy' of 50 services, compared with Docker Swarm
   interactive 'docker exec' and logs, compared with Docker Swarm
   images      a task whose image another node has, compared with a registry
+  builds      'docker build' with buildx, compared with buildah run directly; large contexts
   events      a consumer of events while the leader is killed every 10 s for 5 minutes
   scheduler   placement of many tasks on many nodes, in memory
   dashboard   the page in Chromium with 1,000 nodes and 10,000 tasks
@@ -23,6 +24,7 @@ const suites: Readonly<Record<string, (options: BenchOptions) => Promise<boolean
   stacks: async (options) => (await import('./stacks.ts')).runStacks(options),
   interactive: async (options) => (await import('./interactive/suite.ts')).runInteractive(options),
   images: async (options) => (await import('./images.ts')).runImages(options),
+  builds: async (options) => (await import('./builds.ts')).runBuilds(options),
   events: async (options) => (await import('./events.ts')).runEvents(options),
   scheduler: async (options) => (await import('./scheduler/suite.ts')).runScheduler(options),
   autoscale: async (options) => (await import('./autoscale.ts')).runAutoscale(options),

@@ -56,13 +56,10 @@ export class Sources {
     this.#deps = deps;
   }
 
-  /** Call it first. It also reads all archives, which a client sends whether they are needed or not. */
+  /** Call it first. It also loads the main context, unless that is a client's directory. */
   async dockerfile(): Promise<string> {
     const { request, report } = this.#deps;
     const { context, dockerfile } = request;
-    for (const [name, source] of request.namedContexts) {
-      if (source.kind === 'archive') await this.files(name, []);
-    }
     const name = dockerfile.name || 'Dockerfile';
     await report({ kind: 'work', title: `load build definition from ${name}` });
     const from = dockerfile.from ?? (context.kind === 'directory' ? context : undefined);
