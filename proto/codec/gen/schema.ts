@@ -32,6 +32,7 @@ const files: Readonly<Record<string, string>> = {
   'moby.buildkit.v1': 'buildkit/control',
   'moby.buildkit.v1.frontend': 'buildkit/gateway',
   'moby.buildkit.secrets.v1': 'buildkit/secrets',
+  'moby.buildkit.v1.sourcepolicy.policysession': 'buildkit/policy',
   'moby.filesync.v1': 'buildkit/filesync',
   'moby.sshforward.v1': 'buildkit/ssh',
   'moby.upload.v1': 'buildkit/upload',
