@@ -268,7 +268,7 @@ export interface Backend {
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;
   readonly imageTransfers: ImageTransfers;
-  readonly builds: Pick<Builds, 'build' | 'prune' | 'cacheUsage'>;
+  readonly builds: Pick<Builds, 'build' | 'prepare' | 'prune' | 'cacheRecords'>;
   readonly localRegistry: Pick<LocalRegistry, 'open'>;
   readonly standalone: StandaloneContainers;
   /** All containers of this node. */
