@@ -102,6 +102,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/build': [
     'lib',
+    'proto/gen',
+    'proto/model',
     'agent/container',
     'agent/containerd',
     'agent/standalone',
