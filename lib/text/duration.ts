@@ -3,32 +3,39 @@
 const unitNs: Readonly<Record<string, number>> = {
   ns: 1,
   us: 1e3,
+  // The micro sign and the Greek letter look the same.
   µs: 1e3,
+  μs: 1e3,
   ms: 1e6,
   s: 1e9,
   m: 60e9,
   h: 3600e9,
 };
 
-function unitOf(name: string | undefined): number {
-  return unitNs[name ?? ''] ?? 0;
-}
-
 /** Longer than any useful duration, so that errors can quote the text. */
 const lengthMax = 64;
 
 /** Parses a Go duration such as `1h30m` or `1.5s` into nanoseconds; `0` needs no unit. */
 export function parseDuration(text: string): number {
+  return parseDurationWith(text, {});
+}
+
+/** Like `parseDuration`, with the nanoseconds of further units, whose names have one letter. */
+export function parseDurationWith(
+  text: string,
+  moreUnits: Readonly<Record<string, number>>,
+): number {
   if (/^[+-]?0$/.test(text)) return 0;
-  let rest = text.slice(0, lengthMax);
+  let rest = text.slice(0, lengthMax).replace(/^\+/, '');
   let ns = 0;
   do {
-    const part = /^(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/.exec(rest);
-    if (part === null || text.length > lengthMax) {
+    const part = /^(\d+(?:\.\d*)?|\.\d+)([nuµμm]s|[a-z])/.exec(rest);
+    const unit = unitNs[part?.[2] ?? ''] ?? moreUnits[part?.[2] ?? ''];
+    if (part === null || unit === undefined || text.length > lengthMax) {
       const shown = text.length > lengthMax ? `${rest}…` : text;
       throw new Error(`invalid duration "${shown}" (write 10s, 1m30s, 500ms)`);
     }
-    ns += Number(part[1]) * unitOf(part[2]);
+    ns += Number(part[1]) * unit;
     rest = rest.slice(part[0].length);
   } while (rest !== '');
   // Larger JSON numbers are not exact, and the limit is 104 days.

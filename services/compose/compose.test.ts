@@ -102,7 +102,6 @@ describe('files', () => {
   test('mistakes in YAML → errors that name the line and the cause', () => {
     refuses('services:\n\tweb:\n', /^1\.yml, line 2: .*[Tt]ab/);
     refuses('services:\n  a: {image: b}\n  a: {image: c}\n', /^1\.yml, line 3: .*unique/);
-    refuses('services: {a: {image: b}}\n---\na: b\n', /line 2: A second YAML document/);
     refuses('services: {a: *none}\n', /line 1: .*none/);
     refuses('services: &a {b: *a}\n', /nested more than 100 levels/);
     refuses('just text', /must be a mapping with the key services/);

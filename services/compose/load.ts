@@ -1,9 +1,14 @@
 /** Reads and merges Compose files. Pure: files are text, everything else comes from `Outside`. */
 import { assemble } from './assembly/assemble.ts';
+import { documentsOf } from './assembly/sections.ts';
 import { projectBudget } from './document/budget.ts';
+import { type Findings, ignore, noFindings, warningsOf } from './document/findings.ts';
+import { interpolate } from './document/interpolate.ts';
 import { entryOf, errorAt, isMap, type Node, type Source } from './document/node.ts';
-import { type Reader, textOrTexts } from './document/readers.ts';
+import { type Reader, text, textOrTexts } from './document/readers.ts';
+import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
+import { environmentOf } from './model/env-files.ts';
 import type { Environment } from './model/environment.ts';
 import {
   type Network,
@@ -21,12 +26,20 @@ export interface ComposeFile {
   readonly text: string;
 }
 
-export type Outside = Pick<Source, 'resolvePath' | 'variable' | 'readFile'>;
+export interface Outside extends Pick<Source, 'resolvePath' | 'variable' | 'readFile'> {
+  /** The name of the stack, if the command has one. */
+  readonly stack?: string | undefined;
+  /** Receives the findings, so that the caller has them after an error, too. */
+  readonly findings?: Findings;
+}
 
 /** Ordering the services by their dependencies compares each with all others. */
 export const servicesMax = 2_000;
 
-export type ProjectService = Omit<Service, 'environment' | 'env_file'> & {
+export type ProjectService = Omit<
+  Service,
+  'environment' | 'env_file' | 'label_file' | 'profiles'
+> & {
   readonly environment: Environment;
 };
 
@@ -61,8 +74,16 @@ function isInactive(service: Node, active: readonly string[]): boolean {
 }
 
 function readCompleteService(node: Node): ProjectService {
-  const { environment, env_file, ...service } = readService(node);
-  return { ...service, environment: { ...env_file, ...environment } };
+  const whole = withoutConflicts(readService(node), node);
+  const { environment = {}, env_file = [], label_file, profiles: _, ...service } = whole;
+  for (const key of ['platform', 'pull_policy'] as const) {
+    if (service[key] !== undefined && service.build === undefined) node.source.ignored.add(key);
+  }
+  return {
+    ...service,
+    ...(label_file === undefined ? {} : { labels: { ...label_file, ...service.labels } }),
+    environment: { ...environmentOf(env_file, environment), ...environment },
+  };
 }
 
 function readServices(
@@ -84,9 +105,16 @@ function readSection<T>(document: Node, section: string, read: Reader<T>): Recor
   return Object.fromEntries(objects.map(([name, node]) => [name, read(node)]));
 }
 
-function warningsOf({ ignored, warnings }: Pick<Source, 'ignored' | 'warnings'>): string[] {
-  if (ignored.size === 0) return [...warnings];
-  return [`Ignoring unsupported options: ${[...ignored].sort().join(', ')}`, ...warnings];
+/** Returns the name of the stack, or else the last `name` in the files. */
+function projectNameOf(documents: readonly Node[], stack: string | undefined): string | undefined {
+  const node = documents.map((document) => entryOf(document, 'name')).findLast(Boolean);
+  if (node === undefined) return stack;
+  if (stack === undefined) return text(interpolate(node)) || undefined;
+  // A name with variables may be the stack's, and they need no value.
+  if (node.value !== stack && !String(node.value).includes('$')) {
+    ignore(node, `the command names the stack ${stack}`);
+  }
+  return stack;
 }
 
 /**
@@ -98,16 +126,17 @@ export function loadCompose(
   outside: Outside,
   profiles: readonly string[] = [],
 ): Loaded {
+  const { stack, findings = noFindings(), ...access } = outside;
+  let projectName: string | undefined;
   const shared = {
-    warnings: new Set<string>(),
-    ignored: new Set<string>(),
-    unset: new Set<string>(),
+    ...access,
+    ...findings,
     budget: projectBudget(),
+    projectName: () => projectName,
   };
-  const sources = files.map(({ name }): Source => ({ ...outside, ...shared, file: name }));
-  const document = assemble(
-    files.map(({ text }, index) => ({ text, source: sources[index] as Source })),
-  );
+  const documents = files.flatMap(({ name, text }) => documentsOf(text, { ...shared, file: name }));
+  projectName = projectNameOf(documents, stack);
+  const document = assemble(documents);
   const services = objectsOf(document, 'services');
   if (services.size === 0) throw new Error(`${files[0]?.name}: there are no services`);
   if (services.size > servicesMax) {

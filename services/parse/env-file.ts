@@ -15,21 +15,34 @@ export function envEntry(text: string, lookup: Lookup): string {
   return value === undefined ? text : `${name}=${value}`;
 }
 
+export interface EnvLine {
+  readonly name: string;
+  readonly value: string;
+}
+
 /** Parses a file with one variable per line; lines that start with `#` are comments. */
-export function parseEnvFile(text: string, file: string, lookup: Lookup): string[] {
-  const lines = text.split(/\r\n?|\n/);
-  return lines.flatMap((line, index) => {
+export function envLines(text: string, file: string, lookup: Lookup): EnvLine[] {
+  return text.split(/\r\n?|\n/).flatMap((line, index) => {
     const entry = line.trimStart();
     if (entry === '' || entry.startsWith('#')) return [];
     const name = entry.split('=', 1)[0] ?? '';
     if (name === '' || /\s/.test(name)) {
-      throw new Error(
-        `${file}, line ${index + 1}: "${shortened(name, 100)}" is not a valid variable name`,
-      );
+      // The line may be the rest of a value, so the error does not quote it.
+      const problem = 'there is no valid variable name: write NAME=VALUE, without spaces in NAME';
+      throw new Error(`${file}, line ${index + 1}: ${problem}`);
     }
-    const whole = envEntry(entry, lookup);
-    return whole.includes('=') ? [whole] : [];
+    const value = entry.includes('=') ? entry.slice(name.length + 1) : lookup(name);
+    return value === undefined ? [] : [{ name, value }];
   });
+}
+
+/** Returns the variables of a file as `NAME=VALUE`. */
+export function parseEnvFile(text: string, file: string, lookup: Lookup): string[] {
+  return envLines(text, file, lookup).map(({ name, value }) => `${name}=${value}`);
+}
+
+function opensQuote(value: string): boolean {
+  return /^["']/.test(value) && !value.includes(value.charAt(0), 1);
 }
 
 /** What Docker keeps in a value, although files for other programs do not mean it. */
@@ -41,11 +54,26 @@ const oddities: readonly (readonly [RegExp, string])[] = [
 
 /** Returns a warning for each kind of text that probably does not belong to the values. */
 export function envFileWarnings(text: string, file: string): string[] {
-  const entries = text.split(/\r\n?|\n/).filter((line) => !line.trimStart().startsWith('#'));
-  return oddities.flatMap(([pattern, what]) => {
-    const odd = entries.filter((line) => pattern.test(line.slice(line.indexOf('=') + 1)));
-    const names = odd.map((line) => line.split('=', 1)[0]?.trim());
-    if (names.length === 0) return [];
-    return [`${file}: ${what} are part of the values, as in docker: ${names.join(', ')}`];
-  });
+  const warnings: string[] = [];
+  const entries: EnvLine[] = [];
+  let openQuote: string | undefined;
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+    const at = line.indexOf('=');
+    const [name, value] = [shortened(line.slice(0, at).trim(), 100), line.slice(at + 1)];
+    // The lines up to the closing quote are parts of a value, so their "names" are not printed.
+    if (openQuote !== undefined) openQuote = line.includes(openQuote) ? undefined : openQuote;
+    else if (at === -1 || name.startsWith('#')) continue;
+    else if (!opensQuote(value)) entries.push({ name, value });
+    else {
+      openQuote = value.charAt(0);
+      const place = `${file}, line ${index + 1}: ${name}`;
+      warnings.push(`${place} opens a quote, but a value ends with its line, as in docker`);
+    }
+  }
+  for (const [pattern, what] of oddities) {
+    const names = entries.filter(({ value }) => pattern.test(value)).map(({ name }) => name);
+    if (names.length === 0) continue;
+    warnings.push(`${file}: ${what} are part of the values, as in docker: ${names.join(', ')}`);
+  }
+  return warnings;
 }

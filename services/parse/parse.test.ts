@@ -106,7 +106,7 @@ describe('parsePublish', () => {
     test(`${text} → ${ports.length} port(s)`, () => assert.deepEqual(parsePublish(text), ports));
   }
   const bad = ['', 'x', '0', '70000:80', '1:2:3', '127.0.0.1:80', '80/icmp', '80/tcp/udp'];
-  bad.push('2001:db8::9:8080:80', '[2001:db8::9]:80', 'host_ip=eth0,target=80');
+  bad.push('[2001:db8::9]:80', 'host_ip=eth0,target=80');
   bad.push('1-2:3-5', '3-1:80', '1-2-3:80', 'published=80', 'target=80,mode=x', 'target=80,z=1');
   for (const text of bad) {
     test(`"${text}" → refused`, () => assert.throws(() => parsePublish(text), Error));
@@ -236,6 +236,7 @@ describe('other grammars', () => {
     assert.deepEqual(parseEnvFile(file, 'f', lookup), ['A=1 # kept', 'HOME=/root', 'B=2']);
     assert.throws(() => parseEnvFile('A=1\nB C=2', 'f', lookup), /f, line 2/);
     assert.deepEqual(envFileWarnings(`# 'x'\r\nA="x y"\nB='z'\nC=1 # two\nD=a#b\nE="`, 'f'), [
+      'f, line 6: E opens a quote, but a value ends with its line, as in docker',
       'f: quotes are part of the values, as in docker: A, B',
       'f: comments are part of the values, as in docker: C',
     ]);

@@ -48,6 +48,11 @@ function range(text: string, where: string, countMax: number): number[] {
   return Array.from({ length: to - from + 1 }, (_, i) => from + i);
 }
 
+/** Returns no port for an empty text or 0, with which the swarm chooses one. */
+export function publishedRange(text: string, where = text, countMax = portsMax): number[] {
+  return text === '' || text === '0' ? [] : range(text, where, countMax);
+}
+
 function parseLong(text: string): PortJson {
   const port: PortJson = {
     Protocol: 'tcp',
@@ -84,16 +89,15 @@ export function parseServicePorts(text: string): PortJson[] {
 
 function parseUpTo(text: string, countMax: number): PortJson[] {
   if (text.includes('=')) return [parseLong(text)];
-  const [ports = '', protocol = 'tcp', ...more] = text.split('/');
-  const [, hostIp, rest = ports] = /^(\[[^\]]*\]|[^:]*):([^:]*:[^:]*)$/.exec(ports) ?? [];
-  const parts = rest.split(':');
-  if (more.length > 0 || parts.length > 2) {
-    throw new Error(`invalid publish "${text}" (write 8080:80/tcp)`);
-  }
-  const bound = hostIp === undefined ? {} : { HostIP: addressOf(hostIp, text) };
+  const [ports = '', protocol = '', ...more] = text.split('/');
+  if (more.length > 0) throw new Error(`invalid publish "${text}" (write 8080:80/tcp)`);
+  // An IPv6 address needs no brackets: it is all that comes before the two ports.
+  const parts = ports.split(':');
+  const hostIp = parts.slice(0, -2).join(':');
+  const bound = hostIp === '' ? {} : { HostIP: addressOf(hostIp, text) };
   const targets = range(parts.at(-1) ?? '', text, countMax);
-  const published = parts.length === 2 ? range(parts[0] ?? '', text, countMax) : [];
-  const Protocol = protocolOf(protocol, text);
+  const published = publishedRange(parts.at(-2) ?? '', text, countMax);
+  const Protocol = protocolOf(protocol || 'tcp', text);
   const entry = (TargetPort: number, PublishedPort: number): PortJson => ({
     Protocol,
     TargetPort,

@@ -23,7 +23,7 @@ const unitBytes: Readonly<Record<string, number>> = {
 
 /** Parses a size such as `64m`, `1.5GB` or `512MiB` into bytes, with powers of 1024 as docker. */
 export function parseBytes(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)\s*(?:(b)|(?:([kmgt])(?:i?b)?)?)$/i.exec(text.trim());
+  const match = /^(\d+(?:\.\d*)?|\.\d+)\s*(?:(b)|(?:([kmgt])(?:i?b)?)?)$/i.exec(text.trim());
   const factor = unitBytes[(match?.[3] ?? '').toLowerCase()];
   if (match === null || factor === undefined) {
     throw new Error(`invalid size "${text}" (write 64m, 1.5GB)`);

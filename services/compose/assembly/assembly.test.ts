@@ -228,15 +228,11 @@ describe('include', () => {
     assert.equal(servicesOf(files, 'c.yml', 'd.yml').db?.ports, undefined);
   });
 
-  test('the same file by two ways → once; two services of one name, or a circle → refused', () => {
+  test('the same file by two ways → once; a circle, or a remote file → refused', () => {
     const x = 'services: {db: {image: a}}\nnetworks: {n: }';
     const two = { 'x.yml': x, 'y.yml': 'include: [x.yml]' };
     const both = servicesOf({ ...two, 'c.yml': 'include: [x.yml, y.yml]\nnetworks: {n: }' });
     assert.deepEqual(Object.keys(both), ['db']);
-    refuses(
-      { ...two, 'c.yml': 'include: [y.yml]\nservices:\n  db: {image: b}\n' },
-      /^c\.yml, line 3: services\.db is also defined in the included file \/app\/x\.yml, line 1: /,
-    );
     refuses(
       { 'c.yml': 'include: [d.yml]', 'd.yml': 'include: [d.yml]' },
       /^\/app\/d\.yml, line 1: include\[0\] leads in a circle: c\.yml → \/app\/d\.yml → /,

@@ -2,9 +2,9 @@
 import { chargeCopy, charging } from '../document/budget.ts';
 import { entryOf, errorAt, isMap, type Node, type Source } from '../document/node.ts';
 import { shape, text } from '../document/readers.ts';
-import { mergeServices } from './merge.ts';
+import { mergeFiles, mergeServices } from './merge.ts';
 import { type FileCount, readNamedFile, sourceIn } from './reading.ts';
-import { sectionsOf } from './sections.ts';
+import { documentsOf, sectionsOf } from './sections.ts';
 
 type Services = ReadonlyMap<string, Node>;
 
@@ -59,7 +59,8 @@ class Extension {
   #parse(node: Node, file: string): Services {
     const text = readNamedFile(node, file, this.#count);
     const source = sourceIn(node.source, node.source.resolvePath(file));
-    return servicesOf(sectionsOf(text, source).content);
+    const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);
+    return servicesOf(contents.reduce(mergeFiles));
   }
 }
 

@@ -1,19 +1,24 @@
 /** `include`: the services and other objects of another project join this one. */
 import { dirname } from 'node:path';
-import { chargeAt } from '../document/budget.ts';
-import { parseDotEnv } from '../document/dot-env.ts';
-import { errorAt, isList, isMap, type Node, parsedAt, type Source } from '../document/node.ts';
+import { chargeAt, chargeCopy, charging } from '../document/budget.ts';
+import { addDotEnv } from '../document/dot-env.ts';
+import { warnAt } from '../document/findings.ts';
+import {
+  entryOf,
+  errorAt,
+  isList,
+  isMap,
+  type Node,
+  parsedAt,
+  type Source,
+} from '../document/node.ts';
 import { shape, text, textOrTexts } from '../document/readers.ts';
-import { fingerprint } from './merge.ts';
+import { fingerprint, mergeObjects } from './merge.ts';
 import { type FileCount, readNamedFile, sourceIn } from './reading.ts';
-
-export interface NamedText {
-  readonly text: string;
-  readonly source: Source;
-}
+import { documentsOf } from './sections.ts';
 
 /** Merges files that belong together. `chain` has the files that lead here. */
-type Assemble = (files: readonly NamedText[], count: FileCount, chain: readonly string[]) => Node;
+type Assemble = (documents: readonly Node[], count: FileCount, chain: readonly string[]) => Node;
 
 const longForm = shape({ path: textOrTexts, project_directory: text, env_file: textOrTexts });
 
@@ -22,10 +27,8 @@ function withVariables(source: Source, item: Node, paths: readonly string[], cou
   const values = new Map<string, string>();
   const variable = (name: string): string | undefined => source.variable(name) ?? values.get(name);
   for (const path of paths.filter((given) => given !== '/dev/null')) {
-    const content = readNamedFile(item, path, count);
-    const file = item.source.resolvePath(path);
-    const read = parsedAt(item, () => parseDotEnv(content, file, { ...source, variable }));
-    for (const [name, value] of read) values.set(name, value);
+    const file = { text: readNamedFile(item, path, count), name: item.source.resolvePath(path) };
+    parsedAt(item, () => addDotEnv(values, file, source));
   }
   return { ...source, variable };
 }
@@ -39,7 +42,7 @@ function exists({ source }: Node, path: string): boolean {
   }
 }
 
-function includedFiles(item: Node, count: FileCount): NamedText[] {
+function includedDocuments(item: Node, count: FileCount): Node[] {
   const given = isMap(item.value) ? longForm(item) : { path: [text(item)] };
   const { path = [], project_directory, env_file } = given as ReturnType<typeof longForm>;
   const [first] = path;
@@ -49,10 +52,9 @@ function includedFiles(item: Node, count: FileCount): NamedText[] {
   const usual = `${directory}/.env`;
   const envFiles = env_file ?? (exists(item, usual) ? [usual] : []);
   const source = withVariables(item.source, item, envFiles, count);
-  return path.map((name) => ({
-    text: readNamedFile(item, name, count),
-    source: sourceIn(source, resolvePath(name), directory),
-  }));
+  return path.flatMap((name) =>
+    documentsOf(readNamedFile(item, name, count), sourceIn(source, resolvePath(name), directory)),
+  );
 }
 
 /** Whether two definitions are the same one, for example of a file that is included twice. */
@@ -62,22 +64,29 @@ function isSame(section: string, a: Node, b: Node): boolean {
   return !hasPaths || a.source.resolvePath('.') === b.source.resolvePath('.');
 }
 
-/** Adds the objects of an included project. Two different ones with one name are refused. */
-function joined(content: Node, included: Node): Node {
+/**
+ * Adds the objects of an included project. If `content` has one of the same name, it is merged over
+ * the included one. `own` is the including file itself, which means to do that.
+ */
+function joined(content: Node, included: Node, own: Node): Node {
   const sections = new Map(isMap(content.value) ? content.value : []);
   for (const [name, section] of isMap(included.value) ? included.value : []) {
-    const own = sections.get(name)?.value ?? null;
+    const known = sections.get(name) ?? section;
+    const objects = new Map(sections.has(name) && isMap(known.value) ? known.value : []);
     // Copying an entry costs a fraction of reading one.
-    chargeAt(section, isMap(own) ? own.size >> 4 : 0, 0);
-    const objects = new Map(isMap(own) ? own : []);
+    chargeAt(section, objects.size >> 4, 0);
     for (const [key, node] of isMap(section.value) ? section.value : []) {
       const other = objects.get(key);
-      if (other !== undefined && !isSame(name, other, node)) {
-        const place = `${node.source.file}, line ${node.line}`;
-        const advice = 'rename one, or change the included one in a later file';
-        throw errorAt(other, `is also defined in the included file ${place}: ${advice}`);
+      if (other === undefined || (other.tag === undefined && isSame(name, other, node))) {
+        objects.set(key, node);
+        continue;
       }
-      objects.set(key, node);
+      if (entryOf(entryOf(own, name) ?? own, key) === undefined) {
+        const place = `${other.source.file}, line ${other.line}`;
+        warnAt(node, `is also in the included file ${place}: both are merged, and that one wins`);
+      }
+      charging(other, (budget) => chargeCopy(other, budget));
+      objects.set(key, mergeObjects(name, node, other));
     }
     sections.set(name, { ...section, value: objects });
   }
@@ -94,11 +103,11 @@ export function withIncludes(
   if (include === undefined || include.value === null) return content;
   if (!isList(include.value)) throw errorAt(include, 'must be a list');
   return include.value.reduce((all, item) => {
-    const files = includedFiles(item, count);
-    for (const { source } of files) {
+    const documents = includedDocuments(item, count);
+    for (const { source } of documents) {
       if (!chain.includes(source.file)) continue;
       throw errorAt(item, `leads in a circle: ${[...chain, source.file].join(' → ')}`);
     }
-    return joined(all, assemble(files, count, chain));
+    return joined(all, assemble(documents, count, chain), content);
   }, content);
 }

@@ -2,10 +2,16 @@
  * Merges two definitions of a section, as the Compose specification says: mappings key by key, lists
  * joined, other values replaced by the later one. Both forms of a key can be mixed.
  */
+import { warnAt } from '../document/findings.ts';
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
+import { lastByTarget, pairNodes } from '../document/readers.ts';
 import { buildMapping } from '../model/build.ts';
 import { device } from '../model/host-access.ts';
-import { portAddress, shortPorts, shortVolume } from '../model/short-forms.ts';
+import { hostEntry } from '../model/hosts.ts';
+import { type Port, portKey, portsOf } from '../model/ports.ts';
+import { type ReferenceKind, referenceKey, referenceSource } from '../model/references.ts';
+import { tmpfsKey } from '../model/tmpfs.ts';
+import { volumeKey, volumeTarget } from '../model/volumes.ts';
 
 type Merge = (before: Node, after: Node) => Node;
 
@@ -59,11 +65,20 @@ function itemsOf(node: Node): readonly Node[] {
 }
 
 /** Joins lists. A later item replaces an earlier one with the same key. */
-function listBy(keyOf: (item: Node) => string, itemsIn = itemsOf): Merge {
+function listBy(keyOf: (item: Node) => string): Merge {
   return (before, after) => {
-    const items = [...itemsIn(before), ...itemsIn(after)];
+    const items = [...itemsOf(before), ...itemsOf(after)];
     return { ...after, value: [...new Map(items.map((item) => [keyOf(item), item])).values()] };
   };
+}
+
+/** Like `listBy`, with a warning for a target that is twice in one of the lists. */
+function listByTarget(targetOf: (item: Node) => string): Merge {
+  const distinct = (list: Node): Node => ({
+    ...list,
+    value: lastByTarget(itemsOf(list), targetOf),
+  });
+  return (before, after) => listBy(targetOf)(distinct(before), distinct(after));
 }
 
 const joined = listBy(fingerprint);
@@ -84,13 +99,31 @@ function tableFrom(entry: (item: Node) => readonly [string, Value], merge: Merge
 }
 
 /** `KEY=VALUE` in a list, or a mapping. A key without a value replaces, too. */
-const pairs = tableFrom(
-  ({ value }) => {
-    const [key = ''] = String(value).split('=', 1);
-    return [key, key === value ? null : String(value).slice(key.length + 1)];
-  },
-  mapping({}, replaced),
-);
+const pairs: Merge = (before, after) =>
+  mapping({}, replaced)(
+    { ...before, value: pairNodes(before) },
+    { ...after, value: pairNodes(after) },
+  );
+
+function hostsByName(node: Node): Node {
+  if (!isList(node.value)) return node;
+  const byName = new Map<string, Node[]>();
+  for (const [name, addresses] of node.value.map(hostEntry).filter((one) => one !== undefined)) {
+    const all = byName.get(name) ?? [];
+    all.push(addresses);
+    byName.set(name, all);
+  }
+  return {
+    ...node,
+    value: new Map([...byName].map(([name, value]) => [name, { ...node, value }])),
+  };
+}
+
+/** A name keeps the addresses of both files. Two lists keep their order. */
+const hosts: Merge = (before, after) =>
+  isMap(before.value) || isMap(after.value)
+    ? mapping({}, joined)(hostsByName(before), hostsByName(after))
+    : generic(before, after);
 
 const dependencies = tableFrom(
   (item) => [String(item.value), new Map([['condition', { ...item, value: 'service_started' }]])],
@@ -101,38 +134,40 @@ const attachments = tableFrom((item) => [String(item.value), null], mapping());
 
 const textOf = (node: Node, key: string): string => String(entryOf(node, key)?.value ?? '');
 
-/** Splits a range in the short form, so that a later file can replace one port of it. */
-function portsIn(list: Node): readonly Node[] {
+/** Splits ranges, so that a later file can replace one port of a range. */
+function portsIn(list: Node): [Port, Node][] {
   return itemsOf(list).flatMap((item) => {
-    if (isMap(item.value)) return [item];
-    const ports = shortPorts(item);
-    if (ports.length === 1) return [item];
-    return ports.map((port) => {
+    const all = portsOf(item);
+    return all.map((port): [Port, Node] => {
+      if (all.length === 1) return [port, item];
       const fields = Object.entries(port).map(([key, value]): [string, Node] => [
         key,
         { ...item, value: String(value) },
       ]);
-      return { ...item, value: new Map(fields) };
+      return [port, { ...item, value: new Map(fields) }];
     });
   });
 }
 
-function portKey(item: Node): string {
-  if (!isMap(item.value)) {
-    const [port = {}] = shortPorts(item);
-    return [port.host_ip, port.published, port.target, port.protocol].join(' ');
-  }
-  const [published, target] = [textOf(item, 'published'), textOf(item, 'target')];
-  const ip = portAddress(textOf(item, 'host_ip'));
-  return [ip, published, target, textOf(item, 'protocol') || 'tcp'].join(' ');
-}
+const keepsBoth = (what: string): string =>
+  `has ${what}. Shoal and Compose keep both entries; docker stack keeps only this one. ` +
+  'Write !override before the list, and name all the entries that you want';
 
-const volumeTarget = (item: Node): string =>
-  isMap(item.value) ? textOf(item, 'target') : (shortVolume(item).target ?? '');
+const ports: Merge = (before, after) => {
+  const [earlier, later] = [portsIn(before), portsIn(after)];
+  const placeOf = (port: Port): string => portKey({ ...port, target: 0 });
+  const targets = new Map(earlier.map(([port]) => [placeOf(port), port.target]));
+  for (const [port, item] of later) {
+    if (!port.published || (targets.get(placeOf(port)) ?? port.target) === port.target) continue;
+    warnAt(item, keepsBoth('the published port of an earlier entry, with another target'));
+  }
+  const byKey = new Map([...earlier, ...later].map(([port, item]) => [portKey(port), item]));
+  return { ...after, value: [...byKey.values()] };
+};
 
 /** In the order of the stock client, so that deploying with either one updates nothing. */
 const volumes: Merge = (before, after) => {
-  const merged = listBy(volumeTarget)(before, after);
+  const merged = listByTarget(volumeKey)(before, after);
   const byTarget = (a: Node, b: Node): number => (volumeTarget(a) < volumeTarget(b) ? -1 : 1);
   return { ...merged, value: [...itemsOf(merged)].sort(byTarget) };
 };
@@ -143,9 +178,33 @@ function deviceTarget(item: Node): string {
   return [target, source].find((path) => path.startsWith('/')) ?? text;
 }
 
-/** Secrets and configs. */
-const referenceTarget = (item: Node): string =>
-  isMap(item.value) ? textOf(item, 'target') || textOf(item, 'source') : String(item.value);
+function references(kind: ReferenceKind): Merge {
+  const keyOf = referenceKey(kind);
+  return (before, after) => {
+    const later = new Set(itemsOf(after).map(keyOf));
+    const kept = itemsOf(before).filter((item) => !later.has(keyOf(item)));
+    const sources = new Set(kept.map(referenceSource));
+    for (const item of itemsOf(after).filter((one) => sources.has(referenceSource(one)))) {
+      warnAt(item, keepsBoth('the source of an earlier entry, with another target'));
+    }
+    return listByTarget(keyOf)(before, after);
+  };
+}
+
+/** Files of the same name in two directories are two files. */
+const files = listBy((item) =>
+  item.source.resolvePath(isMap(item.value) ? textOf(item, 'path') : String(item.value)),
+);
+
+/** Pools of the same subnet are merged key by key. */
+const pools: Merge = (before, after) => {
+  const bySubnet = new Map<string, Node>();
+  for (const item of [...itemsOf(before), ...itemsOf(after)]) {
+    const earlier = bySubnet.get(textOf(item, 'subnet'));
+    bySubnet.set(textOf(item, 'subnet'), earlier === undefined ? item : generic(earlier, item));
+  }
+  return { ...after, value: [...bySubnet.values()] };
+};
 
 /** Options belong to their driver. */
 const logging: Merge = (before, after) => {
@@ -158,7 +217,8 @@ const buildKeys = mapping({
   labels: pairs,
   additional_contexts: pairs,
   ssh: pairs,
-  secrets: listBy(referenceTarget),
+  extra_hosts: hosts,
+  secrets: listBy(referenceKey('secrets')),
 });
 
 const service = mapping({
@@ -170,39 +230,49 @@ const service = mapping({
   labels: pairs,
   annotations: pairs,
   sysctls: pairs,
-  ulimits: mapping({}, replaced),
+  extra_hosts: hosts,
   deploy: mapping({ labels: pairs }),
   dns: joined,
   dns_search: joined,
   dns_opt: joined,
-  env_file: joined,
-  tmpfs: joined,
+  env_file: files,
+  label_file: files,
+  tmpfs: listByTarget(tmpfsKey),
   networks: attachments,
   depends_on: dependencies,
-  ports: listBy(portKey, portsIn),
+  ports,
   volumes,
   devices: listBy(deviceTarget),
-  secrets: listBy(referenceTarget),
-  configs: listBy(referenceTarget),
+  secrets: references('secrets'),
+  configs: references('configs'),
   logging,
 });
 
 const labelled = mapping({ labels: pairs });
 const network = mapping({
   labels: pairs,
-  ipam: mapping({ config: listBy((item) => textOf(item, 'subnet')) }),
+  ipam: mapping({ config: pools }),
 });
 
 export const mergeServices: Merge = service;
 
+const objects: Readonly<Record<string, Merge>> = {
+  services: service,
+  networks: network,
+  volumes: labelled,
+  secrets: labelled,
+  configs: labelled,
+};
+
+/** Merges two definitions of one object of a section. */
+export function mergeObjects(section: string, before: Node, after: Node): Node {
+  return mergeEntry(objects[section] ?? generic, before, after);
+}
+
 /** Merges the top-level mappings of two files. */
-export const mergeFiles: Merge = mapping({
-  services: mapping({}, service),
-  networks: mapping({}, network),
-  volumes: mapping({}, labelled),
-  secrets: mapping({}, labelled),
-  configs: mapping({}, labelled),
-});
+export const mergeFiles: Merge = mapping(
+  Object.fromEntries(Object.entries(objects).map(([name, merge]) => [name, mapping({}, merge)])),
+);
 
 function isRemoved({ tag, value }: Node): boolean {
   return (
@@ -212,12 +282,12 @@ function isRemoved({ tag, value }: Node): boolean {
 
 /** Removes what `!reset` took away, also mappings that had nothing else. */
 export function withoutResets(node: Node): Node {
-  const { source, path, line } = node;
+  const { tag: _, ...untagged } = node;
   let { value } = node;
   if (isList(value)) value = value.map(withoutResets);
   else if (isMap(value)) {
     const entries = [...value].filter(([, item]) => !isRemoved(item));
     value = new Map(entries.map(([key, item]) => [key, withoutResets(item)]));
   }
-  return { source, path, line, value };
+  return { ...untagged, value };
 }

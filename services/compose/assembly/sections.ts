@@ -1,10 +1,10 @@
-/** Splits a Compose file into its top-level keys, with variables filled in. */
+/** Splits a YAML document of a Compose file into its top-level keys, with variables filled in. */
 import { interpolate } from '../document/interpolate.ts';
 import { errorAt, isMap, type Node, noMapping, type Source } from '../document/node.ts';
 import { parseYaml } from '../document/parse-yaml.ts';
 
 export const sectionNames = ['services', 'networks', 'volumes', 'secrets', 'configs'] as const;
-/** The command line names the stack; versions have not meant anything for years. */
+/** `loadCompose` reads the name; versions have not meant anything for years. */
 const skipped = ['version', 'name'];
 
 const refused: Readonly<Record<string, string>> = { models: 'run the model as a service' };
@@ -15,9 +15,24 @@ export interface Sections {
   readonly include: Node | undefined;
 }
 
-export function sectionsOf(text: string, source: Source): Sections {
-  const top = parseYaml(text, source);
-  if (top.value === null && text.trim() === '') throw errorAt(top, 'the file is empty');
+/** Returns at least one document. Later ones are merged into earlier ones, like further files. */
+export function documentsOf(text: string, source: Source): Node[] {
+  const documents = parseYaml(text, source).filter(({ value }) => value !== null);
+  if (documents.length === 0) {
+    throw errorAt({ source, path: '', line: 1, value: null }, 'the file is empty');
+  }
+  const [, second] = documents;
+  if (second !== undefined) {
+    source.warnings.add(
+      `${source.file}, line ${second.line}: a second YAML document starts here. Shoal and ` +
+        'Compose merge all documents; docker stack reads only the first. Put each into a file ' +
+        'of its own',
+    );
+  }
+  return documents;
+}
+
+export function sectionsOf(top: Node): Sections {
   if (!isMap(top.value)) throw errorAt(top, 'must be a mapping with the key services');
   const sections = new Map<string, Node>();
   let include: Node | undefined;

@@ -18,7 +18,12 @@ test('.env: quotes, comments, export, spaces, earlier variables → as Compose r
     ['A="1\n2"\nB=3', { A: '1\n2', B: '3' }],
     ['A="a\\nb\\"\\$x"\nB=\'it\\\'s\'', { A: 'a\nb"$x', B: "it's" }],
     ['A=1\nB=${A}${SET}${NO:-2}', { A: '1', B: '1value2' }],
-    ['SET\nNONE', {}],
+    ['SET\nNONE', { SET: 'value' }],
+    [
+      "A=#abc\nB='a\\\\b'\nC=pa$\nD=$2y$10$\na[0]=1",
+      { A: '#abc', B: 'a\\\\b', C: 'pa$', D: '$2y$10$', 'a[0]': '1' },
+    ],
+    ['A=1\nX=${NO:-$A}\nY=${A:-{"a":1}}', { A: '1', X: '1', Y: '1' }],
   ];
   for (const [text, expected] of cases) assert.deepEqual(parse(text), expected, text);
 });
@@ -26,8 +31,9 @@ test('.env: quotes, comments, export, spaces, earlier variables → as Compose r
 test('.env: any text in single quotes → stays as it is', () => {
   fc.assert(
     fc.property(fc.string(), (text) => {
-      const plain = text.replaceAll('\r', '');
-      const quoted = plain.replaceAll('\\', '\\\\').replaceAll("'", "\\'");
+      // A backslash before a quote escapes it.
+      const plain = text.replaceAll('\r', '').replace(/\\+(?='|$)/g, '');
+      const quoted = plain.replaceAll("'", "\\'");
       assert.deepEqual(parse(`A='${quoted}' # x\nB=1`), { A: plain, B: '1' });
     }),
   );
@@ -40,5 +46,8 @@ test('.env: a mistake → file and line, without the value', () => {
     /^Error: a\.env, line 1: there is text after the quotes/,
   );
   assert.throws(() => parse('\nnot a name'), /^Error: a\.env, line 2: it must be NAME=VALUE$/);
-  assert.throws(() => parse('A=${secret'), /^Error: a\.env, line 1: a \$ is/);
+  assert.throws(
+    () => parse('A=${secret'),
+    /^Error: a\.env, line 1: invalid interpolation format: .* has no closing brace/,
+  );
 });

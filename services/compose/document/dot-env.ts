@@ -1,24 +1,43 @@
 /**
- * Parses `.env` files, which give variables to Compose files: `NAME=value # comment`, `export`,
- * quotes, escapes and `${OTHER}`. Files of `env_file` in a service are simpler: see
- * `parse/env-file.ts`.
+ * Parses env files as Compose does: `NAME=value # comment`, `export`, quotes, escapes and
+ * `${OTHER}`. `docker stack` has a simpler format: see `parse/env-file.ts`.
  */
 import { explain } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import { chargeText, lineBreak, projectBudget } from './budget.ts';
-import { substitute, type Variables } from './interpolate.ts';
+import { type Findings, remark } from './findings.ts';
+import type { Source } from './node.ts';
+import { lookUpAny, substitute, type Variables } from './substitute.ts';
 
 const blankLines = /(?:\s|#[^\n]*(?:\n|$))*/y;
-const namePattern = /(?:export[ \t]+)?([\w.-]+)[ \t]*/y;
-const equalSign = /[=:][ \t]*/y;
+const namePattern = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t\u00a0]*/uy;
+const equalSign = /[=:][ \t\u00a0]*/y;
 const doubleQuoted = /"([^"\\]*(?:\\[\s\S][^"\\]*)*)"/y;
 const singleQuoted = /'([^'\\]*(?:\\[\s\S][^'\\]*)*)'/y;
-const restOfLine = /.*/y;
-const endOfLine = /[ \t]*(?:#.*)?$/my;
+const restOfLine = /[^\n]*/y;
+const endOfLine = /[ \t\u00a0]*(?:#[^\n]*)?(?=\n|$)/y;
+const nextAssignment = /[ \t]+(?=[\w.-]+=)/y;
 
-const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $: '$$' };
+const escapes: Readonly<Record<string, string>> = {
+  ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
+  // Variables are filled in afterwards.
+  $: '$$',
+};
+
+export interface EnvEntry {
+  readonly name: string;
+  readonly value: string;
+  readonly line: number;
+  /** The line on which the value ends. */
+  readonly lastLine: number;
+  /** What a user may not expect of the value, as texts for `remark`. */
+  readonly warnings: readonly string[];
+}
+
+type Given = Omit<Variables, 'budget'> & Partial<Source>;
 
 class Reader {
+  line = 1;
   readonly #text: string;
   #at = 0;
 
@@ -30,65 +49,130 @@ class Reader {
     return this.#at === this.#text.length;
   }
 
-  get line(): number {
-    return this.#text.slice(0, this.#at).split('\n').length;
-  }
-
   /** Returns the first group, or the whole match of a pattern without groups. */
   take(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.#at;
     const match = pattern.exec(this.#text);
-    if (match !== null) this.#at = pattern.lastIndex;
-    return match?.[1] ?? match?.[0];
+    if (match === null) return undefined;
+    this.#at = pattern.lastIndex;
+    this.line += match[0].split('\n').length - 1;
+    return match[1] ?? match[0];
   }
 }
 
-/** Errors never quote the value, which may be a password. */
-function readValue(reader: Reader, variables: Variables): string {
+type Value = Pick<EnvEntry, 'value' | 'warnings'>;
+
+const forDollarSign = 'to keep a dollar sign, put the value in single quotes';
+
+function filled(text: string, variables: Variables): Value {
+  const { text: value, unset, isCut } = substitute(text, variables, 'compose');
+  // `PASSWORD=$ECRET` looks like a variable, too, so only names in braces are printed.
+  const named = [...unset].filter((name) => text.includes(`\${${name}}`));
+  const warnings = named.map((name) => `uses the variable ${name}, which has no value`);
+  if (isCut || named.length < unset.size) {
+    const cause = 'which is read as a variable and has no value';
+    warnings.push(`loses a $ and the word after it, ${cause}: ${forDollarSign}`);
+  }
+  return { value, warnings };
+}
+
+function plainValue(line: string, variables: Variables): Value {
+  if (/^["']/.test(line)) throw new Error('a quote is not closed');
+  const comment = line.indexOf(' #');
+  const text = (comment === -1 ? line : line.slice(0, comment)).trimEnd();
+  const { value, warnings } = filled(text, variables);
+  if (!/^#\s|\t#/.test(text)) return { value, warnings };
+  const keeps =
+    'keeps a # and the text after it, because a comment needs a value and a space before it: ' +
+    'put the value in quotes, also an empty one';
+  return { value, warnings: [...warnings, keeps] };
+}
+
+function unescaped(text: string): string {
+  return text.replace(/\\([abfnrtv$"\\]|0[0-3][0-7]{2})/g, (_, code: string) =>
+    code.length > 1 ? String.fromCharCode(Number.parseInt(code, 8)) : (escapes[code] ?? code),
+  );
+}
+
+function readValue(reader: Reader, variables: Variables): Value {
   const single = reader.take(singleQuoted);
   const double = single === undefined ? reader.take(doubleQuoted) : undefined;
   if (single === undefined && double === undefined) {
-    const plain = reader.take(restOfLine) ?? '';
-    if (/^["']/.test(plain)) throw new Error('a quote is not closed');
-    return substitute(plain.replace(/(^|\s)#.*$/, '').trimEnd(), variables);
+    return plainValue(reader.take(restOfLine) ?? '', variables);
   }
-  if (reader.take(endOfLine) === undefined) throw new Error('there is text after the quotes');
-  if (single !== undefined) return single.replace(/\\(['\\])/g, '$1');
-  const text = (double ?? '').replace(/\\([nrt$"\\])/g, (_, letter) => escapes[letter] ?? letter);
-  return substitute(text, variables);
+  // Compose drops such text, which may be the rest of a password.
+  if ((reader.take(endOfLine) ?? reader.take(nextAssignment)) === undefined) {
+    throw new Error('there is text after the quotes: put the whole value in one pair of quotes');
+  }
+  if (single === undefined) return filled(unescaped(double ?? ''), variables);
+  return { value: single.replace(/\\[\s\S]/g, (two) => (two === "\\'" ? "'" : two)), warnings: [] };
+}
+
+/** Returns undefined for `NAME` alone if there is no such variable. */
+function readEntry(reader: Reader, given: Variables, all: Variables): EnvEntry | undefined {
+  const { line } = reader;
+  const name = reader.take(namePattern);
+  if (name !== undefined && reader.take(equalSign) !== undefined) {
+    return { name, line, ...readValue(reader, all), lastLine: reader.line };
+  }
+  if (name === undefined || reader.take(endOfLine) === undefined) {
+    throw new Error('it must be NAME=VALUE');
+  }
+  const value = lookUpAny(name, given);
+  return value === undefined ? undefined : { name, value, line, lastLine: line, warnings: [] };
 }
 
 /**
- * Variables of `given` win. Later lines may use variables of earlier ones; `NAME` alone stands for
- * the variable of `given`. Without a budget, the file gets one of its own.
+ * Returns the entries in the order of the file. A value may use the variables of `given`, then
+ * those of earlier lines, then `earlier`, which has those of earlier files. `NAME` alone stands for
+ * the variable of `given`. Without a budget, the file gets one of its own. Errors name file and
+ * line, and never a value.
  */
-export function parseDotEnv(
+export function dotEnvEntries(
   text: string,
   file: string,
-  given: Omit<Variables, 'budget'> & Partial<Variables>,
-): ReadonlyMap<string, string> {
-  const outer = { budget: projectBudget(), ...given };
-  const result = new Map<string, string>();
-  const variable = (name: string): string | undefined => outer.variable(name) ?? result.get(name);
+  outer: Given,
+  earlier: ReadonlyMap<string, string> = new Map(),
+): EnvEntry[] {
+  const given = { budget: projectBudget(), ...outer };
+  const values = new Map<string, string>();
+  const variable = (name: string): string | undefined =>
+    given.variable(name) ?? values.get(name) ?? earlier.get(name);
   try {
-    chargeText(text, lineBreak, outer.budget);
+    chargeText(text, lineBreak, given.budget);
   } catch (error) {
-    throw new Error(`${file}: ${explain(error)}`);
+    throw new Error(`${file}: ${explain(error)}`, { cause: error });
   }
+  const entries: EnvEntry[] = [];
   const reader = new Reader(text.replace(/\r\n?/g, '\n'));
   for (reader.take(blankLines); !reader.isAtEnd; reader.take(blankLines)) {
+    const { line } = reader;
     try {
-      const name = reader.take(namePattern);
-      const hasValue = reader.take(equalSign) !== undefined;
-      if (name === undefined || (!hasValue && reader.take(endOfLine) === undefined)) {
-        throw new Error('it must be NAME=VALUE');
-      }
-      if (hasValue) result.set(name, readValue(reader, { ...outer, variable }));
+      const entry = readEntry(reader, given, { ...given, variable });
+      if (entry === undefined) continue;
+      entries.push(entry);
+      values.set(entry.name, entry.value);
     } catch (error) {
-      const { message } = error as Error;
-      const problem = message || 'a $ is followed by no variable: write $$ for the character';
-      throw new Error(`${file}, line ${reader.line}: ${shortened(problem)}`);
+      const message = `${file}, line ${line}: ${shortened((error as Error).message)}`;
+      throw new Error(message, { cause: error });
     }
   }
-  return result;
+  return entries;
+}
+
+/** Returns the variables of one file. */
+export function parseDotEnv(text: string, file: string, given: Given): ReadonlyMap<string, string> {
+  return new Map(dotEnvEntries(text, file, given).map(({ name, value }) => [name, value]));
+}
+
+/** Adds the variables of a file to `values`, which has those of earlier files, and warns. */
+export function addDotEnv(
+  values: Map<string, string>,
+  { name: file, text }: { readonly name: string; readonly text: string },
+  given: Given & Pick<Findings, 'remarks'>,
+): void {
+  for (const { name, value, line, warnings } of dotEnvEntries(text, file, given, values)) {
+    values.set(name, value);
+    for (const warning of warnings) remark(given, { file, line, key: name }, warning);
+  }
 }

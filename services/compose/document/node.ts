@@ -2,23 +2,21 @@
 import type { Budget } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
+import type { Findings } from './findings.ts';
 
 /** What the reader of a file needs from outside, and what it has to say about the file. */
-export interface Source {
+export interface Source extends Findings {
   readonly file: string;
   /** Makes a path absolute; relative ones start in the project directory of the file. */
   readonly resolvePath: (path: string) => string;
   /** A variable of the user's environment, or its default from an env file of `include`. */
   readonly variable: (name: string) => string | undefined;
+  /** The name of the stack, or else `name` of the files. */
+  readonly projectName: () => string | undefined;
   /** Throws if the file cannot be read. */
   readonly readFile: (path: string) => Uint8Array;
   /** Shared by all files of the project. */
   readonly budget: Budget;
-  readonly warnings: Set<string>;
-  /** Names of options that have no effect in a swarm. */
-  readonly ignored: Set<string>;
-  /** Names of variables that are used without a default and have no value. */
-  readonly unset: Set<string>;
 }
 
 export type Value = string | null | readonly Node[] | ReadonlyMap<string, Node>;
@@ -33,6 +31,8 @@ export interface Node {
   readonly line: number;
   /** Scalars stay text until their field is known, so `1.10` remains `1.10`. */
   readonly value: Value;
+  /** Whether a scalar is a text for Docker even if it has only digits: in quotes, or filled in. */
+  readonly isQuoted?: boolean;
   readonly tag?: Tag;
 }
 

@@ -7,13 +7,14 @@ import {
   isSeq,
   LineCounter,
   type ParsedNode,
-  parseDocument,
+  parseAllDocuments,
   type Scalar,
   type YAMLParseError,
 } from 'yaml';
 import { ShoalError } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import { chargeAt, chargeText, charging, depthMax } from './budget.ts';
+import { warnAt } from './findings.ts';
 import {
   errorAt,
   isList,
@@ -45,7 +46,6 @@ function explained({ code, message, pos }: YAMLParseError, text: string, at: Lin
   if (code === 'RESOURCE_EXHAUSTION') {
     return { line, problem: `Values are nested more than ${depthMax} levels deep` };
   }
-  if (code === 'MULTIPLE_DOCS') return { line, problem: 'A second YAML document starts here' };
   if (text.trimStart().startsWith('```')) {
     return { line: 1, problem: 'Remove the lines with ``` around the file' };
   }
@@ -55,25 +55,26 @@ function explained({ code, message, pos }: YAMLParseError, text: string, at: Lin
   return { line: place, problem: `A no-break or other special space is here (${message})` };
 }
 
-/** Throws `invalid_argument` with the line, for example for a tab in the indentation. */
-export function parseYaml(text: string, source: Source): Node {
+/** Returns each document. Throws `invalid_argument` with the line, for example for a tab. */
+export function parseYaml(text: string, source: Source): Node[] {
   const lines = new LineCounter();
   const unified = text.replaceAll('\r\n', '\n').replaceAll('\r', '\n');
   const top: Node = { source, path: '', line: 1, value: null };
   charging(top, (budget) => chargeText(unified, valueStart, budget));
-  const document = parseDocument(unified, {
+  const documents = parseAllDocuments(unified, {
     schema: 'failsafe',
     // The parser compares each key with all others of its mapping; the walk below needs no time.
     uniqueKeys: false,
     lineCounter: lines,
     prettyErrors: false,
   });
-  const [error] = document.errors;
+  const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) {
     const { line, problem } = explained(error, unified, lines);
     throw new ShoalError('invalid_argument', `${source.file}, line ${line}: ${shortened(problem)}`);
   }
-  return new Walk(lines).nodeOf(document.contents, top, 0);
+  const walk = new Walk(lines);
+  return documents.map(({ contents }) => walk.nodeOf(contents, top, 0));
 }
 
 class Walk {
@@ -102,8 +103,9 @@ class Walk {
       throw errorAt(node, `has the tag ${name}, which is not supported`);
     }
     const value = this.#valueOf(parsed, node, depth);
-    if (tag === undefined) return { ...node, value };
-    return { ...node, tag, value: tag === 'reset' ? null : value };
+    const isQuoted = isScalar(parsed) && !isPlain(parsed);
+    if (tag === undefined) return { ...node, value, isQuoted };
+    return { ...node, tag, value: tag === 'reset' ? null : value, isQuoted };
   }
 
   #valueOf(yaml: ParsedNode | null, node: Node, depth: number): Value {
@@ -170,13 +172,17 @@ function addMerged(merged: Map<string, Node>, node: Node): void {
 }
 
 /** YAML knows straight quotes only; word processors write others. */
-function warnAboutQuotes({ value, type }: Scalar, { source, path, line }: Node): void {
+function warnAboutQuotes({ value, type }: Scalar, node: Node): void {
   if (type !== 'PLAIN' || !/^[“”„‘’‚].*[“”‘’]$/.test(String(value))) return;
-  const where = `${source.file}, line ${line}: ${path}`;
-  source.warnings.add(`${where} has typographic quotes, which are part of the text: write "…"`);
+  warnAt(node, 'has typographic quotes, which are part of the text: write "…"');
 }
 
-function scalarValue({ value, type }: Scalar): string | null {
-  const text = String(value ?? '');
-  return (type === undefined || type === 'PLAIN') && nullPattern.test(text) ? null : text;
+/** Whether the scalar may be a number or null. */
+function isPlain({ type, tag }: Scalar): boolean {
+  return (type === undefined || type === 'PLAIN') && tag !== 'tag:yaml.org,2002:str';
+}
+
+function scalarValue(scalar: Scalar): string | null {
+  const text = String(scalar.value ?? '');
+  return isPlain(scalar) && nullPattern.test(text) ? null : text;
 }

@@ -2,6 +2,7 @@
  * Readers turn nodes into checked values. A reader refuses what does not fit, with the place in the
  * file.
  */
+import { ignore } from './findings.ts';
 import { errorAt, isList, isMap, type Node, noMapping, parsedAt } from './node.ts';
 
 export type Reader<T> = (node: Node) => T;
@@ -23,15 +24,18 @@ export const flag: Reader<boolean> = (node) => {
   return value;
 };
 
-/** A zero in front means octal, as in `mode: 0440`. */
+const wholeNumber = /^([+-]?)(\d+|0o[0-7]+|0x[\da-f]+|0b[01]+)$/i;
+
+/** A number of YAML. Without quotes, a zero in front means octal, as in `mode: 0440`. */
 export const integer: Reader<number> = (node) => {
   const given = text(node);
-  const octal = /^0o?([0-7]+)$/.exec(given)?.[1];
-  const value = octal === undefined ? Number(given) : Number.parseInt(octal, 8);
-  if (!/^-?\d+$|^0o[0-7]+$/.test(given) || !Number.isSafeInteger(value)) {
+  const [, sign, digits = ''] = wholeNumber.exec(given.replace(/(?<=\d)_/g, '')) ?? [];
+  const isOctal = node.isQuoted !== true && /^0[0-7]+$/.test(digits);
+  const value = isOctal ? Number.parseInt(digits, 8) : Number(digits);
+  if (sign === undefined || !Number.isSafeInteger(value)) {
     throw errorAt(node, `must be a whole number, not "${given}"`);
   }
-  return value;
+  return sign === '-' ? 0 - value : value;
 };
 
 export const count: Reader<number> = (node) => {
@@ -66,6 +70,21 @@ export function list<T>(item: Reader<T>): Reader<T[]> {
   };
 }
 
+/** Leaves out each item whose target a later one has, too, with a warning. */
+export function lastByTarget(items: readonly Node[], targetOf: (item: Node) => string): Node[] {
+  const byTarget = new Map<string, Node>();
+  for (const item of items) {
+    const earlier = byTarget.get(targetOf(item));
+    if (earlier !== undefined) ignore(earlier, 'a later entry has the same target');
+    byTarget.set(targetOf(item), item);
+  }
+  return [...byTarget.values()];
+}
+
+export function listByTarget<T>(targetOf: (item: Node) => string, read: Reader<T>): Reader<T[]> {
+  return (node) => lastByTarget(list((item) => item)(node), targetOf).map(read);
+}
+
 export const texts = list(text);
 
 export const textOrTexts: Reader<string[]> = (node) =>
@@ -80,18 +99,27 @@ export function table<T>(item: Reader<T>): Reader<Record<string, T>> {
   };
 }
 
+/** Reads a mapping, or a list of `KEY=VALUE`. A key without a value has a node with null. */
+export function pairNodes(node: Node): ReadonlyMap<string, Node> {
+  if (node.value === null) return new Map();
+  if (isMap(node.value)) return node.value;
+  if (!isList(node.value)) throw noMapping(node);
+  return new Map(
+    node.value.map((item): [string, Node] => {
+      const given = text(item);
+      const at = given.indexOf('=');
+      if (at === -1) return [given, { ...item, value: null }];
+      return [given.slice(0, at), { ...item, value: given.slice(at + 1) }];
+    }),
+  );
+}
+
 /** A mapping, or a list of `KEY=VALUE`. `bare` is the value of a key without one. */
 export function pairs<T>(bare: T): Reader<Record<string, string | T>> {
-  const byKey = table((node) => (node.value === null ? bare : text(node)));
-  return (node) => {
-    if (!isList(node.value)) return byKey(node);
-    return Object.fromEntries(
-      texts(node).map((item): [string, string | T] => {
-        const at = item.indexOf('=');
-        return at === -1 ? [item, bare] : [item.slice(0, at), item.slice(at + 1)];
-      }),
+  return (node) =>
+    Object.fromEntries(
+      [...pairNodes(node)].map(([key, item]) => [key, item.value === null ? bare : text(item)]),
     );
-  };
 }
 
 type Fields = Readonly<Record<string, Reader<unknown>>>;

@@ -1,6 +1,6 @@
 /** Keeps `build` of a service for `stack deploy --build`, which reads its keys. */
-import { entryOf, errorAt, hostPath, isList, isMap, type Node } from '../document/node.ts';
-import { type Reader, text } from '../document/readers.ts';
+import { entryOf, errorAt, hostPath, isMap, type Node } from '../document/node.ts';
+import { pairNodes, type Reader, text } from '../document/readers.ts';
 
 /** Turns the short form, which is the context, into a mapping. */
 export function buildMapping(node: Node): Node {
@@ -20,15 +20,11 @@ function resolved(node: Node): Node {
 
 /** Returns `additional_contexts` as a mapping with absolute paths. */
 function namedContexts(node: Node): Node {
-  const entries = isList(node.value)
-    ? node.value.map((item): [string, Node] => {
-        const at = text(item).indexOf('=');
-        if (at < 1) throw errorAt(item, 'must be NAME=CONTEXT');
-        return [text(item).slice(0, at), { ...item, value: text(item).slice(at + 1) }];
-      })
-    : node.value;
-  if (entries === null || typeof entries === 'string') return node;
-  return { ...node, value: new Map([...entries].map(([name, item]) => [name, resolved(item)])) };
+  const entries = [...pairNodes(node)].map(([name, item]): [string, Node] => {
+    if (item.value === null) throw errorAt(item, 'must be NAME=CONTEXT');
+    return [name, resolved(item)];
+  });
+  return { ...node, value: new Map(entries) };
 }
 
 /** Returns a mapping that has `context`. Local contexts are absolute paths. */

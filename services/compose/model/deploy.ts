@@ -1,12 +1,25 @@
 /** Reads `deploy` of a service. */
-import { parseDuration } from '#lib/text/duration';
-import { parseBytes, parseCpus, parseRatio } from '../../parse/units.ts';
-import { count, list, oneOf, pairs, parsed, shape, text, texts } from '../document/readers.ts';
+import { parseRatio } from '../../parse/units.ts';
+import {
+  count,
+  list,
+  oneOf,
+  pairs,
+  parsed,
+  type Reader,
+  shape,
+  text,
+  texts,
+} from '../document/readers.ts';
 import { reservedDevices } from './host-access.ts';
+import { bytes, cpus, duration, memoryLimit, pidsLimit } from './quantities.ts';
 
-const duration = parsed(parseDuration);
-const bytes = parsed(parseBytes);
-const cpus = parsed(parseCpus);
+/** Compose also takes the words of `restart`. */
+const condition: Reader<'none' | 'on-failure' | 'any'> = (node) => {
+  const word = text(node).toLowerCase();
+  if (word === 'always' || word === 'unless-stopped') return 'any';
+  return word === 'no' ? 'none' : oneOf('none', 'on-failure', 'any')(node);
+};
 
 const rollout = shape({
   parallelism: count,
@@ -29,7 +42,7 @@ export const readDeploy = shape({
   update_config: rollout,
   rollback_config: rollout,
   restart_policy: shape({
-    condition: oneOf('none', 'on-failure', 'any'),
+    condition,
     delay: duration,
     max_attempts: count,
     window: duration,
@@ -40,7 +53,7 @@ export const readDeploy = shape({
     max_replicas_per_node: count,
   }),
   resources: shape({
-    limits: shape({ cpus, memory: bytes, pids: count }),
+    limits: shape({ cpus, memory: memoryLimit, pids: pidsLimit }),
     reservations: shape({
       cpus,
       memory: bytes,

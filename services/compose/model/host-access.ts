@@ -2,14 +2,10 @@
  * Reads what a service asks of its node. `docker stack deploy` ignores these keys, so a value that a
  * service cannot have causes a warning, not an error.
  */
-import { parseBytes } from '../../parse/units.ts';
-import { isList, isMap, type Node } from '../document/node.ts';
-import { flag, list, parsed, type Reader, shape, text, texts } from '../document/readers.ts';
-
-function ignore({ source, path }: Node, reason: string): undefined {
-  source.warnings.add(`${path} is ignored: ${reason}`);
-  return undefined;
-}
+import { ignore } from '../document/findings.ts';
+import { isList, isMap } from '../document/node.ts';
+import { flag, list, type Reader, shape, text, texts } from '../document/readers.ts';
+import { bytes } from './quantities.ts';
 
 /** A variable without a value leaves the key unset. */
 function unlessEmpty<T>(read: Reader<T>): Reader<T | undefined> {
@@ -57,7 +53,7 @@ export const hostAccessKeys = {
   privileged: unlessEmpty(flag),
   devices: each(unlessEmpty(device)),
   gpus: unlessEmpty(gpus),
-  shm_size: unlessEmpty(parsed(parseBytes)),
+  shm_size: unlessEmpty(bytes),
   pid: namespace,
   ipc: namespace,
   uts: namespace,

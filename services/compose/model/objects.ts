@@ -1,5 +1,6 @@
 /** Reads networks, volumes, secrets and configs, the top-level objects beside the services. */
-import { errorAt, isMap, type Node } from '../document/node.ts';
+import { ignore } from '../document/findings.ts';
+import { entryOf, errorAt, hostPath, isMap, type Node } from '../document/node.ts';
 import { flag, list, pairs, type Reader, shape, table, text } from '../document/readers.ts';
 
 interface Named {
@@ -16,19 +17,16 @@ const external: Reader<boolean | { name?: string }> = (node) =>
 /** External objects have the name of their key unless another one is given. */
 function named<T extends { name?: string; external?: boolean | { name?: string } }>(
   read: Reader<T>,
-): Reader<Omit<T, 'external' | 'name'> & Named> {
+): Reader<Partial<Omit<T, 'external' | 'name'>> & Named> {
   return (node) => {
     const { external: outside, name, ...rest } = read(node);
     const isExternal = outside !== undefined && outside !== false;
     const givenName = name ?? (typeof outside === 'object' ? outside.name : undefined);
     if (!isExternal) return { ...rest, ...(givenName === undefined ? {} : { name: givenName }) };
-    const [extra] = Object.keys(rest);
-    if (extra !== undefined) throw errorAt(node, `is external and cannot have ${extra}`);
-    return {
-      ...rest,
-      name: givenName ?? node.path.slice(node.path.indexOf('.') + 1),
-      external: true,
-    };
+    for (const key of Object.keys(rest))
+      ignore(entryOf(node, key) ?? node, 'the object is external');
+    const key = node.path.slice(node.path.indexOf('.') + 1);
+    return { ...({} as Partial<typeof rest>), name: givenName ?? key, external: true };
   };
 }
 
@@ -67,7 +65,7 @@ export const readVolume = named(
 const dataShape = shape({
   name: text,
   external,
-  file: text,
+  file: (node) => hostPath(node, text(node)),
   environment: text,
   content: text,
   labels: pairs(''),
@@ -79,25 +77,31 @@ const dataShape = shape({
 function dataOf(node: Node, { file, environment, content }: ReturnType<typeof dataShape>): Buffer {
   if (content !== undefined) return Buffer.from(content);
   if (environment !== undefined) {
-    const value = node.source.variable(environment);
+    const value = (entryOf(node, 'environment') ?? node).source.variable(environment);
     if (value === undefined) throw errorAt(node, `needs the variable ${environment}`);
     return Buffer.from(value);
   }
   if (file === undefined) throw errorAt(node, 'has no file, environment or content');
   try {
-    return Buffer.from(node.source.readFile(node.source.resolvePath(file)));
+    return Buffer.from(node.source.readFile(file));
   } catch (error) {
     throw errorAt(node, `cannot be read: ${(error as Error).message}`);
   }
 }
 
+/** The keys that can give the data. The first one that is there counts. */
+const origins = ['driver', 'content', 'environment', 'file'] as const;
+
 /** A secret or a config. Its data is read when it is needed: `stack config` does without. */
 export const readData = named((node) => {
   const read = dataShape(node);
-  const isOutside = (read.external ?? false) !== false || read.driver !== undefined;
-  const data = (): string => dataOf(node, read).toString('base64');
-  const file = read.file === undefined ? {} : { file: node.source.resolvePath(read.file) };
-  return isOutside ? read : { ...read, ...file, data };
+  if ((read.external ?? false) !== false) return read;
+  const [origin, ...unused] = origins.filter((key) => read[key] !== undefined);
+  for (const key of unused) ignore(entryOf(node, key) ?? node, `the data comes from ${origin}`);
+  if (origin === 'driver') return read;
+  const options = entryOf(node, 'driver_opts');
+  if (options !== undefined) ignore(options, 'there is no driver');
+  return { ...read, data: (): string => dataOf(node, read).toString('base64') };
 });
 
 export type Network = ReturnType<typeof readNetwork>;

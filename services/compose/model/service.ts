@@ -1,21 +1,13 @@
 /** Reads a service: long and short forms lead to the same value. */
 
-import { parseDuration } from '#lib/text/duration';
-import { portsMax } from '#proto/model/limits';
-import { splitCommand } from '../../parse/command-line.ts';
-import { addressOf } from '../../parse/port.ts';
-import { parseBytes, parseCpus } from '../../parse/units.ts';
-import { errorAt, hostPath, isList, isMap } from '../document/node.ts';
+import { ignore } from '../document/findings.ts';
+import { errorAt, isList, isMap } from '../document/node.ts';
 import {
   count,
   flag,
   integer,
-  list,
-  oneOf,
   pairs,
-  parsed,
   type Reader,
-  type Shape,
   shape,
   table,
   text,
@@ -23,77 +15,21 @@ import {
   texts,
 } from '../document/readers.ts';
 import { build } from './build.ts';
+import { command, entrypoint } from './command.ts';
 import { dependsOn } from './depends-on.ts';
 import { readDeploy } from './deploy.ts';
-import { environment, environmentFiles } from './environment.ts';
+import { envFiles, labelFiles } from './env-files.ts';
+import { environment } from './environment.ts';
 import { hostAccessKeys } from './host-access.ts';
-import { type Port, portAddress, shortPorts, shortVolume, type Volume } from './short-forms.ts';
-
-const duration = parsed(parseDuration);
-export const bytes = parsed(parseBytes);
-
-const command: Reader<string[]> = (node) =>
-  typeof node.value === 'string' ? parsed(splitCommand)(node) : texts(node);
+import { hosts } from './hosts.ts';
+import { ports } from './ports.ts';
+import { bytes, cpus, duration, memoryLimit, pidsLimit } from './quantities.ts';
+import { references } from './references.ts';
+import { tmpfs } from './tmpfs.ts';
+import { volumes } from './volumes.ts';
 
 const healthTest: Reader<string[]> = (node) =>
   typeof node.value === 'string' ? ['CMD-SHELL', node.value] : texts(node);
-
-const longPort = shape(
-  {
-    target: count,
-    published: count,
-    protocol: oneOf('tcp', 'udp', 'sctp'),
-    mode: oneOf('ingress', 'host'),
-    host_ip: parsed((address) => addressOf(address, address)),
-  },
-  { ignored: ['name', 'app_protocol'] },
-);
-
-const ports: Reader<Port[]> = (node) => {
-  const all = list((item): Port[] => {
-    if (!isMap(item.value)) return shortPorts(item);
-    const { host_ip, ...port } = longPort(item);
-    if (port.target === undefined) throw errorAt(item, 'has no target');
-    const address = portAddress(host_ip);
-    return [address === undefined ? port : { ...port, host_ip: address }];
-  })(node).flat();
-  if (all.length <= portsMax) return all;
-  throw errorAt(node, `has ${all.length} ports, a service may have ${portsMax}`);
-};
-
-const longVolume: Reader<Volume> = shape({
-  type: oneOf('volume', 'bind', 'tmpfs', 'cluster', 'image', 'npipe'),
-  source: text,
-  target: text,
-  read_only: flag,
-  consistency: text,
-  bind: shape(
-    { propagation: text, create_host_path: flag, recursive: text },
-    { ignored: ['selinux'] },
-  ),
-  volume: shape({ nocopy: flag, subpath: text }, { ignored: ['labels'] }),
-  tmpfs: shape({ size: bytes, mode: integer }),
-  image: shape({ subpath: text }),
-});
-
-const volume: Reader<Volume> = (node) => {
-  const read = isMap(node.value) ? longVolume(node) : shortVolume(node);
-  if (read.target === undefined) throw errorAt(node, 'has no target');
-  if (read.type !== 'bind') return read;
-  if (read.source === undefined) throw errorAt(node, 'has no source');
-  return { ...read, source: hostPath(node, read.source) };
-};
-
-const longReference = shape({ source: text, target: text, uid: text, gid: text, mode: integer });
-
-const reference: Reader<Shape<{ source: Reader<string> }> & ReturnType<typeof longReference>> = (
-  node,
-) => {
-  if (!isMap(node.value)) return { source: text(node) };
-  const long = longReference(node);
-  if (long.source === undefined) throw errorAt(node, 'has no source');
-  return long;
-};
 
 const attachment = shape(
   { aliases: texts, driver_opts: table(text) },
@@ -117,7 +53,7 @@ const networks: Reader<Record<string, ReturnType<typeof attachment>>> = (node) =
 
 const limits = shape({ soft: integer, hard: integer });
 
-const ulimit: Reader<{ soft: number; hard: number }> = (node) => {
+export const ulimit: Reader<{ soft: number; hard: number }> = (node) => {
   if (!isMap(node.value)) {
     const value = integer(node);
     return { soft: value, hard: value };
@@ -127,23 +63,18 @@ const ulimit: Reader<{ soft: number; hard: number }> = (node) => {
   return { soft, hard };
 };
 
-/** Returns `NAME:ADDRESS` or `NAME=ADDRESS` as the API's `ADDRESS NAME`. */
-const hosts: Reader<string[]> = (node) => {
-  const entry = (name: string, address: string): string =>
-    `${address.replace(/^\[(.*)\]$/, '$1')} ${name}`;
-  if (!isList(node.value)) {
-    const byName = Object.entries(table(textOrTexts)(node)).sort(([a], [b]) => (a < b ? -1 : 1));
-    return byName.flatMap(([name, addresses]) => addresses.map((ip) => entry(name, ip)));
-  }
-  return node.value.flatMap((item) => {
-    const given = text(item);
-    const at = given.search(/[:=]/);
-    if (at > 0) return entry(given.slice(0, at), given.slice(at + 1));
-    // Published stack files have other lists here by mistake, and `docker` deploys them.
-    item.source.warnings.add(`${item.path} is ignored: it is not NAME:ADDRESS, but "${given}"`);
-    return [];
-  });
+const networkMode: Reader<'host' | 'none' | undefined> = (node) => {
+  const mode = text(node);
+  if (mode === 'host' || mode === 'none') return mode;
+  if (mode === '') return undefined;
+  const reason = /^(?:service|container):/.test(mode)
+    ? "a task cannot share another container's network"
+    : 'only host and none take effect';
+  return ignore(node, `${reason}, so the service is on the networks of the stack`);
 };
+
+/** Memory and swap together; -1 means any amount of swap. */
+const memswapLimit: Reader<number> = (node) => (text(node) === '-1' ? -1 : bytes(node));
 
 const useDeploy = 'use deploy.resources';
 
@@ -151,11 +82,14 @@ export const readService = shape(
   {
     image: text,
     build,
+    platform: text,
+    pull_policy: text,
     command,
-    entrypoint: command,
+    entrypoint,
     environment,
-    env_file: environmentFiles,
+    env_file: envFiles,
     labels: pairs(''),
+    label_file: labelFiles,
     hostname: text,
     user: text,
     working_dir: text,
@@ -186,27 +120,31 @@ export const readService = shape(
       disable: flag,
     }),
     networks,
+    network_mode: networkMode,
     ports,
-    volumes: list(volume),
-    secrets: list(reference),
-    configs: list(reference),
+    volumes,
+    tmpfs,
+    secrets: references('secrets'),
+    configs: references('configs'),
     restart: text,
     deploy: readDeploy,
     depends_on: dependsOn,
     profiles: texts,
     scale: count,
-    cpus: parsed(parseCpus),
-    mem_limit: bytes,
+    cpus,
+    mem_limit: memoryLimit,
+    memswap_limit: memswapLimit,
+    mem_swappiness: integer,
     mem_reservation: bytes,
-    pids_limit: integer,
+    pids_limit: pidsLimit,
     ...hostAccessKeys,
   },
   {
     ignored: [
       ...['annotations', 'attach', 'cgroup_parent', 'container_name'],
       ...['develop', 'domainname', 'expose', 'external_links'],
-      ...['isolation', 'links', 'mac_address', 'network_mode', 'platform'],
-      ...['pull_policy', 'security_opt', 'tmpfs', 'userns_mode'],
+      ...['isolation', 'links', 'mac_address', 'pull_refresh_after'],
+      ...['security_opt', 'userns_mode'],
     ],
     refused: {
       blkio_config: 'remove it',
@@ -220,12 +158,10 @@ export const readService = shape(
       cpuset: useDeploy,
       credential_spec: 'it is for Windows',
       device_cgroup_rules: 'remove it',
-      label_file: 'write the labels into this file',
-      memswap_limit: useDeploy,
-      mem_swappiness: 'remove it',
       models: 'run the model as a service',
       oom_kill_disable: 'remove it',
       post_start: 'run it in the entrypoint',
+      pre_start: 'make it a job, and name that in depends_on',
       pre_stop: 'run it in the entrypoint',
       provider: 'only containers can be services',
       runtime: 'remove it',

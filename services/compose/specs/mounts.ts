@@ -1,10 +1,9 @@
 /** Volumes of a service as mounts. */
 import { type MountJson, shmMount, shmPath } from '../../parse/mount.ts';
 import type { ProjectService } from '../load.ts';
-import type { Volume } from '../model/short-forms.ts';
+import { tmpfsMount } from '../model/tmpfs.ts';
+import { cleanPath, type Volume } from '../model/volumes.ts';
 import { own, type Scope } from './scope.ts';
-
-const optionsOf = ['bind', 'volume', 'tmpfs', 'image'] as const;
 
 function volumeOptions(
   { source = '', volume }: Volume,
@@ -56,10 +55,6 @@ function bindOptions({ bind }: Volume, scope: Scope): MountJson['BindOptions'] {
 
 function mountOf(volume: Volume, scope: Scope): MountJson {
   const { type = 'volume', source, target = '', read_only, consistency, tmpfs, image } = volume;
-  const wrong = optionsOf.find((kind) => kind !== type && volume[kind] !== undefined);
-  if (wrong !== undefined) {
-    throw scope.errorIn('volumes', `mixes ${wrong} options with type ${type} at ${target}`);
-  }
   const mount: MountJson = { Type: type, Target: target };
   if (source !== undefined) mount.Source = source;
   if (read_only !== undefined) mount.ReadOnly = read_only;
@@ -77,10 +72,11 @@ function mountOf(volume: Volume, scope: Scope): MountJson {
 }
 
 export function mountsOf(service: ProjectService, scope: Scope): MountJson[] {
-  const { volumes = [], shm_size = 0, ipc } = service;
-  const mounts = volumes.map((volume) => mountOf(volume, scope));
+  const { volumes = [], tmpfs = [], shm_size = 0, ipc } = service;
+  const mounts = [...volumes.map((volume) => mountOf(volume, scope)), ...tmpfs.map(tmpfsMount)];
   // As in Compose, the size does not apply to the node's /dev/shm or to a mount there.
   const isShared = ipc === 'host' && scope.allowed.includes('host-namespaces');
-  if (shm_size === 0 || isShared || mounts.some(({ Target }) => Target === shmPath)) return mounts;
+  if (shm_size === 0 || isShared || mounts.some(({ Target }) => cleanPath(Target) === shmPath))
+    return mounts;
   return [...mounts, shmMount(shm_size)];
 }

@@ -10,7 +10,9 @@ const defaultNetwork = 'default';
 /** Networks of the node itself; containers there have no aliases. */
 export const nodeNetworks: readonly string[] = ['host', 'none', 'bridge', 'default'];
 
-export function networkKeysOf({ networks = {} }: ProjectService): string[] {
+/** Returns no key for a service with `network_mode`, whose network is not in the files. */
+export function networkKeysOf({ networks = {}, network_mode }: ProjectService): string[] {
+  if (network_mode !== undefined) return [];
   const keys = Object.keys(networks);
   return keys.length === 0 ? [defaultNetwork] : keys;
 }
@@ -20,6 +22,7 @@ export function attachmentsOf(
   service: ProjectService,
   scope: Scope,
 ): NetworkAttachmentJson[] {
+  if (service.network_mode !== undefined) return [{ Target: service.network_mode }];
   const attachments = networkKeysOf(service).map((key): NetworkAttachmentJson => {
     const network = own(scope.project.networks, key);
     if (network === undefined && key !== defaultNetwork) {

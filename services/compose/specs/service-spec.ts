@@ -4,6 +4,7 @@ import { mergeCapabilities } from '../../parse/capabilities.ts';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '../../parse/json.ts';
 import type { ProjectService } from '../load.ts';
 import { imageNameOf } from '../model/build.ts';
+import { memoryOf } from '../model/conflicts.ts';
 import type { Deploy, Rollout } from '../model/deploy.ts';
 import { hostAccessLabels } from './host-access.ts';
 import { mountsOf } from './mounts.ts';
@@ -107,7 +108,10 @@ function resourcesOf(service: ProjectService) {
     MemoryBytes: reservations?.memory ?? service.mem_reservation,
     GenericResources: generic,
   });
-  return { Limits, Reservations };
+  const { memswap_limit: total = 0, mem_swappiness: MemorySwappiness } = service;
+  // The file's limit includes the memory; the API's is that of swap alone.
+  const SwapBytes = total > 0 ? total - memoryOf(service) : total || undefined;
+  return { Limits, Reservations, ...given({ SwapBytes, MemorySwappiness }) };
 }
 
 function restartOf(service: ProjectService, scope: Scope) {
@@ -127,7 +131,7 @@ function restartOf(service: ProjectService, scope: Scope) {
   if (attempts !== undefined || !['', 'no', 'always', 'unless-stopped'].includes(word)) {
     throw scope.errorIn('restart', `must be no, always, unless-stopped or on-failure:NUMBER`);
   }
-  return word === '' || word === 'no' ? undefined : { Condition: 'any' };
+  return word === '' ? undefined : { Condition: word === 'no' ? 'none' : 'any' };
 }
 
 function modeOf({ deploy, scale }: ProjectService, scope: Scope): ServiceSpecJson['Mode'] {

@@ -108,12 +108,14 @@ export function stackSpecs(
   );
   const used = usedNetworks(project);
   const isOutside = ([, { external }]: [string, Network]): boolean => external === true;
+  const external = used.filter(isOutside).map(([key, { name }]) => name ?? key);
+  const modes = Object.values(project.services).flatMap(({ network_mode }) => network_mode ?? []);
   return {
     networks: used
       .filter((entry) => !isOutside(entry))
       .map(([key, network]) => networkSpec(key, network, names))
       .sort(byName),
-    externalNetworks: used.filter(isOutside).map(([key, { name }]) => name ?? key),
+    externalNetworks: [...new Set([...external, ...modes])],
     secrets: dataSpecs(project.secrets, names),
     configs: dataSpecs(project.configs, names),
     services,

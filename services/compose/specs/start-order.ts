@@ -34,9 +34,9 @@ export function restartOfAwaited(
   const isAwaited = Object.values(services).some(
     ({ depends_on = {} }) => own(depends_on, name)?.condition === 'service_completed_successfully',
   );
-  const { restart, deploy } = own(services, name) ?? {};
+  const { deploy } = own(services, name) ?? {};
   if (!isAwaited || deploy?.mode?.endsWith('job') === true) return undefined;
-  return { Condition: restart === 'no' ? 'none' : 'on-failure' };
+  return { Condition: 'on-failure' };
 }
 
 /**

@@ -6,12 +6,13 @@ export interface ComposeProject {
   /** By absolute path, or by a path in /app. */
   readonly files: Readonly<Record<string, string | Uint8Array>>;
   readonly variables?: Readonly<Record<string, string>>;
+  readonly stack?: string;
   readonly profiles?: readonly string[];
 }
 
 /** `names` are the files of `-c`. */
 export function loadProject(project: ComposeProject, ...names: readonly string[]): Loaded {
-  const { files, variables = {}, profiles } = project;
+  const { files, variables = {}, profiles, stack } = project;
   const byPath = new Map(
     Object.entries(files).map(([name, text]) => [resolve('/app', name), text]),
   );
@@ -26,6 +27,7 @@ export function loadProject(project: ComposeProject, ...names: readonly string[]
       variable: (name) => (Object.hasOwn(variables, name) ? variables[name] : undefined),
       resolvePath: (path) => resolve('/app', path),
       readFile: read,
+      stack,
     },
     profiles,
   );

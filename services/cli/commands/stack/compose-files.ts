@@ -1,8 +1,10 @@
 /** Reads the files of `-c` for `stack deploy` and `stack config`. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { explain } from '#lib/errors';
 import { decodeText, readTextFile } from '#lib/text/text-file';
-import { parseDotEnv } from '#services/compose/document/dot-env';
+import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
+import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
 import type { Context } from '../../context.ts';
 
@@ -22,48 +24,81 @@ async function readInput(context: Context): Promise<string> {
   return decodeText(Buffer.concat(chunks), 'STDIN');
 }
 
-async function variablesOf(context: Context, envFiles: readonly string[]): Promise<Lookup> {
+async function variablesOf(
+  context: Context,
+  envFiles: readonly string[],
+  { remarks }: Findings,
+): Promise<Lookup> {
   const values = new Map<string, string>();
-  const variable: Lookup = (name) => context.variable(name) ?? values.get(name);
-  for (const path of envFiles) {
-    const outer = { variable, unset: new Set<string>() };
-    const read = parseDotEnv(await readTextFile(path), path, outer);
-    for (const [name, value] of read) values.set(name, value);
-  }
-  return variable;
+  const given = { variable: (name: string) => context.variable(name), remarks };
+  for (const name of envFiles) addDotEnv(values, { name, text: await readTextFile(name) }, given);
+  return (name) => context.variable(name) ?? values.get(name);
 }
 
-/** Prints what the files ask for without effect. */
-export async function readStack(
-  context: Context,
-  { composeFile: paths, profile, envFile }: ComposeFlags,
-): Promise<Loaded> {
-  const [first] = paths;
-  if (first === undefined) throw new Error('Specify a Compose file (with --compose-file)');
+/** Warns if the `.env` that Compose reads unasked has one of the `missing` variables. */
+async function dotEnvWarnings(path: string, missing: ReadonlySet<string>): Promise<string[]> {
+  const readers = 'Shoal and docker stack do not read the file; Compose does';
+  const advice = `Give --env-file ${path} to read it, or --env-file /dev/null to leave it`;
+  try {
+    // Only the names matter, so every variable has a value.
+    const values = parseDotEnv(await readTextFile(path), path, { variable: () => 'set' });
+    const names = [...values.keys()].filter((name) => missing.has(name));
+    return names.length === 0 ? [] : [`${path} sets ${names.join(', ')}. ${readers}. ${advice}`];
+  } catch (error) {
+    return [`${explain(error)}. ${readers}`];
+  }
+}
+
+async function readFiles(context: Context, paths: readonly string[]): Promise<ComposeFile[]> {
   const files: ComposeFile[] = [];
   for (const path of paths) {
     const isInput = path === '-';
     const text = isInput ? await readInput(context) : await readTextFile(path);
     files.push({ name: isInput ? 'STDIN' : path, text });
   }
+  return files;
+}
+
+/** Prints the warnings and the unset variables, also before an error, which they often explain. */
+export async function readStack(
+  context: Context,
+  { composeFile: paths, profile, envFile }: ComposeFlags,
+  stack?: string,
+): Promise<Loaded> {
+  const [first] = paths;
+  if (first === undefined) throw new Error('Specify a Compose file (with --compose-file)');
+  const files = await readFiles(context, paths);
   const directory = first === '-' ? process.cwd() : dirname(resolve(first));
-  const variable = await variablesOf(context, envFile);
-  const named = (variable('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim());
-  const loaded = loadCompose(
-    files,
-    {
-      variable,
-      resolvePath: (path) => resolve(directory, path),
-      readFile: (path) => readFileSync(path),
-    },
-    profile.length > 0 ? profile : named,
-  );
-  for (const warning of loaded.warnings) context.note(`${warning}\n`);
-  if (loaded.unset.length > 0) {
+  const findings = noFindings();
+  const lookup = await variablesOf(context, envFile, findings);
+  const missing = new Set<string>();
+  const variable: Lookup = (name) => {
+    const value = lookup(name);
+    if (value === undefined) missing.add(name);
+    return value;
+  };
+  const named = (): string[] => (variable('COMPOSE_PROFILES') ?? '').split(',');
+  const outside = {
+    variable,
+    resolvePath: (path: string) => resolve(directory, path),
+    readFile: (path: string) => readFileSync(path),
+    stack,
+    findings,
+  };
+  try {
+    return loadCompose(
+      files,
+      outside,
+      profile.length > 0 ? profile : named().map((name) => name.trim()),
+    );
+  } finally {
+    const warnings = warningsOf(findings);
+    const unset = [...findings.unset].sort().join(', ');
     const usual = join(directory, '.env');
-    const advice =
-      envFile.length === 0 && existsSync(usual) ? ` (--env-file ${usual} reads more)` : '';
-    context.note(`Variables without a value count as empty: ${loaded.unset.join(', ')}${advice}\n`);
+    const isUnread = envFile.length === 0 && existsSync(usual) && statSync(usual).isFile();
+    const advice = isUnread ? ` (--env-file ${usual} reads more)` : '';
+    if (unset !== '') warnings.push(`Variables without a value count as empty: ${unset}${advice}`);
+    if (isUnread) warnings.push(...(await dotEnvWarnings(usual, missing)));
+    for (const warning of warnings) context.note(`${warning}\n`);
   }
-  return loaded;
 }

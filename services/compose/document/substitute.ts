@@ -1,0 +1,166 @@
+/**
+ * Fills in the variables of one text: `$X`, `${X}`, `${X:-default}`, `${X:?message}`, `${X:+other}`
+ * and `$$`. Compose and `docker stack` read defaults differently, so there are two dialects.
+ */
+import { depthMax } from './budget.ts';
+import type { Source } from './node.ts';
+
+/**
+ * In the dialect `stack`, a default ends at the first `}` that closes no variable, and only `${…}`
+ * is a variable in it: published stack files have password hashes there. What `docker stack`
+ * refuses, such as `${X:+other}` or a lone `$`, is read as in Compose.
+ */
+export type Dialect = 'compose' | 'stack';
+
+export type Variables = Pick<Source, 'variable' | 'budget'> & Partial<Pick<Source, 'projectName'>>;
+
+/** The message never quotes the text, which may be a password. */
+export class FillError extends Error {}
+
+export interface Filled {
+  readonly text: string;
+  /** Variables without a value whose names are safe to print. */
+  readonly unset: ReadonlySet<string>;
+  /** Whether a `$` and the letters after it were dropped that may belong to a password. */
+  readonly isCut: boolean;
+  /** Whether the text has an expression that the other dialect may read differently. */
+  readonly hasDefault: boolean;
+  /** The `$NAME` and `$$` that the dialect `stack` has left in defaults. */
+  readonly kept: readonly string[];
+}
+
+export const projectNameVariable = 'COMPOSE_PROJECT_NAME';
+
+const head = /\$\{([_a-zA-Z][_a-zA-Z0-9]*)(\}|:?[-?+])/y;
+const bareName = /[_a-zA-Z][_a-zA-Z0-9]*/y;
+
+function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at;
+  return pattern.exec(text);
+}
+
+/** Returns the value of a variable, and charges for one use of it. */
+export function lookUp(name: string, { variable, budget }: Variables): string | undefined {
+  const value = variable(name);
+  budget.chargeSteps(1);
+  budget.chargeBytes(value?.length ?? 0);
+  return value;
+}
+
+/** Like `lookUp`, but also knows the variable that Compose sets itself. */
+export function lookUpAny(name: string, variables: Variables): string | undefined {
+  const value = lookUp(name, variables);
+  return value ?? (name === projectNameVariable ? variables.projectName?.() : undefined);
+}
+
+/** Returns the position of the brace that closes the one before `from`, or -1. */
+function matchingBrace(text: string, from: number, opening: string): number {
+  let depth = 1;
+  for (let at = from; at < text.length; at++) {
+    if (text.startsWith(opening, at)) depth++;
+    else if (text[at] === '}') depth--;
+    if (depth === 0) return at;
+    if (depth > depthMax) throw new FillError(`variables are nested over ${depthMax} levels deep`);
+  }
+  return -1;
+}
+
+class Filler {
+  readonly unset = new Set<string>();
+  readonly kept: string[] = [];
+  isCut = false;
+  hasDefault = false;
+  readonly #variables: Variables;
+
+  constructor(variables: Variables) {
+    this.#variables = variables;
+  }
+
+  fill(text: string, dialect: Dialect, isDefault: boolean): string {
+    let result = '';
+    let from = 0;
+    for (let at = text.indexOf('$'); at !== -1; at = text.indexOf('$', from)) {
+      result += text.slice(from, at);
+      const [value, end] =
+        text[at + 1] === '{'
+          ? this.#braced(text, at, dialect)
+          : this.#bare(text, at, dialect === 'stack' && isDefault);
+      result += value;
+      from = end;
+    }
+    return result + text.slice(from);
+  }
+
+  /** Returns the value of `$NAME`, `$$` or a lone `$`, and the position after it. */
+  #bare(text: string, at: number, isKept: boolean): [string, number] {
+    const name = text[at + 1] === '$' ? '$' : matchAt(bareName, text, at + 1)?.[0];
+    if (name === undefined) return ['$', at + 1];
+    const end = at + 1 + name.length;
+    if (isKept) {
+      this.kept.push(`$${name}`);
+      return [`$${name}`, end];
+    }
+    const value = name === '$' ? name : lookUpAny(name, this.#variables);
+    if (value !== undefined) return [value, end];
+    // A variable is in capitals and starts a word. Anything else may be the rest of a password.
+    const isName = /^[A-Z_][A-Z0-9_]*$/.test(name) && /^[\s/:=@,."'_-]?$/.test(text[at - 1] ?? '');
+    if (isName) this.unset.add(name);
+    else this.isCut = true;
+    return ['', end];
+  }
+
+  /** Returns the value of `${…}`, and the position after it. */
+  #braced(text: string, at: number, outer: Dialect): [string, number] {
+    const [whole, name = '', operator = ''] = matchAt(head, text, at) ?? [];
+    if (whole === undefined) throw formatError(text, at);
+    const from = at + whole.length;
+    if (operator === '}') {
+      const value = lookUpAny(name, this.#variables);
+      if (value === undefined) this.unset.add(name);
+      return [value ?? '', from];
+    }
+    const dialect = operator.endsWith('+') ? 'compose' : outer;
+    this.hasDefault ||= dialect === 'stack';
+    const end = this.#endOf(text, from, dialect);
+    if (end === -1) throw formatError(text, at);
+    return [this.#operation(name, operator, text.slice(from, end), dialect), end + 1];
+  }
+
+  /** Without a matching brace, the expression ends at the last one of its line, as in Compose. */
+  #endOf(text: string, from: number, dialect: Dialect): number {
+    const end = matchingBrace(text, from, dialect === 'stack' ? '${' : '{');
+    // Each level of nesting reads its text once more.
+    this.#variables.budget.chargeBytes((end === -1 ? text.length : end) - from);
+    if (end !== -1) return end;
+    const endOfLine = text.indexOf('\n', from);
+    const last = text.lastIndexOf('}', endOfLine === -1 ? text.length : endOfLine);
+    return last < from ? -1 : last;
+  }
+
+  #operation(name: string, operator: string, argument: string, dialect: Dialect): string {
+    // For `docker stack`, the project has no name, so its default holds and may name a volume.
+    const find = dialect === 'stack' && operator.endsWith('-') ? lookUp : lookUpAny;
+    const value = find(name, this.#variables);
+    const isGiven = value !== undefined && (value !== '' || !operator.startsWith(':'));
+    if (operator.endsWith('+')) return isGiven ? this.fill(argument, dialect, true) : '';
+    if (isGiven) return value;
+    const filled = this.fill(argument, dialect, true);
+    if (operator.endsWith('-')) return filled;
+    throw new FillError(`required variable ${name} is missing a value${filled && `: ${filled}`}`);
+  }
+}
+
+function formatError(text: string, at: number): FillError {
+  const problem = text.includes('}', at) ? 'is followed by no variable' : 'has no closing brace';
+  return new FillError(
+    `invalid interpolation format: a \${ ${problem} (write $\${ for the characters)`,
+  );
+}
+
+/** Throws `FillError` for a wrong format and for a required variable without a value. */
+export function substitute(text: string, variables: Variables, dialect: Dialect): Filled {
+  const filler = new Filler(variables);
+  const filled = filler.fill(text, dialect, false);
+  const { unset, isCut, hasDefault, kept } = filler;
+  return { text: filled, unset, isCut, hasDefault, kept };
+}

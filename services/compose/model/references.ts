@@ -1,0 +1,37 @@
+/** Reads `secrets` and `configs` of a service. */
+import { posix } from 'node:path';
+import { entryOf, errorAt, isMap, type Node } from '../document/node.ts';
+import { listByTarget, type Reader, shape, text } from '../document/readers.ts';
+import { fileMode } from './quantities.ts';
+
+const longForm = shape({ source: text, target: text, uid: text, gid: text, mode: fileMode });
+
+export type Reference = ReturnType<typeof longForm>;
+
+export const reference: Reader<Reference> = (node) => {
+  if (!isMap(node.value)) return { source: text(node) };
+  const long = longForm(node);
+  if (long.source === undefined) throw errorAt(node, 'has no source');
+  return long;
+};
+
+/** Where a target starts that is not absolute. */
+const directories = { secrets: '/run/secrets', configs: '/' } as const;
+
+export type ReferenceKind = keyof typeof directories;
+
+export function referenceSource(item: Node): string {
+  return String((isMap(item.value) ? entryOf(item, 'source') : item)?.value ?? '');
+}
+
+/** Returns the whole path of the file in the container. */
+export function referenceKey(kind: ReferenceKind): (item: Node) => string {
+  return (item) => {
+    const target = String(entryOf(item, 'target')?.value ?? '');
+    return posix.resolve(directories[kind], target || referenceSource(item));
+  };
+}
+
+export function references(kind: ReferenceKind): Reader<Reference[]> {
+  return listByTarget(referenceKey(kind), reference);
+}
