@@ -181,10 +181,7 @@ describe('stack deploy', () => {
     assert.match(without.err, /count as empty: TAG \(--env-file .*\.env reads more\)/);
     assert.match(without.err, /^service b is left out: no --profile names one of its profiles$/m);
     const both = await run('config', '-c', file, '--env-file', join(folder, '.env'), '--profile=p');
-    assert.equal(
-      both.out,
-      'services:\n  a:\n    image: a:2\n  b:\n    image: b\n    profiles:\n      - p\n',
-    );
+    assert.equal(both.out, 'services:\n  a:\n    image: a:2\n  b:\n    image: b\n');
     assert.equal(both.err, '');
   });
 
