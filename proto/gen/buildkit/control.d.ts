@@ -2,6 +2,7 @@
 
 import type { MessageType, Method } from '#lib/rpc/service';
 import type { Reader, Writer } from '#proto/codec/runtime';
+import type { BytesMessage } from './filesync.js';
 import type { Definition, Platform } from './llb.js';
 import type { Empty, Timestamp } from '../google.js';
 
@@ -229,6 +230,7 @@ export declare const ControlService: {
     readonly listWorkers: Method<Empty, ListWorkersResponse, false, false>;
     readonly solve: Method<SolveRequest, SolveResponse, false, false>;
     readonly status: Method<StatusRequest, StatusResponse, false, true>;
+    readonly session: Method<BytesMessage, BytesMessage, true, true>;
     readonly diskUsage: Method<DiskUsageRequest, DiskUsageResponse, false, false>;
     readonly prune: Method<PruneRequest, UsageRecord, false, true>;
     readonly listenBuildHistory: Method<Empty, Empty, false, true>;

@@ -1,6 +1,7 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
 import { emptyBytes, messageType, readBytes, readEnd, readInt64, setEntry, writeInt64 } from '#proto/codec/runtime';
+import { BytesMessage, createBytesMessage, readBytesMessage, writeBytesMessage } from './filesync.js';
 import { Definition, createDefinition, readDefinition, writeDefinition, Platform, createPlatform, readPlatform, writePlatform } from './llb.js';
 import { Empty, createEmpty, readEmpty, writeEmpty, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
@@ -835,6 +836,14 @@ export const ControlService = {
       request: StatusRequest,
       response: StatusResponse,
       requestStream: false,
+      responseStream: true,
+      roles: [],
+    },
+    session: {
+      path: '/moby.buildkit.v1.Control/Session',
+      request: BytesMessage,
+      response: BytesMessage,
+      requestStream: true,
       responseStream: true,
       roles: [],
     },
