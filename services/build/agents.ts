@@ -1,7 +1,7 @@
 /** Offers a client's ssh agent on a socket of the node, for `RUN --mount=type=ssh`. */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
-import { pipeline } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { explain, ShoalError } from '#lib/errors';
 import type { ConnectAgent } from './types.ts';
 
@@ -9,6 +9,13 @@ import type { ConnectAgent } from './types.ts';
 const connectionsMax = 128;
 /** The kernel's limit. Node.js would cut a longer path. */
 const socketPathBytesMax = 107;
+
+async function forward(socket: Socket, connect: ConnectAgent): Promise<void> {
+  const agent = await connect();
+  if (socket.destroyed) agent.destroy();
+  socket.once('close', () => agent.destroy());
+  await pipeline(socket, agent, socket);
+}
 
 /** Returns a function that closes the socket and all its connections. */
 export async function serveAgent(path: string, connect: ConnectAgent): Promise<() => void> {
@@ -21,14 +28,9 @@ export async function serveAgent(path: string, connect: ConnectAgent): Promise<(
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
-    try {
-      const agent = connect();
-      socket.once('close', () => agent.destroy());
-      // After an error, the program in the step reports that its agent has gone.
-      pipeline(socket, agent, socket, () => socket.destroy());
-    } catch {
-      socket.destroy();
-    }
+    // After an error, the program in the step reports that its agent has gone.
+    socket.on('error', () => undefined);
+    forward(socket, connect).catch(() => socket.destroy());
   });
   server.maxConnections = connectionsMax;
   await once(server.listen(path), 'listening').catch((cause: unknown) => {

@@ -63,7 +63,8 @@ export const startProgram: StartProgram = (command, env, signal) => {
 export async function outputOf({ name, stdout, stderr, ended }: Program): Promise<string> {
   const [output, errors, code] = await Promise.all([text(stdout), text(stderr), ended]);
   if (code === 0) return output;
-  if (code === notInstalled) {
+  // The loader ends with the same code if a library is missing.
+  if (code === notInstalled && !errors.includes('shared libraries')) {
     const advice = `install it with "apt-get install ${name}" and build again`;
     throw new ShoalError('unimplemented', `this node needs ${name} for the build: ${advice}`);
   }

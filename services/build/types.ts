@@ -110,7 +110,7 @@ export interface BuildClient {
 }
 
 /** Opens one connection to an ssh agent. The caller destroys it. */
-export type ConnectAgent = () => Duplex;
+export type ConnectAgent = () => Duplex | Promise<Duplex>;
 
 export interface BuildRequest {
   readonly context: ContextSource;

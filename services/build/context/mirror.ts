@@ -32,6 +32,8 @@ export type Change = readonly [id: number, entry: Entry];
 interface Seal {
   /** Of the list. */
   readonly digest: string;
+  /** Changes whenever a transfer changes the files. */
+  readonly stamp: string;
   /** Files that changed during their transfer. */
   readonly stale: readonly string[];
 }
@@ -54,7 +56,9 @@ async function readSeal(root: string): Promise<Seal | undefined> {
   try {
     const seal: Seal = JSON.parse(await readFile(join(root, 'seal'), 'utf8'));
     const isWhole = seal.digest === (await fileDigest(join(root, 'list')));
-    return isWhole && Array.isArray(seal.stale) ? seal : undefined;
+    return isWhole && typeof seal.stamp === 'string' && Array.isArray(seal.stale)
+      ? seal
+      : undefined;
   } catch {
     return undefined;
   }
@@ -68,6 +72,7 @@ export class Mirror {
   /** The parents of the last entry, outermost first. */
   readonly #parents: OpenDirectory[] = [];
   readonly #stale: string[] = [];
+  #oldSeal: Seal | undefined;
   #oldStale: ReadonlySet<string> = new Set();
   #oldLines: AsyncGenerator<string, undefined> | undefined;
   /** The first entry of the old list that has not been compared. */
@@ -92,6 +97,7 @@ export class Mirror {
       return chmod(this.context.path, 0o755);
     }
     await unlink(join(this.#root, 'seal'));
+    this.#oldSeal = seal;
     this.#oldStale = new Set(seal.stale);
     this.#oldLines = readLines(join(this.#root, 'list'));
     await this.#nextOld();
@@ -144,8 +150,11 @@ export class Mirror {
     if (this.#stale.length <= staleFilesMax) this.#stale.push(path);
   }
 
-  /** Makes the links and special files. Each directory comes after its content, for its time. */
-  async finish(signal: AbortSignal): Promise<void> {
+  /**
+   * Makes the links and special files. Each directory comes after its content, for its time. Returns
+   * the stamp of the files: the last one if nothing has changed, otherwise `newStamp`.
+   */
+  async finish(newStamp: string, signal: AbortSignal): Promise<string> {
     const changes = join(this.#root, 'changes');
     for await (const line of readLines(changes)) {
       signal.throwIfAborted();
@@ -154,9 +163,12 @@ export class Mirror {
     }
     await unlink(changes);
     await rename(join(this.#root, 'list.new'), join(this.#root, 'list'));
-    if (this.#stale.length > staleFilesMax) return;
-    const seal: Seal = { digest: this.#digest, stale: this.#stale };
-    await writeFile(join(this.#root, 'seal'), JSON.stringify(seal));
+    const old = this.#oldSeal;
+    const stamp = old?.digest === this.#digest && old.stale.length === 0 ? old.stamp : newStamp;
+    const seal: Seal = { digest: this.#digest, stamp, stale: this.#stale };
+    if (seal.stale.length <= staleFilesMax)
+      await writeFile(join(this.#root, 'seal'), JSON.stringify(seal));
+    return stamp;
   }
 
   async close(): Promise<void> {

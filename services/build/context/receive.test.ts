@@ -19,9 +19,15 @@ async function scratch(t: TestContext): Promise<string> {
   return path;
 }
 
+let transfers = 0;
+let stamp = '';
+
 async function receive(root: string, source: FakeDirectory): Promise<string> {
   const report = async (): Promise<void> => {};
-  return (await receiveDirectory({ source, filter, root, limits, report, signal })).path;
+  const unique = `${transfers++}`;
+  const received = await receiveDirectory({ source, filter, root, unique, limits, report, signal });
+  stamp = received.stamp;
+  return received.context.path;
 }
 
 /** Reads a tree back, in the form of the entries that made it. */
@@ -79,10 +85,13 @@ describe('receiving a directory', () => {
       const root = join(parent, `${count++}`);
       const source = new FakeDirectory([]);
       const textOf = (entry: FakeEntry): string => Object.values(entry).join();
-      for (const entries of series) {
+      await receive(root, source);
+      for (const entries of [...series, series[2]]) {
+        const oldStamp = stamp;
         const old = source.entries.map(textOf);
         source.entries = entries;
         assert.deepEqual(treeOf(await receive(root, source)), entries);
+        assert.equal(stamp === oldStamp, entries.map(textOf).join() === old.join());
         const changed = entries.filter(
           (each) => each.type === 'file' && !old.includes(textOf(each)),
         );
@@ -130,7 +139,9 @@ describe('receiving a directory', () => {
     const source = new FakeDirectory([a, { ...b, data: 'grown', size: 1 }]);
     await receive(root, source);
     source.entries = [a, b];
+    const staleStamp = stamp;
     await receive(root, source);
+    assert.notEqual(stamp, staleStamp);
     assert.deepEqual(source.requested, ['b']);
 
     const failing = new FakeDirectory([{ ...a, data: 'longer' }, b]);

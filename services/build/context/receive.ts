@@ -25,9 +25,17 @@ export interface Transfer {
   readonly filter: FileFilter;
   /** The directory of the copy. It need not exist. */
   readonly root: string;
+  /** Differs from transfer to transfer. */
+  readonly unique: string;
   readonly limits: TransferLimits;
   readonly report: Report;
   readonly signal: AbortSignal;
+}
+
+export interface Received {
+  readonly context: BuildContext;
+  /** The same as after the last transfer if, and only if, this one has changed nothing. */
+  readonly stamp: string;
 }
 
 /** Enough to hide the round trips for small files. */
@@ -214,14 +222,16 @@ function protocolError(what: string): ShoalError {
 }
 
 /** After a failure, the directory of the copy has an incomplete one, which the next call removes. */
-export async function receiveDirectory(transfer: Transfer): Promise<BuildContext> {
+export async function receiveDirectory(transfer: Transfer): Promise<Received> {
   const mirror = new Mirror(transfer.root);
   const call = new AbortController();
   try {
     await mirror.begin();
     await new Receiver(transfer, mirror, transfer.source.open(transfer.filter, call.signal)).run();
-    await mirror.finish(transfer.signal);
-    return mirror.context;
+    return {
+      context: mirror.context,
+      stamp: await mirror.finish(transfer.unique, transfer.signal),
+    };
   } catch (error) {
     throw fileError(error, 'the node cannot store the files of the client');
   } finally {

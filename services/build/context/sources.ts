@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { removeTrees } from '#agent/volumes/remove-tree';
 import { assert } from '#lib/assert';
 import { ignoreFileName, ignorePatterns } from '#lib/files/dockerignore';
-import type { BuildRequest, ClientDirectory, ContextSource, Report } from '../types.ts';
+import type { BuildRequest, ClientDirectory, ContextSource, FileFilter, Report } from '../types.ts';
 import type { Workspace } from '../workspace.ts';
 import { BuildContext, dockerfileNames, noDockerfile } from './context.ts';
 import type { DirectoryCopies } from './copies.ts';
@@ -13,7 +13,7 @@ import { fetchContext, fetchNamedContext, type RemoteDeps } from './remote.ts';
 
 export interface SourcesDeps extends RemoteDeps {
   readonly request: Pick<BuildRequest, 'context' | 'dockerfile' | 'namedContexts'>;
-  readonly workspace: Pick<Workspace, 'disk' | 'memory' | 'defer'>;
+  readonly workspace: Pick<Workspace, 'id' | 'disk' | 'memory' | 'defer'>;
   readonly copies: DirectoryCopies;
   readonly report: Report;
   readonly signal: AbortSignal;
@@ -48,6 +48,8 @@ export class Sources {
   readonly #deps: SourcesDeps;
   /** Those that are complete, by name. The main context has none. */
   readonly #contexts = new Map<string | undefined, BuildContext>();
+  /** By the path of a context. */
+  readonly #stamps = new Map<string, string>();
   /** The text of DOCKERFILE.dockerignore, which replaces .dockerignore. */
   #ownIgnoreFile: string | undefined;
   #count = 0;
@@ -81,6 +83,11 @@ export class Sources {
     const context = await this.#load(name, source, paths);
     this.#contexts.set(name, context);
     return context;
+  }
+
+  /** Changes whenever the files of a client's directory do. Undefined for other directories. */
+  stampOf(path: string): string | undefined {
+    return this.#stamps.get(path);
   }
 
   /** Loads the main context if it cannot be filtered. Returns its file `dockerfile`, if given. */
@@ -144,8 +151,7 @@ export class Sources {
     if (lease !== undefined) workspace.defer(lease.release);
     const root = lease?.path ?? this.#newPath('disk');
     try {
-      const filter = { excludes, paths };
-      return await receiveDirectory({ ...this.#deps, source, filter, root, limits: contextLimits });
+      return await this.#receive(source, { excludes, paths }, root, contextLimits);
     } catch (error) {
       // The incomplete copy may be what has filled the disk.
       await removeTrees([root]);
@@ -173,9 +179,21 @@ export class Sources {
   }
 
   #receiveTexts(source: ClientDirectory, paths: readonly string[]): Promise<BuildContext> {
-    const filter = { excludes: [], paths };
-    const root = this.#newPath('memory');
-    return receiveDirectory({ ...this.#deps, source, filter, root, limits: textLimits });
+    return this.#receive(source, { excludes: [], paths }, this.#newPath('memory'), textLimits);
+  }
+
+  async #receive(
+    source: ClientDirectory,
+    filter: FileFilter,
+    root: string,
+    limits: TransferLimits,
+  ): Promise<BuildContext> {
+    const { workspace, report, signal } = this.#deps;
+    const unique = `${workspace.id}-${this.#count++}`;
+    const transfer = { source, filter, root, unique, limits, report, signal };
+    const { context, stamp } = await receiveDirectory(transfer);
+    this.#stamps.set(context.path, stamp);
+    return context;
   }
 
   #newPath(place: 'disk' | 'memory'): string {
