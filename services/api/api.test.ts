@@ -99,13 +99,13 @@ describe('API server', () => {
     assert.equal(reply.status, 201, reply.text);
   });
 
-  test('upgrade: /grpc → JSON 404; attach → the route’s answer', async () => {
+  test('upgrade: /grpc to another protocol → JSON 400; attach → the route’s answer', async () => {
     const upgrade = (path: string): Promise<string> =>
       exchange(
         harness.socketPath,
-        `POST ${path} HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n`,
+        `POST ${path} HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
       );
-    assert.match(await upgrade('/v1.47/grpc'), /^HTTP\/1.1 404 .*set DOCKER_BUILDKIT=0/s);
+    assert.match(await upgrade('/v1.47/grpc'), /^HTTP\/1.1 400 .*Upgrade: h2c/s);
     assert.match(await upgrade('/containers/a/attach'), /^HTTP\/1.1 404 [\s\S]*container/);
   });
 

@@ -17,6 +17,7 @@ import { type Route, Router } from './http/router.ts';
 import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
+import { lazyBuildKit } from './routes/build/buildkit.ts';
 import type { RouteDeps } from './routes/deps.ts';
 import { OpenDryRuns } from './routes/dry-run/open-runs.ts';
 import { withFullDisk } from './routes/node/full-disk.ts';
@@ -66,6 +67,7 @@ export class ApiServer {
       events: this.#events,
       pinWarnings: new PinWarnings(),
       dryRuns: new OpenDryRuns(deps),
+      buildKit: lazyBuildKit({ ...deps, events: this.#events }),
       reachability: () => this.#network?.reachability(),
     };
     const headers = {

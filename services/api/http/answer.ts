@@ -31,6 +31,8 @@ export type Answer =
   | {
       readonly kind: 'connection';
       readonly contentType: string;
+      /** For the header `Upgrade`; by default `tcp`. */
+      readonly protocol?: string;
       readonly serve: (connection: RawConnection) => Promise<unknown>;
     };
 

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type Duplex, PassThrough } from 'node:stream';
+import { Duplex, PassThrough } from 'node:stream';
 import type { Clock } from '#lib/clock';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { jsonBodyBytesMax } from '../limits.ts';
@@ -157,4 +157,31 @@ export async function serveRaw(
   socket.end(() => {
     if (signal.aborted) socket.destroy();
   });
+}
+
+/**
+ * The connection as a stream, for a protocol that Node.js speaks itself. The stream is destroyed when
+ * the client closes its direction. While the server stops, writes do not wait for the client.
+ */
+export function streamOf(connection: RawConnection): Duplex {
+  const input = connection.input[Symbol.asyncIterator]();
+  const stream = new Duplex({
+    read(): void {
+      input.next().then(
+        ({ done, value }) => (done === true ? this.destroy() : this.push(value)),
+        (error: Error) => this.destroy(error),
+      );
+    },
+    writev(writes, done): void {
+      const chunks = writes.map(({ chunk }): Chunk => chunk);
+      if (!connection.signal.aborted) {
+        connection.write(...chunks).then(() => done(), done);
+        return;
+      }
+      for (const chunk of chunks) connection.writeLast(chunk);
+      done();
+    },
+  });
+  // The protocol sees every error, but may have left by the time of the last one.
+  return stream.on('error', () => undefined).on('finish', () => stream.destroy());
 }

@@ -266,14 +266,14 @@ export class HttpServer {
 
   async #serveConnection(
     socket: Duplex,
-    { contentType, serve }: Extract<Answer, { kind: 'connection' }>,
+    { contentType, protocol = 'tcp', serve }: Extract<Answer, { kind: 'connection' }>,
     isUpgrade: boolean,
     aborter: AbortController,
   ): Promise<void> {
     const { clock, headers } = this.#deps;
     const head = [
       ...(isUpgrade
-        ? ['HTTP/1.1 101 UPGRADED', 'Connection: Upgrade', 'Upgrade: tcp']
+        ? ['HTTP/1.1 101 UPGRADED', 'Connection: Upgrade', `Upgrade: ${protocol}`]
         : ['HTTP/1.1 200 OK', 'Connection: close']),
       `Content-Type: ${contentType}`,
       ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),

@@ -4,6 +4,7 @@ import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { UserSpec } from '#proto/gen/swarm';
+import type { BuildKit } from '#services/build/buildkit/buildkit';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
@@ -18,6 +19,8 @@ export interface RouteDeps {
   readonly events: EventHub;
   readonly pinWarnings: PinWarnings;
   readonly dryRuns: OpenDryRuns;
+  /** One for all sockets and users. It is loaded at the first call. */
+  readonly buildKit: () => Promise<BuildKit>;
   /** Who uses these routes over the network. Undefined on the unix sockets. */
   readonly user?: UserSpec;
   /** For viewers and operators: the backend without their limits, and how to limit another one. */

@@ -124,7 +124,8 @@ export class FakeBackend implements Backend {
   builds: Backend['builds'] = {
     build: () => reject('no builder'),
     prune: async () => ({ ids: [], freedBytes: 0 }),
-    cacheUsage: async () => undefined,
+    prepare: () => reject('no builder'),
+    cacheRecords: async () => [],
   };
   resolveImage: Backend['resolveImage'] = async () => undefined;
   findUnusedImages: Backend['findUnusedImages'] = async (images) => images.map(({ id }) => id);

@@ -25,7 +25,6 @@ export async function replayBuildx(host: string, image: string): Promise<void> {
   // The docker client makes the same calls for streams as buildx.
   const withInput = (input: string, ...args: readonly string[]): Promise<string> =>
     mustRun('docker', ['-H', `unix://${lab.socket(host)}`, ...args], { input });
-  await call('POST', '/grpc', 404);
   await call('GET', `/containers/${name}/json`, 404);
   // With a descriptor, buildx would ask the engine's own BuildKit to verify the image.
   assert.ok(!('Descriptor' in (await lab.get<object>(host, `/images/${image}/json`))));

@@ -10,14 +10,14 @@ import { classicTexts } from '#services/build/classic-text';
 import type { BuildEvent, Report } from '#services/build/types';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
-import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { emitImageEvent } from '../image/events.ts';
 import { withUpload } from '../upload.ts';
+import { buildKitRoutes } from './buildkit.ts';
 import { pruneCache } from './cache.ts';
-import { buildRequestOf, classicAdvice } from './request.ts';
+import { emitBuilt } from './events.ts';
+import { buildRequestOf } from './request.ts';
 
 /** A quiet build shows its output only if it fails, and then this much of the end. */
 const heldLengthMax = 256 * 1024;
@@ -42,7 +42,7 @@ function run(deps: RouteDeps, request: ApiRequest, report: Report): Promise<read
     const wanted = await buildRequestOf(request, upload);
     const id = await deps.backend.builds.build(wanted, report, request.signal);
     const names = wanted.tags.map(shortImageName);
-    for (const name of names) emitImageEvent(deps, 'tag', id, name);
+    emitBuilt(deps, id, wanted.tags);
     if (request.flag('q')) return [jsonLine({ stream: `${id}\n` })];
     const messages = [
       { aux: { ID: id } },
@@ -84,30 +84,10 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return { kind: 'stream', contentType: jsonType, chunks: lines, ifStopped };
 }
 
-/**
- * Libraries that ask for BuildKit open a session first, but send the context with the build as
- * usual. The session stays idle until they close it.
- */
-function session(): Answer {
-  return {
-    kind: 'connection',
-    contentType: 'application/octet-stream',
-    serve: async ({ input }) => {
-      for await (const _chunk of input);
-    },
-  };
-}
-
-/** buildx tries this first, and then runs BuildKit in a container. */
-function refuseBuildKit(): never {
-  throw new HttpError(404, `this node has no BuildKit: ${classicAdvice}`);
-}
-
 export function buildRoutes(deps: RouteDeps): readonly Route[] {
   return [
     { verb: 'POST', pattern: '/build', handle: (request) => build(deps, request) },
     { verb: 'POST', pattern: '/build/prune', handle: (request) => pruneCache(deps, request) },
-    { verb: 'POST', pattern: '/session', upgradable: true, handle: session },
-    { verb: 'POST', pattern: '/grpc', upgradable: true, handle: refuseBuildKit },
+    ...buildKitRoutes(deps),
   ];
 }

@@ -2,6 +2,7 @@
 import { credentialsOf } from '#agent/containerd/registry/auth/credentials';
 import { type Platform, parsePlatform } from '#agent/containerd/registry/platform';
 import type { RegistryAuth } from '#agent/containerd/types';
+import type { NetworkSettings } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { fixedClient } from '#services/build/fixed-client';
@@ -14,9 +15,6 @@ import { ulimit } from '../../convert/spec/container-spec.ts';
 import { bytes, list, optional, text, textMap } from '../../convert/values.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { jsonBodyBytesMax } from '../../limits.ts';
-
-export const classicAdvice =
-  'set DOCKER_BUILDKIT=0 or use "shoal build"; for BuildKit itself, run "docker buildx create --use"';
 
 function invalid(message: string): ShoalError {
   return new ShoalError('invalid_argument', message);
@@ -80,7 +78,7 @@ function limitsOf(request: ApiRequest): StepLimits {
   };
 }
 
-function platformOf(name: string): Platform | undefined {
+export function platformOf(name: string): Platform | undefined {
   if (name === '' || name === 'linux') return undefined;
   const platform = parsePlatform(name);
   const isKnown = /^(386|amd64|arm|loong64|mips|ppc64|riscv64|s390x)/.test(platform.architecture);
@@ -88,7 +86,13 @@ function platformOf(name: string): Platform | undefined {
   throw invalid(`invalid platform "${name}": want one of Linux, such as linux/arm64`);
 }
 
-function tagOf(name: string): string {
+/** `hosts` are `NAME:ADDRESS`. */
+export function networkOf(mode: string, hosts: readonly string[]): NetworkSettings {
+  const host = { NetworkMode: mode, ExtraHosts: hosts };
+  return networkSettingsOf(new Reader({}, ''), new Reader(host, ''), []);
+}
+
+export function tagOf(name: string): string {
   if (name.includes('@')) throw invalid(`invalid tag "${name}": it must not have a digest`);
   return fullImageName(name, '');
 }
@@ -97,7 +101,10 @@ function refuseUnsupported(request: ApiRequest): void {
   const outputs = parseJson(request.text('outputs'), 'outputs');
   const hasOutputs = Array.isArray(outputs) && outputs.length > 0;
   if (hasOutputs || ['client-session', 'upload-request'].includes(request.text('remote'))) {
-    throw new ShoalError('unimplemented', `this node has no BuildKit: ${classicAdvice}`);
+    const message =
+      'POST /build takes only a context in the request, and no outputs: install the buildx ' +
+      'plugin, set DOCKER_BUILDKIT=0, or use "shoal build"';
+    throw new ShoalError('unimplemented', message);
   }
   if (!['', 'default'].includes(request.text('isolation')) || request.text('securityopt') !== '') {
     throw invalid('builds on Linux have no --isolation and no --security-opt: leave them out');
@@ -156,10 +163,6 @@ export async function buildRequestOf(
   upload: AsyncIterable<Uint8Array>,
 ): Promise<BuildRequest> {
   refuseUnsupported(request);
-  const host = {
-    NetworkMode: request.text('networkmode'),
-    ExtraHosts: request.texts('extrahosts'),
-  };
   const logins = credentialsByDomain(request);
   const settings = {
     namedContexts: new Map(),
@@ -173,7 +176,7 @@ export async function buildRequestOf(
     usesCache: !request.flag('nocache'),
     cacheFrom: listOf(request, 'cachefrom', text),
     squashes: request.flag('squash'),
-    network: networkSettingsOf(new Reader({}, ''), new Reader(host, ''), []),
+    network: networkOf(request.text('networkmode'), request.texts('extrahosts')),
     limits: limitsOf(request),
     cgroupParent: request.text('cgroupparent'),
   };

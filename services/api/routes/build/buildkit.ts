@@ -1,0 +1,90 @@
+/** `/grpc` and `/session`: the connections of buildx, which switch to HTTP/2. */
+import { statfs } from 'node:fs/promises';
+import type { BuildKit, Serve } from '#services/build/buildkit/buildkit';
+import { shortImageName } from '../../convert/image.ts';
+import { emitPrune } from '../../events/prune-event.ts';
+import type { Answer } from '../../http/answer.ts';
+import { HttpError } from '../../http/http-error.ts';
+import { streamOf } from '../../http/raw-connection.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import type { RouteDeps } from '../deps.ts';
+import { emitImageEvent } from '../image/events.ts';
+import { emitBuilt } from './events.ts';
+import { networkOf, platformOf, tagOf } from './request.ts';
+
+type Deps = Pick<RouteDeps, 'backend' | 'clock' | 'log' | 'events'>;
+
+const protocol = 'h2c';
+
+async function load(deps: Deps): Promise<BuildKit> {
+  const { BuildKit } = await import('#services/build/buildkit/buildkit');
+  const { backend, clock, log } = deps;
+  return new BuildKit({
+    builds: backend.builds,
+    machine: () => backend.machine(),
+    hostGateway: async () => (await backend.bridge())?.gateway,
+    freeBytes: async () => {
+      const { bavail, bsize } = await statfs(backend.machine().dataRoot);
+      return bavail * bsize;
+    },
+    makeRoom: async () => backend.disk?.makeRoom(),
+    onImage: (id, tags) => emitBuilt(deps, id, tags),
+    push: async (name, ...rest) => {
+      const pushed = await backend.imageTransfers.push(name, ...rest);
+      emitImageEvent(deps, 'push', shortImageName(name), name);
+      return pushed;
+    },
+    onPruned: (bytes) => emitPrune(deps, 'builder', bytes),
+    readers: { tagOf, platformOf, networkOf },
+    clock,
+    log,
+  });
+}
+
+/** Most nodes never build, so the code is loaded at the first call. */
+export function lazyBuildKit(deps: Deps): () => Promise<BuildKit> {
+  let loaded: Promise<BuildKit> | undefined;
+  return () => {
+    loaded ??= load(deps);
+    return loaded;
+  };
+}
+
+function requireUpgrade(request: ApiRequest): void {
+  if (request.header('upgrade') === protocol) return;
+  throw new HttpError(400, `${request.path} needs the header "Upgrade: ${protocol}"`);
+}
+
+function upgraded(serve: Serve): Answer {
+  return {
+    kind: 'connection',
+    contentType: 'application/octet-stream',
+    protocol,
+    serve: (connection) => serve(streamOf(connection), connection.signal),
+  };
+}
+
+async function grpc(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  requireUpgrade(request);
+  const buildKit = await deps.buildKit();
+  return upgraded((connection, signal) => buildKit.serveCalls(connection, signal));
+}
+
+async function session(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  requireUpgrade(request);
+  const header = (name: string): string => request.header(`x-docker-expose-session-${name}`);
+  const info = {
+    id: header('uuid'),
+    sharedKey: header('sharedkey'),
+    methods: header('grpc-method').split(', '),
+  };
+  return upgraded((await deps.buildKit()).admitSession(info));
+}
+
+export function buildKitRoutes(deps: RouteDeps): readonly Route[] {
+  return [
+    { verb: 'POST', pattern: '/grpc', upgradable: true, handle: (each) => grpc(deps, each) },
+    { verb: 'POST', pattern: '/session', upgradable: true, handle: (each) => session(deps, each) },
+  ];
+}
