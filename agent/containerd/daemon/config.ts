@@ -41,13 +41,15 @@ export function daemonPaths(dataRoot: string, execRoot: string): DaemonPaths {
 }
 
 /**
- * The Kubernetes CRI (two more plugins since 2.0), helpers that we do not use, and snapshotters
+ * The Kubernetes CRI and the plugins that need it since 2.0, helpers that we do not use, and snapshotters
  * that need set-up. containerd ignores names that it does not know.
  */
 const disabledPlugins = [
   'io.containerd.grpc.v1.cri',
   'io.containerd.cri.v1.images',
   'io.containerd.cri.v1.runtime',
+  'io.containerd.podsandbox.controller.v1.podsandbox',
+  'io.containerd.grpc.v1.sandbox-controllers',
   'io.containerd.internal.v1.opt',
   'io.containerd.internal.v1.restart',
   'io.containerd.internal.v1.tracing',

@@ -32,7 +32,8 @@ it('configuration: rendered → own directories, no CRI plugin', () => {
   assert.match(text, /^root = "\/var\/lib\/shoal\/containerd\/root"$/m);
   assert.match(text, /^state = "\/run\/shoal\/containerd\/state"$/m);
   assert.match(text, /^ {2}address = "\/run\/shoal\/containerd\/containerd.sock"$/m);
-  for (const plugin of ['grpc.v1.cri', 'cri.v1.images', 'cri.v1.runtime']) {
+  const dependent = ['podsandbox.controller.v1.podsandbox', 'grpc.v1.sandbox-controllers'];
+  for (const plugin of ['grpc.v1.cri', 'cri.v1.images', 'cri.v1.runtime', ...dependent]) {
     assert.ok(text.includes(`"io.containerd.${plugin}",`), plugin);
   }
 });
