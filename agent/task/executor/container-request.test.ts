@@ -18,7 +18,8 @@ import {
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
 import { templateContextOf } from '#proto/model/template';
-import { containerIdOf, containerRequest } from './container-request.ts';
+import { builtInDefaults, type NodeDefaults } from '../../container/defaults.ts';
+import { containerIdOf, containerRequest, type RequestInput } from './container-request.ts';
 
 function taskWith(container: ContainerSpec, rest: Partial<Task> = {}): Task {
   return createTask({
@@ -32,7 +33,7 @@ function taskWith(container: ContainerSpec, rest: Partial<Task> = {}): Task {
   });
 }
 
-function requestOf(task: Task) {
+function requestOf(task: Task, more: Partial<RequestInput> = {}) {
   const spec = task.spec?.container ?? createContainerSpec();
   const node = createNodeDescription({ hostname: 'host1' });
   return containerRequest(task, spec, {
@@ -41,6 +42,7 @@ function requestOf(task: Task) {
     context: templateContextOf(task, node),
     mounts: [],
     netnsPath: '/run/netns/x',
+    ...more,
   });
 }
 
@@ -200,4 +202,40 @@ test('container request: host access → given only if the leader checked the po
   assert.equal(request.isPrivileged, true);
   assert.deepEqual(request.namespaces, { uts: 'host' });
   assert.equal(request.hostname, 'host1');
+});
+
+test('container request: labels of the image → kept, unless the spec or the swarm sets them', () => {
+  const imageLabels = { a: 'image', b: 'image', 'com.docker.swarm.task.id': 'forged' };
+  const task = taskWith(createContainerSpec({ labels: { b: 'spec' } }));
+  const { labels } = requestOf(task, { imageLabels });
+  assert.deepEqual(
+    [labels.a, labels.b, labels['com.docker.swarm.task.id']],
+    ['image', 'spec', 'task1'],
+  );
+});
+
+test('container request: defaults of the node → for what the spec does not set', () => {
+  const defaults: NodeDefaults = {
+    ...builtInDefaults,
+    log: { name: 'gelf', options: { 'gelf-address': 'udp://logs:1' } },
+    ulimits: ['nofile', 'core'].map((name) => ({ name, soft: 1, hard: 2 })),
+    shmBytes: 9,
+    init: true,
+    noNewPrivileges: true,
+    seccomp: { name: 'unconfined', profile: 'unconfined' },
+  };
+  const plain = requestOf(taskWith(createContainerSpec()), { defaults });
+  assert.deepEqual(
+    [plain.log?.driver, plain.shmBytes, plain.init, plain.noNewPrivileges, plain.seccompProfile],
+    ['gelf', 9, true, true, 'unconfined'],
+  );
+  const core = { name: 'core', soft: 5, hard: 6 };
+  const spec = createContainerSpec({ init: { value: false }, ulimits: [core] });
+  const own = requestOf(taskWith(spec, { logDriver: createDriver({ name: 'none' }) }), {
+    defaults,
+  });
+  assert.deepEqual(
+    [own.log, own.init, own.ulimits],
+    [{ driver: 'none' }, false, [core, { name: 'nofile', soft: 1, hard: 2 }]],
+  );
 });

@@ -39,6 +39,7 @@ import { networkingOf } from './task-networking.ts';
 export interface RequestInput {
   /** The name under which the image is present. */
   readonly image: string;
+  readonly imageLabels?: Readonly<Record<string, string>>;
   /** Merged from spec and image. */
   readonly healthcheck: Healthcheck | undefined;
   readonly context: TemplateContext;
@@ -79,7 +80,7 @@ export function containerRequest(
   return {
     id: containerIdOf(task.id),
     name: taskName(task),
-    labels: { ...spec.labels, ...swarmLabels(task) },
+    labels: { ...info.imageLabels, ...spec.labels, ...swarmLabels(task) },
     image: info.image,
     imageText: spec.image,
     ...(info.healthcheck === undefined ? {} : { healthcheck: info.healthcheck }),

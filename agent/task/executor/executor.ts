@@ -171,6 +171,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const files = await this.#writeFiles(task, spec, attachment);
     const request = containerRequest(task, spec, {
       image: image.name,
+      imageLabels: image.labels,
       healthcheck: mergeHealthcheck(spec.healthcheck, image.healthcheck),
       context,
       mounts: [...mounts, ...files],
