@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { requestOf } from '#agent/bridge/testing/fake-bridges';
+import { builtInDefaults } from '#agent/container/defaults';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Harness, type Loose } from '../../testing/harness.ts';
@@ -34,6 +35,24 @@ describe('routes of bridge networks', () => {
     assert.equal((await harness.call('DELETE', '/networks/used')).status, 403);
     const pruned = await harness.call('POST', '/networks/prune');
     assert.deepEqual(JSON.parse(pruned.text), { NetworksDeleted: ['idle'] });
+  });
+
+  test('default options of the node → for new networks, unless they set their own', async (t) => {
+    const [mtu, ipv6] = ['com.docker.network.driver.mtu', 'com.docker.network.enable_ipv6'];
+    const networkOptions = { bridge: { [mtu]: '1400', [ipv6]: 'true' } };
+    const machine = {
+      ...harness.backend.machine(),
+      defaults: { ...builtInDefaults, networkOptions },
+    };
+    t.mock.method(harness.backend, 'machine', () => machine);
+    await create({ Name: 'plain' });
+    await create({ Name: 'own', EnableIPv6: false, Options: { [mtu]: '1300' } });
+    const shown = async (name: string): Promise<unknown[]> => {
+      const { Options, EnableIPv6 } = await harness.get(`/networks/${name}`);
+      return [Options[mtu], EnableIPv6];
+    };
+    assert.deepEqual(await shown('plain'), ['1400', true]);
+    assert.deepEqual(await shown('own'), ['1300', false]);
   });
 
   test('prune on a manager that has stopped → the networks of the node are pruned', async (t) => {

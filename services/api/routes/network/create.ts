@@ -21,6 +21,7 @@ import { reachableSwarmNetworks } from './find.ts';
 import { isPredefinedName } from './local.ts';
 
 const bridgeDriver = 'bridge';
+const ipv6Option = 'com.docker.network.enable_ipv6';
 
 export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
@@ -31,10 +32,14 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
   const driver = driverOf(body, spec);
   refuseScope(body, driver);
   const { driverConfig } = spec;
+  const options = {
+    ...backend.machine().defaults?.networkOptions[driver],
+    ...driverConfig?.options,
+  };
   const wanted: NetworkSpec = {
     ...spec,
-    ipv6Enabled: hasIpv6(body, spec),
-    driverConfig: Driver.create({ ...driverConfig, name: driver }),
+    ipv6Enabled: hasIpv6(body, spec, options),
+    driverConfig: Driver.create({ ...driverConfig, name: driver, options }),
   };
   const name = body.text('Name');
   if (backend.bridges.find(name)?.name === name) throw nameTaken(name);
@@ -50,9 +55,17 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
   return json({ Id: id, Warning: networkWarnings(wanted).join('; ') }, 201);
 }
 
-/** An IPv6 subnet turns IPv6 on unless the client says otherwise: stack files have no key for it. */
-function hasIpv6(body: Body, { ipv6Enabled, ipam }: NetworkSpec): boolean {
+/**
+ * Unless the client says otherwise, a driver option turns IPv6 on, and so does an IPv6 subnet:
+ * stack files have no key for it.
+ */
+function hasIpv6(
+  body: Body,
+  { ipv6Enabled, ipam }: NetworkSpec,
+  options: Driver['options'],
+): boolean {
   if (body.raw('EnableIPv6') !== undefined) return ipv6Enabled;
+  if (/^(1|t|true)$/i.test(options[ipv6Option] ?? '')) return true;
   return ipam?.configs.some(({ family }) => family === IPAMConfigAddressFamily.IPV6) ?? false;
 }
 

@@ -1,5 +1,8 @@
 /** The predefined networks, which every node has for itself and tools expect to find. */
 import { createHash } from 'node:crypto';
+import { hostIpOption, iccOption } from '#agent/bridge/options';
+import { builtInDefaults, type NodeDefaults } from '#agent/container/defaults';
+import { mtuOption } from '#proto/model/network';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { Backend } from '../../backend.ts';
 import { localNetworkJson } from '../../convert/network.ts';
@@ -47,5 +50,18 @@ export async function withSubnet(
   const addresses = network.Name === 'bridge' ? await backend.bridge() : undefined;
   if (addresses === undefined) return network;
   const { subnet: Subnet, gateway: Gateway } = addresses;
-  return { ...network, IPAM: { ...network.IPAM, Config: [{ Subnet, Gateway }] } };
+  const { defaults = builtInDefaults } = backend.machine();
+  const { bridge } = defaults.addressing;
+  const range = bridge?.subnet === Subnet && bridge.range !== Subnet && { IPRange: bridge.range };
+  const IPAM = { ...network.IPAM, Config: [{ Subnet, ...range, Gateway }] };
+  return { ...network, IPAM, Options: bridgeOptionsOf(defaults) };
+}
+
+/** The operator's settings for the network `bridge`, as the driver options that Docker shows. */
+function bridgeOptionsOf({ mtuBytes, hostIp, isBridgeIsolating }: NodeDefaults) {
+  return {
+    ...(isBridgeIsolating && { [iccOption]: 'false' }),
+    ...(hostIp !== '' && { [hostIpOption]: hostIp }),
+    ...(mtuBytes !== undefined && { [mtuOption]: String(mtuBytes) }),
+  };
 }
