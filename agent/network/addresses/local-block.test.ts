@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
+import { type Addressing, dockerAddressing } from '../subnet-pools.ts';
 import type { ObservedRoute } from '../types.ts';
-import { type BlockRequest, freeBlock } from './local-block.ts';
+import { type BlockRequest, fixedBlockConflict, freeBlock } from './local-block.ts';
 
 const route = (destination: string, device = 'eth0'): ObservedRoute => ({
   destination,
@@ -47,4 +48,46 @@ test('local block: no block free any more → keeps the saved one', () => {
 test('local block: contains a DNS server of the node → not chosen', () => {
   assert.equal(choose([], undefined, ['172.17.0.10', 'fe80::1%eth0']), '172.18.0.0/16');
   assert.equal(choose([], '172.20.0.0/16', ['172.20.1.1']), '172.17.0.0/16');
+});
+
+const withPool = (base: string, size: number): Addressing => ({
+  ...dockerAddressing,
+  pools: [{ base, size }],
+});
+
+test('local block: the operator’s pools → replace a saved block, and are never narrower than /24', () => {
+  const request = { saved: '172.17.0.0/16', needed: [], bridgeSubnets: ['10.9.0.16/28'] };
+  const vpn = [{ ...route('10.0.0.0/8'), via: '192.0.2.1' }];
+  assert.equal(
+    freeBlock(vpn, { ...request, addressing: withPool('10.9.0.0/16', 28) }),
+    '10.9.1.0/24',
+  );
+  assert.equal(
+    freeBlock([], { needed: [], addressing: withPool('10.9.0.0/24', 28) }),
+    '10.9.0.0/25',
+  );
+  const inside = { ...withPool('10.224.0.0/11', 24), reserved: ['10.224.0.0/12'] };
+  assert.equal(freeBlock([], { needed: [], addressing: inside }), '10.240.0.0/24');
+});
+
+test('local block: the operator’s block → used, unless it would hide a network or a server', () => {
+  const bridge = { subnet: '10.9.0.0/24', gateway: '10.9.0.5', range: '10.9.0.0/24' };
+  const request = { needed: ['10.9.0.5'], addressing: { ...dockerAddressing, bridge } };
+  const outcome = (routes: readonly ObservedRoute[], more: Partial<BlockRequest> = {}) => [
+    freeBlock(routes, { ...request, ...more }),
+    fixedBlockConflict(routes, { ...request, ...more }),
+  ];
+  const harmless = [route('10.9.0.0/24', 'up0'), { ...route('10.0.0.0/8'), via: '192.0.2.1' }];
+  assert.deepEqual(outcome(harmless), ['10.9.0.0/24', undefined]);
+  assert.deepEqual(outcome([route('10.9.0.0/24', 'docker0')]), ['172.17.0.0/16', '10.9.0.0/24']);
+  assert.deepEqual(outcome([], { bridgeSubnets: ['10.9.0.0/16'] }), [
+    '172.17.0.0/16',
+    '10.9.0.0/16',
+  ]);
+  assert.deepEqual(outcome([], { needed: ['10.9.0.53'] }), ['172.17.0.0/16', '10.9.0.53/32']);
+});
+
+test('local block: a DNS server for containers → avoided, unless it means the node', () => {
+  assert.equal(freeBlock([], { needed: [], nameservers: ['172.17.0.1'] }), '172.17.0.0/16');
+  assert.equal(freeBlock([], { needed: [], nameservers: ['172.17.0.2'] }), '172.18.0.0/16');
 });

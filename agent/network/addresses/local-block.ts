@@ -7,6 +7,7 @@ import {
   blockAround,
   formatIpBlock,
   type IpBlock,
+  ipBlockCovers,
   ipBlocksOverlap,
   parseIpBlock,
 } from '#lib/ip/ip-block';
@@ -47,7 +48,14 @@ export interface BlockRequest {
 /** The blocks that a new subnet of this node must not overlap with. */
 export function takenBlocks(routes: readonly ObservedRoute[], request: BlockRequest): IpBlock[] {
   const { needed, bridgeSubnets = [], addressing = dockerAddressing } = request;
-  const others = routes.filter(({ device }) => device !== hostLink);
+  const chosen = [...addressing.pools.map(({ base }) => base), addressing.bridge?.subnet ?? ''];
+  // A wider route through a router does not count: the operator has taken addresses out of it.
+  const isAround = ({ via, destination }: ObservedRoute): boolean =>
+    via !== undefined &&
+    blockOf(destination).some((outer) =>
+      chosen.flatMap(blockOf).some((own) => own.prefix > outer.prefix && ipBlockCovers(outer, own)),
+    );
+  const others = routes.filter((route) => route.device !== hostLink && !isAround(route));
   return [
     ...others.flatMap(({ destination }) => blockOf(destination)).filter(isPrivate),
     ...[...needed, ...bridgeSubnets, ...addressing.reserved].flatMap(blockOf),
@@ -63,12 +71,7 @@ export function fixedBlockConflict(
   const block = parseIpBlock(subnet);
   if (block === undefined) return undefined;
   const needed = request.needed.filter((address) => address !== gateway);
-  // A wider route through a router does not count: the operator has taken the block out of it.
-  const near = routes.filter(
-    ({ via, destination }) =>
-      via === undefined || blockOf(destination).some(({ prefix }) => prefix >= block.prefix),
-  );
-  const taken = takenBlocks(near, { ...request, needed });
+  const taken = takenBlocks(routes, { ...request, needed });
   const conflict = taken.find((other) => ipBlocksOverlap(other, block));
   return conflict && formatIpBlock(conflict);
 }
