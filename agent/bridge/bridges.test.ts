@@ -99,3 +99,20 @@ test('join and leave: any rounds of concurrent calls → an address has one owne
   });
   await fc.assert(property, { seed: 1, numRuns: 50 });
 });
+
+test('create: the operator’s pools → subnets of both families come from them', async () => {
+  const pools = [
+    { base: '10.9.0.0/23', size: 24 },
+    { base: 'fd09::/48', size: 64 },
+  ];
+  const host = { links: new Map(), addresses: new Set<string>(), routes: [] };
+  const addressing = { pools, reserved: [], bridge: undefined };
+  const readNode = async () => ({ host, localBlock: '10.9.0.0/24', needed: [], addressing });
+  const bridges = fakeBridges({ readNode });
+  const network = await bridges.create({ ...bridgeSpec('a'), ipv6Enabled: true });
+  assert.deepEqual(
+    network.pools.map(({ subnet }) => subnet),
+    ['10.9.1.0/24', 'fd09::/64'],
+  );
+  await assert.rejects(bridges.create(bridgeSpec('b')), /fully subnetted.*default-address-pools/);
+});

@@ -49,7 +49,7 @@ async function listen(answer: (socket: Socket, data: Buffer) => void) {
   return { server, address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-test('syslog over tcp, gelf over tcp → the messages of the container, with its tag and labels', async () => {
+test('syslog over tcp, gelf over tcp → the lines that are not empty, with tag and labels', async () => {
   const received = new Map<number, string>();
   const { server, address } = await listen((socket, data) => {
     const port = socket.remotePort ?? 0;
@@ -60,7 +60,7 @@ test('syslog over tcp, gelf over tcp → the messages of the container, with its
   const send = async (driver: 'syslog' | 'gelf', options: Record<string, string>) => {
     const { sink } = createSink(driver, options, origin, deps);
     const ended = once(server, 'connection').then(([socket]) => once(socket, 'close'));
-    await sink.send([line]);
+    await sink.send([{ ...line, text: Buffer.alloc(0) }, line]);
     await ended;
     sink.close();
     return [...received.values()].at(-1) ?? '';

@@ -16,6 +16,7 @@ describe('command line: merged as in Docker', () => {
     ['args → replace the cmd', [], ['a', 'b'], ['/e', '-x', 'a', 'b']],
     ['command → replaces the entrypoint and drops the cmd', ['/n'], [], ['/n']],
     ['both → image ignored', ['/n'], ['a'], ['/n', 'a']],
+    ['one empty word → only the args', [''], ['a', 'b'], ['a', 'b']],
   ];
   for (const [title, command, args, expected] of cases) {
     it(title, () => {
@@ -25,6 +26,9 @@ describe('command line: merged as in Docker', () => {
   it('neither in request nor image → invalid_argument', () => {
     const empty = { ...plainImage, cmd: [] };
     assert.throws(() => mergeCommandLine(plainRequest(), empty), withCode('invalid_argument'));
+  });
+  it('one empty word and no args → refused, because the cmd of the image is dropped', () => {
+    assert.throws(() => mergeCommandLine(plainRequest({ command: [''] }), image), /give a command/);
   });
 });
 

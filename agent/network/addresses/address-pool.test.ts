@@ -78,3 +78,13 @@ test('address pool: any sequence of takes and releases → no address has two ow
     }),
   );
 });
+
+test('address pool: the node’s own block with a range → its addresses, even before their rest ends', () => {
+  const options = { own: '10.0.0.5', range: requireIpv4Block('10.0.0.4/30'), isLocal: true };
+  const pool = new AddressPool(requireIpv4Block('10.0.0.0/24'), seededRandom(1), options);
+  const taken = Array.from({ length: 3 }, () => pool.take(0)).sort();
+  assert.deepEqual(taken, ['10.0.0.4', '10.0.0.6', '10.0.0.7']);
+  assert.throws(() => pool.take(0), /wider "bip"/);
+  pool.release('10.0.0.6', 0);
+  assert.equal(pool.take(0), '10.0.0.6');
+});

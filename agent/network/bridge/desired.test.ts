@@ -2,10 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assignEndpoint } from '../../bridge/endpoints.ts';
 import { bridgeSpec, fakeBridges, requestOf } from '../../bridge/testing/fake-bridges.ts';
-import type { BridgeNetwork } from '../../bridge/types.ts';
+import type { BridgeEndpoint, BridgeNetwork } from '../../bridge/types.ts';
 import { difference } from '../sandbox/difference.ts';
 import { emptyState } from '../sandbox/state.ts';
-import { bridgePart, neighboursTable, planInterface, planNodeRepair } from './desired.ts';
+import {
+  bridgePart,
+  neighboursTable,
+  planContainerSide,
+  planInterface,
+  planNodeRepair,
+} from './desired.ts';
 
 async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
   const network = await fakeBridges().create(bridgeSpec('n'));
@@ -71,4 +77,30 @@ test('interface: kernel settings → only those of the interface itself', () => 
     { kind: 'sysctl', namespace: 'c', settings: { 'net.ipv4.conf.eth1.log_martians': '1' } },
   ]);
   assert.throws(() => plan('kernel.hostname=x'), /want a setting such as/);
+});
+
+test('bridge: multicasts that name no interface → to the open network with the highest priority', async () => {
+  const network = await networkOfTwo('true');
+  const metricOf = (changes: Partial<BridgeEndpoint>, isInternal = false): number => {
+    const endpoint = { ...assignEndpoint(network, requestOf('a'), []), ...changes };
+    const steps = JSON.stringify(planContainerSide({ ...network, isInternal }, endpoint, 'c'));
+    const [, metric] = /route replace 224.0.0.0\/4 dev \w+ metric (\d+)/.exec(steps) ?? [];
+    assert.ok(
+      steps.includes(`route replace 255.255.255.255 dev ${endpoint.device} metric ${metric}`),
+    );
+    return Number(metric);
+  };
+  const metrics = [
+    metricOf({ device: 'eth3', priority: 2 ** 31 }),
+    metricOf({ device: 'eth1' }),
+    metricOf({ device: 'eth2' }),
+    metricOf({ device: 'named' }),
+    metricOf({ device: 'eth1', priority: -(2 ** 31) }),
+    metricOf({ device: 'eth1', priority: 9 }, true),
+  ];
+  assert.deepEqual(
+    [...new Set(metrics)].sort((one, other) => one - other),
+    metrics,
+  );
+  assert.ok(metrics.every((metric) => metric > 0 && metric < 2 ** 32));
 });

@@ -203,3 +203,14 @@ test('plan: attach, take over and detach → no line needs the program ip', () =
   ].flatMap((step) => (step.kind === 'ip' ? step.lines : []));
   assert.deepEqual(lines.slice(translateLines(lines, '/ns').length), []);
 });
+
+test('plan: another block for standalone containers → the node keeps its old address while one has the old block', () => {
+  const old = { ...endpoint, address: { v4: '172.17.0.9' } };
+  const before = partsOf({ ...desired, localBlock: '172.17.0.0/16', endpoints: [old] });
+  const after = { ...desired, localBlock: '10.9.0.0/24', localAddress: '10.9.0.5' };
+  const inUse = render(planSandbox({ ...after, endpoints: [old] }, before));
+  assert.match(inUse, /address replace 10.9.0.5\/32 dev up0/);
+  assert.match(inUse, /route replace 172.17.0.9 /);
+  assert.doesNotMatch(inUse, /address delete/);
+  assert.match(render(planSandbox(after, before)), /address delete 172.17.0.1\/32 dev up0/);
+});

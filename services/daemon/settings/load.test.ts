@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { loadSettings } from './load.ts';
+import type { Values } from './options.ts';
+
+async function machine(context: TestContext) {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-settings-'));
+  context.after(() => rm(folder, { recursive: true }));
+  const paths = { own: join(folder, 'own.json'), docker: join(folder, 'docker.json') };
+  return { folder, paths, load: (given: Values = {}) => loadSettings(given, {}, paths) };
+}
+
+test('settings: Docker’s file → only mentioned, unless it is named; Shoal’s own → read', async (context) => {
+  const { paths, load } = await machine(context);
+  assert.deepEqual((await load()).notes, []);
+  await writeFile(paths.docker, '{"mtu": 1400, "live-restore": true}');
+  const beside = await load();
+  assert.equal(beside.flags.defaults.mtuBytes, undefined);
+  assert.match(beside.notes.join(), /docker\.json is not read: .* copy it to .*own\.json$/);
+  const named = await load({ 'config-file': paths.docker });
+  assert.equal(named.flags.defaults.mtuBytes, 1400);
+  assert.match(named.notes.join(), /^"live-restore" in .*docker\.json is ignored: [^,]*$/);
+  await writeFile(paths.own, '{"mtu": 1300}');
+  const own = await load();
+  assert.deepEqual([own.flags.defaults.mtuBytes, own.notes], [1300, []]);
+});
+
+test('settings: directories of a Docker Engine, also behind a link → refused and untouched', async (context) => {
+  const { folder, load } = await machine(context);
+  const [data, link] = [join(folder, 'docker'), join(folder, 'link')];
+  await mkdir(join(data, 'volumes'), { recursive: true });
+  await writeFile(join(data, 'volumes', 'metadata.db'), '');
+  await symlink(data, link);
+  await assert.rejects(
+    load({ 'data-root': link }),
+    /data directory of Docker Engine.*name another/,
+  );
+  assert.deepEqual(await readdir(data), ['volumes']);
+  const usual = { 'data-root': '/var/lib/docker/', 'exec-root': '/var/run/docker' };
+  await assert.rejects(load({ ...usual, pidfile: '/var/run/docker.pid' }), /3 problems/);
+  // A node that has run there before goes on running.
+  await writeFile(join(data, 'format.json'), '');
+  assert.equal((await load({ 'data-root': data })).flags.dataRoot, data);
+});
