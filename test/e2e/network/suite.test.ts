@@ -12,9 +12,11 @@ import { runOptions } from '../runtime/run-options.ts';
 import { registryFlags } from '../support/lab.ts';
 import { lab } from '../support/small-lab.ts';
 import { composeOnBridges } from './bridge/compose.ts';
+import { multicast } from './bridge/multicast.ts';
 import { networkCommands } from './commands.ts';
 import { encryptedNetworks } from './encrypted.ts';
 import { macvlanNetworks } from './macvlan.ts';
+import { nodeSettings } from './node-settings.ts';
 import { twoNetworks } from './two-networks.ts';
 import { networkVerify } from './verify.ts';
 
@@ -41,6 +43,8 @@ describe('one manager and two workers', () => {
   describe('images of other nodes', imagesOfNodes);
   describe('no registry', noRegistry);
   describe('compose on bridge networks', composeOnBridges);
+  describe('multicast on bridge networks', multicast);
+  describe('daemon.json', nodeSettings);
   // Last, because a node leaves the swarm.
   describe('encrypted overlay networks', encryptedNetworks);
 });
