@@ -1,4 +1,5 @@
 /** One build, from the client's context to an image in the cache. */
+import { builtInDefaults, type NodeDefaults, ulimitsWithDefaults } from '#agent/container/defaults';
 import type { Platform } from '#agent/containerd/registry/platform';
 import type { Images } from '#agent/containerd/types';
 import type { Standalone } from '#agent/standalone/standalone';
@@ -16,6 +17,7 @@ import type { Workspace } from './workspace.ts';
 export interface BuildOptions {
   readonly platform: Platform;
   readonly cgroupParent: string;
+  readonly defaults?: NodeDefaults;
 }
 
 export interface BuildDeps extends RemoteDeps {
@@ -47,12 +49,14 @@ async function mayUseCache({ request, images }: Build): Promise<boolean> {
 
 /** The request with what the node decides. */
 async function settle(build: Build): Promise<BuildRequest> {
-  const { request } = build;
-  const ulimits = stepUlimits(request.limits.ulimits, await readOwnLimits());
+  const { request, defaults = builtInDefaults } = build;
+  const wanted = ulimitsWithDefaults(request.limits.ulimits, defaults);
+  const ulimits = stepUlimits(wanted, await readOwnLimits());
+  const shmBytes = request.limits.shmBytes || defaults.shmBytes;
   return {
     ...request,
     usesCache: await mayUseCache(build),
-    limits: { ...request.limits, ulimits },
+    limits: { ...request.limits, ulimits, shmBytes },
   };
 }
 
