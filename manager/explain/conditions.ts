@@ -38,6 +38,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   encryption: feature('needs encrypted networks', 'Set up WireGuard; see "shoal doctor" on'),
   macvlan: feature('needs macvlan networks', 'Load the kernel module macvlan on'),
   'image-mounts': feature('needs mounts of type image', 'Run a current shoald on'),
+  swap: feature('has swap settings', 'Run a current shoald on'),
   constraint: (scope, task) =>
     [...new Set(task.spec?.placement?.constraints)].map((text) => constraint(scope, task, text)),
   'host-access': feature('needs privileges, devices or host namespaces', 'Run a current shoald on'),

@@ -16,6 +16,7 @@ import { platformFilter } from './filters/platform.ts';
 import { pluginFilter } from './filters/plugin.ts';
 import { readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
+import { swapFilter } from './filters/swap.ts';
 import { tablesFilter } from './filters/tables.ts';
 import type { NodeInfo } from './node-info.ts';
 
@@ -29,6 +30,7 @@ export const filterMakers = {
   encryption: encryptionFilter,
   macvlan: lanFilter,
   'image-mounts': imageMountsFilter,
+  swap: swapFilter,
   constraint: constraintFilter,
   'host-access': hostAccessFilter,
   platform: platformFilter,

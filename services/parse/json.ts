@@ -97,7 +97,13 @@ export interface ServiceSpecJson {
   Labels?: Record<string, string>;
   TaskTemplate: {
     ContainerSpec: ContainerSpecJson;
-    Resources?: { Limits?: ResourcesJson; Reservations?: ResourcesJson };
+    Resources?: {
+      Limits?: ResourcesJson;
+      Reservations?: ResourcesJson;
+      /** Swap in addition to the memory limit; -1 for unlimited. */
+      SwapBytes?: number;
+      MemorySwappiness?: number;
+    };
     RestartPolicy?: { Condition?: string; Delay?: number; MaxAttempts?: number; Window?: number };
     Placement?: {
       Constraints?: string[];

@@ -28,18 +28,10 @@ function unsupported(what: string, instead: string): ShoalError {
   return new ShoalError('unimplemented', `${what}: not available yet; ${instead}`);
 }
 
-function* taskRefusals({
-  attachment,
-  generic,
-  resources,
-  logDriver,
-}: TaskSpec): Generator<ShoalError> {
+function* taskRefusals({ attachment, generic, logDriver }: TaskSpec): Generator<ShoalError> {
   if (attachment !== undefined || generic !== undefined) {
     const kind = attachment === undefined ? `runtime ${generic?.kind}` : 'network attachments';
     yield unsupported(`tasks with ${kind}`, 'tasks run containers');
-  }
-  if ((resources?.memorySwappiness?.value ?? -1) !== -1) {
-    yield unsupported('memory swappiness', 'limit the swap with --limit-memory and --memory-swap');
   }
   try {
     logSettingsOf(logDriver);

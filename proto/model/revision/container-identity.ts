@@ -12,6 +12,7 @@ import {
 import { deepEqual } from '../equal.ts';
 import { parseImageReference } from '../image-reference.ts';
 import { effectiveLogSettings, isFileLogDriver } from '../logging/log-driver.ts';
+import { swapBytesOf, swappinessOf } from '../node/swap.ts';
 import {
   asSet,
   normalAliases,
@@ -72,10 +73,9 @@ function containerInputs(spec: TaskSpec, defaultLog: Driver | undefined): unknow
     container: container && compact(containerSpecInputs(container)),
     limits: compact(resources?.limits),
     generic: compact(generic),
-    // 0 is a valid swap limit and differs from no limit. Without a memory limit there is no swap
-    // limit.
-    swap: (resources?.limits?.memoryBytes ?? 0) === 0 ? undefined : resources?.swapBytes?.value,
-    swappiness: resources?.memorySwappiness?.value,
+    // 0 is a value of both, and differs from an absent one.
+    swap: swapBytesOf(spec),
+    swappiness: swappinessOf(spec),
   };
 }
 

@@ -166,6 +166,18 @@ function container(spec: ContainerSpecJson): string {
   );
 }
 
+function swap(resources: ServiceJson['Spec']['TaskTemplate']['Resources']): string {
+  const { SwapBytes: bytes, MemorySwappiness: swappiness = -1 } = resources ?? {};
+  const size = bytes === undefined ? undefined : humanMemory(bytes);
+  return lines(
+    [
+      ['Swap', bytes === -1 ? 'unlimited' : size],
+      ['Swappiness', swappiness < 0 ? undefined : String(swappiness)],
+    ],
+    ' ',
+  );
+}
+
 function logging({ Spec }: ServiceJson): string {
   const { Name, Options } = Spec.TaskTemplate.LogDriver ?? {};
   const options = section(' LogOpts', labelLines(Options, '  '));
@@ -276,7 +288,9 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     logging(service),
     section(
       'Resources',
-      resources('Reservations', Resources?.Reservations) + resources('Limits', Resources?.Limits),
+      resources('Reservations', Resources?.Reservations) +
+        resources('Limits', Resources?.Limits) +
+        swap(Resources),
     ),
     lines([
       ['Networks', (Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target).join(' ')],

@@ -38,6 +38,8 @@ export interface ServiceFlags extends ScalingFlags, WaitFlags {
   readonly limitCpu?: string;
   readonly limitMemory?: string;
   readonly limitPids?: string;
+  readonly memorySwap?: string;
+  readonly memorySwappiness?: string;
   readonly reserveCpu?: string;
   readonly reserveMemory?: string;
   readonly oomScoreAdj?: string;

@@ -306,6 +306,14 @@ const placement: Group = {
     { flags: '--limit-cpu <decimal>', text: 'Limit CPUs' },
     { flags: '--limit-memory <bytes>', text: 'Limit memory' },
     { flags: '--limit-pids <int>', text: 'Limit number of processes (0 = unlimited)' },
+    {
+      flags: '--memory-swap <bytes>',
+      text: 'Swap in addition to --limit-memory (0 = none, -1 = unlimited)',
+    },
+    {
+      flags: '--memory-swappiness <int>',
+      text: "Swappiness on nodes with cgroup v1 (0 to 100, -1 = the node's)",
+    },
     { flags: '--reserve-cpu <decimal>', text: 'Reserve CPUs' },
     { flags: '--reserve-memory <bytes>', text: 'Reserve memory' },
     {

@@ -134,6 +134,23 @@ function applyResources(spec: ServiceSpecJson, flags: ServiceFlags): void {
     const Reservations = { ...template.Resources?.Reservations, ...reservations };
     template.Resources = { ...template.Resources, Reservations };
   }
+  applySwap(template, flags);
+}
+
+/** The swap limit goes with the memory limit, because it counts on top of that. */
+function applySwap(template: ServiceSpecJson['TaskTemplate'], flags: ServiceFlags): void {
+  const hasLimit = (template.Resources?.Limits?.MemoryBytes ?? 0) > 0;
+  if (flags.limitMemory !== undefined && !hasLimit) delete template.Resources?.SwapBytes;
+  given(flags.memorySwap, (text) => {
+    if (!hasLimit) throw new Error('--memory-swap needs a memory limit: add --limit-memory');
+    const SwapBytes = text === '-1' ? -1 : parseBytes(text);
+    template.Resources = { ...template.Resources, SwapBytes };
+  });
+  given(flags.memorySwappiness, (text) => {
+    const MemorySwappiness = parseInteger(text, 'swappiness', -1);
+    if (MemorySwappiness === -1) delete template.Resources?.MemorySwappiness;
+    else template.Resources = { ...template.Resources, MemorySwappiness };
+  });
 }
 
 function applyRestart(spec: ServiceSpecJson, flags: ServiceFlags): void {
