@@ -26,7 +26,7 @@ import {
 import { defaultAddressPools, defaultSubnetSize } from '#proto/model/cluster-defaults';
 import { gatewayPrefix6 } from '#proto/model/mesh/gateway-ipv6';
 import { isLan, networkName } from '#proto/model/network';
-import { isEmpty } from '#proto/model/validate/network';
+import { isEmpty, wantedPrefix } from '#proto/model/validate/network';
 import { addressesOfNode } from '../address/node-addresses.ts';
 import { gatewayPool, ipv6SubnetPrefix, subnetsTriedMax } from '../limits.ts';
 import { keyOf, type Releases } from '../releases.ts';
@@ -46,26 +46,33 @@ export function allocateSubnets(
 ): IPAMOptions {
   const taken = takenBlocks(view, id);
   const isOnLan = isLan({ spec });
-  const configs = (spec.ipam?.configs ?? [])
-    .filter((config) => !isEmpty(config))
+  const requested = (spec.ipam?.configs ?? []).filter((config) => !isEmpty(config));
+  const configs = requested
+    .filter((config) => wantedPrefix(config) === undefined)
     .map((config) => {
       const pool = requestedConfig(config, taken);
       if (!isOnLan) refuseNodeWithin(view, config);
       return pool;
     });
+  const sized = requested.filter((config) => wantedPrefix(config) !== undefined).map(blockOf);
   const has = (family: IPAMConfigAddressFamily): boolean =>
     configs.some((config) => config.family === family);
   // Only the user knows the subnet of a LAN. A network taken over from Swarm may lack it.
   if (isOnLan) {
-    if (has(IPAMConfigAddressFamily.IPV4)) return optionsOf(spec, configs);
+    if (has(IPAMConfigAddressFamily.IPV4) && sized.length === 0) return optionsOf(spec, configs);
     throw refusal(`network ${spec.annotations?.name ?? id} needs the --subnet of its LAN`);
   }
-  if (!has(IPAMConfigAddressFamily.IPV4)) {
-    configs.push(poolConfig(chooseSubnet(view, taken, releases), IPAMConfigAddressFamily.IPV4));
-  }
-  if (spec.ipv6Enabled && !has(IPAMConfigAddressFamily.IPV6)) {
-    configs.push(poolConfig(uniqueLocal(id, taken), IPAMConfigAddressFamily.IPV6));
-  }
+  const choose = ({ family, prefix }: Pick<IpBlock, 'family' | 'prefix'>): void => {
+    const used = [...taken, ...configs.map((config) => ({ block: blockOf(config), owner: id }))];
+    configs.push(
+      family === 4
+        ? poolConfig(chooseSubnet(view, used, releases, prefix), IPAMConfigAddressFamily.IPV4)
+        : poolConfig(uniqueLocal(id, used, prefix), IPAMConfigAddressFamily.IPV6),
+    );
+  };
+  sized.forEach(choose);
+  if (!has(IPAMConfigAddressFamily.IPV4)) choose({ family: 4, prefix: 0 });
+  if (spec.ipv6Enabled && !has(IPAMConfigAddressFamily.IPV6)) choose({ family: 6, prefix: 0 });
   return optionsOf(spec, configs);
 }
 
@@ -98,9 +105,13 @@ function blocksOf(network: Network): Taken[] {
   });
 }
 
+function blockOf({ subnet }: IPAMConfig): IpBlock {
+  return must(parseIpBlock(subnet), 'the spec has been checked');
+}
+
 /** Checks a requested subnet and adds its gateway. */
 function requestedConfig(config: IPAMConfig, taken: readonly Taken[]): IPAMConfig {
-  const block = must(parseIpBlock(config.subnet), 'the spec has been checked');
+  const block = blockOf(config);
   const other = taken.find((entry) => ipBlocksOverlap(entry.block, block));
   if (other !== undefined) {
     const where = formatIpBlock(other.block);
@@ -114,7 +125,7 @@ function requestedConfig(config: IPAMConfig, taken: readonly Taken[]): IPAMConfi
 }
 
 function refuseNodeWithin(view: ReadTx, config: IPAMConfig): void {
-  const block = must(parseIpBlock(config.subnet), 'the spec has been checked');
+  const block = blockOf(config);
   const node = nodeWithin(view, block);
   if (node === undefined) return;
   throw refusal(`${unusable(config)}: node ${node.name} has the address ${node.address} in it`);
@@ -141,16 +152,24 @@ function nodeWithin(
   return undefined;
 }
 
-/** The first subnet of the default pools that is neither taken nor in quarantine. */
-function chooseSubnet(view: ReadTx, taken: readonly Taken[], releases: Releases): IpBlock {
+/**
+ * The first subnet of the default pools that is neither taken nor in quarantine. `wanted` is its
+ * prefix length, or 0 for that of the cluster.
+ */
+function chooseSubnet(
+  view: ReadTx,
+  taken: readonly Taken[],
+  releases: Releases,
+  wanted: number,
+): IpBlock {
   const cluster = view.cluster.all()[0];
   const given = cluster?.defaultAddressPool ?? [];
   const pools = given.length === 0 ? defaultAddressPools : given;
-  const prefix = cluster?.subnetSize || defaultSubnetSize;
+  const prefix = wanted || cluster?.subnetSize || defaultSubnetSize;
   let isQuarantined = false;
   for (const text of pools) {
     const pool = parseIpBlock(text);
-    if (pool === undefined || pool.family !== 4) continue;
+    if (pool === undefined || pool.family !== 4 || (wanted > 0 && wanted < pool.prefix)) continue;
     for (const block of subnetsOf(pool, Math.max(prefix, pool.prefix), taken)) {
       if (nodeWithin(view, block) !== undefined) continue;
       if (releases.quarantinedUntilMs(keyOf.subnet(formatIpBlock(block))) === 0) return block;
@@ -181,12 +200,18 @@ function* subnetsOf(
   }
 }
 
+/** The length of a unique local prefix (RFC 4193). */
+const sitePrefix = 48;
+
 /** `fd`, 40 bits derived from the network's id, subnet 0. Collisions are very unlikely. */
-function uniqueLocal(id: string, taken: readonly Taken[]): IpBlock {
+function uniqueLocal(id: string, taken: readonly Taken[], wanted: number): IpBlock {
+  const prefix = wanted || ipv6SubnetPrefix;
+  if (prefix < sitePrefix)
+    throw refusal(`no IPv6 subnet wider than /${sitePrefix} can be chosen: name one with --subnet`);
   for (let attempt = 0; attempt < 16; attempt++) {
     const digest = createHash('sha256').update(`${id}/${attempt}`).digest();
     const global = BigInt(`0xfd${digest.subarray(0, 5).toString('hex')}`);
-    const block: IpBlock = { family: 6, first: global << 80n, prefix: ipv6SubnetPrefix };
+    const block: IpBlock = { family: 6, first: global << 80n, prefix };
     if (!taken.some((entry) => ipBlocksOverlap(entry.block, block))) return block;
   }
   throw refusal('no free IPv6 subnet was found: give the network a --subnet');

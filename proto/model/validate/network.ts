@@ -82,6 +82,15 @@ export function isEmpty({ subnet, range, gateway, reserved }: IPAMConfig): boole
   return subnet === '' && range === '' && gateway === '' && Object.keys(reserved).length === 0;
 }
 
+/**
+ * The prefix length of a subnet such as 0.0.0.0/26 or ::/80, which asks for any free subnet of that
+ * size; 0 asks for the default size. Undefined for a subnet with an address.
+ */
+export function wantedPrefix({ subnet }: Pick<IPAMConfig, 'subnet'>): number | undefined {
+  const block = parseIpBlock(subnet);
+  return block?.first === 0n ? block.prefix : undefined;
+}
+
 export function validateIpam({ ipam, ipv6Enabled }: NetworkSpec): void {
   if (ipam === undefined) return;
   const driver = ipam.driver?.name ?? '';
@@ -95,6 +104,7 @@ export function validateIpam({ ipam, ipv6Enabled }: NetworkSpec): void {
   for (const [index, config] of ipam.configs.entries()) {
     if (isEmpty(config)) continue;
     const block = validatePool(`${path}[${index}]`, config, ipv6Enabled);
+    if (wantedPrefix(config) !== undefined) continue;
     const other = blocks.find((before) => ipBlocksOverlap(before, block));
     if (other !== undefined) {
       const reason = `subnet ${formatIpBlock(block)} overlaps ${formatIpBlock(other)}`;
@@ -109,6 +119,10 @@ function validatePool(path: string, config: IPAMConfig, ipv6Enabled: boolean): I
   if (subnet.family === 6 && !ipv6Enabled) {
     const reason = `${config.subnet} is an IPv6 subnet, but IPv6 is off in this network`;
     throw invalid(`${path}.Subnet`, `${reason}: create it with --ipv6`);
+  }
+  if (wantedPrefix(config) !== undefined && !isEmpty({ ...config, subnet: '' })) {
+    const reason = `${config.subnet} asks for any free subnet, whose addresses are not known yet`;
+    throw invalid(path, `${reason}: leave out the range, the gateway and auxiliary addresses`);
   }
   if (config.range !== '') {
     const range = parseCidr(`${path}.IPRange`, config.range);
