@@ -14,6 +14,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
+import { cdiDirectories } from './access.ts';
 import { Connection, callDeadlineMs } from './connection/connection.ts';
 import { EventFeed, type EventFeedListener } from './connection/event-feed.ts';
 import { ContainerdContainers } from './containers/containers.ts';
@@ -42,6 +43,7 @@ import { type RegistrySettings, registrySettings } from './registry/settings.ts'
 import { RegistryCircuitBreaker } from './registry/transport/circuit-breaker.ts';
 import { RegistryClient } from './registry/transport/http.ts';
 import { LookupLimiter } from './registry/transport/lookup.ts';
+import { readCdiCatalog } from './run-spec/cdi.ts';
 import { findShims } from './shims/find-shims.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 import type {
@@ -171,6 +173,10 @@ export class ContainerdRuntime implements Runtime {
   watch(listener: (event: RuntimeEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  async devices(): Promise<readonly string[]> {
+    return [...(await readCdiCatalog(cdiDirectories)).devices.keys()];
   }
 
   async versions(): Promise<{ containerd: string; runc: string }> {

@@ -8,6 +8,7 @@ import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { NodeAccess } from './access.ts';
 import type { ImageContent } from './content/types.ts';
 import type { RuntimeEvent } from './events.ts';
+import type { LogLine, LogQuery } from './log-query.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
 import type { ImageConfig } from './registry/image-config.ts';
 import type { ImageSource } from './registry/registry.ts';
@@ -30,6 +31,8 @@ export interface Healthcheck {
   readonly startIntervalMs: number;
   readonly retries: number;
 }
+
+type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
 
 /** An image on this node. */
 export interface ImageInfo {
@@ -57,7 +60,9 @@ export interface ImageInfo {
   /** The disk usage of each layer in `config.diffIds`; empty if it is not known. */
   readonly layerBytes: readonly number[];
   /** The configuration and the layer archives, which the node keeps besides the unpacked files. */
-  readonly blobs?: readonly { readonly digest: string; readonly size: number }[];
+  readonly blobs?: readonly StoredBlob[];
+  /** The manifest that names them. For an index, the one that this node uses. */
+  readonly manifest?: StoredBlob;
 }
 
 export interface MountRequest {
@@ -203,43 +208,13 @@ export interface ContainerInfo {
   readonly commandLine: readonly string[];
 }
 
-export interface LogLine {
-  readonly stream: 'stdout' | 'stderr';
-  /** RFC 3339 with nanoseconds. */
-  readonly timestamp: string;
-  /** Includes the line feed, if the program wrote one. */
-  readonly data: Uint8Array;
-  /** How many lines follow the first one in `data`, as in a `LineRun`. Only with `acceptsRuns`. */
-  readonly moreLines?: number;
-}
-
-export interface LogQuery {
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly follow: boolean;
-  /** Only the last n lines; undefined for all. */
-  readonly tail: number | undefined;
-  /** Only lines at or after this time, in milliseconds since 1970. */
-  readonly sinceMs: number | undefined;
-  readonly untilMs: number | undefined;
-  /** Whether one `LogLine` may hold several lines, which is much cheaper. */
-  readonly acceptsRuns?: boolean;
-  /**
-   * Called when all lines that exist have been read, each time before the log waits for more, with
-   * the time of the last one: empty if there is none, and also set if `tail` left it out.
-   */
-  readonly onCaughtUp?: (lastTime: string) => void;
-  /** Called with the time of the first line after files that the rotation has removed. */
-  readonly onGap?: ((nextTime: string) => void) | undefined;
-}
-
 export interface ExecResult {
   readonly code: number;
   /** Standard output and error in the order of writing, at most 4 KiB. */
   readonly output: string;
 }
 
-export type { RuntimeEvent };
+export type { LogLine, LogQuery, RuntimeEvent };
 
 /** An image in a registry. */
 export interface RemoteImage {
@@ -305,10 +280,14 @@ export interface Images {
     onProgress?: (progress: PullProgress) => void,
     options?: PullOptions,
   ): Promise<ImageInfo>;
-  /** Loads a tar of `docker save` or an OCI layout, plain or gzipped. Returns the loaded names. */
+  /**
+   * Loads a tar of `docker save` or an OCI layout, plain or gzipped. Returns the loaded names. With
+   * `platforms`, each image must be for one of them, or nothing is loaded (not_found).
+   */
   importArchive(
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
+    platforms?: readonly string[],
   ): Promise<readonly string[]>;
   /**
    * Copies the content of the image's directory `path` into the empty directory `target`, with
@@ -490,6 +469,8 @@ export interface Runtime {
   watch(listener: (event: RuntimeEvent) => void): () => void;
   /** Passes an event that only the caller knows to the watchers. */
   emit(event: RuntimeEvent): void;
+  /** The names of the devices in the node's CDI specs. */
+  devices(): Promise<readonly string[]>;
   /** Version strings of containerd and runc for `docker info`. */
   versions(): Promise<{ containerd: string; runc: string }>;
 }

@@ -28,6 +28,7 @@ export interface ImageDetails {
   readonly configDigest: string;
   /** For an index, that of the manifest that this node uses. */
   readonly manifestDigest: string;
+  readonly manifestSize: number;
   readonly layers: readonly BlobDescriptor[];
   /** The configuration and the layers. */
   readonly blobs: readonly BlobDescriptor[];
@@ -297,7 +298,8 @@ export class ImageStore {
     const { target = createDescriptor() } = image;
     const { digest } = target;
     try {
-      const { config, configDigest, layerBytes, blobs } = await this.details(digest);
+      const details = await this.details(digest);
+      const { config, configDigest, layerBytes, blobs } = details;
       this.#damaged.delete(image.name);
       const origin = originOf(image);
       return {
@@ -317,6 +319,7 @@ export class ImageStore {
         config,
         layerBytes,
         blobs,
+        manifest: { digest: details.manifestDigest, size: details.manifestSize },
       };
     } catch (error) {
       if (!isShoalError(error) || connectionErrors.includes(error.code)) throw error;
@@ -339,7 +342,8 @@ export class ImageStore {
   }
 
   async #load(digest: string): Promise<ImageDetails> {
-    const document = parseManifest(await this.#content.readDocument(digest), `image ${digest}`);
+    const bytes = await this.#content.readDocument(digest);
+    const document = parseManifest(bytes, `image ${digest}`);
     if (document.kind === 'index') return this.#loadIndexed(digest, document.manifests);
     const what = `configuration ${document.config.digest}`;
     const config = parseImageConfig(await this.#content.readDocument(document.config.digest), what);
@@ -348,6 +352,7 @@ export class ImageStore {
       config,
       configDigest: document.config.digest,
       manifestDigest: digest,
+      manifestSize: bytes.length,
       layers: document.layers,
       blobs: [document.config, ...document.layers],
       chainId: chain.at(-1) ?? '',

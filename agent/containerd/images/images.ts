@@ -119,8 +119,10 @@ export class ContainerdImages implements Images {
   importArchive(
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
+    platforms: readonly string[] = [],
   ): Promise<readonly string[]> {
-    return importArchive({ ...this.#deps, ...this.#options, store: this.store }, archive, signal);
+    const deps = { ...this.#deps, ...this.#options, store: this.store };
+    return importArchive(deps, archive, signal, platforms.map(parsePlatform));
   }
 
   async copyOut(

@@ -9,7 +9,8 @@ import {
 } from '../registry/manifest.ts';
 import type { Platform } from '../registry/platform.ts';
 import { sha256Digest } from '../registry/registry.ts';
-import { type ArchivedImage, planArchive } from './archive-plan.ts';
+import type { ArchivedImage } from './archive-plan.ts';
+import { planForPlatforms } from './archive-platforms.ts';
 import { ContentStore } from './content-store.ts';
 import { type ImageStore, targetOf } from './image-store.ts';
 import { configLabels, manifestLabels } from './layers.ts';
@@ -88,13 +89,14 @@ export async function importArchive(
   deps: ImportDeps,
   archive: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
+  wanted: readonly Platform[] = [],
 ): Promise<readonly string[]> {
   return withLease(deps, async (clients) => {
     const importId = Buffer.from(deps.random.bytes(8)).toString('hex');
     const content = new ContentStore(clients);
     const files = await readArchive(archive, { content, importId }, signal);
     const names: string[] = [];
-    for (const image of planArchive(files, deps.platform)) {
+    for (const image of planForPlatforms(files, deps.platform, wanted)) {
       names.push(...(await loadImage(image, clients, deps, signal)));
     }
     return names;

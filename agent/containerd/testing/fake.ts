@@ -151,6 +151,10 @@ export class FakeRuntime implements Runtime {
     return () => this.#listeners.delete(listener);
   }
 
+  devices(): Promise<readonly string[]> {
+    return Promise.resolve([]);
+  }
+
   versions(): Promise<{ containerd: string; runc: string }> {
     return Promise.resolve({ containerd: '0.0.0-fake', runc: '0.0.0-fake' });
   }

@@ -81,6 +81,7 @@ export class NodeRuntime {
       watch: this.fake.watch.bind(this.fake),
       content: this.fake.content,
       emit: (event: RuntimeEvent) => this.fake.emit(event),
+      devices: () => this.fake.devices(),
       versions: () => call(() => this.fake.versions()),
     };
     return { runtime, cut };

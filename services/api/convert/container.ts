@@ -212,6 +212,7 @@ function hostConfigJson(
     Sysctls: request.sysctls,
     Memory: resources.memoryBytes,
     MemorySwap: resources.memorySwapBytes,
+    MemorySwappiness: resources.swappiness ?? null,
     NanoCpus: resources.nanoCpus,
     PidsLimit: resources.pids === 0 ? null : resources.pids,
     Ulimits: request.ulimits.map(({ name, soft, hard }) => ({

@@ -198,6 +198,10 @@ export class FakeRuntime implements Runtime {
     for (const listener of this.#listeners) listener(event);
   }
 
+  devices(): Promise<readonly string[]> {
+    return this.#answer(() => ['example.com/gpu=0']);
+  }
+
   versions(): Promise<{ containerd: string; runc: string }> {
     return this.#answer(() => ({ containerd: '2.1.0', runc: '1.3.0' }));
   }

@@ -9,6 +9,7 @@ import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { Backend } from '../../backend.ts';
 import { containerJson, containerSummaryJson, stateOf } from '../../convert/container.ts';
+import { currentContainerJson } from '../../convert/removed-fields.ts';
 import { type Answer, empty, json, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -62,7 +63,9 @@ async function list({ backend, clock }: RouteDeps, request: ApiRequest): Promise
     const sizes = request.flag('size')
       ? await sizesJson(backend, container, image, request.signal)
       : {};
-    listed.push({ ...summary, ...sizes });
+    const { status = 'none', failures = 0 } = agentStatus.health ?? {};
+    const Health = request.speaks('1.52') ? { Status: status, FailingStreak: failures } : undefined;
+    listed.push({ ...summary, Health, ...sizes });
   }
   return json(listed);
 }
@@ -81,8 +84,12 @@ export async function inspected(backend: Backend, container: ContainerInfo) {
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const container = await requireContainer(backend, request.param('id'));
   const { image, shown } = await inspected(backend, container);
-  if (!request.flag('size')) return json(shown);
-  return json({ ...shown, ...(await sizesJson(backend, container, image, request.signal)) });
+  const storage = { RootFS: { Snapshot: { Name: shown.Driver } } };
+  return json({
+    ...(request.asksFor('1.52') ? currentContainerJson(shown) : shown),
+    ...(request.speaks('1.52') ? { Storage: storage } : {}),
+    ...(request.flag('size') ? await sizesJson(backend, container, image, request.signal) : {}),
+  });
 }
 
 function conditionOf(request: ApiRequest): WaitCondition {

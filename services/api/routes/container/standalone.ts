@@ -60,6 +60,15 @@ async function findPeers(backend: Backend, body: unknown): Promise<Peers> {
   return peers;
 }
 
+/** Such a port is published on a free port of the node. Docker plans to end that, and warns. */
+function emptyBindings(host: Reader): readonly string[] {
+  const ports = Object.entries(host.raw('PortBindings') ?? {})
+    .filter(([, bindings]) => !Array.isArray(bindings) || bindings.length === 0)
+    .map(([port]) => port);
+  if (ports.length === 0) return [];
+  return [`an empty list of port bindings is deprecated: give ${ports.join(', ')} the list [{}]`];
+}
+
 async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const body = await requiredJson(request, containerJsonLimits);
   const image = await backend.runtime.images.find(imageNameOf(body));
@@ -73,6 +82,7 @@ async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   const Warnings = [
     ...ignoredLimits(wanted.resources, features),
     ...obsoleteLimits(host),
+    ...(request.asksFor('1.52') ? emptyBindings(host) : []),
     ...ignoredSecurityOptions(host, features.hasAppArmor),
   ];
   const Id = await backend.standalone.create(await withLinks(backend, wanted));

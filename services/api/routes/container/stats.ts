@@ -16,21 +16,25 @@ async function stats({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
   }
   const container = await requireContainer(backend, request.param('id'));
   const samples = backend.containers.watchUsage(container.id, request.signal);
+  const sampleJson = (usage: ContainerUsage | undefined, previous: ContainerUsage | undefined) => ({
+    ...usageJson(container, usage, previous),
+    ...(request.speaks('1.52') ? { os_type: 'linux' } : {}),
+  });
   if (!isStream) {
     let previous: ContainerUsage | undefined;
     for await (const usage of samples) {
       // Clients compute the use of processors from the difference of two samples.
       if (usage === undefined || isOneShot || previous !== undefined) {
-        return json(usageJson(container, usage, previous));
+        return json(sampleJson(usage, previous));
       }
       previous = usage;
     }
-    return json(usageJson(container, undefined, undefined));
+    return json(sampleJson(undefined, undefined));
   }
   async function* lines(): AsyncGenerator<string> {
     let previous: ContainerUsage | undefined;
     for await (const usage of samples) {
-      yield jsonLine(usageJson(container, usage, previous));
+      yield jsonLine(sampleJson(usage, previous));
       previous = usage;
     }
   }

@@ -9,7 +9,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { emitImageEvent } from './events.ts';
-import { checkPlatform, platformParam, requireImage, tagsOfRepository } from './find-image.ts';
+import { platformParams, requireImage, requirePlatform, tagsOfRepository } from './find-image.ts';
 import { errorLine, progressAnswer } from './progress.ts';
 
 /** A repository means all its tags. An id or a digest means the image without a name. */
@@ -28,7 +28,7 @@ export async function save(
 ): Promise<Answer> {
   if (names.length === 0) throw new ShoalError('invalid_argument', 'name an image to save');
   const images = (await Promise.all(names.map((name) => imagesToSave(deps, name)))).flat();
-  for (const { name } of images) await checkPlatform(deps.backend, name, platformParam(request));
+  for (const image of images) requirePlatform(image, image.name, platformParams(request));
   async function* archive(): AsyncGenerator<Uint8Array> {
     const references = new Set(images.map(({ name }) => name));
     yield* deps.backend.imageTransfers.save([...references], request.signal);
@@ -42,7 +42,9 @@ export async function save(
 async function* loadLines(deps: RouteDeps, request: ApiRequest): AsyncGenerator<string, void> {
   const { images } = deps.backend.runtime;
   try {
-    const names = await withUpload(request, (body) => images.importArchive(body, request.signal));
+    const names = await withUpload(request, (body) =>
+      images.importArchive(body, request.signal, platformParams(request)),
+    );
     // Quiet clients get these lines, too: they only opt out of progress, and there is none here.
     for (const name of names) {
       const info = await images.find(name);

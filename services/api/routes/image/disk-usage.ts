@@ -76,47 +76,122 @@ function wantedTypes(request: ApiRequest): ReadonlySet<string> {
   throw new ShoalError('invalid_argument', message);
 }
 
-async function usage({ backend, clock }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { signal } = request;
+/** What one object adds to the summary of its type. */
+interface Share {
+  readonly item: object;
+  readonly isActive: boolean;
+  /** The bytes that its removal frees. */
+  readonly bytes: number;
+}
+
+interface TypeUsage {
+  readonly shares: readonly Share[];
+  /** Set if objects share bytes; otherwise the sum of the shares. */
+  readonly totalBytes?: number;
+}
+
+function imageUsage(
+  records: readonly ImageInfo[],
+  containers: readonly ContainerInfo[],
+): TypeUsage {
+  const images = groupImages(records);
+  const layers = layerUsage(images, records);
+  const users = containersByImage(containers, records);
+  const shares = images.map((image) => {
+    const [Size, SharedSize] = [layers.size(image), layers.shared(image)];
+    const Containers = users.get(image.info.configDigest)?.length ?? 0;
+    // Clients before API 1.44 compute the reclaimable space from `VirtualSize`.
+    const item = { ...imageSummaryJson(image), Size, VirtualSize: Size, SharedSize, Containers };
+    return { item, isActive: Containers > 0, bytes: Size - SharedSize };
+  });
+  return { shares, totalBytes: layers.total };
+}
+
+async function containerUsage(
+  { backend, clock }: RouteDeps,
+  records: readonly ImageInfo[],
+  containers: readonly ContainerInfo[],
+  signal: AbortSignal,
+): Promise<TypeUsage> {
+  const byId = new Map(records.map((image) => [image.configDigest, image]));
+  const localIds = localNetworkIds(backend);
+  const shares: Share[] = [];
+  for (const container of containers) {
+    const image = byId.get(imageIdOf(container, records));
+    const agentStatus = backend.agentStatus(container.id);
+    const summary = containerSummaryJson(container, image, clock.now(), agentStatus, localIds);
+    const sizes = await sizesJson(backend, container, image, signal);
+    const isActive = summary.State !== 'created' && summary.State !== 'exited';
+    shares.push({ item: { ...summary, ...sizes }, isActive, bytes: sizes.SizeRw });
+  }
+  return { shares };
+}
+
+async function volumeUsage(
+  backend: Backend,
+  containers: readonly ContainerInfo[],
+): Promise<TypeUsage> {
+  const usersOf = volumeUsers(containers);
+  const shares = (await backend.volumes()).map(async (volume) => {
+    const UsageData = { Size: await volumeBytes(backend, volume), RefCount: usersOf(volume.name) };
+    const item = { ...volumeJson(volume), UsageData };
+    return { item, isActive: UsageData.RefCount > 0, bytes: Math.max(0, UsageData.Size) };
+  });
+  return { shares: await Promise.all(shares) };
+}
+
+async function cacheUsage(backend: Backend): Promise<TypeUsage> {
+  const records = (await cacheRecords(backend)) as readonly { InUse: boolean; Size: number }[];
+  return { shares: records.map((item) => ({ item, isActive: item.InUse, bytes: item.Size })) };
+}
+
+const itemsOf = (usage: TypeUsage | undefined): readonly object[] =>
+  (usage?.shares ?? []).map(({ item }) => item);
+
+function summaryJson(usage: TypeUsage | undefined, isVerbose: boolean) {
+  if (usage === undefined) return undefined;
+  const { shares, totalBytes } = usage;
+  const sum = (some: readonly Share[]): number =>
+    some.reduce((total, { bytes }) => total + bytes, 0);
+  const unused = shares.filter(({ isActive }) => !isActive);
+  return {
+    ActiveCount: shares.length - unused.length,
+    TotalCount: shares.length,
+    Reclaimable: sum(unused),
+    TotalSize: totalBytes ?? sum(shares),
+    ...(isVerbose ? { Items: itemsOf(usage) } : {}),
+  };
+}
+
+async function usage(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend } = deps;
   const types = wantedTypes(request);
-  const [info, containers, volumes] = await Promise.all([
+  const [records, all] = await Promise.all([
     backend.runtime.images.list(),
     backend.runtime.containers.list(),
-    types.has('volume') ? backend.volumes() : [],
   ]);
-  const images = types.has('image') ? groupImages(info) : [];
-  const layers = layerUsage(images, info);
-  const byId = new Map(info.map((image) => [image.configDigest, image]));
-  const users = containersByImage(containers, info);
-  const localIds = localNetworkIds(backend);
-  const Containers: object[] = [];
-  for (const container of types.has('container') ? containers : []) {
-    const image = byId.get(imageIdOf(container, info));
-    const agentStatus = backend.agentStatus(container.id);
-    Containers.push({
-      ...containerSummaryJson(container, image, clock.now(), agentStatus, localIds),
-      ...(await sizesJson(backend, container, image, signal)),
-    });
-  }
-  const usersOf = volumeUsers(containers);
+  const images = types.has('image') ? imageUsage(records, all) : undefined;
+  const containers = types.has('container')
+    ? await containerUsage(deps, records, all, request.signal)
+    : undefined;
+  const volumes = types.has('volume') ? await volumeUsage(backend, all) : undefined;
+  const cache = await cacheUsage(backend);
+  const lists = {
+    LayersSize: images?.totalBytes ?? 0,
+    Images: itemsOf(images),
+    Containers: itemsOf(containers),
+    Volumes: itemsOf(volumes),
+    BuildCache: itemsOf(cache),
+  };
+  if (!request.speaks('1.52')) return json(lists);
+  const isVerbose = request.flag('verbose');
   return json({
-    LayersSize: layers.total,
-    Images: images.map((image) => ({
-      ...imageSummaryJson(image),
-      Size: layers.size(image),
-      // Clients before API 1.44 compute the reclaimable space from this.
-      VirtualSize: layers.size(image),
-      SharedSize: layers.shared(image),
-      Containers: users.get(image.info.configDigest)?.length ?? 0,
-    })),
-    Containers,
-    Volumes: await Promise.all(
-      volumes.map(async (volume) => ({
-        ...volumeJson(volume),
-        UsageData: { Size: await volumeBytes(backend, volume), RefCount: usersOf(volume.name) },
-      })),
-    ),
-    BuildCache: await cacheRecords(backend),
+    // As in Docker, `verbose` shows that the client reads the summaries.
+    ...(isVerbose && request.asksFor('1.52') ? {} : lists),
+    ImageUsage: summaryJson(images, isVerbose),
+    ContainerUsage: summaryJson(containers, isVerbose),
+    VolumeUsage: summaryJson(volumes, isVerbose),
+    BuildCacheUsage: summaryJson(types.has('build-cache') ? cache : undefined, isVerbose),
   });
 }
 

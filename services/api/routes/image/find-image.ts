@@ -45,13 +45,22 @@ export async function checkPlatform(
   name: string,
   platform: string,
 ): Promise<void> {
-  if (platform === '') return;
-  const wanted = parsePlatform(platform);
-  const { config } = await requireImage(backend, name);
-  if (isImageFor(config.platform, wanted)) return;
-  const found = platformText(config.platform);
-  const message = `image ${name} was found, but it is for ${found}, not for ${platformText(wanted)}`;
-  throw new ShoalError('not_found', message);
+  if (platform !== '') requirePlatform(await requireImage(backend, name), name, [platform]);
+}
+
+/** Throws `not_found` unless the image is for one of the platforms, or there are none. */
+export function requirePlatform(
+  { config }: ImageInfo,
+  name: string,
+  platforms: readonly string[],
+): void {
+  const wanted = platforms.map(parsePlatform);
+  if (wanted.length === 0 || wanted.some((one) => isImageFor(config.platform, one))) return;
+  const [found, names] = [platformText(config.platform), wanted.map(platformText).join(' or ')];
+  throw new ShoalError(
+    'not_found',
+    `image ${name} was found, but it is for ${found}, not for ${names}`,
+  );
 }
 
 /** The image with all its names. */
@@ -72,12 +81,34 @@ export async function tagsOfRepository(
   return all.filter((image) => isTagged(image) && repositoryOf(image.name) === repositoryOf(name));
 }
 
-/** The platform of a push or save, which is sent as JSON. Empty if there is none. */
-export function platformParam(request: ApiRequest): string {
+/** More than there are; a load searches its archive once for each. */
+const platformsMax = 32;
+
+function platformOfJson(text: string): string {
   try {
-    return platformText(platformOf(JSON.parse(request.text('platform') || '{}')));
+    return platformText(platformOf(JSON.parse(text || '{}')));
   } catch (cause) {
     const want = 'want JSON such as {"os":"linux","architecture":"arm64"}';
     throw new ShoalError('invalid_argument', `invalid platform: ${want}`, { cause });
   }
+}
+
+/** The platforms in a parameter that may be repeated. Each is sent as JSON. */
+export function platformParams(request: ApiRequest, name = 'platform'): readonly string[] {
+  const platforms = new Set(request.texts(name).map(platformOfJson).filter(Boolean));
+  if (platforms.size <= platformsMax) return [...platforms];
+  const message = `the request names ${platforms.size} platforms, ${platformsMax} are allowed`;
+  throw new ShoalError('invalid_argument', message);
+}
+
+/** The image that the request names. Throws `not_found`, also if it is for another platform. */
+export async function requestedImage(
+  backend: Backend,
+  request: ApiRequest,
+  platformsName = 'platform',
+): Promise<ImageInfo> {
+  const name = request.param('name');
+  const image = await requireImage(backend, name);
+  requirePlatform(image, name, platformParams(request, platformsName));
+  return image;
 }

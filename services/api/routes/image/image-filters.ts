@@ -4,26 +4,34 @@ import { Budget } from '#lib/budget/budget';
 import { flatMapInTurns } from '#lib/pace/slices';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import { parseRfc3339 } from '#proto/model/time';
-import type { NamedImage } from '../../convert/image.ts';
+import { fullImageName, type NamedImage } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { RouteDeps } from '../deps.ts';
 import { parseUntil } from '../network/prune.ts';
 import { requireImage } from './find-image.ts';
 
+/** An escaped character, a class such as `[^a-z]`, or any other character. */
+const globToken = /\\.|\[(?:\\[^[]|[^\\[\]])+\]|./gs;
+const quoted = (char: string): string => char.replace(/[\\.*+?^${}()|[\]]/, '\\$&');
+
+function expressionOf(token: string): string {
+  if (token === '*') return '[^/]*';
+  if (token === '?') return '[^/]';
+  if (token.length === 1 || token.startsWith('\\')) return quoted(token.slice(-1));
+  // In a glob, `\d` is a letter.
+  return token.replace(/\\(?:(\w)|.)/g, (text, letter?: string) => letter ?? text);
+}
+
 /** Matches a shell-like pattern, in which `*` and `?` do not match slashes. */
 function globExpression(pattern: string, budget: Budget): Matches {
-  const source = pattern
-    // The budget refuses a longer pattern, so there is no need to translate all of it.
-    .slice(0, patternLimits.bytesMax)
-    .replace(/[.+^${}()|\\[\]]/g, '\\$&')
-    .replace(/\*/g, '[^/]*')
-    .replace(/\?/g, '[^/]');
+  // The budget refuses a longer pattern, so there is no need to translate all of it.
+  const source = pattern.slice(0, patternLimits.bytesMax).replace(globToken, expressionOf);
   return linearPattern(`^${source}$`, 'filter reference', budget);
 }
 
 /**
  * The images that have a name like one of the patterns, with only these names. A pattern without a
- * tag matches every tag.
+ * tag matches every tag. It may have the short or the full form of a name.
  */
 export async function withMatchingNames(
   images: readonly NamedImage[],
@@ -33,8 +41,11 @@ export async function withMatchingNames(
   const budget = new Budget(patternLimits);
   const tests = patterns.map((pattern) => globExpression(pattern, budget));
   const isWanted = (name: string): boolean => {
-    const repository = name.slice(0, name.lastIndexOf(name.includes('@') ? '@' : ':'));
-    return tests.some((matches) => matches(name) || matches(repository));
+    const forms = [name, fullImageName(name, '')].flatMap((form) => [
+      form,
+      form.slice(0, form.lastIndexOf(form.includes('@') ? '@' : ':')),
+    ]);
+    return tests.some((matches) => forms.some(matches));
   };
   return flatMapInTurns(images, (image) => {
     const tags = image.tags.filter(isWanted);

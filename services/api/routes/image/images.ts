@@ -2,6 +2,8 @@
 import { filterInTurns } from '#lib/pace/slices';
 import { groupImages, imageSummaryJson, newTagName } from '../../convert/image.ts';
 import { historyJson, imageJson } from '../../convert/image-details.ts';
+import { contentBytes, manifestsJson } from '../../convert/image-manifests.ts';
+import { currentImageJson } from '../../convert/removed-fields.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -9,12 +11,13 @@ import type { RouteDeps } from '../deps.ts';
 import { importFiles, load, save } from './archives.ts';
 import { layerUsage } from './disk-usage.ts';
 import { emitImageEvent } from './events.ts';
-import { requireImage, withNames } from './find-image.ts';
+import { requestedImage, requireImage, withNames } from './find-image.ts';
 import { imageFilter, withMatchingNames } from './image-filters.ts';
 import { pull } from './pull.ts';
 import { push } from './push.ts';
 import { prune, remove } from './remove.ts';
 import { search } from './search.ts';
+import { containersByImage } from './users.ts';
 
 const filterKeys = ['before', 'dangling', 'label', 'label!', 'reference', 'since', 'until'];
 
@@ -23,19 +26,39 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   // Clients before API 1.41 send a name as a parameter of its own.
   const patterns = [...filters.get('reference'), ...request.texts('filter').filter(Boolean)];
   const isChosen = await imageFilter(deps, filters, filters.flag('dangling'));
-  const images = groupImages(await deps.backend.runtime.images.list());
+  const { runtime } = deps.backend;
+  const records = await runtime.images.list();
+  const images = groupImages(records);
   const layers = request.flag('shared-size') ? layerUsage(images) : undefined;
   const chosen = await withMatchingNames(await filterInTurns(images, isChosen), patterns);
-  const summaries = chosen.map((image) => ({
-    ...imageSummaryJson(image),
-    SharedSize: layers?.shared(image) ?? -1,
-  }));
+  const [hasManifests, hasCounts] = [request.flag('manifests'), request.speaks('1.51')];
+  const users = containersByImage(
+    hasManifests || hasCounts ? await runtime.containers.list() : [],
+    records,
+  );
+  const summaries = chosen.map((image) => {
+    const { info } = image;
+    const own = users.get(info.configDigest) ?? [];
+    // A client that asks for the manifests shows the size as disk usage, beside that of the content.
+    const Size = info.sizeBytes + contentBytes(info);
+    return {
+      ...imageSummaryJson(image),
+      SharedSize: layers?.shared(image) ?? -1,
+      ...(hasCounts ? { Containers: own.length } : {}),
+      ...(hasManifests ? { Size, Manifests: manifestsJson(info, own) } : {}),
+    };
+  });
   return json(summaries.sort((a, b) => b.Created - a.Created));
 }
 
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const info = await requireImage(backend, request.param('name'));
-  return json(imageJson(await withNames(backend, info)));
+  const info = await requestedImage(backend, request);
+  const details = imageJson(await withNames(backend, info));
+  const shown = request.asksFor('1.52') ? currentImageJson(details) : details;
+  if (!request.flag('manifests')) return json(shown);
+  const { containers, images } = backend.runtime;
+  const users = containersByImage(await containers.list(), await images.list());
+  return json({ ...shown, Manifests: manifestsJson(info, users.get(info.configDigest) ?? []) });
 }
 
 async function tag(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -47,7 +70,7 @@ async function tag(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 async function history({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const info = await requireImage(backend, request.param('name'));
+  const info = await requestedImage(backend, request);
   return json(historyJson(await withNames(backend, info)));
 }
 

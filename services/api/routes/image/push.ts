@@ -9,7 +9,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { registryAuth } from '../registry-auth.ts';
 import { emitImageEvent } from './events.ts';
-import { checkPlatform, platformParam, tagsOfRepository } from './find-image.ts';
+import { checkPlatform, platformParams, tagsOfRepository } from './find-image.ts';
 import { progressAnswer, withProgress } from './progress.ts';
 
 async function imagesToPush(
@@ -34,7 +34,7 @@ async function* pushLines(deps: RouteDeps, request: ApiRequest): AsyncGenerator<
     throw new ShoalError('invalid_argument', 'cannot push a digest reference: give a tag');
   }
   const auth = registryAuth(request);
-  const platform = platformParam(request);
+  const [platform = ''] = platformParams(request);
   yield jsonLine({ status: `The push refers to repository [${repositoryOf(wanted)}]` });
   for (const { name, labels } of await imagesToPush(deps, request, wanted)) {
     await checkPlatform(backend, name, platform);

@@ -8,7 +8,7 @@ import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { layerUsage } from './disk-usage.ts';
 import { emitImageEvent } from './events.ts';
-import { findDamaged, requireImage } from './find-image.ts';
+import { findDamaged, requestedImage } from './find-image.ts';
 import { imageFilter } from './image-filters.ts';
 import { planRemoval } from './removal-plan.ts';
 import { imagesOfServices } from './service-images.ts';
@@ -49,7 +49,7 @@ export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answ
     const { name } = damaged;
     return json(await removeImage(deps, name, { name, configDigest: name, labels: {} }));
   }
-  const found = await requireImage(deps.backend, wanted);
+  const found = await requestedImage(deps.backend, request, 'platforms');
   const { names, keepsImage } = planRemoval({
     wanted,
     found,

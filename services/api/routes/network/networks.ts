@@ -1,6 +1,7 @@
 /** `/networks`: swarm networks, and the node's bridge networks and predefined networks. */
 import { ShoalError } from '#lib/errors';
 import { filterInTurns } from '#lib/pace/slices';
+import type { Matches } from '#lib/text/linear-pattern';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
@@ -15,6 +16,7 @@ import { createNetwork } from './create.ts';
 import { findNetwork, swarmNetworks } from './find.ts';
 import { isPredefinedName, localNetworks, withSubnet } from './local.ts';
 import { pruneNetworks } from './prune.ts';
+import { statusJson, swarmAddresses } from './status.ts';
 import { clusterUsage, usedNetworks } from './usage.ts';
 import { verifyNetworks } from './verify.ts';
 
@@ -22,12 +24,18 @@ const filterKeys = ['dangling', 'driver', 'id', 'label', 'name', 'scope', 'type'
 
 function matchesFilters(network: NetworkJson, filters: Filters): boolean {
   return (
-    filters.allows('id', (value) => network.Id.startsWith(value)) &&
     filters.allows('driver', (value) => network.Driver === value) &&
     filters.allows('scope', (value) => network.Scope === value) &&
     filters.allows('type', (value) => value === typeOf(network)) &&
     filters.allowsLabels(network.Labels)
   );
+}
+
+/** Docker reads ids as patterns, too. A list of whole ids may be longer than patterns may be. */
+function idTest(filters: Filters): Matches {
+  const values = filters.get('id');
+  const areWholeIds = values.every((value) => /^(?:[0-9a-z]{25}|[0-9a-f]{64})$/.test(value));
+  return areWholeIds ? (id) => filters.allowsOneOf('id', () => [id]) : filters.patterns('id');
 }
 
 function typeOf({ Scope, Name }: NetworkJson): string {
@@ -47,6 +55,7 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(filterKeys);
   checkType(filters);
   const isNamed = filters.patterns('name');
+  const hasId = idTest(filters);
   const dangling = filters.flag('dangling');
   const needsSwarm = filters.allows('scope', (value) => value === 'swarm');
   const swarm = needsSwarm ? (await swarmNetworks(deps, request)).map(networkJson) : [];
@@ -54,7 +63,7 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { bridges } = deps.backend;
   const all = await filterInTurns(
     [...(await Promise.all(locals)), ...bridges.list().map(bridgeNetworkJson), ...swarm],
-    (each) => matchesFilters(each, filters) && isNamed(each.Name),
+    (each) => matchesFilters(each, filters) && isNamed(each.Name) && hasId(each.Id),
   );
   if (dangling === undefined) return json(all);
   const used = new Set([
@@ -74,18 +83,35 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const scope = request.text('scope');
   const found = await findNetwork(deps, request, request.param('id'), scope);
   const { backend } = deps;
+  const hasStatus = request.speaks('1.52');
   if (found.scope === 'local') {
     const network = await withSubnet(backend, found.json);
-    return json({ ...network, Containers: await containersOnLocalNetwork(backend, network) });
+    const Containers = await containersOnLocalNetwork(backend, network);
+    const pools = network.IPAM.Config.map(({ Subnet, Gateway }) => ({
+      subnet: Subnet,
+      gateway: Gateway,
+    }));
+    const addresses = Object.values(Containers).map(({ IPv4Address }) => IPv4Address);
+    const Status = hasStatus ? statusJson(pools, addresses) : undefined;
+    return json({ ...network, Containers, Status });
   }
   if (found.scope === 'bridge') {
-    return json({ ...found.json, Containers: containersOnBridge(backend, found.network) });
+    const { pools, endpoints } = found.network;
+    const addresses = endpoints.flatMap((endpoint) => endpoint.addresses);
+    const Status = hasStatus ? statusJson(pools, addresses) : undefined;
+    return json({ ...found.json, Containers: containersOnBridge(backend, found.network), Status });
   }
   const Containers = await containersOnNetwork(backend, found.network);
   if (!backend.swarm.membership().controlAvailable) return json({ ...found.json, Containers });
   const isVerbose = request.flag('verbose');
   const usage = await clusterUsage(backend.swarm.control(), request, found.network, isVerbose);
-  return json({ ...found.json, Containers, ...usage });
+  const { id, ipam, spec } = found.network;
+  // The nodes give out the addresses of the ingress network, and managers do not count them.
+  const pools = spec?.ingress === true ? [] : (ipam?.configs ?? []);
+  const Status = hasStatus
+    ? statusJson(pools, swarmAddresses(backend.swarm.localStore().view, id))
+    : undefined;
+  return json({ ...found.json, Containers, ...usage, Status });
 }
 
 async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

@@ -70,7 +70,10 @@ async function runtimeInfo(deps: RouteDeps, request: ApiRequest): Promise<Runtim
 
 async function info(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend, clock, events } = deps;
-  const runtime = await runtimeInfo(deps, request);
+  const [runtime, added] = await Promise.all([
+    runtimeInfo(deps, request),
+    request.speaks('1.50') ? addedInfo(deps, request) : {},
+  ]);
   const swarm = swarmInfoJson(backend.swarm.membership(), backend.swarm.cluster());
   const now = {
     text: rfc3339(timestampOfMs(clock.now())),
@@ -82,7 +85,19 @@ async function info(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     ...machine.warnings,
     ...(NATS?.Problems ?? []).map((text) => `WARNING: ${text}`),
   ];
-  return json({ ...infoJson({ ...machine, warnings }, runtime, swarm, now), NATS });
+  return json({ ...infoJson({ ...machine, warnings }, runtime, swarm, now), ...added, NATS });
+}
+
+/** The fields that clients get from API 1.50 on. */
+async function addedInfo(deps: RouteDeps, request: ApiRequest) {
+  const names = await askRuntime(deps, request, 'CDI devices', () =>
+    deps.backend.runtime.devices(),
+  );
+  const devices = (names ?? []).map((ID) => ({ Source: 'cdi', ID }));
+  return {
+    FirewallBackend: { Driver: 'nftables' },
+    ...(devices.length === 0 ? {} : { DiscoveredDevices: devices }),
+  };
 }
 
 async function version(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
