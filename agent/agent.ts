@@ -449,7 +449,8 @@ export class Agent {
       dataPathAddress: this.#deps.tunnelAddress(),
       gatewayIpv6: this.#hasIpv6,
     });
-    return { ...description, tlsInfo: this.#deps.tlsInfo?.() };
+    const { cgroupVersion } = this.#deps.runtime.features;
+    return { ...description, cgroupVersion, tlsInfo: this.#deps.tlsInfo?.() };
   }
 
   /** Call when the node has a new certificate and key. The managers get the certificate's facts. */

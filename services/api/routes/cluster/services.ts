@@ -40,6 +40,7 @@ import {
   withStoredAddresses,
   withStoredNotation,
 } from './service-spec.ts';
+import { swapWarnings, withSwapSettings } from './swap.ts';
 
 const filterKeys = ['id', 'label', 'mode', 'name', 'runtime'] as const;
 const modes = ['replicated', 'global', 'replicated-job', 'global-job'];
@@ -92,7 +93,8 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 
 async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = deps.backend.swarm.control();
-  const spec = withRequestAuth(await readServiceSpec(deps, control, request), request);
+  const read = withSwapSettings(await readServiceSpec(deps, control, request), request);
+  const spec = withRequestAuth(read, request);
   if (needsHostAccess(spec.task)) await refuseOlderLeader(control, request);
   const query = CreateServiceRequest.create({ spec });
   const { service } = await control.createService(query, callOptions(request));
@@ -102,13 +104,14 @@ async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 /** Null if there are no warnings, as in Docker. */
 function warningsJson(
-  { pinWarnings }: RouteDeps,
+  { backend, pinWarnings }: RouteDeps,
   spec: ServiceSpec,
   stored?: Service,
   before?: Service,
 ): readonly string[] | null {
   const warnings = [
     ...serviceWarnings(spec),
+    ...swapWarnings(spec, backend),
     ...pinWarnings.warningsOf(spec),
     ...scalingWarnings(spec, stored, before),
   ];
@@ -131,7 +134,8 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const rollback = rollbackOf(request);
   const read = await readServiceSpec(deps, control, request);
   const current = await resolveService(control, request, request.param('id'));
-  const sent = withStoredNotation(withStoredAddresses(read, current), current);
+  const whole = withSwapSettings(withStoredAddresses(read, current), request, current);
+  const sent = withStoredNotation(whole, current);
   const next = rollback === Rollback.NONE ? sent : current.previousSpec;
   if (needsHostAccess(next?.task)) await refuseOlderLeader(control, request);
   const query = UpdateServiceRequest.create({
