@@ -1,8 +1,9 @@
 /**
- * `shoal stack deploy`: tries all changes in a dry run of the daemon, makes them, and waits until
- * every service of the files runs.
+ * `shoal stack deploy`: tries all changes in a dry run of the daemon, builds images, makes the
+ * changes, and waits until every service of the files runs.
  */
 
+import { withoutBuildSecrets } from '#services/compose/build/plan';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
@@ -11,12 +12,14 @@ import { readPolicy } from '../service/policy.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { checkStackName } from './objects.ts';
+import { type ImageWork, planImages } from './own-images.ts';
 import { DryRunClient, ReadingClient } from './plan/dry-run.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused, waitForStack } from './wait.ts';
 
 export interface DeployFlags extends ComposeFlags, WaitFlags {
+  readonly build?: boolean;
   readonly dryRun?: boolean;
   readonly prune?: boolean;
   readonly resolveImage: string;
@@ -71,6 +74,18 @@ async function check(context: Context, deployment: Deployment): Promise<Deployme
   }
 }
 
+/** Checks before a build, which takes long, and again after it, when the swarm may have changed. */
+async function prepare(context: Context, first: Deployment, work: ImageWork): Promise<Deployment> {
+  const checked = await check(context, first);
+  if (work.pending.size === 0) return checked;
+  const ownImages = await work.finish().catch((error: unknown) => {
+    context.note('Nothing was changed in the swarm.\n');
+    throw error;
+  });
+  const complete = { ...first, ownImages };
+  return checked.isChecked ? check(context, complete) : complete;
+}
+
 export async function deployStack(
   context: Context,
   stack: string,
@@ -80,16 +95,27 @@ export async function deployStack(
   if (!['always', 'changed', 'never'].includes(flags.resolveImage)) {
     throw new Error(`Invalid option ${flags.resolveImage} for flag --resolve-image`);
   }
-  const loaded = await readStack(context, flags);
+  const loaded = await readStack(context, flags, stack);
   const allowed = asksForHostAccess(loaded.project) ? await readPolicy(context.client()) : [];
   const warning = policyWarning(loaded.project, allowed ?? []);
   if (warning !== undefined) context.note(`${warning}\n`);
-  const specs = stackSpecs(stack, loaded, allowed);
+  const project = withoutBuildSecrets(loaded.project, flags.build === true);
+  const specs = stackSpecs(stack, { ...loaded, project }, allowed);
   refuseAmbiguousNames('secret', specs.secrets);
   refuseAmbiguousNames('config', specs.configs);
-  const deployment: Deployment = { stack, specs, flags, images: new Map(), isChecked: false };
-  if (flags.dryRun === true) return showPlan(context, deployment);
-  const applied = await applyStack(context, await check(context, deployment));
+  const work = planImages(context, stack, loaded, flags);
+  const deployment: Deployment = {
+    stack,
+    specs,
+    flags,
+    images: new Map(),
+    ownImages: work.pending,
+    isChecked: false,
+  };
+  if (flags.dryRun === true) {
+    return showPlan(context, { ...deployment, ownImages: await work.finish() });
+  }
+  const applied = await applyStack(context, await prepare(context, deployment, work));
   if (flags.detach === true) notePaused(context, applied.services);
   else await waitForStack(context, applied.services, flags);
   await prune(context, applied, flags);

@@ -7,7 +7,8 @@ import type { Context } from '../../context.ts';
 const advices: readonly (readonly [RegExp, string])[] = [
   [
     /No such image|pull access denied|unauthorized/i,
-    'check the name of the image, and whether the registry needs --with-registry-auth',
+    'check the name of the image, and whether the registry needs --with-registry-auth; ' +
+      'if the service has a build, add --build',
   ],
   [/no suitable node/, 'change the placement or the resources that the service asks for'],
   [/port .*(in use|taken)/i, 'publish another port, or end the program that uses this one'],

@@ -1,8 +1,10 @@
 /** Creates or updates one service of a stack. */
+import { normalImageName } from '#proto/model/revision/lists';
 import { imageLabel } from '#services/compose/specs/scope';
 import { changeText, serviceChanges } from '#services/parse/history/changes';
 import { isSameService } from '#services/parse/history/compare';
 import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
+import { withPinnedImage } from '../../../parse/pinned-image.ts';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
@@ -11,6 +13,7 @@ import { withReferenceIds } from '../service/reference-ids.ts';
 import { keepLiveReplicas } from '../service/scaling/replicas.ts';
 import type { DeployFlags } from './deploy.ts';
 import { withNetworkIds } from './networks.ts';
+import type { OwnImages } from './own-images.ts';
 import { registryHeaders } from './registry-auth.ts';
 
 type Answer = { readonly ID?: string; readonly Warnings?: readonly string[] | null };
@@ -32,20 +35,28 @@ function withImageOf(spec: ServiceSpecJson, before: ServiceSpecJson): ServiceSpe
   return copy;
 }
 
+interface DeployerOptions {
+  readonly flags: DeployFlags;
+  readonly images: KnownImages;
+  readonly ownImages: OwnImages;
+}
+
 export class ServiceDeployer {
   readonly #context: Context;
   readonly #flags: DeployFlags;
   readonly #images: KnownImages;
+  readonly #ownImages: OwnImages;
   readonly #networkIds: ReadonlyMap<string, string>;
 
   constructor(
     context: Context,
-    { flags, images }: { readonly flags: DeployFlags; readonly images: KnownImages },
+    { flags, images, ownImages }: DeployerOptions,
     networkIds: ReadonlyMap<string, string>,
   ) {
     this.#context = context;
     this.#flags = flags;
     this.#images = images;
+    this.#ownImages = ownImages;
     this.#networkIds = networkIds;
   }
 
@@ -91,7 +102,10 @@ export class ServiceDeployer {
     headers: Record<string, string>,
   ): Promise<ServiceSpecJson> {
     const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
-    const { resolveImage } = this.#flags;
+    const name = normalImageName(spec.TaskTemplate.ContainerSpec.Image);
+    const own = this.#ownImages.get(name);
+    if (own !== undefined) return withPinnedImage(spec, own);
+    const resolveImage = this.#ownImages.has(name) ? 'never' : this.#flags.resolveImage;
     const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
     const pinned = mayAsk ? await pinImage(this.#context, spec, headers, this.#images) : spec;
     const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');

@@ -103,6 +103,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .alias('up')
     .description('Deploy a new stack or update an existing stack')
     .argument('<stack>')
+    .option('--build', 'Build the images of services with "build" first')
     .option('-d, --detach', 'Do not wait for the services to converge')
     .option('--dry-run', 'Only check the files with the daemon, and print what would change')
     .option('--prune', 'Remove services and other objects that the files no longer contain')
@@ -116,6 +117,7 @@ function addComposeCommands(stack: ShoalCommand, context: Context): void {
     .option('--with-registry-auth', 'Send the credentials of "docker login" to the nodes')
     .examples(
       'shoal stack deploy -c compose.yml shop',
+      'shoal stack deploy -c compose.yml --build shop',
       'shoal stack deploy -c compose.yml -c production.yml --prune shop',
     )
     .action((name: string, flags: DeployFlags) => deployStack(context, name, flags));

@@ -10,6 +10,7 @@ import type { DeployFlags } from './deploy.ts';
 import { requireExternals } from './externals.ts';
 import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
 import { findStack } from './objects.ts';
+import type { OwnImages } from './own-images.ts';
 import { planVolumes } from './plan/dry-run.ts';
 import { type Leftover, leftoversOf, pruneServices } from './prune.ts';
 import { type Deployed, ServiceDeployer } from './service-deployer.ts';
@@ -19,6 +20,7 @@ export interface Deployment {
   readonly specs: StackSpecs;
   readonly flags: DeployFlags;
   readonly images: KnownImages;
+  readonly ownImages: OwnImages;
   /** Whether a dry run has accepted all steps in this order. A failure then ends the deployment. */
   readonly isChecked: boolean;
 }

@@ -1,0 +1,173 @@
+/**
+ * The images that a stack's files build. Services are pinned to the digests that the nodes have:
+ * a registry may know the same name as another image.
+ */
+import { normalImageName } from '#proto/model/revision/lists';
+import {
+  hasOnlyBuild,
+  type PlannedBuild,
+  planBuilds,
+  serviceOfContext,
+} from '#services/compose/build/plan';
+import type { Loaded } from '#services/compose/load';
+import { imageNameOf } from '#services/compose/model/build';
+import { type DistributionJson, distributionPath } from '../../../parse/pinned-image.ts';
+import { ApiError } from '../../client.ts';
+import type { Context } from '../../context.ts';
+import { sendBuild } from '../build/send.ts';
+import { buildSource } from '../build/sources.ts';
+import { attempt } from './attempt.ts';
+
+/** By normal name. The value is undefined while the image is not built or looked up. */
+export type OwnImages = ReadonlyMap<string, DistributionJson | undefined>;
+
+export interface ImageWork {
+  readonly pending: OwnImages;
+  /** Builds the images or looks them up. A dry run builds nothing. */
+  finish(): Promise<OwnImages>;
+}
+
+interface BuildFlags {
+  readonly build?: boolean;
+  readonly dryRun?: boolean;
+  readonly quiet?: boolean;
+}
+
+const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof ApiError && error.status === status;
+
+/** `name` may be the id of an image of the daemon's node. */
+function findOnNodes(context: Context, name: string): Promise<DistributionJson> {
+  return context.client().get<DistributionJson>(distributionPath(name), { from: 'nodes' });
+}
+
+function titleOf({ services, tags }: PlannedBuild): string {
+  const owners = `${services.length === 1 ? 'service' : 'services'} ${services.join(', ')}`;
+  return `image ${tags.map(normalImageName).join(', ')} of ${owners}`;
+}
+
+/** Returns the id of the image. `ids` are those of the services that were built before. */
+async function runBuild(
+  context: Context,
+  { settings, tags }: PlannedBuild,
+  ids: ReadonlyMap<string, string>,
+  isQuiet: boolean,
+): Promise<string> {
+  const named = Object.entries(settings.contexts).map(([name, source]) => {
+    const service = serviceOfContext(source);
+    return [name, service === undefined ? source : `docker-image://${ids.get(service)}`];
+  });
+  const order = { ...settings, contexts: Object.fromEntries(named), tags, isQuiet };
+  try {
+    return await sendBuild(context, order);
+  } catch (cause) {
+    if (!(cause instanceof ApiError) || cause.status !== 403) throw cause;
+    const advice = 'ask an admin to build the image, and deploy without --build';
+    throw new Error(`${cause.message}; ${advice}`, { cause });
+  }
+}
+
+async function digestOfBuild(context: Context, id: string): Promise<DistributionJson> {
+  try {
+    return await findOnNodes(context, id);
+  } catch (cause) {
+    if (!(cause instanceof ApiError)) throw cause;
+    const advice = '--build needs a daemon of Shoal 0.3.0 or newer';
+    throw new Error(`the daemon tells no digest of ${id} (${cause.message}): ${advice}`, { cause });
+  }
+}
+
+async function buildAll(
+  context: Context,
+  builds: readonly PlannedBuild[],
+  isQuiet: boolean,
+): Promise<OwnImages> {
+  const images = new Map<string, DistributionJson>();
+  const ids = new Map<string, string>();
+  for (const build of builds) {
+    context.print(`Building ${titleOf(build)}\n`);
+    await attempt(`build ${titleOf(build)}`, async () => {
+      const id = await runBuild(context, build, ids, isQuiet);
+      const found = await digestOfBuild(context, id);
+      for (const service of build.services) ids.set(service, id);
+      for (const tag of build.tags) images.set(normalImageName(tag), found);
+    });
+  }
+  return images;
+}
+
+/** Checks that each context and its Dockerfile can be read. */
+async function showBuilds(context: Context, builds: readonly PlannedBuild[]): Promise<void> {
+  for (const build of builds) {
+    const { path, file, instructions } = build.settings;
+    await attempt(`build ${titleOf(build)}`, () => buildSource(context, path, file, instructions));
+    context.print(`Building ${titleOf(build)}\n`);
+  }
+  context.note('A dry run builds nothing. Services whose image changes are updated, too.\n');
+}
+
+function building(context: Context, stack: string, loaded: Loaded, flags: BuildFlags): ImageWork {
+  const { builds, warnings } = planBuilds(stack, loaded);
+  for (const warning of warnings) context.note(`${warning}\n`);
+  if (builds.length === 0) context.note('--build has no effect: no service has a build\n');
+  const names = builds.flatMap(({ tags }) => tags.map(normalImageName));
+  const pending = new Map(names.map((name) => [name, undefined]));
+  return {
+    pending,
+    finish: async () => {
+      if (flags.dryRun !== true) return buildAll(context, builds, flags.quiet === true);
+      if (builds.length > 0) await showBuilds(context, builds);
+      return pending;
+    },
+  };
+}
+
+/** Services that name an `image` besides their `build` take it as any other service does. */
+function finding(context: Context, stack: string, loaded: Loaded): ImageWork {
+  const services = Object.entries(loaded.project.services).filter(([, { build }]) => build);
+  if (services.length > 0) {
+    const names = services.map(([name]) => name).join(', ');
+    const keys = (['build', 'platform', 'pull_policy'] as const).filter((key) =>
+      services.some(([, service]) => service[key] !== undefined),
+    );
+    context.note(
+      `Ignoring ${keys.join(', ')} without --build; using existing images for ${names}\n`,
+    );
+  }
+  const wanted = services
+    .filter(([, service]) => hasOnlyBuild(service))
+    .map(([name, service]) => [name, imageNameOf(stack, name, service) ?? ''] as const);
+  const finish = async (): Promise<OwnImages> => {
+    const images = new Map<string, DistributionJson | undefined>();
+    const errors: Error[] = [];
+    for (const [name, image] of wanted) {
+      try {
+        images.set(image, await findOnNodes(context, image));
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        // A viewer may print the plan, but not look for images.
+        if (hasStatus(error, 403)) images.set(image, undefined);
+        else {
+          const why = hasStatus(error, 404) ? 'no node has' : `cannot be found (${error.message})`;
+          const problem = `makes the image ${image}, which ${why}: add --build`;
+          errors.push(loaded.errorIn(name, 'build', problem));
+        }
+      }
+    }
+    if (errors.length > 0) throw new AggregateError(errors, 'images are missing');
+    return images;
+  };
+  return { pending: new Map(wanted.map(([, image]) => [image, undefined])), finish };
+}
+
+/** Prints warnings about the builds, and throws if the files describe them wrongly. */
+export function planImages(
+  context: Context,
+  stack: string,
+  loaded: Loaded,
+  flags: BuildFlags,
+): ImageWork {
+  return flags.build === true
+    ? building(context, stack, loaded, flags)
+    : finding(context, stack, loaded);
+}
