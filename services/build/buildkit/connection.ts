@@ -107,6 +107,8 @@ export class Connection {
         exported: await this.#solve(request, call, signal),
       }),
       status: ({ ref }, { signal }) => this.#status(ref, signal),
+      session: (received, { signal }) =>
+        deps.sessions.carry((name) => call.header(name), received, signal),
       diskUsage: (request) => diskUsage(request, deps),
       prune: (request, { signal }) => prune(request, deps, signal),
       listenBuildHistory: () => {

@@ -26,11 +26,12 @@ import { readOutputs } from './outputs.ts';
 import { Progress } from './progress.ts';
 import { needsBuildKit } from './refusal.ts';
 import type { Session } from './session.ts';
+import type { Sessions } from './sessions.ts';
 import type { FileSource, LocalSource, NamedSource } from './sources.ts';
 
 export interface JobDeps extends ExportDeps {
   readonly builds: Pick<Builds, 'prepare'>;
-  readonly sessions: Pick<Arrivals<Session>, 'wait'>;
+  readonly sessions: Sessions;
   /** The other jobs of the client. */
   readonly jobs: Pick<Arrivals<Job>, 'find'>;
   /** Shared by the jobs of the client. */
@@ -61,6 +62,7 @@ export class Job {
   readonly #returned = deferred<ReturnRequest>();
   /** By the name of the input. */
   readonly #parents = new Map<string, Job>();
+  readonly #sessions = new Map<string, Session>();
   #wanted: Wanted | undefined;
   #built: Promise<BuiltImage> | undefined;
   /** The first error of the job. The client sends it back, but without its details. */
@@ -190,8 +192,11 @@ export class Job {
     else await abortable(this.progress.report(event), signal).catch(() => undefined);
   }
 
-  #session(signal: AbortSignal, id: string = this.#request.session): Promise<Session> {
-    return this.#deps.sessions.wait(id, signal);
+  async #session(signal: AbortSignal, id: string = this.#request.session): Promise<Session> {
+    // A session that has ended must fail the job at once, and not be waited for again.
+    const session = this.#sessions.get(id) ?? (await this.#deps.sessions.wait(id, signal));
+    this.#sessions.set(id, session);
+    return session;
   }
 
   async #directory(source: LocalSource, signal: AbortSignal): Promise<ClientDirectory> {

@@ -1,6 +1,6 @@
 /** A client's session: the connection on which a build asks it for files, secrets and logins. */
 import type { OutgoingHttpHeaders } from 'node:http2';
-import { Duplex } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import type { RegistryAuth } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createClient } from '#lib/rpc/client';
@@ -13,12 +13,12 @@ import { SecretsService } from '#proto/gen/buildkit/secrets';
 import { SSHService } from '#proto/gen/buildkit/ssh';
 import { UploadService } from '#proto/gen/buildkit/upload';
 import type { BuildClient, ClientDirectory, ConnectAgent, FileFilter } from '../types.ts';
+import { byteStream } from './byte-stream.ts';
 import type { GrpcClient } from './grpc/client.ts';
 import { fromWire, toWire } from './packets.ts';
 
-/** What a client says about its session in the headers of `POST /session`. */
+/** What a client says about its session when it opens it. */
 export interface SessionInfo {
-  readonly id: string;
   /** Stands for the directory of the context on the client's machine; may be empty. */
   readonly sharedKey: string;
   /** The paths of the methods that it serves. */
@@ -153,31 +153,13 @@ export class Session implements BuildClient {
 
 function connectAgent(agents: Client<typeof SSHService>): Duplex {
   const ended = new AbortController();
-  let call: ReturnType<typeof agents.forwardAgent>;
-  let responses: AsyncIterator<{ readonly data: Uint8Array }>;
-  return new Duplex({
-    // An error in `construct` becomes an error of the stream.
-    construct(done): void {
-      call = agents.forwardAgent({ signal: ended.signal });
-      responses = call.responses[Symbol.asyncIterator]();
-      done();
-    },
-    read(): void {
-      responses.next().then(
-        ({ done, value }) => this.push(done === true ? null : value.data),
-        (error: Error) => this.destroy(error),
-      );
-    },
-    write(data: Buffer, _encoding, done): void {
-      call.send({ data }).then(() => done(), done);
-    },
-    final(done): void {
-      call.end();
-      done();
-    },
-    destroy(error, done): void {
-      ended.abort(new ShoalError('cancelled', 'the connection to the ssh agent has closed'));
-      done(error);
-    },
-  });
+  const cancel = (): void =>
+    ended.abort(new ShoalError('cancelled', 'the connection to the ssh agent has closed'));
+  try {
+    const call = agents.forwardAgent({ signal: ended.signal });
+    return byteStream({ ...call, received: call.responses, cancel });
+  } catch (error) {
+    // The session has ended. The caller expects errors from the stream.
+    return new PassThrough().destroy(error as Error);
+  }
 }

@@ -1,6 +1,7 @@
 /** `/grpc` and `/session`: the connections of buildx, which switch to HTTP/2. */
 import { statfs } from 'node:fs/promises';
-import type { BuildKit, Serve } from '#services/build/buildkit/buildkit';
+import type { BuildKit } from '#services/build/buildkit/buildkit';
+import type { Serve } from '#services/build/buildkit/sessions';
 import { shortImageName } from '../../convert/image.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import type { Answer } from '../../http/answer.ts';
@@ -73,13 +74,8 @@ async function grpc(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 async function session(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   requireUpgrade(request);
-  const header = (name: string): string => request.header(`x-docker-expose-session-${name}`);
-  const info = {
-    id: header('uuid'),
-    sharedKey: header('sharedkey'),
-    methods: header('grpc-method').split(', '),
-  };
-  return upgraded((await deps.buildKit()).admitSession(info));
+  const buildKit = await deps.buildKit();
+  return upgraded(buildKit.admitSession((name) => request.header(name)));
 }
 
 export function buildKitRoutes(deps: RouteDeps): readonly Route[] {

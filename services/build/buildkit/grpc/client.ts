@@ -17,13 +17,11 @@ import { type Clock, sleep, within } from '#lib/clock';
 import { grpcStatusOf, ShoalError } from '#lib/errors';
 import type { CallChannel, CallTransport } from '#lib/rpc/client-call';
 import { streamWindowBytes } from '#lib/rpc/stream-window';
-import { framed, grpcContentType, MessageReader } from './messages.ts';
+import { connectionWindowBytes, framed, grpcContentType, MessageReader } from './messages.ts';
 
 type Listener = Parameters<CallTransport['start']>[1];
 type Context = Parameters<CallTransport['sendMessageWithContext']>[0];
 
-/** Of the connection, which its streams share. */
-const connectionWindowBytes = 8 * streamWindowBytes;
 /** The patterns of a .dockerignore travel as headers. Go's servers accept this much. */
 const headerBytesMax = 1024 * 1024;
 export const pingPeriodMs = 30_000;

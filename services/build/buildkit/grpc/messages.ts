@@ -6,6 +6,8 @@ import { countSpentBuffer } from '#lib/memory/spent-buffers';
 export const grpcContentType = 'application/grpc';
 /** The default of gRPC, for which clients cut their messages. */
 export const messageBytesMax = 4 * 1024 * 1024;
+/** What the peer may send on all streams of a connection before it is read. */
+export const connectionWindowBytes = 4 * 1024 * 1024;
 const prefixBytes = 5;
 
 export function framed(message: Uint8Array): Buffer {

@@ -10,7 +10,7 @@ import {
 } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { Metadata } from '@grpc/grpc-js';
-import { ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { anonymousPeer } from '#lib/rpc/caller';
 import {
   type AnyHandler,
@@ -20,11 +20,12 @@ import {
 } from '#lib/rpc/server-call';
 import type { Method, Service } from '#lib/rpc/service';
 import { statusOf } from '#lib/rpc/status';
+import { streamWindowBytes } from '#lib/rpc/stream-window';
 import type { Handlers } from '#lib/rpc/types';
 import type { Any } from '#proto/gen/google';
 import { Status } from '#proto/gen/google-rpc';
 import { needsBuildKit } from '../refusal.ts';
-import { framed, grpcContentType, MessageReader } from './messages.ts';
+import { connectionWindowBytes, framed, grpcContentType, MessageReader } from './messages.ts';
 
 /** What a handler knows about its call besides the request. */
 export interface CallInfo {
@@ -157,10 +158,10 @@ export class GrpcServer {
     this.#deps = deps;
   }
 
-  /** Resolves when the connection has closed. If `signal` aborts, open calls fail with `stopped`. */
-  async serve(connection: Duplex, signal: AbortSignal, stopped: ShoalError): Promise<void> {
+  /** Resolves when the connection has closed. If `signal` aborts, open calls fail with its reason. */
+  async serve(connection: Duplex, signal: AbortSignal): Promise<void> {
     const server = createServer({
-      settings: { maxConcurrentStreams: callsMax },
+      settings: { maxConcurrentStreams: callsMax, initialWindowSize: streamWindowBytes },
       maxSendHeaderBlockLength: trailerBytesMax,
     });
     server.on('stream', (stream, headers) => this.#begin(stream, headers));
@@ -170,8 +171,10 @@ export class GrpcServer {
     const session = await new Promise<ServerHttp2Session>((resolve) => {
       server.once('session', resolve).emit('connection', connection);
     });
+    session.setLocalWindowSize(connectionWindowBytes);
     const stop = (): void => {
-      for (const call of this.#calls) call.end(stopped);
+      const error = new ShoalError('unavailable', explain(signal.reason));
+      for (const call of this.#calls) call.end(error);
       session.close();
       const timer = this.#deps.clock.schedule(closeGraceMs, () => connection.destroy());
       connection.once('close', () => timer.cancel());
@@ -184,10 +187,13 @@ export class GrpcServer {
   }
 
   #begin(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+    const path = headers[':path'] ?? '';
+    const route = this.#routes.get(path);
     let held = 0;
     const transport = new StreamTransport(stream, headers, (bytes) => {
-      held += bytes;
-      this.#requestBytes += bytes;
+      // Of a stream of requests, only the last one counts: the handler does not keep them.
+      this.#requestBytes += bytes - held;
+      held = bytes;
       if (this.#requestBytes <= requestBytesMax) return;
       const message = `the open requests of this client have more than ${requestBytesMax} bytes`;
       throw new ShoalError('resource_exhausted', `${message}: build fewer targets at once`);
@@ -195,8 +201,6 @@ export class GrpcServer {
     stream.on('close', () => {
       this.#requestBytes -= held;
     });
-    const path = headers[':path'] ?? '';
-    const route = this.#routes.get(path);
     const handler = route?.handlerFor(transport);
     if (route === undefined || handler === undefined) {
       transport.sendStatus(statusOf(needsBuildKit(`the call ${path}`)));
