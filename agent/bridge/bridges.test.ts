@@ -116,3 +116,16 @@ test('create: the operator’s pools → subnets of both families come from them
   );
   await assert.rejects(bridges.create(bridgeSpec('b')), /fully subnetted.*default-address-pools/);
 });
+
+test('create: a subnet without an address → a free one of that size, or of the default size', async () => {
+  const bridges = fakeBridges();
+  const subnetsOf = async (...subnets: readonly string[]): Promise<string> => {
+    const spec = bridgeSpec(`n${bridges.list().length}`, ...subnets.map((subnet) => ({ subnet })));
+    const { pools } = await bridges.create({ ...spec, ipv6Enabled: subnets.length > 1 });
+    return pools.map(({ subnet }) => subnet).join(' ');
+  };
+  assert.equal(await subnetsOf('0.0.0.0/26'), '172.18.0.0/26');
+  assert.match(await subnetsOf('0.0.0.0/26', '::/80'), /^172.18.0.64\/26 fd[\w:]+\/80$/);
+  assert.equal(await subnetsOf('0.0.0.0/0'), '172.20.0.0/16');
+  await assert.rejects(subnetsOf('0.0.0.0/9'), /wider than the node's address pools/);
+});

@@ -12,7 +12,7 @@ import {
 } from '#lib/ip/ip-block';
 import { IPAMConfig, type NetworkSpec } from '#proto/gen/swarm';
 import { invalid, validateLabels } from '#proto/model/validate/common';
-import { isEmpty, validateIpam } from '#proto/model/validate/network';
+import { isEmpty, validateIpam, wantedPrefix } from '#proto/model/validate/network';
 import { blockOf, specialBlocks, takenBlocks } from '../network/addresses/local-block.ts';
 import { hostLink } from '../network/names.ts';
 import {
@@ -21,6 +21,8 @@ import {
   firstFreeSubnet,
   ipv4Pools,
   ipv6Pools,
+  type SubnetPool,
+  withSize,
 } from '../network/subnet-pools.ts';
 import type { ObservedNamespace } from '../network/types.ts';
 import { requireBlock } from './endpoints.ts';
@@ -93,7 +95,10 @@ function configOf(spec: NetworkSpec, family: IpFamily, id: string, node: NodeFac
     (each) => !isEmpty(each) && requireBlock(each.subnet).family === family,
   );
   if (more.length > 0) throw invalid('IPAM.Config', `a bridge network has one IPv${family} subnet`);
-  if (config === undefined) return IPAMConfig.create({ subnet: freeSubnet(family, id, node) });
+  const prefix = config && wantedPrefix(config);
+  if (config === undefined || prefix !== undefined) {
+    return IPAMConfig.create({ subnet: freeSubnet(family, prefix ?? 0, id, node) });
+  }
   const owner = ownerOf(requireBlock(config.subnet), node);
   if (owner === undefined) return config;
   // Docker's text, followed by the reason.
@@ -121,19 +126,29 @@ function ownerOf(block: IpBlock, { networks, host, localBlock }: NodeFacts): str
   return route && `the node's route to ${route.destination}`;
 }
 
-function freeSubnet(family: IpFamily, id: string, node: NodeFacts): string {
-  const { addressing = dockerAddressing, networks, host, localBlock } = node;
-  const pools = family === 4 ? ipv4Pools(addressing) : ipv6Pools(addressing);
-  if (pools.length === 0) return uniqueLocalSubnet(id);
+/** The blocks that a chosen subnet must not overlap with. */
+function usedBlocks(node: NodeFacts): IpBlock[] {
+  const { networks, host, localBlock, addressing } = node;
   const own = [
     ...networks.flatMap((network) => network.pools.map(({ subnet }) => subnet)),
     ...host.routes.flatMap(({ device, destination }) => (device === hostLink ? destination : [])),
-    ...[localBlock, addressing.bridge?.subnet ?? localBlock, ...specialBlocks],
+    ...[localBlock, addressing?.bridge?.subnet ?? localBlock, ...specialBlocks],
   ];
-  const found = firstFreeSubnet(pools, [
-    ...takenBlocks(host.routes, node),
-    ...own.flatMap(blockOf),
-  ]);
+  return [...takenBlocks(host.routes, node), ...own.flatMap(blockOf)];
+}
+
+/** Chooses a subnet with this prefix length; with 0, that of the pool's subnets. */
+function freeSubnet(family: IpFamily, prefix: number, id: string, node: NodeFacts): string {
+  const { addressing = dockerAddressing } = node;
+  const given = family === 4 ? ipv4Pools(addressing) : ipv6Pools(addressing);
+  const all = given.length > 0 ? given : [uniqueLocalPool(id)];
+  const pools = prefix === 0 ? all : withSize(all, prefix);
+  if (pools.length === 0) {
+    const bases = all.map(({ base }) => base).join(', ');
+    throw invalid('IPAM.Config', `a /${prefix} is wider than the node's address pools (${bases})`);
+  }
+  // A random pool is free, even if the node has a route to all of fd00::/8.
+  const found = firstFreeSubnet(pools, given.length > 0 ? usedBlocks(node) : []);
   if (found !== undefined) return formatIpBlock(found);
   throw new ShoalError(
     'resource_exhausted',
@@ -143,9 +158,10 @@ function freeSubnet(family: IpFamily, id: string, node: NodeFacts): string {
   );
 }
 
-/** A subnet of fd00::/8 (RFC 4193). The network's id supplies the 56 random bits. */
-function uniqueLocalSubnet(id: string): string {
-  return formatIpBlock({ family: 6, first: BigInt(`0xfd${id.slice(0, 14)}`) << 64n, prefix: 64 });
+/** A /48 of fd00::/8 (RFC 4193). The network's id supplies the 40 random bits. */
+function uniqueLocalPool(id: string): SubnetPool {
+  const first = BigInt(`0xfd${id.slice(0, 10)}`) << 80n;
+  return { base: formatIpBlock({ family: 6, first, prefix: 48 }), size: 64 };
 }
 
 function poolOf({ subnet, range, gateway, reserved }: IPAMConfig): BridgePool {

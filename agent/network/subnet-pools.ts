@@ -60,6 +60,11 @@ export function isPoolSubnet(pools: readonly SubnetPool[], block: IpBlock): bool
   return pools.some((pool) => pool.size === block.prefix && ipBlockCovers(baseOf(pool), block));
 }
 
+/** The pools that have room for a subnet with this prefix length, divided into such subnets. */
+export function withSize(pools: readonly SubnetPool[], size: number): SubnetPool[] {
+  return pools.filter((pool) => baseOf(pool).prefix <= size).map((pool) => ({ ...pool, size }));
+}
+
 /** Widens the subnets of each pool to the prefix length `sizeMax`, or to half of a smaller pool. */
 export function widened(pools: readonly SubnetPool[], sizeMax: number): SubnetPool[] {
   return pools.map((pool) => ({

@@ -115,9 +115,9 @@ function isOwnAddress(address: string, pools: Addressing['pools']): boolean {
   return first !== undefined && ownAddress(first) === address;
 }
 
-/** False for routes by which a VPN takes all traffic, such as 128.0.0.0/1. */
-function isPrivate({ family, prefix }: IpBlock): boolean {
-  return family === 6 || prefix >= routePrefixMin;
+/** False for routes by which a VPN takes all traffic, such as 128.0.0.0/1 and 8000::/1. */
+function isPrivate({ prefix }: IpBlock): boolean {
+  return prefix >= routePrefixMin;
 }
 
 /** Empty for `default` and for an address with an interface: neither overlaps with our blocks. */
