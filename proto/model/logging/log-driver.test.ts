@@ -29,11 +29,17 @@ describe('log options of json-file', () => {
     ],
   ];
   for (const [options, expected] of good) {
-    it(`${JSON.stringify(options)} → accepted, also by local`, () => {
+    it(`${JSON.stringify(options)} → accepted`, () => {
       assert.deepEqual(settingsOf('', options), expected);
-      assert.deepEqual(settingsOf('local', options), expected);
     });
   }
+
+  it('local with some sizes → Docker’s defaults for the others; with none → the node’s', () => {
+    const sizes = { driver, fileBytesMax: 20 * 2 ** 20, filesMax: 5 };
+    assert.deepEqual(settingsOf('local', { compress: 'true' }), { ...sizes, isCompressed: true });
+    assert.deepEqual(settingsOf('local', { 'max-size': '1k' }), { ...sizes, fileBytesMax: 1024 });
+    assert.deepEqual(settingsOf('local', {}), { driver });
+  });
 
   const wrong: [Options, RegExp][] = [
     [{ colour: 'x' }, /unknown log opt 'colour' for json-file log driver, which has max-size/],

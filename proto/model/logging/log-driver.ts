@@ -130,7 +130,7 @@ export function logSettingsOf(driver: Driver | undefined): LogSettings {
   const ofOrigin = Object.entries(options).filter(([option]) => originOptionNames.includes(option));
   return {
     driver: fileLogDriver,
-    ...filesOf(options, ''),
+    ...filesOf(name === 'local' ? withLocalSizes(options) : options, ''),
     ...(ofOrigin.length === 0 ? {} : { options: Object.fromEntries(ofOrigin) }),
   };
 }
@@ -164,6 +164,12 @@ function checkCommonOptions(options: LogOptions): void {
     throw invalidOption(bufferOption, "is only supported with 'mode=non-blocking'");
   }
   sizeOf(bufferOption, buffer);
+}
+
+/** Completes the sizes that a user has set for the driver `local` with Docker's defaults for it. */
+function withLocalSizes(options: LogOptions): LogOptions {
+  const setsSize = ['max-size', 'max-file', 'compress'].some((option) => option in options);
+  return setsSize ? { 'max-size': '20m', 'max-file': '5', ...options } : options;
 }
 
 /** The size of the log. `prefix` is that of the options for a cache. */
