@@ -15,7 +15,7 @@ import {
   parseIp,
 } from '#lib/ip/ip-block';
 import { gatewayPool } from '#manager/allocator/limits';
-import { mtuMinIpv6 } from '#proto/model/limits';
+import { mtuMax, mtuMinIpv6 } from '#proto/model/limits';
 import { mtuOption } from '#proto/model/network';
 import { validateMtu } from '#proto/model/validate/mtu';
 import { parsePairs } from '#services/parse/units';
@@ -116,11 +116,12 @@ function poolOf(text: string): SubnetPool {
   return { base: formatIpBlock(block), size: prefix };
 }
 
-/** Zero stands for the default, as for dockerd. Containers have IPv6, which needs a larger MTU. */
+/** Zero stands for the default, as for dockerd. */
 function mtuOf(text: string): number | undefined {
   if (text === '0') return undefined;
-  validateMtu('the value', text, true);
-  return Number(text);
+  const bytes = /^\d+$/.test(text) ? Number(text) : 0;
+  if (bytes >= mtuMinIpv6 && bytes <= mtuMax) return bytes;
+  throw unusable(`${text} must be a number from ${mtuMinIpv6}, which IPv6 needs, to ${mtuMax}`);
 }
 
 function hostIpOf(text: string): string {
