@@ -9,8 +9,8 @@ import { readOwnLimits, stepUlimits } from './buildah/ulimits.ts';
 import type { DirectoryCopies } from './context/copies.ts';
 import type { RemoteDeps } from './context/remote.ts';
 import { Sources } from './context/sources.ts';
+import { runDockerfile } from './dockerfile/run.ts';
 import { NodeHost } from './node-host.ts';
-import { runDockerfile } from './old-run.ts';
 import type { BuildRequest, BuiltImage, Report } from './types.ts';
 import type { Workspace } from './workspace.ts';
 

@@ -1,21 +1,43 @@
-/** Translates what `buildah build` prints into the output of Docker's classic builder. */
+/** Translates what `buildah build` prints into the steps and errors of the user's Dockerfile. */
 import { ShoalError } from '#lib/errors';
-import type { ShownStep } from '../dockerfile/render.ts';
+import { printable } from '#lib/text/printable';
+import { stepError } from '../dockerfile/errors.ts';
+import type { OutputReader } from '../dockerfile/host.ts';
+import type { PlannedStep } from '../dockerfile/plan.ts';
+import type { Progress } from '../dockerfile/progress.ts';
 import type { BuildEvent } from '../types.ts';
+
+/** A line of the file that buildah gets. */
+export interface Line {
+  readonly text: string;
+  /** The instruction that it stands for. */
+  readonly step: PlannedStep;
+  /** Whether it only prepares its step, which is announced with a later line. */
+  readonly isHidden?: boolean;
+  /** What a RUN executes. */
+  readonly args?: readonly string[];
+  /** Why a RUN cannot start. It is not an error if the step is in the cache. */
+  readonly problem?: string;
+  /** Says in an error what the line was for. */
+  readonly purpose?: string;
+  /** The user's name for what a COPY reads. */
+  readonly origin?: string;
+}
 
 /** A longer line is passed on in parts. */
 const lineLengthMax = 256 * 1024;
 export const shortIdLength = 12;
 
-const stepLine = /^(\[\d+\/\d+\] )?STEP \d+(\/\d+)?: /;
 /** These follow the output of a command, which may lack its last line feed. */
+const stepStart = /(\[\d+\/\d+\] )?STEP \d+(\/\d+)?: $/;
+const stepStartLengthMax = 40;
 const commitLine = /(\[\d+\/\d+\] )?COMMIT\n$/;
 const resultLine = /--> (Using cache )?([0-9a-f]{11,64})\n$/;
 const stepFailure = /Error: (building at STEP ".*?"|parsing main Dockerfile: \S+): /s;
-const unusedLine = /^\[Warning\] one or more build args were not consumed: \[(.*)\]/;
-/** What buildah says about its own storage and processes. */
+const startFailure = /^(error running container: |.*level=error msg="runc create failed)/;
+/** What buildah says about its own storage, processes and arguments. */
 const noise =
-  /^(Getting image source signatures|Copying (blob|config) |Writing manifest to image|Storing signatures|time="[^"]+" level=\w+ msg="(did not get container|missing \\"\w+\\" build argument))/;
+  /^(Getting image source signatures|Copying (blob|config) |Writing manifest to image|Storing signatures|\[Warning\] one or more build args were not consumed|time="[^"]+" level=\w+ msg="(did not get container|missing \\"\w+\\" build argument|adding seccomp))/;
 
 /** Yields the lines of each chunk, with their line feeds. A carriage return ends a line, too. */
 export async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<readonly string[]> {
@@ -29,110 +51,124 @@ export async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<re
   if (rest !== '') yield [rest];
 }
 
-function commandOf(title: string): string {
-  const command = title.replace(/^(ONBUILD )?RUN\s+(--\S+\s+)*/i, '');
-  return /^\[\s*"/.test(command) ? command : `/bin/sh -c ${command}`;
+/** Drops what buildah and runc say about their own functions and directories. */
+function reasonOf(message: string, { origin }: Line): string {
+  const missing = /^checking on sources under "[^"]*": copier: stat: (".*"): no such file/.exec(
+    message,
+  );
+  if (missing !== null) return `${missing[1]}: not found${origin ? ` in ${origin}` : ''}`;
+  return message
+    .replace(/^Error: /, '')
+    .replace(/^.*unable to start container process: (error during container init: )?/, '')
+    .replaceAll(/\$\{_[0-9a-f]+\}|copier: (\w+: )?/g, '');
 }
 
-function unusedWarning(names: readonly string[]): readonly string[] {
-  // buildah also names the arguments that it adds for --platform.
-  const given = names.filter((name) => !/^TARGET(ARCH|OS|PLATFORM|VARIANT)$/.test(name)).join(' ');
-  return given === '' ? [] : [`[Warning] One or more build-args [${given}] were not consumed\n`];
-}
-
-export class BuildOutput {
-  readonly #steps: readonly ShownStep[];
-  readonly #shownCount: number;
+export class BuildOutput implements OutputReader {
+  readonly #lines: readonly Line[];
+  readonly #progress: Pick<Progress, 'upTo'>;
   #started = 0;
-  #shown = 0;
-  /** The beginning of the id of the current step's result; empty while the step runs. */
+  /** The beginning of the id of the current line's result; empty while the line runs. */
   #result = '';
   #imageId = '';
   #failure = '';
+  /** What runc has said about a command that did not start. */
+  #startFailure = '';
   #lastError = '';
 
-  constructor(steps: readonly ShownStep[]) {
-    this.#steps = steps;
-    this.#shownCount = steps.filter(({ copiedSource }) => copiedSource === undefined).length;
+  constructor(lines: readonly Line[], progress: Pick<Progress, 'upTo'>) {
+    this.#lines = lines;
+    this.#progress = progress;
   }
 
-  /** Messages of the builder are events of their own, because clients search them. */
   stdout(lines: readonly string[]): readonly BuildEvent[] {
-    const texts: string[] = [];
-    let plain = '';
+    const events: BuildEvent[] = [];
+    let text = '';
+    const flush = (): void => {
+      if (text !== '') events.push({ kind: 'stdout', text });
+      text = '';
+    };
     for (const line of lines) {
-      const translated = this.#translate(line);
-      if (translated === undefined) {
-        plain += line;
-      } else {
-        texts.push(plain, ...translated);
-        plain = '';
-      }
+      const [printed, meant] = this.#translate(line);
+      text += printed;
+      if (meant.length > 0) flush();
+      events.push(...meant);
     }
-    return [...texts, plain].flatMap((text) => (text === '' ? [] : { kind: 'stdout', text }));
+    flush();
+    return events;
   }
 
   stderr(lines: readonly string[]): readonly BuildEvent[] {
     let text = '';
     for (const line of lines.filter((each) => !noise.test(each))) {
       const failure = stepFailure.exec(line);
-      if (failure === null) this.#lastError = line.trim() || this.#lastError;
-      else this.#failure = line.slice(failure.index + failure[0].length).trim();
-      text += line.slice(0, failure?.index);
+      if (failure !== null) {
+        this.#failure = line.slice(failure.index + failure[0].length).trim();
+        text += line.slice(0, failure.index);
+      } else if (startFailure.test(line)) {
+        const message = /msg="(.*)"/.exec(line)?.[1]?.replaceAll('\\"', '"');
+        this.#startFailure ||= message ?? line.trim();
+      } else if (this.#startFailure === '' || !line.startsWith(': exit status')) {
+        this.#lastError = line.trim() || this.#lastError;
+        text += line;
+      }
     }
     return text === '' ? [] : [{ kind: 'stderr', text }];
   }
 
-  /** Returns the id of the image. Errors: failed_precondition, with the `exitCode` of a command. */
-  finish(code: number): string {
-    if (code === 0 && this.#imageId !== '') return this.#imageId;
-    const { title = 'build', copiedSource } = this.#steps[this.#started - 1] ?? {};
-    if (copiedSource !== undefined) {
-      // The rest of buildah's message is about its own processes.
-      const reason = (this.#failure || this.#lastError).split(': ').at(-1);
-      const message = `RUN failed: cannot mount ${copiedSource}: ${reason}`;
-      throw new ShoalError('failed_precondition', message);
-    }
-    const exitCode = /^while running runtime: exit status (\d+)$/.exec(this.#failure)?.[1];
-    if (exitCode !== undefined) {
-      const message = `The command '${commandOf(title)}' returned a non-zero code: ${exitCode}`;
-      throw new ShoalError('failed_precondition', message, { details: { exitCode } });
-    }
-    const reason = (this.#failure || this.#lastError || `buildah exited with ${code}`)
-      .replace(/^Error: /, '')
-      .replace(
-        /^checking on sources under "[^"]*\/context": copier: stat: /,
-        'file not found in build context or excluded by .dockerignore: ',
-      );
-    throw new ShoalError('failed_precondition', `${title.split(' ')[0]} failed: ${reason}`);
+  cached(id: string): readonly BuildEvent[] {
+    const result: BuildEvent = { kind: 'result', id, isCached: true };
+    const shown = this.#lines.filter(({ isHidden }) => !isHidden);
+    return shown.flatMap(({ step }) => [...this.#progress.upTo(step), result]);
   }
 
-  /** Undefined for the output of a command. */
-  #translate(line: string): readonly string[] | undefined {
-    const step = this.#steps[this.#started];
-    if (step !== undefined && stepLine.test(line)) {
-      this.#started++;
-      this.#result = '';
-      if (step.copiedSource !== undefined) return [];
-      const base = step.imageId ? ` ---> ${step.imageId.slice(0, shortIdLength)}\n` : '';
-      return [`Step ${++this.#shown}/${this.#shownCount} : ${step.title}`, '\n', base];
+  /** Errors: failed_precondition, with the `line` and the `exitCode` of a command. */
+  finish(code: number): string {
+    if (code === 0 && this.#imageId !== '') return this.#imageId;
+    const message = this.#startFailure || this.#failure || this.#lastError;
+    const current = this.#lines[Math.max(0, this.#started - 1)];
+    if (current === undefined) throw new ShoalError('internal', 'buildah got no instructions');
+    const { step, args, problem, purpose } = current;
+    if (problem !== undefined) throw stepError(step, problem);
+    const exitCode = /^while running runtime: exit status (\d+)$/.exec(message)?.[1];
+    if (exitCode !== undefined && args !== undefined) {
+      const command = printable(args.join(' ').trim().replace(/\n.*/s, ' …'));
+      const text = `The command '${command}' returned a non-zero code: ${exitCode}`;
+      const details = { exitCode, line: String(step.line) };
+      throw new ShoalError('failed_precondition', text, { details });
     }
-    if (this.#result !== '' && line.startsWith(this.#result) && /^\w{64}\n$/.test(line)) {
-      this.#imageId = line.trim();
-      return [];
+    const reason = reasonOf(message || `buildah exited with ${code}`, current);
+    throw stepError(
+      step,
+      purpose === undefined ? reason : `${purpose}: ${reason.split(': ').at(-1)}`,
+    );
+  }
+
+  /** Returns the part of the line that a command has printed, and the events of the rest. */
+  #translate(line: string): readonly [string, readonly BuildEvent[]] {
+    const next = this.#lines[this.#started];
+    if (next !== undefined && line.endsWith(`: ${next.text}\n`)) {
+      const before = line.slice(0, -next.text.length - 1);
+      const start = stepStart.exec(before.slice(-stepStartLengthMax))?.[0];
+      if (start !== undefined) {
+        this.#started++;
+        this.#result = '';
+        return [
+          before.slice(0, -start.length),
+          next.isHidden ? [] : this.#progress.upTo(next.step),
+        ];
+      }
     }
-    const unused = unusedLine.exec(line)?.[1];
-    if (unused !== undefined) return unusedWarning(unused.split(' '));
+    const isId = this.#result !== '' && line.startsWith(this.#result) && /^\w{64}\n$/.test(line);
+    if (isId) this.#imageId = line.trim();
+    if (isId || line.startsWith('[Warning] one or more build args were not')) return ['', []];
     const result = resultLine.exec(line);
     if (result !== null) {
       const [, cached, id = ''] = result;
       this.#result = id;
-      const { imageId, copiedSource } = this.#steps[this.#started - 1] ?? {};
-      // The image of a stage without steps has been shown.
-      if (imageId !== undefined || copiedSource !== undefined) return [];
-      return [line.slice(0, result.index), ` ---> ${cached?.trim() ?? id}\n`];
+      const isHidden = this.#lines[this.#started - 1]?.isHidden;
+      const event: BuildEvent = { kind: 'result', id, isCached: cached !== undefined };
+      return [line.slice(0, result.index), isHidden ? [] : [event]];
     }
-    const commit = step === undefined ? commitLine.exec(line) : null;
-    return commit === null ? undefined : [line.slice(0, commit.index)];
+    return [line.slice(0, next === undefined ? commitLine.exec(line)?.index : undefined), []];
   }
 }

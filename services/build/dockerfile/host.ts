@@ -12,6 +12,8 @@ import type { ImageDocument } from './image-document.ts';
 export interface OutputReader {
   stdout(lines: readonly string[]): readonly BuildEvent[];
   stderr(lines: readonly string[]): readonly BuildEvent[];
+  /** The events of a call that was skipped, because the cache has its result. */
+  cached(id: string): readonly BuildEvent[];
   /** Returns the id of the image, or throws the error of the build. */
   finish(code: number): string;
 }

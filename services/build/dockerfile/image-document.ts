@@ -44,3 +44,11 @@ export interface ImageDocument {
   readonly rootfs: { readonly type: string; readonly diff_ids?: readonly string[] | null };
   readonly history?: readonly HistoryEntry[] | null;
 }
+
+/** The history, with an empty entry for each layer that it does not describe. */
+export function historyOf({ history, rootfs }: ImageDocument): readonly HistoryEntry[] {
+  const entries = history ?? [];
+  const missing =
+    (rootfs.diff_ids?.length ?? 0) - entries.filter((each) => !each.empty_layer).length;
+  return [...entries, ...Array.from({ length: Math.max(0, missing) }, () => ({}))];
+}

@@ -1,20 +1,24 @@
-/** Splits a Dockerfile into stages and instructions. buildah interprets the instructions. */
+/** Groups the instructions of a Dockerfile into stages, and checks their keywords and flags. */
 import { Budget, type BudgetLimits } from '#lib/budget/budget';
 import { ShoalError } from '#lib/errors';
 import { nextTurn } from '#lib/pace/slices';
-import { type Instruction, lineError, splitDockerfile } from './split.ts';
-
-export { type Instruction, lineError };
+import { atLine, lineError, realBuildKit, refusal } from './errors.ts';
+import { checkFlags } from './flags.ts';
+import { type Directive, type Instruction, Splitter, withDocuments } from './split.ts';
 
 export interface Stage {
   readonly from: Instruction;
+  /** The image or stage after FROM, with its variables. */
+  readonly base: string;
   /** In lower case; empty if it has none. */
   readonly name: string;
   readonly instructions: Instruction[];
 }
 
 export interface Dockerfile {
-  readonly escape: string;
+  readonly escaper: string;
+  /** The line of a `# check=` that makes warnings fail the build. */
+  readonly strictCheckLine: number | undefined;
   /** The ARG instructions before the first stage. */
   readonly globals: readonly Instruction[];
   readonly stages: readonly Stage[];
@@ -33,7 +37,7 @@ export const dockerfileLimits: BudgetLimits = {
   advice: 'use fewer instructions, or shorter values',
 };
 
-const instructionsPerTurn = 200;
+export const instructionsPerTurn = 200;
 
 const keywords: ReadonlySet<string> = new Set(
   (
@@ -42,53 +46,92 @@ const keywords: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
+/** Docker's own frontends, also through a mirror, with any tag or digest. */
+const ownSyntax = /^([^/\s]+[.:][^/\s]+\/(\S+\/)?)?docker\/dockerfile(-upstream)?([:@]|$)/;
+
+function checkSyntax(directive: Directive | undefined): void {
+  if (directive === undefined) return;
+  const [frontend = ''] = directive.value.slice(0, 500).split(' ', 1);
+  if (ownSyntax.test(frontend)) return;
+  const problem = `Shoal reads only the syntax docker/dockerfile, not ${frontend}`;
+  throw lineError(directive, `${problem}: ${realBuildKit}`);
+}
+
 function stageOf(from: Instruction): Stage {
-  const [, as = '', name = ''] = from.words;
-  if (from.words.length !== 1 && (from.words.length !== 3 || as.toUpperCase() !== 'AS')) {
+  const words = from.rest.split(/\s+/, 4);
+  const [base = '', as = '', name = ''] = words;
+  if (words.length !== 1 && (words.length !== 3 || as.toUpperCase() !== 'AS')) {
     throw lineError(from, 'want FROM IMAGE or FROM IMAGE AS NAME');
   }
   if (name !== '' && !/^[a-z][\w.-]*$/i.test(name)) {
     throw lineError(from, `invalid name for build stage: "${name}": begin it with a letter`);
   }
-  const unknown = from.flags.find((flag) => !flag.startsWith('--platform='));
-  if (unknown !== undefined) throw lineError(from, `unknown flag: ${unknown}`);
-  return { from, name: name.toLowerCase(), instructions: [] };
+  return { from, base, name: name.toLowerCase(), instructions: [] };
+}
+
+function check(instruction: Instruction, budget: Budget): void {
+  const { keyword, rest, documents } = instruction;
+  if (!keywords.has(keyword)) throw refusal(`unknown instruction: ${keyword}`);
+  if (rest === '' && keyword !== 'CMD' && keyword !== 'ENTRYPOINT') {
+    throw refusal(`${keyword} requires an argument`);
+  }
+  checkFlags(instruction);
+  if (keyword === 'ONBUILD') splitTrigger(withDocuments(rest, documents), budget);
+}
+
+function splitTrigger(text: string, budget: Budget): Instruction {
+  try {
+    const [instruction, second] = new Splitter(text, budget).instructions();
+    if (instruction === undefined || second !== undefined) {
+      throw refusal('ONBUILD takes one instruction');
+    }
+    if (['ONBUILD', 'FROM', 'MAINTAINER'].includes(instruction.keyword)) {
+      throw refusal(`${instruction.keyword} is not allowed after ONBUILD`);
+    }
+    return instruction;
+  } catch (error) {
+    // The lines of a trigger are not those of the file.
+    if (!(error instanceof ShoalError)) throw error;
+    throw refusal(error.message.replace(/^dockerfile parse error on line \d+: /, ''));
+  }
+}
+
+/** Parses an ONBUILD instruction of a base. It counts as a part of the line of `from`. */
+export function parseTrigger(text: string, from: Instruction, budget: Budget): Instruction {
+  return atLine(from, () => {
+    budget.chargeBytes(text.length);
+    const instruction = splitTrigger(text, budget);
+    check(instruction, budget);
+    return { ...instruction, line: from.line, title: `ONBUILD ${instruction.title}` };
+  });
 }
 
 /** Errors: invalid_argument with the line. */
 export async function parseDockerfile(text: string): Promise<Dockerfile> {
   if (Buffer.byteLength(text) > instructionsBytesMax) {
-    const message = `the Dockerfile is larger than ${instructionsBytesMax} bytes`;
-    throw new ShoalError('invalid_argument', message);
+    throw refusal(`the Dockerfile is larger than ${instructionsBytesMax} bytes`);
   }
   const budget = new Budget(dockerfileLimits);
-  const parsed = splitDockerfile(text, budget);
+  const splitter = new Splitter(text, budget);
+  checkSyntax(splitter.directives.get('syntax'));
   const globals: Instruction[] = [];
   const stages: Stage[] = [];
   let count = 0;
-  for (const instruction of parsed.instructions) {
+  for (const instruction of splitter.instructions()) {
     if (++count % instructionsPerTurn === 0) await nextTurn();
-    const { keyword, title } = instruction;
-    if (!keywords.has(keyword)) {
-      throw lineError(instruction, `unknown instruction: ${keyword}`);
-    }
-    if (title === keyword) throw lineError(instruction, `${keyword} requires an argument`);
+    atLine(instruction, () => check(instruction, budget));
+    const { keyword } = instruction;
     const stage = stages.at(-1);
     if (keyword === 'FROM') stages.push(stageOf(instruction));
     else if (stage !== undefined) stage.instructions.push(instruction);
     else if (keyword === 'ARG') globals.push(instruction);
     else throw lineError(instruction, `${keyword} needs a FROM before it`);
   }
-  if (stages.length === 0) {
-    throw new ShoalError('invalid_argument', 'the Dockerfile has no FROM instruction');
-  }
+  if (stages.length === 0) throw refusal('the Dockerfile has no FROM instruction');
+  const checks = splitter.directives.get('check');
+  const isStrict = /\berror\s*=\s*(1|t|true)\b/i.test(checks?.value ?? '');
   // Planning follows at once, and may take as long as parsing.
   await nextTurn();
-  return { escape: parsed.escape, globals, stages, budget };
-}
-
-export function hasHereDocument({ keyword, words, source }: Instruction): boolean {
-  const lastLine = source.trimEnd().split('\n').at(-1)?.trim();
-  const delimiters = words.map((word) => /^\d*<<-?["']?([\w.-]+)/.exec(word)?.[1]);
-  return ['RUN', 'COPY', 'ADD'].includes(keyword) && delimiters.includes(lastLine);
+  const strictCheckLine = isStrict ? checks?.line : undefined;
+  return { escaper: splitter.escaper, strictCheckLine, globals, stages, budget };
 }

@@ -1,132 +1,304 @@
-/** Decides which stages a target needs, and which stages and images they read. */
-import { type Platform, parsePlatform } from '#agent/containerd/registry/platform';
-import type { Budget } from '#lib/budget/budget';
-import { ShoalError } from '#lib/errors';
-import { printable } from '#lib/text/printable';
+/**
+ * Interprets the stages that a target needs, without running anything. The result says for each step
+ * what it copies or executes, with all variables expanded, and for each stage what it has set.
+ */
+import { type Platform, parsePlatform, platformText } from '#agent/containerd/registry/platform';
+import { familiarName } from '#agent/containerd/registry/reference';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { nextTurn } from '#lib/pace/slices';
 import type { BuildRequest } from '../types.ts';
-import { argumentKeys } from './argument-keys.ts';
-import { type Dockerfile, type Instruction, lineError, type Stage } from './parse.ts';
-import { atLine } from './split.ts';
-import { declare, expand, platformVariables, type Variables } from './variables.ts';
+import { type Command, commandOf } from './command.ts';
+import { type Copy, copyOf, requireOwner } from './copy/options.ts';
+import { atLine, lineError, refusal } from './errors.ts';
+import { expand, type Scope, type Variables } from './expand.ts';
+import { flagValue } from './flags.ts';
+import type { ImageDocument } from './image-document.ts';
+import { type Dockerfile, instructionsPerTurn, parseTrigger, type Stage } from './parse.ts';
+import { applySetting, declare, inherit, type SettingInput, type Settings } from './settings.ts';
+import type { Instruction } from './split.ts';
 
-export interface ImageSource {
-  readonly kind: 'image';
-  readonly reference: string;
-  /** Undefined if any platform will do. */
-  readonly platform: Platform | undefined;
+export interface BaseImage {
+  /** In the build cache. */
+  readonly id: string;
+  readonly document: ImageDocument;
 }
 
 export type Source =
-  | ImageSource
+  | ({ readonly kind: 'image' } & BaseImage)
   | { readonly kind: 'stage'; readonly stage: PlannedStage }
+  /** A named context, or the main one. */
+  | { readonly kind: 'files'; readonly name: string | undefined }
   | { readonly kind: 'scratch' };
 
-export interface PlannedStep extends Instruction {
-  /** What its flags read, by flag. */
+/** WORKDIR creates its directory for the current user. */
+export interface NewDirectory {
+  readonly kind: 'directory';
+  readonly path: string;
+  readonly owner: string;
+}
+
+export interface PlannedStep {
+  readonly title: string;
+  readonly line: number;
+  /** Undefined if the step changes no files. */
+  readonly action: Command | Copy | NewDirectory | undefined;
+  /** What the action reads, by its `from`. */
   readonly sources: ReadonlyMap<string, Source>;
-  readonly variables: Variables;
 }
 
 export interface PlannedStage {
-  readonly from: Instruction;
-  readonly index: number;
+  readonly from: PlannedStep;
+  /** `stage-N` if it has none. */
   readonly name: string;
   readonly base: Source;
+  readonly platform: Platform;
+  /** The ONBUILD instructions of the base come first. */
   readonly steps: readonly PlannedStep[];
-  readonly argumentKeys: ReadonlyMap<PlannedStep, string>;
+  readonly settings: Settings;
 }
 
-export interface Plan extends Omit<Dockerfile, 'stages'> {
-  /** In the order of the file. The last one is the target. */
-  readonly stages: readonly PlannedStage[];
-  readonly images: readonly ImageSource[];
+export type Wanted = Pick<BuildRequest, 'args' | 'target' | 'platform' | 'namedContexts'>;
+
+export interface PlanInput {
+  readonly wanted: Wanted;
+  readonly node: Platform;
+  /** Without a platform, any will do. */
+  readonly loadImage: (reference: string, platform: Platform | undefined) => Promise<BaseImage>;
 }
-
-type Wanted = Pick<BuildRequest, 'args' | 'target' | 'platform'>;
-
-/** The stage or image in `--from=NAME` and in `--mount=…,from=NAME`. */
-export const sourceInFlag = /(?<=^--from=|^--mount=from=|,from=)[^,]+/;
 
 /** Twice the longest name with a tag and a digest. */
 const referenceLengthMax = 1_024;
+/** What a stage costs, in the steps of a Dockerfile's budget. */
+const stageSteps = 20;
 
-function planStage(
-  { from, name, instructions }: Stage,
-  earlier: readonly PlannedStage[],
-  globals: Variables,
-  wanted: Wanted,
-  budget: Budget,
-): PlannedStage {
-  const ownPlatform = expand(from.flags[0]?.replace('--platform=', '') ?? '', globals, budget);
-  const platform = ownPlatform === '' ? wanted.platform : parsePlatform(ownPlatform);
-  let variables = globals;
-  const sourceOf = (at: Instruction, text: string): Source => {
-    const reference = expand(text, variables, budget);
-    if (reference === '') throw lineError(at, `${text} is empty: set it with ARG or --build-arg`);
-    if (reference.length > referenceLengthMax) {
-      throw lineError(
-        at,
-        `the name of an image or stage has over ${referenceLengthMax} characters`,
-      );
+/** TARGETARCH and the other arguments that every build has. */
+function automaticVariables({ wanted, node }: PlanInput, target: Stage): Variables {
+  const platforms = Object.entries({ BUILD: node, TARGET: wanted.platform ?? node });
+  const pairs = platforms.flatMap(([prefix, platform]): [string, string][] => [
+    [`${prefix}PLATFORM`, platformText(platform)],
+    [`${prefix}OS`, platform.os],
+    [`${prefix}OSVERSION`, ''],
+    [`${prefix}ARCH`, platform.architecture],
+    [`${prefix}VARIANT`, platform.variant],
+  ]);
+  pairs.push(['TARGETSTAGE', target.name || 'default']);
+  return new Map(pairs.map(([name, value]) => [name, wanted.args.get(name) ?? value]));
+}
+
+/** The name under which clients send a context that replaces this image. */
+function contextName(reference: string): string {
+  try {
+    return familiarName(reference).replace(/:latest$/, '');
+  } catch (error) {
+    if (isShoalError(error, 'invalid_argument')) return reference;
+    throw error;
+  }
+}
+
+function platformOf(base: Source, fallback: Platform): Platform {
+  if (base.kind !== 'image') return base.kind === 'stage' ? base.stage.platform : fallback;
+  const { os, architecture, variant = '' } = base.document;
+  return os && architecture ? { os, architecture, variant } : fallback;
+}
+
+function settingsOf(base: Source): Omit<Settings, 'hasOwnCommand'> {
+  if (base.kind === 'stage') return base.stage.settings;
+  const { config, author }: Partial<ImageDocument> =
+    base.kind === 'image' ? base.document : { config: { WorkingDir: '/' } };
+  return { variables: new Map(), config: config ?? {}, author };
+}
+
+function actionOf(
+  instruction: Instruction,
+  { config }: Settings,
+  scope: Scope,
+): PlannedStep['action'] {
+  const { keyword } = instruction;
+  const path = config.WorkingDir || '/';
+  if (keyword === 'RUN') return commandOf(instruction, config, scope);
+  if (keyword === 'COPY' || keyword === 'ADD') return copyOf(instruction, path, scope);
+  if (keyword !== 'WORKDIR' || path === '/') return undefined;
+  return { kind: 'directory', path, owner: requireOwner(config.User ?? '') };
+}
+
+class Planner {
+  /** In the order in which they can be built. */
+  readonly planned: PlannedStage[] = [];
+  readonly #file: Dockerfile;
+  readonly #input: PlanInput;
+  readonly #globals: SettingInput;
+  readonly #sources = new Map<number, Source>();
+  readonly #images = new Map<string, Source>();
+  #count = 0;
+
+  constructor(file: Dockerfile, input: PlanInput, target: Stage) {
+    this.#file = file;
+    this.#input = input;
+    const { escaper, budget } = file;
+    const common = { escaper, budget, args: input.wanted.args, globals: new Map() };
+    const variables = file.globals.reduce(
+      (before, each) => atLine(each, () => declare(each, { ...common, variables: before })),
+      automaticVariables(input, target),
+    );
+    this.#globals = { ...common, variables, globals: variables };
+  }
+
+  /** A named context with the name of the stage replaces it, with all its instructions. */
+  async stage(index: number, stage: Stage): Promise<Source> {
+    const known = this.#sources.get(index);
+    if (known !== undefined) return known;
+    // Also keeps a long chain of stages from filling the stack.
+    await nextTurn();
+    const { from } = stage;
+    const platform = atLine(from, () => {
+      this.#file.budget.chargeSteps(stageSteps);
+      const text = expand(flagValue(from, 'platform'), this.#globals);
+      return text === '' ? this.#input.wanted.platform : parsePlatform(text);
+    });
+    const source = (await this.#namedContext(stage.name, platform, from)) ?? {
+      kind: 'stage',
+      stage: await this.#plan(index, stage, platform),
+    };
+    this.#sources.set(index, source);
+    return source;
+  }
+
+  /** Plans a stage on this base. */
+  async add(index: number, stage: Stage, base: Source, wanted: Platform): Promise<PlannedStage> {
+    const { from, name, instructions } = stage;
+    const { budget } = this.#file;
+    const inherited = settingsOf(base);
+    const triggers = (inherited.config.OnBuild ?? []).map((text) =>
+      parseTrigger(text, from, budget),
+    );
+    let settings = inherit(inherited);
+    atLine(from, () => budget.chargeSteps(settings.variables.size >> 1));
+    const steps: PlannedStep[] = [];
+    for (const instruction of [...triggers, ...instructions]) {
+      if (++this.#count % instructionsPerTurn === 0) await nextTurn();
+      const scope = { ...this.#globals, variables: settings.variables };
+      settings = atLine(instruction, () => applySetting(settings, instruction, scope));
+      const action = atLine(instruction, () => actionOf(instruction, settings, scope));
+      const sources = await this.#sourcesOf(action, instruction, index, scope);
+      steps.push({ title: instruction.title, line: instruction.line, action, sources });
     }
-    budget.chargeSteps(earlier.length >> 4);
-    const lowerName = reference.toLowerCase();
-    const isIndex = at !== from && /^\d{1,4}$/.test(reference);
-    const stage = isIndex
-      ? earlier[Number(reference)]
-      : earlier.findLast((each) => each.name === lowerName);
-    if (stage !== undefined) return { kind: 'stage', stage };
-    if (isIndex) throw lineError(at, `there is no stage ${reference} before this one`);
-    return reference === 'scratch' ? { kind: 'scratch' } : { kind: 'image', reference, platform };
-  };
-  const base = sourceOf(from, from.words[0] ?? '');
-  // Rendering searches the steps of the base for ONBUILD.
-  if (base.kind === 'stage') budget.chargeSteps(base.stage.steps.length);
-  const planStep = (instruction: Instruction): PlannedStep => {
-    variables = declare(variables, instruction, wanted.args, budget);
-    const sources = new Map<string, Source>();
-    for (const flag of instruction.flags) {
-      const text = sourceInFlag.exec(flag)?.[0];
-      if (text !== undefined) sources.set(flag, sourceOf(instruction, text));
+    const planned = {
+      from: { title: from.title, line: from.line, action: undefined, sources: new Map() },
+      ...{ name: name || `stage-${index}`, platform: platformOf(base, wanted) },
+      ...{ base, steps, settings },
+    };
+    this.planned.push(planned);
+    return planned;
+  }
+
+  async #plan(index: number, stage: Stage, platform: Platform | undefined): Promise<PlannedStage> {
+    const name = this.#nameIn(stage.base, stage.from, this.#globals);
+    const earlier = this.#file.stages.slice(0, index);
+    const at = earlier.findLastIndex((each) => each.name === name.toLowerCase());
+    const found = earlier[at];
+    const base = await (found ? this.stage(at, found) : this.#outside(name, platform, stage.from));
+    return this.add(index, stage, base, platform ?? this.#input.node);
+  }
+
+  #nameIn(text: string, instruction: Instruction, scope: Scope): string {
+    return atLine(instruction, () => {
+      scope.budget.chargeSteps(this.#file.stages.length >> 4);
+      const name = expand(text, scope);
+      if (name === '') throw refusal(`${text} is empty: set it with ARG or --build-arg`);
+      if (name.length <= referenceLengthMax) return name;
+      throw refusal(`the name of an image or stage has over ${referenceLengthMax} characters`);
+    });
+  }
+
+  async #sourcesOf(
+    action: PlannedStep['action'],
+    instruction: Instruction,
+    index: number,
+    scope: Scope,
+  ): Promise<ReadonlyMap<string, Source>> {
+    const sources = new Map<string, Source>([['', { kind: 'files', name: undefined }]]);
+    if (action === undefined || action.kind === 'directory') return sources;
+    for (const { from } of action.kind === 'copy' ? [action] : action.mounts) {
+      if (sources.has(from)) continue;
+      const name = this.#nameIn(from, instruction, scope);
+      sources.set(from, await this.#sourceNamed(name, instruction, index));
     }
-    return { ...instruction, sources, variables };
-  };
-  const steps = instructions.map((each) => atLine(each, () => planStep(each)));
-  const keys = argumentKeys(steps, budget);
-  return { from, index: earlier.length, name, base, steps, argumentKeys: keys };
+    return sources;
+  }
+
+  #sourceNamed(name: string, instruction: Instruction, current: number): Promise<Source> {
+    const { stages } = this.#file;
+    const isNumber = /^\d{1,4}$/.test(name);
+    const matches = (stage: Stage, at: number): boolean =>
+      isNumber ? at === Number(name) : stage.name === name.toLowerCase();
+    const index = stages.slice(0, current).findLastIndex(matches);
+    const stage = stages[index];
+    if (stage !== undefined) return this.stage(index, stage);
+    if (isNumber || stages.some(matches)) {
+      throw lineError(instruction, `there is no stage ${name} before this one`);
+    }
+    return this.#outside(name, this.#input.wanted.platform, instruction);
+  }
+
+  async #outside(name: string, platform: Platform | undefined, at: Instruction): Promise<Source> {
+    if (name === 'scratch') return { kind: 'scratch' };
+    const named = await this.#namedContext(contextName(name), platform, at);
+    return named ?? this.#image(name, platform, at);
+  }
+
+  async #namedContext(
+    name: string,
+    platform: Platform | undefined,
+    at: Instruction,
+  ): Promise<Source | undefined> {
+    const { wanted, node } = this.#input;
+    const keys = [`${name}::${platformText(platform ?? node)}`, name];
+    const key = keys.find((each) => wanted.namedContexts.has(each));
+    const context = key === undefined ? undefined : wanted.namedContexts.get(key);
+    if (context === undefined) return undefined;
+    if (context.kind === 'image') return this.#image(context.reference, platform, at);
+    if (context.kind === 'built') return this.#image(context.id, undefined, at);
+    return { kind: 'files', name: key };
+  }
+
+  async #image(name: string, platform: Platform | undefined, at: Instruction): Promise<Source> {
+    const key = JSON.stringify([name, platform]);
+    try {
+      const source = this.#images.get(key) ?? {
+        kind: 'image',
+        ...(await this.#input.loadImage(name, platform)),
+      };
+      this.#images.set(key, source);
+      return source;
+    } catch (cause) {
+      if (!(cause instanceof ShoalError)) throw cause;
+      const details = { ...cause.details, line: String(at.line) };
+      throw new ShoalError(cause.code, cause.message, { cause, details });
+    }
+  }
 }
 
-function sourcesOf({ base, steps }: PlannedStage): readonly Source[] {
-  return [base, ...steps.flatMap(({ sources }) => [...sources.values()])];
-}
-
-function stagesUpTo(stages: readonly Stage[], target: string): readonly Stage[] {
-  if (target === '') return stages;
-  const index = stages.findIndex(({ name }) => name === target.toLowerCase());
-  if (index >= 0) return stages.slice(0, index + 1);
-  const names = stages.flatMap(({ name }) => name || []).join(', ') || 'no named stages';
-  const message = `target stage "${target}" could not be found: the Dockerfile has ${names}`;
-  throw new ShoalError('invalid_argument', printable(message));
-}
-
-/** Errors: invalid_argument. */
-export function planBuild(file: Dockerfile, wanted: Wanted, node: Platform): Plan {
-  const { budget } = file;
-  const globals = file.globals.reduce(
-    (variables, instruction) =>
-      atLine(instruction, () => declare(variables, instruction, wanted.args, budget)),
-    platformVariables(node, wanted.platform ?? node),
+/**
+ * Returns the needed stages, each after those that it reads. The last one is the target. Errors:
+ * invalid_argument with the line, and those of `loadImage`.
+ */
+export async function planBuild(
+  file: Dockerfile,
+  input: PlanInput,
+): Promise<readonly PlannedStage[]> {
+  const { target, platform } = input.wanted;
+  const index = file.stages.findLastIndex(
+    ({ name }) => target === '' || name === target.toLowerCase(),
   );
-  const all: PlannedStage[] = [];
-  for (const stage of stagesUpTo(file.stages, wanted.target)) {
-    all.push(atLine(stage.from, () => planStage(stage, all, globals, wanted, budget)));
+  const stage = file.stages[index];
+  if (stage === undefined) {
+    const names = file.stages.flatMap(({ name }) => name || []).join(', ') || 'no named stages';
+    throw refusal(`target stage "${target}" could not be found: the Dockerfile has ${names}`);
   }
-  const needed = new Set(all.slice(-1));
-  // The iteration also visits the stages that it adds.
-  for (const stage of needed) {
-    for (const source of sourcesOf(stage)) if (source.kind === 'stage') needed.add(source.stage);
+  const planner = new Planner(file, input, stage);
+  const source = await planner.stage(index, stage);
+  if (source.kind !== 'stage') {
+    await planner.add(index, { ...stage, instructions: [] }, source, platform ?? input.node);
   }
-  const stages = all.filter((stage) => needed.has(stage));
-  const images = stages.flatMap(sourcesOf).filter((source) => source.kind === 'image');
-  return { ...file, stages, images };
+  return planner.planned;
 }

@@ -4,13 +4,13 @@ import { DockerfileParser } from 'dockerfile-ast';
 import fc from 'fast-check';
 import { unlimitedBudget } from '#lib/budget/budget';
 import { runs } from '#test/support/runs';
-import { type Instruction, splitDockerfile } from './split.ts';
+import { type Instruction, Splitter } from './split.ts';
 
 function split(text: string): Instruction[] {
-  return [...splitDockerfile(text, unlimitedBudget()).instructions];
+  return [...new Splitter(text, unlimitedBudget()).instructions()];
 }
 
-describe('splitDockerfile', () => {
+describe('Splitter', () => {
   test('any usual file → the same instructions as dockerfile-ast finds', () => {
     const gap = fc.constantFrom(' ', '  ', '\t', ' \\\n', ' \\  \n  ', ' \\\n# why \\\n\n ');
     const word = fc.constantFrom('a', '"b"', '$c', 'd=e', 'f#', '&&', '["g"]', 'h\\i');
@@ -24,26 +24,41 @@ describe('splitDockerfile', () => {
       const text = `FROM a\n${lines.join('\n')}\n`;
       const expected = DockerfileParser.parse(text)
         .getInstructions()
-        .map((each) => [each.getKeyword(), each.getRange().start.line + 1, each.getTextContent()]);
-      const found = split(text).map(({ keyword, line, source }) => [keyword, line, source]);
+        .map((each) => [each.getKeyword(), each.getRange().start.line + 1]);
+      const found = split(text).map(({ keyword, line }) => [keyword, line]);
       assert.deepEqual(found, expected);
     });
     fc.assert(property, { seed: 1, numRuns: runs(1_000) });
   });
 
-  test('flags with quotes, and another escape character → whole flags and words', () => {
+  test('flags with quotes, and another escape character → whole flags', () => {
     const [run] = split('# syntax=a\n# escape=`\nRUN --mount=src="a b" `\n --network=none c\\ d');
-    assert.deepEqual(run?.flags, ['--mount=src="a b"', '--network=none']);
-    assert.deepEqual(run?.words, ['c\\', 'd']);
+    assert.deepEqual(run?.flags, ['--mount=src=a b', '--network=none']);
+    assert.equal(run?.rest, 'c\\ d');
     assert.equal(run?.title, 'RUN --mount=src="a b" --network=none c\\ d');
   });
 
-  test('ARG → names with their defaults', () => {
-    assert.deepEqual(Object.fromEntries(split('ARG a b= c="d e" f=g\\ h=i')[0]?.declared ?? []), {
-      a: undefined,
-      b: '',
-      c: 'd e',
-      f: 'g h=i',
-    });
+  test('line ends of Windows or old Macs, and a byte-order mark → the same instructions', () => {
+    const lines = [
+      '# escape=`',
+      'FROM a',
+      'RUN b `',
+      '',
+      '  # c',
+      ' d',
+      'COPY <<E /f',
+      'g',
+      'E',
+      'USER h',
+    ];
+    const titlesOf = (text: string): string[] => split(text).map(({ title }) => title);
+    for (const end of ['\n', '\r\n', '\r']) {
+      const titles = titlesOf(`\ufeff${lines.join(end)}${end}`);
+      assert.deepEqual(titles, ['FROM a', 'RUN b  d', 'COPY <<E /f\ng\nE', 'USER h']);
+    }
+  });
+
+  test('an escaped escape character at the end → does not continue the line', () => {
+    assert.equal(split('ENV a=b\\\\\nUSER c').length, 2);
   });
 });

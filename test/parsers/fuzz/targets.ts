@@ -1,6 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these formats spell variables this way.
 /** The parsers to fuzz, each with the pieces of its language that repeat, nest or multiply. */
-import { parsePlatform } from '#agent/containerd/registry/platform';
 import { CronExpression } from '#lib/cron/cron-expression';
 import { isShoalError } from '#lib/errors';
 import { parseIgnoreFile } from '#lib/files/dockerignore';
@@ -8,8 +7,7 @@ import { Annotations, Task } from '#proto/gen/swarm';
 import { type LogOrigin, logTag } from '#proto/model/logging/log-origin';
 import { expandData, expandTemplate, templateContextOf } from '#proto/model/template';
 import { parseFilters } from '#services/api/http/filters';
-import { parseDockerfile } from '#services/build/dockerfile/parse';
-import { planBuild } from '#services/build/dockerfile/plan';
+import { targetOf } from '#services/build/dockerfile/testing/plans';
 import { parseDotEnv } from '#services/compose/document/dot-env';
 import { loadProject } from '#services/compose/testing/compose-project';
 import { parseEnvFile } from '#services/parse/env-file';
@@ -156,6 +154,9 @@ export const targets: readonly Target[] = [
         'FROM b$a\n',
         'ENV e=$a\n',
         'ARG c=',
+        'EXPOSE 1-#N\n',
+        'LABEL l#N=$a\n',
+        'ONBUILD RUN a\n',
       ],
       ...[
         'COPY --from=$a a b\n',
@@ -169,6 +170,7 @@ export const targets: readonly Target[] = [
       ],
       ...([
         ['${x:-', '}'],
+        ['${a//*x', '/$a}'],
         ['"', '"'],
         ['RUN <<E\n', 'E\n'],
       ] as const),
@@ -176,9 +178,8 @@ export const targets: readonly Target[] = [
     lengthMax: 250_000,
     workMax: 2_000_000,
     parse: async (text) => {
-      const wanted = { args: new Map(), target: '', platform: undefined };
-      const plan = planBuild(await parseDockerfile(text), wanted, parsePlatform('amd64'));
-      return [plan.images, [...(plan.stages.at(-1)?.steps.at(-1)?.variables ?? [])]];
+      const { settings } = await targetOf(text);
+      return [...settings.variables];
     },
   },
   {
