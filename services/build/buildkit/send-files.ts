@@ -26,7 +26,7 @@ const chunkBytes = 64 * 1024;
 const emptyArchive = new Uint8Array(1024);
 
 /** For a directory, the same method carries packets. */
-const DirectorySendService = {
+export const DirectorySendService = {
   name: FileSendService.name,
   methods: {
     diffCopy: { ...FileSyncService.methods.diffCopy, path: FileSendService.methods.diffCopy.path },
@@ -145,7 +145,10 @@ async function sendContent(
 ): Promise<void> {
   const source = sources[id];
   if (source === undefined) {
-    throw new ShoalError('invalid_argument', `the client asked for entry ${id}, which is no file`);
+    throw new ShoalError(
+      'invalid_argument',
+      `the client asked for entry ${id}, which is not a file`,
+    );
   }
   for await (const data of createReadStream(bytesOf(source), { highWaterMark: chunkBytes })) {
     await send({ kind: 'data', id, data });

@@ -192,11 +192,13 @@ export class GrpcServer {
     let held = 0;
     const transport = new StreamTransport(stream, headers, (bytes) => {
       // Of a stream of requests, only the last one counts: the handler does not keep them.
-      this.#requestBytes += bytes - held;
+      const total = this.#requestBytes - held + bytes;
+      if (total > requestBytesMax) {
+        const message = `the open requests of this client have more than ${requestBytesMax} bytes`;
+        throw new ShoalError('resource_exhausted', `${message}: build fewer targets at once`);
+      }
+      this.#requestBytes = total;
       held = bytes;
-      if (this.#requestBytes <= requestBytesMax) return;
-      const message = `the open requests of this client have more than ${requestBytesMax} bytes`;
-      throw new ShoalError('resource_exhausted', `${message}: build fewer targets at once`);
     });
     stream.on('close', () => {
       this.#requestBytes -= held;
