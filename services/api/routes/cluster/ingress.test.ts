@@ -17,7 +17,7 @@ import {
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeTask } from '../../testing/objects.ts';
 
-test('published ports → addresses on ingress, unless the service has others or they would not answer', async (t) => {
+test('published ports → addresses on ingress, unless they would mislead Traefik or not answer', async (t) => {
   const harness = await Harness.start();
   t.after(() => harness.stop());
   const { backend } = harness;
@@ -64,7 +64,12 @@ test('published ports → addresses on ingress, unless the service has others or
   };
   const [onMesh, onOwn, virtual] = ['mesh 10.240.1.5/32', 'own 10.0.0.3/24', 'own 10.0.0.2/24'];
   assert.deepEqual(await addressesOf('lone', {}), [['mesh 169.254.200.1/32'], [onMesh]]);
-  assert.deepEqual(await addressesOf('attached', {}, true), [[virtual], [onOwn]]);
+  assert.deepEqual(await addressesOf('attached', {}, true), [
+    [virtual, 'mesh 169.254.200.1/32'],
+    [onOwn, onMesh],
+  ]);
+  const proxied = { 'traefik.enable': 'true' };
+  assert.deepEqual(await addressesOf('proxied', {}, true, proxied), [[virtual], [onOwn]]);
   assert.deepEqual(await addressesOf('asking', {}, true, { 'traefik.swarm.network': 'mesh' }), [
     [virtual],
     [onOwn, onMesh],

@@ -3,13 +3,14 @@
  * and Traefik look for them. The addresses are not in the store: nodes assign them, and this node's
  * table of the gateway network has them.
  *
- * A service with a network of its own is shown there only if a label asks for it. Otherwise tools
- * would find it twice, and a proxy might take the address at which only published ports answer.
+ * A service that Traefik reaches on a network of its own is left out, unless a label names
+ * `ingress`: Traefik would take any of the networks, and only published ports answer on this one.
  */
 import { isShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import {
   EndpointVirtualIP,
+  type Network,
   NetworkAttachment,
   PortConfigProtocol,
   PortConfigPublishMode,
@@ -37,6 +38,16 @@ function isPublished({ endpoint }: Service | Task): boolean {
   );
 }
 
+function isForTraefik(service: Service | undefined): boolean {
+  const labels = Object.keys(service?.spec?.annotations?.labels ?? {});
+  return labels.some((label) => label.startsWith('traefik.'));
+}
+
+function namesNetwork(service: Service | undefined, { spec }: Network): boolean {
+  const labels = service?.spec?.annotations?.labels ?? {};
+  return networkLabels.some((label) => labels[label] === spec?.annotations?.name);
+}
+
 /** Undefined if the node has stopped being a manager during the request. */
 function viewOf({ swarm }: Pick<Backend, 'swarm'>): ReadTx | undefined {
   try {
@@ -52,25 +63,26 @@ export function ingressOf(backend: Pick<Backend, 'swarm' | 'gatewayTable'>): Ing
   const view = viewOf(backend);
   const network = table && view?.network.get(table.networkId);
   if (table === undefined || view === undefined || network === undefined) return unchanged;
-  const isAskedFor = (serviceId: string): boolean => {
-    const labels = view.service.get(serviceId)?.spec?.annotations?.labels ?? {};
-    return networkLabels.some((label) => labels[label] === network.spec?.annotations?.name);
-  };
   let addresses: ReadonlyMap<string, string | undefined> | undefined;
   return {
     service: (service) => {
       const { endpoint } = service;
-      if (endpoint?.virtualIps.length !== 0 || !isPublished(service)) return service;
+      if (endpoint === undefined || !isPublished(service)) return service;
+      if (endpoint.virtualIps.length > 0 && isForTraefik(service)) return service;
       const shared = EndpointVirtualIP.create({
         networkId: network.id,
         addr: `${ingressAddress}/32`,
       });
-      return { ...service, endpoint: { ...endpoint, virtualIps: [shared] } };
+      return {
+        ...service,
+        endpoint: { ...endpoint, virtualIps: [...endpoint.virtualIps, shared] },
+      };
     },
     task: (task) => {
       if (!isPublished(task)) return task;
       const hasOwn = task.networks.some((each) => each.addresses.length > 0);
-      if (hasOwn && !isAskedFor(task.serviceId)) return task;
+      const service = view.service.get(task.serviceId);
+      if (hasOwn && isForTraefik(service) && !namesNetwork(service, network)) return task;
       addresses ??= new Map(table.endpoints.map((each) => [each.taskId, each.addresses[0]]));
       const address = addresses.get(task.id);
       if (address === undefined) return task;
