@@ -31,6 +31,13 @@ async function withVolume(story: (volumes: LocalVolumes, volume: Volume) => Prom
 const contentOf = ({ mountpoint }: Volume): Promise<string> =>
   readFile(join(mountpoint, 'file'), 'utf8');
 
+test('bind source: the directory of volumes before the first volume → created', () =>
+  withVolume(async (_volumes, { mountpoint }) => {
+    const directory = join(mountpoint, 'volumes');
+    const empty = new LocalVolumes({ directory }, { clock: new FakeClock() });
+    assert.deepEqual(await readdir(await empty.bindSource(directory)), []);
+  }));
+
 test('create: many requests at once → one volume for all', () =>
   withVolume(async (volumes) => {
     const request = { name: 'v2', labels: {}, options: {}, ownerTaskId: '' };

@@ -127,13 +127,13 @@ export class LocalVolumes {
     for (const listener of this.#watchers) listener(change);
   }
 
-  /** Where a bind mount of `source` leads; see `resolveNodePath`. */
+  /** Where a bind mount of `source` leads; creates the directory of volumes if it is that. */
   async bindSource(source: string): Promise<string> {
-    return resolveNodePath(source, {
-      apiSocket: this.#apiSocket,
-      volumes: this.#directory,
-      hasDockerVolumes: await hasEntries(dockerVolumes),
-    });
+    const own = { apiSocket: this.#apiSocket, volumes: this.#directory };
+    const hasDockerVolumes = await hasEntries(dockerVolumes);
+    const path = resolveNodePath(source, { ...own, hasDockerVolumes });
+    if (path === own.volumes) await mkdir(path, { recursive: true });
+    return path;
   }
 
   /** The mount of the node that has `path`. */
