@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shoal } from '../../testing/shoal.ts';
+import { adviceFor } from './failure.ts';
 
 const empty = { body: [] };
 const spec = { Name: 's_web', TaskTemplate: { ContainerSpec: { Image: 'a' } } };
@@ -26,6 +27,11 @@ const task = {
   CreatedAt: '2026-01-01T00:00:00Z',
   Status: { State: 'rejected', Err: 'No such image: a:latest' },
 };
+
+test('advice: a task waits for another service to be healthy → none', () => {
+  assert.equal(adviceFor('waiting for service s_db to be healthy'), undefined);
+  assert.match(adviceFor('unhealthy container') ?? '', /is unhealthy/);
+});
 
 test('stack deploy: a task cannot start yet → the progress says what to do, once', async () => {
   const waiting = { ...task, DesiredState: 'running' };
