@@ -27,14 +27,16 @@ export function planForPlatforms(
 ): readonly ArchivedImage[] {
   if (wanted.length === 0) return planArchive(archive, node);
   const rank = (platform: Platform): number => (runsOn(platform, node) ? 0 : 1);
-  const isWanted = (image: ArchivedImage): boolean =>
-    wanted.some((platform) => isImageFor(platformOf(image), platform));
+  const ordered = [...wanted].sort((a, b) => rank(a) - rank(b));
   const readings = readingsOf(archive);
   let reason: string | undefined;
-  for (const platform of [...wanted].sort((a, b) => rank(a) - rank(b))) {
+  // The last round is for archives whose images have different platforms.
+  for (const platforms of [...ordered.map((platform) => [platform]), ordered]) {
+    const isWanted = (image: ArchivedImage): boolean =>
+      platforms.some((platform) => isImageFor(platformOf(image), platform));
     for (const reading of readings) {
       try {
-        const images = planArchive(reading, platform);
+        const images = planArchive(reading, platforms[0] ?? node);
         const other = images.find((image) => !isWanted(image));
         if (other === undefined) return images;
         const name = other.names[0] ?? other.config.digest;
