@@ -206,6 +206,8 @@ describe('networks that cannot be created', () => {
         'networks, or give this one a --subnet',
     );
     assert.equal(await refusal(create(fixture, 'four', withSubnets('10.61.0.0/24'))), 'accepted');
+    const withGateway = withPool({ subnet: '0.0.0.0/26', gateway: '0.0.0.1' });
+    assert.match(await refusal(create(fixture, 'five', withGateway)), /asks for any free subnet/);
   });
 
   it('all addresses of a network are in use → the task status names the network', async () => {

@@ -187,6 +187,8 @@ test('health: checked while running → unhealthy until a check succeeds; never 
       interval: { seconds: 1, nanos: 0 },
       retries: 2,
     });
+    const changes: string[] = [];
+    world.runtime.watch((event) => event.kind === 'health' && changes.push(event.status));
     const id = await world.run({ healthcheck });
     const status = () => world.standalone.health(id)?.status;
     await world.until('it is watched', () => status() === 'starting');
@@ -196,6 +198,7 @@ test('health: checked while running → unhealthy until a check succeeds; never 
     await world.until('healthy', () => status() === 'healthy');
     await world.standalone.stopContainer(id, 0);
     assert.equal(status(), undefined);
+    assert.deepEqual(changes, ['unhealthy', 'healthy']);
   }));
 
 test('health: the disk is full during a check → checked again later', () =>

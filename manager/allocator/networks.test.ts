@@ -172,6 +172,17 @@ describe('networks: VNIs and subnets', () => {
     });
   });
 
+  it('subnets without an address → free ones of these sizes, beside those with an address', async () => {
+    await withBench(async (bench) => {
+      await bench.setPools(['10.8.0.0/24'], 24);
+      const add = (name: string, ...subnets: readonly string[]) =>
+        bench.addNetwork(name, { pools: subnets.map((subnet) => IPAMConfig.create({ subnet })) });
+      const network = await add('a', '0.0.0.0/26', '10.8.0.0/27', '0.0.0.0/26');
+      assert.deepEqual(subnetsOf(network), ['10.8.0.0/27', '10.8.0.64/26', '10.8.0.128/26']);
+      await assert.rejects(add('b', '0.0.0.0/23'), failsWith('no free /23 in the default address'));
+    });
+  });
+
   it('default pool overlaps the gateway pool → its subnets are skipped', async () => {
     await withBench(async (bench) => {
       await bench.setPools(['10.239.255.0/24', '10.240.0.0/12', '10.0.0.0/8'], 24);

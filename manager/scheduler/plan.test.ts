@@ -231,6 +231,21 @@ describe('schedule', () => {
     });
   });
 
+  test('swappiness → only nodes that know it; if there are none, explained', () => {
+    const withCgroups = (id: string, cgroupVersion: number) => {
+      const node = makeNode(id);
+      const init = { ...node.description, networkTables: true, cgroupVersion };
+      return { ...node, description: NodeDescription.create(init) };
+    };
+    const resources = ResourceRequirements.create({ memorySwappiness: { value: 0 } });
+    const pending = tasks(2).map((task) => ({ ...task, spec: TaskSpec.create({ resources }) }));
+    const old = withCgroups('a', 0);
+    assert.deepEqual(plan(pending, makeSet([old, withCgroups('b', 1)])), { b: 2 });
+    assert.deepEqual(plan(pending, makeSet([old])), {
+      'no suitable node (swap settings need a newer shoald on 1 node)': 2,
+    });
+  });
+
   const unusable: [string, NodeInit][] = [
     ['drained', { availability: NodeSpecAvailability.DRAIN }],
     ['paused', { availability: NodeSpecAvailability.PAUSE }],

@@ -248,7 +248,7 @@ export function dockerRun(): void {
     await w1('run', '-d', '--name', 'stays', '-p', '8086:86', ...sleeper);
     const flags = ['--name', 'stops', '--network', 'other', '--stop-timeout', '0'];
     await w1('run', '-d', ...flags, ...sleeper);
-    const address = await inspect('stays', '{{.NetworkSettings.IPAddress}}');
+    const address = await inspect('stays', '{{.NetworkSettings.Networks.bridge.IPAddress}}');
     const formerNode = (await w1('info', '-f', '{{.Swarm.NodeID}}')).trim();
     await w1('swarm', 'leave');
     assert.deepEqual([await stateOf('stays'), await stateOf('stops')], ['running', 'exited']);
@@ -264,7 +264,7 @@ export function dockerRun(): void {
       const { code } = await lab.docker('w1', 'start', 'stops');
       return code === 0;
     });
-    assert.equal(await inspect('stays', '{{.NetworkSettings.IPAddress}}'), address);
+    assert.equal(await inspect('stays', '{{.NetworkSettings.Networks.bridge.IPAddress}}'), address);
     await w1('rm', '-f', 'stays', 'stops');
     await m1('node', 'rm', formerNode);
   });

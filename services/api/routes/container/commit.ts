@@ -2,7 +2,7 @@
 import type { ContainerInfo } from '#agent/containerd/types';
 import { isShoalError } from '#lib/errors';
 import { inputOf } from '../../convert/codec.ts';
-import { fullImageName } from '../../convert/image.ts';
+import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type ConfigJson, changeConfig } from '../../convert/run/image-changes.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
@@ -75,7 +75,11 @@ async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     const imageID = await backend.runtime.containers.commit(id, wanted, request.signal);
     emitImageEvent(deps, 'create', imageID, imageID);
     if (name !== '') emitImageEvent(deps, 'tag', imageID, name);
-    deps.events.emitContainer('commit', container, { comment, imageID, imageRef: name });
+    deps.events.emitContainer('commit', container, {
+      comment,
+      imageID,
+      imageRef: shortImageName(name),
+    });
     return json({ Id: imageID }, 201);
   } finally {
     if (pauses) {

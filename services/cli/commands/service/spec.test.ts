@@ -78,6 +78,10 @@ const template: [string, object][] = [
     '--limit-cpu .5 --limit-memory 64m',
     { Resources: { Limits: { NanoCPUs: 5e8, MemoryBytes: 2 ** 26 } } },
   ],
+  [
+    '--limit-memory 64m --memory-swap -1 --memory-swappiness 0',
+    { Resources: { Limits: { MemoryBytes: 2 ** 26 }, SwapBytes: -1, MemorySwappiness: 0 } },
+  ],
   ['--limit-pids 5', { Resources: { Limits: { Pids: 5 } } }],
   ['--reserve-cpu 1', { Resources: { Reservations: { NanoCPUs: 1e9 } } }],
   [
