@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { skipWithoutClients } from '../../support/current-clients.ts';
 import { lab } from '../support/small-lab.ts';
+import { currentApi } from './api.ts';
 import { mustDocker } from './docker.ts';
 
 describe('current clients', { skip: skipWithoutClients }, () => {
@@ -18,4 +19,6 @@ describe('current clients', { skip: skipWithoutClients }, () => {
     const [client, server] = versions.trim().split(' ');
     assert.equal(client, server);
   });
+
+  describe('the API of Docker 29', currentApi);
 });
