@@ -18,6 +18,7 @@ import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
 import { lazyBuildKit } from './routes/build/buildkit.ts';
+import { buildCallbacks } from './routes/build/callbacks.ts';
 import type { RouteDeps } from './routes/deps.ts';
 import { OpenDryRuns } from './routes/dry-run/open-runs.ts';
 import { withFullDisk } from './routes/node/full-disk.ts';
@@ -67,6 +68,7 @@ export class ApiServer {
       events: this.#events,
       pinWarnings: new PinWarnings(),
       dryRuns: new OpenDryRuns(deps),
+      callbacks: buildCallbacks(deps),
       buildKit: lazyBuildKit({ ...deps, events: this.#events }),
       reachability: () => this.#network?.reachability(),
     };

@@ -97,6 +97,7 @@ const groups: readonly (readonly [Rule, readonly string[]])[] = [
       ...each('GET /images/', 'search get {name*}/get {name*}/history'),
       ...each('POST /images/', 'prune load create {name*}/push {name*}/tag'),
       ...each('POST /', 'build build/prune session grpc commit volumes/create volumes/prune'),
+      ...each('POST /shoal/v1/', 'build build/contexts/{ticket} build/agents/{ticket}'),
       ...each('POST /containers/', 'create prune'),
       ...each('POST /containers/{id}/', 'start restart pause unpause rename update'),
       ...each('POST /networks/', 'prune {id}/connect {id}/disconnect'),

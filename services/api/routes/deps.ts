@@ -8,6 +8,7 @@ import type { BuildKit } from '#services/build/buildkit/buildkit';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
+import type { BuildCallbacks } from './build/callbacks.ts';
 import type { OpenDryRuns } from './dry-run/open-runs.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
 
@@ -21,6 +22,8 @@ export interface RouteDeps {
   readonly dryRuns: OpenDryRuns;
   /** One for all sockets and users. It is loaded at the first call. */
   readonly buildKit: () => Promise<BuildKit>;
+  /** What running builds have asked `shoal build` for. */
+  readonly callbacks: BuildCallbacks;
   /** Who uses these routes over the network. Undefined on the unix sockets. */
   readonly user?: UserSpec;
   /** For viewers and operators: the backend without their limits, and how to limit another one. */

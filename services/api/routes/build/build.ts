@@ -3,7 +3,7 @@
  * Later errors are lines, because the status has been sent.
  */
 import { PassThrough } from 'node:stream';
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { abortable, deferred } from '#lib/signal';
 import { shortIdLength } from '#services/build/buildah/output';
 import { classicTexts } from '#services/build/classic-text';
@@ -16,6 +16,7 @@ import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { buildKitRoutes } from './buildkit.ts';
 import { pruneCache } from './cache.ts';
+import { type Asking, callbackRoutes } from './callbacks.ts';
 import { emitBuilt } from './events.ts';
 import { buildRequestOf } from './request.ts';
 
@@ -37,9 +38,14 @@ function failureLine(error: unknown): string {
 }
 
 /** Returns the last lines of the answer. */
-function run(deps: RouteDeps, request: ApiRequest, report: Report): Promise<readonly string[]> {
+function run(
+  deps: RouteDeps,
+  request: ApiRequest,
+  asking: Asking,
+  report: Report,
+): Promise<readonly string[]> {
   return withUpload(request, async (upload) => {
-    const wanted = await buildRequestOf(request, upload);
+    const wanted = await buildRequestOf(request, upload, asking);
     const id = await deps.backend.builds.build(wanted, report, request.signal);
     const names = wanted.tags.map(shortImageName);
     emitBuilt(deps, id, wanted.tags);
@@ -61,7 +67,13 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const started = deferred<void>();
   const isQuiet = request.flag('q');
   let held = '';
-  const done = run(deps, request, async (event) => {
+  const ended = new AbortController();
+  const send: Asking['send'] = (question) => {
+    started.resolve();
+    lines.write(jsonLine({ question }));
+  };
+  const asking = { callbacks: deps.callbacks, send, ended: ended.signal, signal: request.signal };
+  const done = run(deps, request, asking, async (event) => {
     const shown = linesOf(event);
     if (shown.length > 0) started.resolve();
     if (isQuiet) {
@@ -72,7 +84,7 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       const written = new Promise((resolve) => lines.write(line, resolve));
       await abortable(written, request.signal).catch(() => undefined);
     }
-  });
+  }).finally(() => ended.abort(new ShoalError('cancelled', 'the build has ended')));
   await Promise.race([started.promise, done]);
   void done
     .catch((error: unknown) => [...(held ? [jsonLine({ stream: held })] : []), failureLine(error)])
@@ -88,6 +100,9 @@ export function buildRoutes(deps: RouteDeps): readonly Route[] {
   return [
     { verb: 'POST', pattern: '/build', handle: (request) => build(deps, request) },
     { verb: 'POST', pattern: '/build/prune', handle: (request) => pruneCache(deps, request) },
+    // The same, for requests that an older daemon must refuse instead of ignoring a part.
+    { verb: 'POST', pattern: '/shoal/v1/build', handle: (request) => build(deps, request) },
+    ...callbackRoutes(deps),
     ...buildKitRoutes(deps),
   ];
 }

@@ -15,6 +15,7 @@ import { ulimit } from '../../convert/spec/container-spec.ts';
 import { bytes, list, optional, text, textMap } from '../../convert/values.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { jsonBodyBytesMax } from '../../limits.ts';
+import { type Asking, agentsOf, namedContextOf } from './callbacks.ts';
 
 function invalid(message: string): ShoalError {
   return new ShoalError('invalid_argument', message);
@@ -117,13 +118,14 @@ function refuseUnsupported(request: ApiRequest): void {
 
 interface Body {
   readonly secrets: ReadonlyMap<string, Uint8Array>;
-  readonly instructions: string | undefined;
+  readonly preamble: Reader;
   readonly archive: AsyncIterable<Uint8Array>;
 }
 
 /**
  * Docker's API has no field for secrets. `shoal build` sends a JSON object before the archive, and
  * its length in the parameter `preamble`: `Secrets` in base64 by id, and the text of `Dockerfile`.
+ * `Contexts`, `Agents` and `UncachedStages` are for `--build-context`, `--ssh` and `--no-cache-filter`.
  */
 async function splitBody(upload: AsyncIterable<Uint8Array>, length: number): Promise<Body> {
   if (length < 0 || length > jsonBodyBytesMax) {
@@ -150,23 +152,18 @@ async function splitBody(upload: AsyncIterable<Uint8Array>, length: number): Pro
       yield chunk;
     }
   }
-  return {
-    secrets,
-    instructions: preamble.get('Dockerfile', optional(text), undefined),
-    archive: archive(),
-  };
+  return { secrets, preamble, archive: archive() };
 }
 
 /** A new iteration of `upload` must go on where the last one stopped, as with `withUpload`. */
 export async function buildRequestOf(
   request: ApiRequest,
   upload: AsyncIterable<Uint8Array>,
+  asking: Asking,
 ): Promise<BuildRequest> {
   refuseUnsupported(request);
   const logins = credentialsByDomain(request);
   const settings = {
-    namedContexts: new Map(),
-    uncachedStages: [],
     tags: [...new Set(request.texts('t').filter(Boolean).map(tagOf))],
     target: request.text('target'),
     args: mapOf(request.text('buildargs'), 'buildargs'),
@@ -182,14 +179,23 @@ export async function buildRequestOf(
   };
   const body = await splitBody(upload, request.integer('preamble') ?? 0);
   const url = request.text('remote');
-  const hasText = url === '' && body.instructions !== undefined;
+  const { preamble } = body;
+  const instructions = preamble.get('Dockerfile', optional(text), undefined);
+  const contexts = Object.entries(preamble.get('Contexts', textMap, {}));
   return {
     ...settings,
     context: url === '' ? { kind: 'archive', archive: body.archive } : { kind: 'remote', url },
     dockerfile: {
       name: request.text('dockerfile'),
-      from: hasText ? { kind: 'text', text: body.instructions } : undefined,
+      from: instructions === undefined ? undefined : { kind: 'text', text: instructions },
     },
-    client: fixedClient(body.secrets, logins),
+    namedContexts: new Map(
+      contexts.map(([name, each]) => [name, namedContextOf(name, each, asking)]),
+    ),
+    uncachedStages: preamble.get('UncachedStages', list(text), []),
+    client: {
+      ...fixedClient(body.secrets, logins),
+      agent: agentsOf(preamble.get('Agents', list(text), []), asking),
+    },
   };
 }

@@ -1,0 +1,98 @@
+/** The named contexts and ssh agents of `shoal build`, which it sends when the build asks for them. */
+import { once } from 'node:events';
+import type { Duplex } from 'node:stream';
+import { ShoalError } from '#lib/errors';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { abortable, deferred } from '#lib/signal';
+import { Callbacks, type Question } from '#services/build/callbacks';
+import type { BuildClient, NamedContext } from '#services/build/types';
+import { type Answer, empty } from '../../http/answer.ts';
+import { streamOf } from '../../http/raw-connection.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import type { RouteDeps } from '../deps.ts';
+import { withUpload } from '../upload.ts';
+
+interface Upload {
+  readonly chunks: AsyncIterable<Uint8Array>;
+  done(): void;
+}
+
+export interface BuildCallbacks {
+  readonly contexts: Callbacks<Upload>;
+  readonly agents: Callbacks<Duplex>;
+}
+
+/** The client of one build. */
+export interface Asking {
+  readonly callbacks: BuildCallbacks;
+  readonly send: (question: Question) => void;
+  /** Aborts when the client goes away. */
+  readonly signal: AbortSignal;
+  readonly ended: AbortSignal;
+}
+
+export function buildCallbacks(deps: Pick<RouteDeps, 'clock' | 'random'>): BuildCallbacks {
+  return { contexts: new Callbacks('context', deps), agents: new Callbacks('ssh', deps) };
+}
+
+async function* askForArchive(name: string, asking: Asking): AsyncGenerator<Uint8Array> {
+  const { chunks, done } = await asking.callbacks.contexts.ask(name, asking.send, asking.signal);
+  // The reader may stop at the end of the archive, without ending this generator.
+  asking.ended.addEventListener('abort', done, { once: true });
+  for await (const chunk of chunks) {
+    countSpentBuffer(chunk);
+    yield chunk;
+  }
+  done();
+}
+
+/** `value` is `client`, `docker-image://NAME` or a URL. */
+export function namedContextOf(name: string, value: string, asking: Asking): NamedContext {
+  if (value === 'client') return { kind: 'archive', archive: askForArchive(name, asking) };
+  const reference = /^docker-image:\/\/(.*)$/s.exec(value)?.[1];
+  if (reference === '') throw new ShoalError('invalid_argument', `context ${name} names no image`);
+  return reference === undefined ? { kind: 'remote', url: value } : { kind: 'image', reference };
+}
+
+export function agentsOf(ids: readonly string[], asking: Asking): BuildClient['agent'] {
+  const { callbacks, send, ended } = asking;
+  return async (id) => (ids.includes(id) ? () => callbacks.agents.ask(id, send, ended) : undefined);
+}
+
+function takeContext({ callbacks }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  return withUpload(request, async (chunks) => {
+    const read = deferred<void>();
+    callbacks.contexts.answer(request.param('ticket'), { chunks, done: () => read.resolve() });
+    await abortable(read.promise, request.signal);
+    return empty(204);
+  });
+}
+
+function takeAgent({ callbacks }: RouteDeps, request: ApiRequest): Answer {
+  return {
+    kind: 'connection',
+    contentType: 'application/octet-stream',
+    serve: (connection) => {
+      const agent = streamOf(connection);
+      callbacks.agents.answer(request.param('ticket'), agent);
+      return once(agent, 'close');
+    },
+  };
+}
+
+export function callbackRoutes(deps: RouteDeps): readonly Route[] {
+  return [
+    {
+      verb: 'POST',
+      pattern: '/shoal/v1/build/contexts/{ticket}',
+      handle: (request) => takeContext(deps, request),
+    },
+    {
+      verb: 'POST',
+      pattern: '/shoal/v1/build/agents/{ticket}',
+      upgradable: true,
+      handle: (request) => takeAgent(deps, request),
+    },
+  ];
+}
