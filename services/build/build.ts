@@ -5,6 +5,7 @@ import type { Images } from '#agent/containerd/types';
 import type { Standalone } from '#agent/standalone/standalone';
 import type { LocalRegistry } from '#services/registry/local-registry';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
+import type { Results } from './buildah/results.ts';
 import { readOwnLimits, stepUlimits } from './buildah/ulimits.ts';
 import type { DirectoryCopies } from './context/copies.ts';
 import type { RemoteDeps } from './context/remote.ts';
@@ -29,6 +30,7 @@ export interface BuildDeps extends RemoteDeps {
 interface Build extends BuildOptions, BuildDeps {
   readonly request: BuildRequest;
   readonly buildah: Buildah;
+  readonly results: Results;
   readonly copies: DirectoryCopies;
   readonly workspace: Workspace;
   readonly report: Report;

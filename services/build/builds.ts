@@ -12,6 +12,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
 import { Buildah } from './buildah/buildah.ts';
+import { Results } from './buildah/results.ts';
 import { BuildCache, cachePaths } from './cache.ts';
 import type {
   BuildRequest,
@@ -48,6 +49,7 @@ export class Builds {
   readonly #cache: BuildCache;
   readonly #roots: WorkspaceRoots;
   readonly #buildah: Buildah;
+  readonly #results = new Results();
   readonly #mutex = new KeyedMutex();
   /** The builds that have answered their client, and whose files are being removed. */
   readonly #closing = new Set<Promise<void>>();
@@ -99,7 +101,7 @@ export class Builds {
     };
     try {
       await workspace.create();
-      const shared = { buildah: this.#buildah, copies: this.#cache.copies };
+      const shared = { buildah: this.#buildah, copies: this.#cache.copies, results: this.#results };
       const own = { request, workspace, report, signal };
       const image = await runBuild({ ...this.#options, ...this.#deps, ...shared, ...own });
       await workspace.giveBack((error) => this.#warn(error));

@@ -10,6 +10,7 @@ import { serveAgent } from './agents.ts';
 import { findBaseImage } from './base-images.ts';
 import { type BuildPlaces, buildArguments, sharedPaths } from './buildah/arguments.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
+import { callKey, type Results } from './buildah/results.ts';
 import { BuildContext } from './context/context.ts';
 import { checkOut, type RemoteDeps } from './context/remote.ts';
 import type { Sources } from './context/sources.ts';
@@ -24,7 +25,8 @@ export interface NodeHostDeps extends RemoteDeps {
   readonly request: BuildRequest;
   readonly buildah: Buildah;
   readonly workspace: Workspace;
-  readonly sources: Pick<Sources, 'files'>;
+  readonly sources: Pick<Sources, 'files' | 'stampOf'>;
+  readonly results: Results;
   readonly endpoint: () => Promise<Endpoint>;
   readonly cgroup: string;
   readonly report: Report;
@@ -92,7 +94,28 @@ export class NodeHost implements BuildHost {
     return path;
   }
 
-  async build(call: BuildahCall, args: readonly string[] = []): Promise<string> {
+  async build(call: BuildahCall): Promise<string> {
+    const { request, buildah, results, sources } = this.#deps;
+    // Without layers, buildah has no cache.
+    if (request.squashes) return this.#runBuildah(call);
+    const key = await callKey(
+      call,
+      this.scratch.disk,
+      (path) => sources.stampOf(path),
+      this.signal,
+    );
+    let id = key !== undefined && call.usesCache ? results.get(key) : undefined;
+    if (id !== undefined && (await buildah.has(id))) {
+      for (const event of call.output.cached(id)) await this.report(event);
+    } else {
+      // Steps that run again replace their results, on which other calls have built.
+      id = await this.#runBuildah(call).finally(() => call.usesCache || results.clear());
+    }
+    if (key !== undefined) results.set(key, id);
+    return id;
+  }
+
+  async #runBuildah(call: BuildahCall): Promise<string> {
     const { request, buildah, workspace, cgroup } = this.#deps;
     const places: BuildPlaces = {
       ...call,
@@ -102,7 +125,7 @@ export class NodeHost implements BuildHost {
       network: call.network === undefined ? undefined : await this.#network(call.network),
     };
     const command = {
-      args: buildArguments({ ...request, ...call }, places).toSpliced(1, 0, ...args),
+      args: buildArguments({ ...request, ...call }, places),
       shared: [...sharedPaths(places), ...call.shared],
     };
     return buildah.build(command, call.output, this.report, this.signal);
