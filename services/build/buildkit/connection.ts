@@ -1,7 +1,7 @@
 /** The calls of one client on its connection to `/grpc`. Its jobs are visible to no other client. */
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import type { Handlers } from '#lib/rpc/types';
+import type { CallContext, Handlers } from '#lib/rpc/types';
 import { abortable } from '#lib/signal';
 import {
   ControlService,
@@ -68,15 +68,6 @@ function resultOf(ref: Ref): BridgeSolveResponse {
   return { result: { ref, metadata: {} } };
 }
 
-/**
- * Before it builds from a URL, buildx asks the builder for a policy file in that context. The build
- * itself looks for that file, so this answer lets buildx go on.
- */
-async function refuseFile({ path }: FileRequest): Promise<never> {
-  if (path.endsWith('.rego')) throw new ShoalError('not_found', `${path} not found`);
-  throw needsBuildKit('reading a Dockerfile or bake file from a URL: download it first');
-}
-
 export class Connection {
   readonly #deps: ConnectionDeps;
   readonly #jobs: Arrivals<Job>;
@@ -124,6 +115,15 @@ export class Connection {
       const ended = this.#ended.get(id);
       if (ended !== undefined) throw ended.error;
       return this.#jobs.wait(id, signal);
+    };
+    const refuseFile = async ({ path }: FileRequest, { signal }: CallContext): Promise<never> => {
+      // Before it builds from a URL, buildx asks for a policy file in that context. The build itself
+      // warns about such a file, so this answer lets buildx go on.
+      if (path.endsWith('.rego')) throw new ShoalError('not_found', `${path} not found`);
+      const refusal = needsBuildKit('a Dockerfile or bake file from a URL (download it first)');
+      // bake takes any error for a missing file.
+      (await jobOf(signal)).fail(refusal);
+      throw refusal;
     };
     return {
       ping: async (): Promise<Capabilities> => capabilities,

@@ -135,18 +135,28 @@ export class Job {
     return this.#built;
   }
 
-  /** The client's last word. */
+  /** Makes the job end with this error, whatever the client returns. */
+  fail(error: ShoalError): void {
+    this.#failure ??= error;
+  }
+
+  /** Takes the result or the error with which the client ends the job. */
   finish(request: ReturnRequest): void {
     this.#returned.resolve(request);
   }
 
   async #isResultWanted(signal: AbortSignal): Promise<boolean> {
     const { error, result } = await abortable(this.#returned.promise, signal);
+    if (this.#failure !== undefined) throw this.#failure;
     if (error !== undefined) throw new ShoalError(codeOfGrpcStatus(error.code), error.message);
     const id = result?.ref?.id ?? '';
     if (id !== '' && id !== this.id) throw needsBuildKit('builds from LLB');
-    // buildx starts jobs without a result, to learn what the builder can do.
-    return id !== '';
+    if (id !== '') return true;
+    // buildx starts a job without a result, to learn what the builder can do. Over ssh, it prints an
+    // error if the job ends before its session has started.
+    if (this.#request.session !== '')
+      await abortable((await this.#session(signal)).greeted, signal);
+    return false;
   }
 
   async #build(): Promise<BuiltImage> {

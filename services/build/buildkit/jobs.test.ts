@@ -107,9 +107,21 @@ describe('a job', () => {
     const job = client.start();
     await assert.rejects(job.describe({}, { context: llb }), advice);
     const { result } = await job.bridge.solve(BridgeSolveRequest.create({ definition: llb }));
-    await assert.rejects(job.bridge.readFile({ ref: '', path: 'Dockerfile' }), advice);
     await job.bridge.return({ result, error: undefined });
     await assert.rejects(job.solved, advice);
+  });
+
+  test('asked for a file of a URL → fails the job, unless buildx only looks for a policy', async (t) => {
+    const { client } = await startSite(t);
+    await client.openSession();
+    const ask = async (path: string): Promise<unknown> => {
+      const { bridge, solved } = client.start();
+      await assert.rejects(bridge.statFile({ ref: 'llb', path }));
+      await bridge.return({ result: undefined, error: undefined });
+      return solved;
+    };
+    assert.deepEqual(await ask('Dockerfile.rego'), {});
+    await assert.rejects(ask('docker-bake.hcl'), advice);
   });
 
   for (const hasPolicy of [false, true]) {

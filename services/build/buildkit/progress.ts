@@ -29,7 +29,9 @@ const layerEnd = /^(Pull complete|Already exists|Pushed|Layer already exists|Mou
 
 function titleOf({ title, number, count, stage }: Step): string {
   const position = `${String(number).padStart(String(count).length)}/${count}`;
-  return `[${stage === undefined ? '' : `${stage} `}${position}] ${title}`;
+  // Most files have a single stage without a name.
+  const prefix = stage === undefined || stage === 'stage-0' ? '' : `${stage} `;
+  return `[${prefix}${position}] ${title}`;
 }
 
 export class Progress {

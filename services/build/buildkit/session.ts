@@ -64,6 +64,11 @@ export class Session implements BuildClient {
     return this.#grpc.closed;
   }
 
+  /** Resolves when the client has noticed the session. */
+  get greeted(): Promise<void> {
+    return this.#grpc.greeted;
+  }
+
   clientOf<S extends Service>(service: S, headers: OutgoingHttpHeaders = {}): Client<S> {
     return createClient(service, this.#grpc.channel(headers), {});
   }

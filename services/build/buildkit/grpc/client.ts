@@ -95,6 +95,8 @@ class StreamCall implements CallTransport {
 }
 
 export class GrpcClient {
+  /** Resolves when the peer has answered the start of HTTP/2, or the connection has closed. */
+  readonly greeted: Promise<void>;
   readonly #peer: string;
   readonly #connection: Duplex;
   readonly #session: ClientHttp2Session;
@@ -111,6 +113,9 @@ export class GrpcClient {
     });
     this.#session.once('connect', () => {
       if (!this.#session.destroyed) this.#session.setLocalWindowSize(connectionWindowBytes);
+    });
+    this.greeted = new Promise((resolve) => {
+      this.#session.once('localSettings', () => resolve()).once('close', resolve);
     });
     this.#session.on('error', (error) => this.close(error.message));
     this.#session.on('close', () => this.close(closedText));
