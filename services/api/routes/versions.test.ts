@@ -148,6 +148,13 @@ describe('images of API 1.52', () => {
         undefined,
       ],
     );
+    runtime.containerFacts = [];
+    runtime.imageFacts = runtime.imageFacts.map((image) => ({
+      ...image,
+      blobs: [{ digest: 'sha256:shared', size: 700 }],
+    }));
+    const { ImageUsage } = await harness.get('/v1.52/system/df?type=image');
+    assert.deepEqual([ImageUsage.Reclaimable, ImageUsage.TotalSize], [8_600_700, 8_600_700]);
   });
 });
 

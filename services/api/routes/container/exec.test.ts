@@ -97,6 +97,7 @@ describe('commands in containers', async () => {
     assert.equal(bodyOf(text), 'file\n');
     assert.equal(command.input?.text, 'ls\n\x01y');
     assert.equal(command.isHungUp, false);
+    assert.equal(harness.server.events.recent(0).at(-1)?.Action, 'exec_detach');
     assert.equal((await describeExec(id)).Running, true);
     assert.equal(await send('POST', `/exec/${id}/resize?h=40&w=100`), '200');
     assert.deepEqual(command.sizes, [{ rows: 40, columns: 100 }]);

@@ -80,14 +80,14 @@ function wantedTypes(request: ApiRequest): ReadonlySet<string> {
 interface Share {
   readonly item: object;
   readonly isActive: boolean;
-  /** The bytes that its removal frees. */
   readonly bytes: number;
 }
 
 interface TypeUsage {
   readonly shares: readonly Share[];
-  /** Set if objects share bytes; otherwise the sum of the shares. */
+  /** Set if objects share bytes; otherwise these are sums of the shares. */
   readonly totalBytes?: number;
+  readonly reclaimableBytes?: number;
 }
 
 function imageUsage(
@@ -102,9 +102,12 @@ function imageUsage(
     const Containers = users.get(image.info.configDigest)?.length ?? 0;
     // Clients before API 1.44 compute the reclaimable space from `VirtualSize`.
     const item = { ...imageSummaryJson(image), Size, VirtualSize: Size, SharedSize, Containers };
-    return { item, isActive: Containers > 0, bytes: Size - SharedSize };
+    return { item, isActive: Containers > 0, bytes: Size };
   });
-  return { shares, totalBytes: layers.total };
+  // What a prune frees. That includes the layers that only unused images share.
+  const used = images.filter(({ info }) => users.has(info.configDigest));
+  const reclaimableBytes = layers.total - layerUsage(used, records).total;
+  return { shares, totalBytes: layers.total, reclaimableBytes };
 }
 
 async function containerUsage(
@@ -150,14 +153,14 @@ const itemsOf = (usage: TypeUsage | undefined): readonly object[] =>
 
 function summaryJson(usage: TypeUsage | undefined, isVerbose: boolean) {
   if (usage === undefined) return undefined;
-  const { shares, totalBytes } = usage;
+  const { shares, totalBytes, reclaimableBytes } = usage;
   const sum = (some: readonly Share[]): number =>
     some.reduce((total, { bytes }) => total + bytes, 0);
   const unused = shares.filter(({ isActive }) => !isActive);
   return {
     ActiveCount: shares.length - unused.length,
     TotalCount: shares.length,
-    Reclaimable: sum(unused),
+    Reclaimable: reclaimableBytes ?? sum(unused),
     TotalSize: totalBytes ?? sum(shares),
     ...(isVerbose ? { Items: itemsOf(usage) } : {}),
   };
