@@ -17,6 +17,10 @@ interface BuildFlags {
   readonly buildArg: readonly string[];
   readonly label: readonly string[];
   readonly secret: readonly string[];
+  readonly buildContext: readonly string[];
+  readonly ssh: readonly string[];
+  /** Of `--no-cache-filter`: commander drops the prefix. */
+  readonly cacheFilter: readonly string[];
   readonly addHost: readonly string[];
   readonly file?: string;
   readonly target?: string;
@@ -40,6 +44,13 @@ function bytesParameter(size: string | undefined): string {
   return size === undefined ? '' : String(parseBytes(size));
 }
 
+function namedContext(text: string): readonly [string, string] {
+  const [, name, value] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
+  if (name !== undefined && value !== undefined) return [name, value];
+  const want = 'NAME=DIRECTORY, NAME=URL or NAME=docker-image://IMAGE';
+  throw new Error(`invalid --build-context "${text}": want ${want}`);
+}
+
 async function build(context: Context, path: string, flags: BuildFlags): Promise<void> {
   // A script must not find the id of an earlier build after a failure.
   if (flags.iidfile !== undefined) await rm(flags.iidfile, { force: true });
@@ -52,6 +63,9 @@ async function build(context: Context, path: string, flags: BuildFlags): Promise
     args: parsePairs(args.filter((text) => text.includes('='))),
     labels: parsePairs(flags.label),
     secrets: Object.fromEntries(secrets),
+    contexts: Object.fromEntries(flags.buildContext.map(namedContext)),
+    ssh: flags.ssh,
+    uncachedStages: flags.cacheFilter.flatMap((names) => names.split(',')),
     target: flags.target,
     platform: flags.platform,
     network: flags.network,
@@ -82,17 +96,25 @@ export function buildCommand(context: Context): Command {
     .argument('<context>', 'A directory, a URL, or - for STDIN')
     .option('--add-host <host:ip>', 'Add a line to /etc/hosts of RUN steps', collect, [])
     .option('--build-arg <name=value>', 'Set a build argument', collect, [])
+    .option(
+      '--build-context <name=source>',
+      'Add a directory, URL or docker-image://IMAGE for FROM and --from',
+      collect,
+      [],
+    )
     .option('-f, --file <path>', 'The Dockerfile, or - for STDIN (default: CONTEXT/Dockerfile)')
     .option('--iidfile <path>', 'Write the image ID to the file')
     .option('--label <key=value>', 'Set a label on the image', collect, [])
     .option('-m, --memory <bytes>', 'Memory limit of RUN steps')
     .option('--network <network>', 'Network of RUN steps: a name, "host" or "none"')
     .option('--no-cache', 'Run every step again')
+    .option('--no-cache-filter <stage>', 'Run the steps of this stage again', collect, [])
     .option('--platform <os/arch>', 'Build for this platform')
     .option('--pull', 'Pull base images even if the node has them')
     .option('-q, --quiet', 'Only print the image ID')
     .option('--secret <secret>', 'Secret for RUN steps: id=NAME,src=FILE or ,env=VAR', collect, [])
     .option('--shm-size <bytes>', 'Size of /dev/shm in RUN steps')
+    .option('--ssh <id[=socket]>', 'Give RUN steps an ssh agent, usually "default"', collect, [])
     .option('-t, --tag <name[:tag]>', 'Name the image', collect, [])
     .option('--target <stage>', 'Build this stage instead of the last one')
     .examples('shoal build -t app:1 .', 'shoal build --secret id=npmrc,src=.npmrc -t app:1 .')

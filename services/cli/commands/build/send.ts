@@ -1,8 +1,9 @@
 /** Sends one build to the daemon and prints its output, for `build` and `stack deploy --build`. */
 import type { IncomingMessage } from 'node:http';
-import { linesOf } from '../../client.ts';
+import { ApiError, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { allRegistryHeaders } from '../stack/registry-auth.ts';
+import { Extras, type Question } from './extras.ts';
 import { type BuildSource, buildSource } from './sources.ts';
 
 export interface BuildOrder {
@@ -17,6 +18,12 @@ export interface BuildOrder {
   readonly labels: Readonly<Record<string, string>>;
   /** In base64, by id. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** By name: a directory, a URL, or `docker-image://NAME`. */
+  readonly contexts?: Readonly<Record<string, string>> | undefined;
+  /** Each is `ID` for the agent of SSH_AUTH_SOCK, or `ID=SOCKET`. */
+  readonly ssh?: readonly string[] | undefined;
+  /** The stages that run again although the cache is used. */
+  readonly uncachedStages?: readonly string[] | undefined;
   readonly target?: string | undefined;
   readonly platform?: string | undefined;
   readonly network?: string | undefined;
@@ -35,6 +42,7 @@ interface MessageJson {
   readonly status?: string;
   readonly id?: string;
   readonly error?: string;
+  readonly question?: Question;
   readonly aux?: { readonly ID: string };
 }
 
@@ -63,12 +71,20 @@ function queryOf(source: BuildSource, order: BuildOrder): URLSearchParams {
 }
 
 /** Prints the output and returns the id of the image. */
-async function follow(context: Context, answer: IncomingMessage, quiet: boolean): Promise<string> {
+async function follow(
+  context: Context,
+  answer: IncomingMessage,
+  extras: Extras,
+  quiet: boolean,
+): Promise<string> {
   let imageId = '';
   for await (const line of linesOf(answer)) {
-    const { stream = '', status, id, error, aux }: MessageJson = JSON.parse(line);
+    const { stream = '', status, id, error, aux, question }: MessageJson = JSON.parse(line);
     if (error !== undefined) throw new Error(error);
-    if (aux !== undefined) imageId = aux.ID;
+    // Closing the answer ends the build.
+    if (question !== undefined)
+      extras.answer(question).catch((cause: Error) => answer.destroy(cause));
+    else if (aux !== undefined) imageId = aux.ID;
     else if (quiet && stream.startsWith('sha256:')) imageId = stream.trim();
     else if (quiet) context.note(stream);
     else if (status !== undefined) context.print(`${id ? `${id}: ` : ''}${status}\n`);
@@ -79,12 +95,21 @@ async function follow(context: Context, answer: IncomingMessage, quiet: boolean)
   return imageId;
 }
 
+function isUnknownRoute(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 404 && /page not found/.test(error.message);
+}
+
 /** Returns the id of the image. */
 export async function sendBuild(context: Context, order: BuildOrder): Promise<string> {
   const source = await buildSource(context, order.path, order.file, order.instructions);
-  const preamble = Buffer.from(
-    JSON.stringify({ Secrets: order.secrets, Dockerfile: source.instructions }),
-  );
+  const { contexts = {}, ssh = [], uncachedStages = [] } = order;
+  const extras = await Extras.read(context, contexts, ssh);
+  const own = {
+    Secrets: order.secrets,
+    Dockerfile: source.instructions,
+    UncachedStages: uncachedStages,
+  };
+  const preamble = Buffer.from(JSON.stringify({ ...own, ...extras.preamble }));
   const query = queryOf(source, order);
   query.set('preamble', String(preamble.length));
   async function* body(): AsyncGenerator<Uint8Array> {
@@ -92,8 +117,19 @@ export async function sendBuild(context: Context, order: BuildOrder): Promise<st
     yield* source.archive;
   }
   const headers = await allRegistryHeaders(context);
-  const answer = await context
-    .client()
-    .open('POST', `/build?${query}`, { headers, stream: body() });
-  return follow(context, answer, order.isQuiet);
+  // Version 0.2.0 would ignore the newer fields, and build another image. It lacks the second route.
+  const isClassic = extras.isEmpty && uncachedStages.length === 0;
+  const route = isClassic ? '/build' : '/shoal/v1/build';
+  try {
+    const answer = await context
+      .client()
+      .open('POST', `${route}?${query}`, { headers, stream: body() });
+    return await follow(context, answer, extras, order.isQuiet);
+  } catch (error) {
+    if (isClassic || !isUnknownRoute(error)) throw error;
+    const features = 'named contexts, ssh and --no-cache-filter';
+    throw new Error(`the daemon is too old for ${features}: upgrade it`);
+  } finally {
+    extras.close();
+  }
 }

@@ -41,24 +41,38 @@ async function* packDirectory(path: string, paths: readonly string[]): AsyncGene
   }
 }
 
+/** The first of `ignoreFiles` that exists replaces the .dockerignore of the directory. */
+export async function packContext(
+  path: string,
+  ignoreFiles: readonly string[],
+): Promise<AsyncIterable<Uint8Array>> {
+  const patterns = await readFirst([...ignoreFiles, join(path, ignoreFileName)]);
+  return packDirectory(path, await keptPaths(path, parseIgnoreFile(patterns ?? '')));
+}
+
+export async function requireDirectory(path: string): Promise<string> {
+  if ((await stat(path).catch(() => undefined))?.isDirectory()) return path;
+  throw new Error(`the build context ${path} is not a directory`);
+}
+
+export function isRemote(path: string): boolean {
+  return /^((https?|git|ssh):\/\/|git@)/.test(path);
+}
+
 async function fromDirectory(
   context: Context,
   path: string,
   file: string | undefined,
   text: string | undefined,
 ): Promise<BuildSource> {
-  if (!(await stat(path).catch(() => undefined))?.isDirectory()) {
-    throw new Error(`the build context ${path} is not a directory`);
-  }
+  await requireDirectory(path);
   const files = file === undefined ? [join(path, 'Dockerfile'), join(path, 'dockerfile')] : [file];
   const given = file === '-' ? decodeText(await buffer(context.input()), 'the input') : text;
   const instructions = given ?? (await readFirst(files));
   if (instructions === undefined) {
     throw new Error(`${files[0]} does not exist: name the Dockerfile with --file`);
   }
-  const patterns = await readFirst([`${files[0]}${ignoreFileName}`, join(path, ignoreFileName)]);
-  const paths = await keptPaths(path, parseIgnoreFile(patterns ?? ''));
-  return { archive: packDirectory(path, paths), instructions };
+  return { archive: await packContext(path, [`${files[0]}${ignoreFileName}`]), instructions };
 }
 
 /** The input is an archive, or a Dockerfile without a context. */
@@ -84,11 +98,10 @@ export async function buildSource(
   file: string | undefined,
   instructions?: string,
 ): Promise<BuildSource> {
-  const isRemote = /^((https?|git|ssh):\/\/|git@)/.test(path);
-  if (!isRemote && path !== '-') return fromDirectory(context, path, file, instructions);
+  if (!isRemote(path) && path !== '-') return fromDirectory(context, path, file, instructions);
   if (file === '-') throw new Error('--file - needs a directory as the context');
   const given = instructions === undefined ? {} : { instructions };
-  if (isRemote) return { archive: [], remote: path, dockerfile: file, ...given };
+  if (isRemote(path)) return { archive: [], remote: path, dockerfile: file, ...given };
   return fromInput(context.input(), file);
 }
 
