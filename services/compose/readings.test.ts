@@ -156,6 +156,11 @@ describe('env_file', () => {
     assert.deepEqual(container.Env, ['A=1', 'B=2\n3']);
   });
 
+  test('Compose cannot read it → as written, with the general warnings', () => {
+    const { warnings } = read('env_file: e', { e: 'A/B=1\nURL=${HOST}' });
+    assert.match(warnings, /^\/app\/e: references to variables are part of the values.*: URL$/);
+  });
+
   test('a # after an empty value → part of the value, as in Compose, with a warning', () => {
     const { container, warnings } = read('env_file: [{path: e}]', { e: 'A= # fill in' });
     assert.deepEqual(container.Env, ['A=# fill in']);

@@ -50,6 +50,7 @@ const oddities: readonly (readonly [RegExp, string])[] = [
   [/^(["']).*\1$/, 'quotes'],
   [/\s#/, 'comments'],
   [/\s$/, 'spaces at the end'],
+  [/\$\{\w/, 'references to variables'],
 ];
 
 /** Returns a warning for each kind of text that probably does not belong to the values. */

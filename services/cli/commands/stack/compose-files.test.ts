@@ -1,0 +1,54 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Compose files
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { type Outcome, shoal } from '../../testing/shoal.ts';
+
+describe('the files of a stack', () => {
+  let folder: string;
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'shoal-compose-'));
+  });
+  afterEach(() => rm(folder, { recursive: true }));
+
+  /** Runs `stack config` on a service with these options. `given` are the files of --env-file. */
+  async function config(
+    options: string,
+    files: Readonly<Record<string, string>> = {},
+    given = Object.keys(files),
+  ): Promise<Outcome> {
+    const all = { ...files, 'c.yml': `services: {web: {image: a, ${options}}}` };
+    for (const [name, text] of Object.entries(all)) await writeFile(join(folder, name), text);
+    const flags = given.flatMap((name) => ['--env-file', join(folder, name)]);
+    const outcome = await shoal(['stack', 'config', '-c', join(folder, 'c.yml'), ...flags]);
+    return { ...outcome, err: outcome.err.replaceAll(`${folder}/`, '') };
+  }
+
+  test('--env-file cuts a password at $ → a warning with file, line and key, without the rest', async () => {
+    const { out, err } = await config('user: "${SMTP_PASS}"', { 's.env': 'SMTP_PASS=Xy7$kQ2pLm' });
+    assert.match(out, /user: Xy7$/m);
+    assert.match(err, /^s\.env, line 1: SMTP_PASS loses a \$ .* single quotes\n$/);
+    assert.doesNotMatch(err, /Xy7|kQ2/);
+  });
+
+  test('two env files → a value uses the line above it before the earlier file', async () => {
+    const { out } = await config('user: $B', { '1.env': 'A=1', '2.env': 'A=2\nB=${NO:-$A}' });
+    assert.match(out, /user: "2"$/m);
+  });
+
+  test('an unset variable causes an error → it is named before the error', async () => {
+    const { code, err } = await config('volumes: ["${DATA}:/d"]');
+    assert.equal(code, 1);
+    assert.match(err, /^Variables without a value count as empty: DATA\nError: c\.yml, line 1: /);
+  });
+
+  test('.env beside the file would change a default → a warning, unless --env-file is given', async () => {
+    const files = { '.env': 'TAG=2\nOTHER=1', 'none.env': '' };
+    const { out, err } = await config('user: "${TAG:-1}"', files, []);
+    assert.match(out, /user: "1"$/m);
+    assert.match(err, /^\.env sets TAG\. Shoal and docker stack do not read the file; Compose does/);
+    assert.equal((await config('user: "${TAG:-1}"', files, ['none.env'])).err, '');
+  });
+});
