@@ -48,7 +48,10 @@ describe('the files of a stack', () => {
     const files = { '.env': 'TAG=2\nOTHER=1', 'none.env': '' };
     const { out, err } = await config('user: "${TAG:-1}"', files, []);
     assert.match(out, /user: "1"$/m);
-    assert.match(err, /^\.env sets TAG\. Shoal and docker stack do not read the file; Compose does/);
+    assert.match(
+      err,
+      /^\.env sets TAG\. Shoal and docker stack do not read the file; Compose does/,
+    );
     assert.equal((await config('user: "${TAG:-1}"', files, ['none.env'])).err, '');
   });
 });
