@@ -15,10 +15,14 @@ export interface Stage {
   readonly instructions: Instruction[];
 }
 
+export interface Warning {
+  readonly text: string;
+  readonly line: number;
+}
+
 export interface Dockerfile {
   readonly escaper: string;
-  /** The line of a `# check=` that makes warnings fail the build. */
-  readonly strictCheckLine: number | undefined;
+  readonly warnings: readonly Warning[];
   /** The ARG instructions before the first stage. */
   readonly globals: readonly Instruction[];
   readonly stages: readonly Stage[];
@@ -106,6 +110,23 @@ export function parseTrigger(text: string, from: Instruction, budget: Budget): I
   });
 }
 
+function warningsOf(checks: Directive | undefined, stages: readonly Stage[]): readonly Warning[] {
+  const warnings: Warning[] = [];
+  if (checks !== undefined && /\berror\s*=\s*(1|t|true)\b/i.test(checks.value)) {
+    const text = 'Shoal runs no build checks, so "# check=error=true" has no effect';
+    warnings.push({ text, line: checks.line });
+  }
+  // BuildKit keeps them, too. They break most scripts.
+  const withReturns = stages
+    .flatMap(({ instructions }) => instructions)
+    .find(({ documents }) => documents.some(({ content }) => content.includes('\r\n')));
+  if (withReturns !== undefined) {
+    const text = 'here-documents keep their CRLF line ends: for scripts, save the file with LF';
+    warnings.push({ text, line: withReturns.line });
+  }
+  return warnings;
+}
+
 /** Errors: invalid_argument with the line. */
 export async function parseDockerfile(text: string): Promise<Dockerfile> {
   if (Buffer.byteLength(text) > instructionsBytesMax) {
@@ -128,10 +149,8 @@ export async function parseDockerfile(text: string): Promise<Dockerfile> {
     else throw lineError(instruction, `${keyword} needs a FROM before it`);
   }
   if (stages.length === 0) throw refusal('the Dockerfile has no FROM instruction');
-  const checks = splitter.directives.get('check');
-  const isStrict = /\berror\s*=\s*(1|t|true)\b/i.test(checks?.value ?? '');
   // Planning follows at once, and may take as long as parsing.
   await nextTurn();
-  const strictCheckLine = isStrict ? checks?.line : undefined;
-  return { escaper: splitter.escaper, strictCheckLine, globals, stages, budget };
+  const warnings = warningsOf(splitter.directives.get('check'), stages);
+  return { escaper: splitter.escaper, warnings, globals, stages, budget };
 }

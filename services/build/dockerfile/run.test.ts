@@ -85,7 +85,9 @@ describe('what buildah gets of a Dockerfile', () => {
 
   test('steps with different networks → one call for each run of them', async () => {
     const steps = ['', '', '--network=none', '--network=host', '--network=default'];
-    const { calls } = await record(`FROM a\n${steps.map((flag) => `RUN ${flag} x\n`).join('')}`);
+    const text = `FROM a\n${steps.map((flag) => `RUN ${flag} x\n`).join('')}`;
+    await assert.rejects(record(text), /line 5: network.host is not allowed: .*--allow/);
+    const { calls } = await record(text, { allowsHostNetwork: true });
     assert.deepEqual(
       calls.map(({ network }) => network),
       ['default', 'none', 'host', 'default'],
@@ -109,6 +111,12 @@ describe('what buildah gets of a Dockerfile', () => {
     assert.deepEqual([calls, stored[0]?.history], [[], history]);
     assert.deepEqual(stored[0]?.config?.Labels, Object.fromEntries(labels));
     assert.match(JSON.stringify(events.at(-1)), /build-args \[UNUSED\] were not consumed/);
+  });
+
+  test('strict checks, or a here-document with CRLF → a warning with the line', async () => {
+    const { events } = await record('# check=error=true\r\nFROM a\r\nRUN <<E\r\nx\r\nE\r\n');
+    const warnings = events.flatMap((each) => (each.kind === 'warning' ? each.line : []));
+    assert.deepEqual(warnings, [1, 3]);
   });
 
   test('a source that is missing or is not the expected one → the step fails', async () => {

@@ -11,7 +11,7 @@ import { BuildContext } from '../context/context.ts';
 import type { BuildRequest } from '../types.ts';
 import { Chain, type ChainState, scratch, type Tools } from './chain.ts';
 import { addCopy, addDirectory } from './copy/copy-step.ts';
-import { stepError } from './errors.ts';
+import { lineError, stepError } from './errors.ts';
 import { finalDocument, fixedTimeOf } from './final-image.ts';
 import type { BuildHost } from './host.ts';
 import { historyOf } from './image-document.ts';
@@ -32,7 +32,11 @@ import { type Root, Shelf, shelfName } from './shelf.ts';
 
 export type RunRequest = Wanted &
   ClientInput &
-  Pick<BuildRequest, 'labels' | 'usesCache' | 'uncachedStages'>;
+  Pick<BuildRequest, 'labels' | 'usesCache' | 'uncachedStages'> & {
+    readonly network: Pick<BuildRequest['network'], 'kind'>;
+    /** Whether the client has granted the entitlement `network.host`. */
+    readonly allowsHostNetwork?: boolean;
+  };
 
 /** Clients send these without being asked. */
 const implicitArgument = /^(BUILDKIT_|BUILD(PLATFORM|OS|ARCH|VARIANT)|TARGET|SOURCE_DATE_EPOCH$)/;
@@ -150,6 +154,17 @@ class Stages {
   }
 }
 
+/** As in BuildKit, a Dockerfile cannot take the node's network unless the client agrees. */
+function checkHostNetwork(plan: readonly PlannedStage[], request: RunRequest): void {
+  if (request.allowsHostNetwork === true || request.network.kind === 'host') return;
+  const step = plan
+    .flatMap(({ steps }) => steps)
+    .find(({ action }) => action?.kind === 'command' && action.network === 'host');
+  if (step === undefined) return;
+  const advice = 'build with --allow network.host, or with --network host for all steps';
+  throw lineError(step, `network.host is not allowed: ${advice}`);
+}
+
 /** The arguments of the client that no ARG mentions. */
 function unusedArguments(
   { globals, stages }: Dockerfile,
@@ -190,10 +205,8 @@ export async function runDockerfile(
     return { id, document: await host.documentOf(id) };
   };
   const plan = await planBuild(file, { wanted: request, node, loadImage });
-  if (file.strictCheckLine !== undefined) {
-    const warning = 'Shoal runs no build checks, so "# check=error=true" has no effect';
-    await host.report({ kind: 'warning', text: warning, line: file.strictCheckLine });
-  }
+  checkHostNetwork(plan, request);
+  for (const warning of file.warnings) await host.report({ kind: 'warning', ...warning });
   const runtime = new Runtime(host.scratch);
   await runtime.install();
   const shelf = new Shelf(join(host.scratch.disk, 'shelf'));

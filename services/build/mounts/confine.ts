@@ -57,8 +57,10 @@ async function bindOptions(mount: Mount, deps: ConfineDeps): Promise<[string[], 
     const where = mount.from || 'the build context';
     throw refusal(`cannot mount ${mount.source}: it is not in ${where}`);
   }
-  // buildah misreads other characters in a flag, but not in COPY.
-  const write = mount.isWritable || /[^ -~]|[$"'\\,]/.test(path) ? copied : direct;
+  // buildah misreads other characters in a flag, but not in COPY. Newer versions open a single file
+  // for writing, which fails because the context is read-only.
+  const isDirect = !/[^ -~]|[$"'\\,]/.test(path) && (await root.files.below(path)) !== undefined;
+  const write = isDirect && !mount.isWritable ? direct : copied;
   return [write(shelfName, posix.join(root.prefix, path)), digest];
 }
 

@@ -33,7 +33,7 @@ function requestOf({ secrets = {}, ...given }: Given): RunRequest {
     secrets[id] === undefined ? undefined : Buffer.from(secrets[id]);
   return {
     ...{ target: '', platform: undefined, namedContexts: new Map(), labels: new Map() },
-    ...{ usesCache: true, uncachedStages: [], client: { secret }, ...given },
+    ...{ usesCache: true, uncachedStages: [], client: { secret }, network: { kind: 'none' }, ...given },
     args: new Map(Object.entries(given.args ?? {})),
   };
 }
