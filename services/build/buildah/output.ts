@@ -1,4 +1,5 @@
 /** Translates what `buildah build` prints into the steps and errors of the user's Dockerfile. */
+import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { stepError } from '../dockerfile/errors.ts';
@@ -57,6 +58,8 @@ function reasonOf(message: string, { origin }: Line): string {
     message,
   );
   if (missing !== null) return `${missing[1]}: not found${origin ? ` in ${origin}` : ''}`;
+  const [, kind, name] = /error looking up (user|group) (".*")$/.exec(message) ?? [];
+  if (name !== undefined) return `the image has no ${kind} ${name}`;
   return message
     .replace(/^Error: /, '')
     .replace(/^.*unable to start container process: (error during container init: )?/, '')
@@ -78,6 +81,11 @@ export class BuildOutput implements OutputReader {
   constructor(lines: readonly Line[], progress: Pick<Progress, 'upTo'>) {
     this.#lines = lines;
     this.#progress = progress;
+  }
+
+  /** The line that buildah has started last. */
+  get current(): Line {
+    return must(this.#lines[Math.max(0, this.#started - 1)], 'buildah gets at least one line');
   }
 
   stdout(lines: readonly string[]): readonly BuildEvent[] {
@@ -125,8 +133,7 @@ export class BuildOutput implements OutputReader {
   finish(code: number): string {
     if (code === 0 && this.#imageId !== '') return this.#imageId;
     const message = this.#startFailure || this.#failure || this.#lastError;
-    const current = this.#lines[Math.max(0, this.#started - 1)];
-    if (current === undefined) throw new ShoalError('internal', 'buildah got no instructions');
+    const { current } = this;
     const { step, args, problem, purpose } = current;
     if (problem !== undefined) throw stepError(step, problem);
     const exitCode = /^while running runtime: exit status (\d+)$/.exec(message)?.[1];

@@ -10,7 +10,7 @@ import { historyOf } from './image-document.ts';
 import type { PlannedStep } from './plan.ts';
 import type { Progress } from './progress.ts';
 import type { Runtime } from './runtime.ts';
-import { type Shelf, shelfName } from './shelf.ts';
+import { type Root, type Shelf, shelfName } from './shelf.ts';
 
 /** What all stages of a build share. */
 export interface Tools {
@@ -22,6 +22,13 @@ export interface Tools {
   readonly secrets: Map<string, string>;
   /** Sockets, likewise. */
   readonly agents: Map<string, string>;
+}
+
+/** What one step works with. */
+export interface StepDeps extends Tools {
+  readonly step: PlannedStep;
+  readonly chain: Chain;
+  readonly rootOf: (from: string) => Promise<Root>;
 }
 
 export interface ChainOptions {
@@ -95,22 +102,7 @@ export class Chain {
   /** Runs the collected lines. */
   async flush(): Promise<ChainState> {
     const [first] = this.#lines;
-    if (first !== undefined) {
-      const { host, shelf, runtime, progress, secrets, agents } = this.#tools;
-      const from = { text: `FROM ${this.#image}`, step: first.step, isHidden: true };
-      const lines = [...this.#helpers, from, ...this.#lines];
-      this.#image = await host.build({
-        ...{ ...this.#options, secrets, agents },
-        text: lines.map(({ text }) => `${text}\n`).join(''),
-        context: this.#needs.context ?? (await shelf.slot(['empty'])).path,
-        directories: new Map([[shelfName, shelf.path]]),
-        network: this.#needs.network,
-        runtime: runtime.program,
-        shared: [...shelf.mounts, ...runtime.shared],
-        output: new BuildOutput(lines, progress),
-      });
-      [this.#lines, this.#helpers, this.#needs] = [[], [], {}];
-    }
+    if (first !== undefined) await this.#run(first.step);
     return { image: this.#image, user: this.user, origins: [...this.#origins] };
   }
 
@@ -132,5 +124,29 @@ export class Chain {
       history,
     });
     this.#origins.push(...origins);
+  }
+
+  async #run(first: PlannedStep): Promise<void> {
+    const { host, shelf, runtime, progress, secrets, agents } = this.#tools;
+    const from = { text: `FROM ${this.#image}`, step: first, isHidden: true };
+    const lines = [...this.#helpers, from, ...this.#lines];
+    const output = new BuildOutput(lines, progress);
+    const call = {
+      ...{ ...this.#options, secrets, agents, output },
+      text: lines.map(({ text }) => `${text}\n`).join(''),
+      context: this.#needs.context ?? (await shelf.slot(['empty'])).path,
+      directories: new Map([[shelfName, shelf.path]]),
+      network: this.#needs.network,
+      runtime: runtime.program,
+      shared: [...shelf.mounts, ...runtime.shared],
+    };
+    try {
+      this.#image = await host.build(call);
+    } catch (error) {
+      // The step of a hidden line has not been announced yet.
+      for (const event of progress.only(output.current.step)) await host.report(event);
+      throw error;
+    }
+    [this.#lines, this.#helpers, this.#needs] = [[], [], {}];
   }
 }

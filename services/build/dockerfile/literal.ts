@@ -20,7 +20,7 @@ export function isOddPath(path: string): boolean {
 export interface CopyLine {
   /** An image, a stage or the build's own directory. Undefined for an ADD from the context. */
   readonly from: string | undefined;
-  /** Absolute paths. */
+  /** Absolute paths, none of them odd. */
   readonly paths: readonly string[];
   readonly destination: string;
   /** Empty to keep the owners. */
@@ -35,9 +35,11 @@ export function copyText({ from, paths, destination, owner, mode }: CopyLine): s
   ];
   // The cache of older versions ignores the flags, but compares this variable, which is not set.
   const key = flags.length === 0 ? '' : `\${_${hashOf(flags)}}`;
-  const patterns = paths.map((path) => escaped(path.replaceAll(/[[*?]|(\\)/g, '[$1$&]')));
   // Newer versions would look for here-documents.
-  const list = JSON.stringify([...patterns, escaped(destination) + key]).replaceAll('<', '\\u003c');
+  const list = JSON.stringify([...paths.map(escaped), escaped(destination) + key]).replaceAll(
+    '<',
+    '\\u003c',
+  );
   return [from === undefined ? 'ADD' : `COPY --from=${from}`, ...flags, list].join(' ');
 }
 

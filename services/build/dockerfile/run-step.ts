@@ -6,20 +6,13 @@ import { printable } from '#lib/text/printable';
 import { type ConfineDeps, confinedId, confineMount } from '../mounts/confine.ts';
 import type { Mount } from '../mounts/options.ts';
 import type { BuildClient } from '../types.ts';
-import type { Chain, Tools } from './chain.ts';
+import type { StepDeps, Tools } from './chain.ts';
 import { type Command, scriptDirectory } from './command.ts';
+import { wholePiece } from './copy/pieces.ts';
 import type { Variables } from './expand.ts';
-import { hashOf, mountText, userText } from './literal.ts';
-import type { PlannedStep } from './plan.ts';
+import { copyText, hashOf, mountText, userText } from './literal.ts';
 import { standInTarget } from './runtime.ts';
-import { type Root, shelfName } from './shelf.ts';
-
-/** What one step works with. */
-export interface StepDeps extends Tools {
-  readonly step: PlannedStep;
-  readonly chain: Chain;
-  readonly rootOf: (from: string) => Promise<Root>;
-}
+import { shelfName } from './shelf.ts';
 
 export interface ClientInput {
   readonly args: Variables;
@@ -73,13 +66,16 @@ async function provideAgent(mount: Mount, { host, agents }: Tools): Promise<stri
 
 async function flagsOf({ mounts, script }: Command, deps: StepDeps): Promise<[string[], string[]]> {
   const { step, chain, shelf, rootOf, host } = deps;
-  const addHelper: ConfineDeps['addHelper'] = (text, { source }) =>
-    chain.addHelper({ text, step, purpose: `cannot mount ${source}` });
+  const addCopy: ConfineDeps['addCopy'] = async (mount, destination) => {
+    const { from, path } = await wholePiece(mount, deps);
+    const text = copyText({ from, paths: [path], destination, owner: '', mode: undefined });
+    return chain.addHelper({ text, step, purpose: `cannot mount ${mount.source}` });
+  };
   const flags: string[] = [];
   const contentKeys: string[] = [];
   for (const [index, mount] of mounts.filter(({ target }) => target !== '').entries()) {
     const moved = { ...mount, target: standInTarget(mount.target, index) };
-    const confined = await confineMount(moved, { rootOf, addHelper, signal: host.signal });
+    const confined = await confineMount(moved, { rootOf, addCopy, signal: host.signal });
     flags.push(confined.flag);
     contentKeys.push(confined.contentKey);
   }

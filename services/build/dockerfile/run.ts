@@ -9,7 +9,7 @@ import { explain, isShoalError } from '#lib/errors';
 import { codeOf } from '#lib/files/walk';
 import { BuildContext } from '../context/context.ts';
 import type { BuildRequest } from '../types.ts';
-import { Chain, type ChainState, scratch, type Tools } from './chain.ts';
+import { Chain, type ChainState, type StepDeps, scratch, type Tools } from './chain.ts';
 import { addCopy, addDirectory } from './copy/copy-step.ts';
 import { lineError, stepError } from './errors.ts';
 import { finalDocument, fixedTimeOf } from './final-image.ts';
@@ -26,7 +26,7 @@ import {
   type Wanted,
 } from './plan.ts';
 import { Progress } from './progress.ts';
-import { addCommand, type ClientInput, proxyArgument, type StepDeps } from './run-step.ts';
+import { addCommand, type ClientInput, proxyArgument } from './run-step.ts';
 import { Runtime } from './runtime.ts';
 import { type Root, Shelf, shelfName } from './shelf.ts';
 

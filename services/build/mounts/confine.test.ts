@@ -22,7 +22,7 @@ async function lastOf(steps: string): Promise<string> {
 describe('mounts of RUN', () => {
   before(async () => {
     root = await mkdtemp(join(tmpdir(), 'shoal-mounts-'));
-    for (const name of ['real', 'é']) await mkdir(join(root, name));
+    for (const name of ['real', 'é', '[id]']) await mkdir(join(root, name));
     const links = { inside: '/real', up: '../../real', outside: tmpdir(), accent: 'é' };
     for (const [name, target] of Object.entries(links)) await symlink(target, join(root, name));
   });
@@ -44,10 +44,10 @@ describe('mounts of RUN', () => {
   });
 
   test('a path in an image, or a writable mount → the step mounts a copy', async () => {
-    const mounts = ['from=tools,source=l*', 'from=tools', 'source=inside,rw', 'source=accent'];
+    const mounts = ['from=tools,source=l', 'from=tools', 'source=inside,rw', 'source=accent'];
     const run = `RUN ${mounts.map((mount) => `--mount=${mount},target=/m`).join(' ')} x`;
     assert.deepEqual(linesIn(await confine(run)).slice(0, -1), [
-      ...['FROM scratch AS helper-0', 'COPY --from=tools ["/l[*]","/source"]'],
+      ...['FROM scratch AS helper-0', 'COPY --from=tools ["/l","/source"]'],
       ...['FROM scratch AS helper-2', 'COPY --from=files ["/#/real","/source"]'],
       ...['FROM scratch AS helper-4', 'COPY --from=files ["/#/é","/source"]'],
       'FROM base',
@@ -58,6 +58,11 @@ describe('mounts of RUN', () => {
       'from=helper-2,source=/source,rw',
       'from=helper-4,source=/source,ro ["/#"]',
     ]);
+  });
+
+  test('a source with the characters of a pattern → is copied under another name', async () => {
+    const lines = linesIn(await confine('RUN --mount=from=tools,source=[id],target=/m x'));
+    assert.equal(lines[1], 'COPY --from=files ["/0","/source"]');
   });
 
   test('a relative target → below the working directory, and only the runtime knows it', async () => {

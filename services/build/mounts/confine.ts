@@ -10,14 +10,14 @@
  */
 import { posix } from 'node:path';
 import { refusal } from '../dockerfile/errors.ts';
-import { copyText, hashOf, mountText } from '../dockerfile/literal.ts';
+import { hashOf, mountText } from '../dockerfile/literal.ts';
 import { type Root, shelfName } from '../dockerfile/shelf.ts';
 import type { Mount } from './options.ts';
 
 export interface ConfineDeps {
   readonly rootOf: (from: string) => Promise<Root>;
-  /** Adds a stage that runs only this line, and returns its name. */
-  readonly addHelper: (text: string, mount: Mount) => string;
+  /** Adds a stage that has only a copy of the mount's source at `path`, and returns its name. */
+  readonly addCopy: (mount: Mount, path: string) => Promise<string>;
   readonly signal: AbortSignal;
 }
 
@@ -35,33 +35,28 @@ export function confinedId(id: string): string {
   return hashOf(id);
 }
 
+/** Returns the options for buildah, and the key of the content. */
 async function bindOptions(mount: Mount, deps: ConfineDeps): Promise<[string[], string]> {
+  const { source, isWritable } = mount;
   const root = await deps.rootOf(mount.from);
-  const access = mount.isWritable ? 'rw' : 'ro';
-  const direct = (from: string, path: string): string[] => [
-    `from=${from}`,
-    `source=${path}`,
-    access,
+  const optionsOf = async (from: string, path: string, isDirect: boolean): Promise<string[]> => [
+    ...(isDirect && !isWritable
+      ? [`from=${from}`, `source=${path}`]
+      : [`from=${await deps.addCopy(mount, copyPath)}`, `source=${copyPath}`]),
+    isWritable ? 'rw' : 'ro',
   ];
-  const copied = (from: string, path: string): string[] => {
-    const line = { from, paths: [path], destination: copyPath, owner: '', mode: undefined };
-    return direct(deps.addHelper(copyText(line), mount), copyPath);
-  };
   if (root.kind === 'image') {
-    const write = mount.isWritable || mount.source !== '/' ? copied : direct;
-    return [write(root.id, mount.source), hashOf(root.id, mount.source)];
+    return [await optionsOf(root.id, source, source === '/'), hashOf(root.id, source)];
   }
-  const path = await root.files.resolve(mount.source);
+  const path = await root.files.resolve(source);
   const digest = path && (await root.files.digest(path, deps.signal));
   if (path === undefined || digest === undefined) {
-    const where = mount.from || 'the build context';
-    throw refusal(`cannot mount ${mount.source}: it is not in ${where}`);
+    throw refusal(`cannot mount ${source}: it is not in ${mount.from || 'the build context'}`);
   }
   // buildah misreads other characters in a flag, but not in COPY. Newer versions open a single file
   // for writing, which fails because the context is read-only.
   const isDirect = !/[^ -~]|[$"'\\,]/.test(path) && (await root.files.below(path)) !== undefined;
-  const write = isDirect && !mount.isWritable ? direct : copied;
-  return [write(shelfName, posix.join(root.prefix, path)), digest];
+  return [await optionsOf(shelfName, posix.join(root.prefix, path), isDirect), digest];
 }
 
 /** Errors: invalid_argument if the source does not exist. */

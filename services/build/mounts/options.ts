@@ -89,9 +89,10 @@ function typeOf(options: Options): MountType {
   return type;
 }
 
-function ownershipOf(options: Options): readonly string[] {
+function ownershipOf(type: MountType, options: Options): readonly string[] {
   return owned.flatMap((name) => {
-    const value = options.get(name);
+    // Old versions of buildah have another default for the socket.
+    const value = options.get(name) ?? (type === 'ssh' && name === 'mode' ? '600' : undefined);
     if (value === undefined) return [];
     if ((name === 'mode' ? /^[0-7]{1,6}$/ : /^\d{1,10}$/).test(value)) return `${name}=${value}`;
     throw refusal(`${name}=${value} in a mount: want ${name === 'mode' ? 'an octal' : 'a'} number`);
@@ -127,6 +128,8 @@ export function parseMount(text: string, scope: Scope, place: MountPlace): Mount
   if (/\p{Cc}/u.test(target) || target.length > targetLengthMax) {
     throw refusal(`the target of a mount is too long or has control characters: ${target}`);
   }
+  // The runtime gets a list of all its parents.
+  scope.budget.chargeBytes(target.length * target.split('/').length);
   const sharing = (options.get('sharing') ?? 'shared').toLowerCase();
   if (!['shared', 'private', 'locked'].includes(sharing)) {
     throw refusal(`sharing=${sharing} in a mount: want shared, private or locked`);
@@ -141,6 +144,6 @@ export function parseMount(text: string, scope: Scope, place: MountPlace): Mount
     isExclusive: sharing !== 'shared',
     env: type === 'secret' ? (options.get('env') ?? '') : '',
     sizeBytes: parsed('a tmpfs mount', () => parseBytes(options.get('size') ?? '0')),
-    ownership: ownershipOf(options),
+    ownership: ownershipOf(type, options),
   };
 }

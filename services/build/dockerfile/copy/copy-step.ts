@@ -2,11 +2,10 @@
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { toBytes } from '#lib/files/walk';
-import { type Chain, scratch } from '../chain.ts';
+import { type Chain, type StepDeps, scratch } from '../chain.ts';
 import { refusal } from '../errors.ts';
 import { type CopyLine, copyText } from '../literal.ts';
 import type { NewDirectory } from '../plan.ts';
-import type { StepDeps } from '../run-step.ts';
 import { shelfName } from '../shelf.ts';
 import type { Copy } from './options.ts';
 import { type Piece, piecesOf } from './pieces.ts';

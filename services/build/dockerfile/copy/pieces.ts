@@ -5,15 +5,23 @@ import { maskPassword } from '#agent/containerd/registry/transport/proxy';
 import { explain, isShoalError } from '#lib/errors';
 import { fromBytes, toBytes } from '#lib/files/walk';
 import { BuildContext } from '../../context/context.ts';
+import type { StepDeps } from '../chain.ts';
 import { refusal } from '../errors.ts';
 import { isOddPath } from '../literal.ts';
-import type { StepDeps } from '../run-step.ts';
 import { type Root, type Slot, shelfName } from '../shelf.ts';
 import { applyMode } from './modes.ts';
 import type { Copy, CopySource } from './options.ts';
 import { copyFile, copyTree, isArchive } from './prepare.ts';
 import { download, type RemoteSource } from './remote.ts';
-import { atPath, findMatches, hasWildcard, type Match, notFound, selectionOf } from './select.ts';
+import {
+  atPath,
+  findMatches,
+  findPath,
+  hasWildcard,
+  type Match,
+  notFound,
+  selectionOf,
+} from './select.ts';
 
 export interface Piece {
   /** An image or the shelf. For an archive, the directory on the node that has it. */
@@ -31,6 +39,16 @@ interface View {
   readonly files: BuildContext;
   readonly from: string;
   readonly prefix: string;
+}
+
+const plainCopy: Omit<Copy, 'from'> = {
+  ...{ kind: 'copy', sources: [], destination: '', owner: '', mode: undefined },
+  ...{ excludes: [], isLinked: false, unpacks: false },
+};
+
+function withView<T>(root: Root, { host }: StepDeps, work: (view: View) => Promise<T>): Promise<T> {
+  if (root.kind === 'files') return work({ ...root, from: shelfName });
+  return host.withFiles(root.id, (files) => work({ files, from: root.id, prefix: '/' }));
 }
 
 function octalOf({ mode }: Copy): number | undefined {
@@ -155,16 +173,11 @@ async function pathPieces(
   copy: Copy,
   deps: StepDeps,
 ): Promise<readonly Piece[]> {
-  const findIn = async (view: View): Promise<readonly Piece[]> => {
-    const pieces: (readonly Piece[])[] = [];
-    for (const source of sources) pieces.push(await piecesIn(view, source, copy, deps));
-    return pieces.flat();
-  };
-  if (root.kind === 'files') return findIn({ ...root, from: shelfName });
   const isPlain = ({ path, kept }: PathSource): boolean =>
     !isOddPath(path) && !changesTrees(copy, kept);
   // Looking into an image takes several calls of buildah.
-  if (sources.every(isPlain) && (sources.length === 1 || copy.destination.endsWith('/'))) {
+  const isDecided = sources.length === 1 || copy.destination.endsWith('/');
+  if (root.kind === 'image' && isDecided && sources.every(isPlain)) {
     return sources.map(({ path }) => ({
       kind: 'unknown',
       from: root.id,
@@ -172,7 +185,28 @@ async function pathPieces(
       mode: octalOf(copy),
     }));
   }
-  return deps.host.withFiles(root.id, (files) => findIn({ files, from: root.id, prefix: '/' }));
+  return withView(root, deps, async (view) => {
+    const pieces: (readonly Piece[])[] = [];
+    for (const source of sources) pieces.push(await piecesIn(view, source, copy, deps));
+    return pieces.flat();
+  });
+}
+
+/** The file or directory at a path, which is not a pattern. Errors: invalid_argument. */
+export async function wholePiece(
+  { from, source }: { readonly from: string; readonly source: string },
+  deps: StepDeps,
+): Promise<Piece> {
+  const root = await deps.rootOf(from);
+  if (root.kind === 'image' && !isOddPath(source)) {
+    return { kind: 'unknown', from: root.id, path: source, mode: undefined };
+  }
+  const copy: Copy = { ...plainCopy, from };
+  return withView(root, deps, async (view) => {
+    const match = await findPath(view.files, toBytes(source), from);
+    if (match.stats.isDirectory()) return directoryPiece(view, match, '', copy, deps);
+    return filePiece(view, { ...match, name: posix.basename(match.path) }, copy, deps);
+  });
 }
 
 /** Errors: invalid_argument. */

@@ -88,21 +88,23 @@ export function notFound(path: string, where: string): Error {
   return refusal(`"${path}": not found in ${place}`);
 }
 
-/** A pattern may match nothing. `where` names the files in errors. Errors: invalid_argument. */
+/** `where` names the files in errors. Errors: invalid_argument. */
+export async function findPath(files: BuildContext, given: string, where: string): Promise<Match> {
+  const name = posix.basename(given);
+  const match = await atPath(files, given, true, ({ path }, stats) => ({ path, name, stats }));
+  if (match === undefined) throw notFound(fromBytes(given), where);
+  return match;
+}
+
+/** Like `findPath`, for a source that may be a pattern. A pattern may match nothing. */
 export async function findMatches(
   files: BuildContext,
   source: string,
   where: string,
 ): Promise<readonly Match[]> {
+  const paths = hasWildcard(source) ? await expandPattern(files, source) : [toBytes(source)];
   const matches: Match[] = [];
-  for (const given of hasWildcard(source)
-    ? await expandPattern(files, source)
-    : [toBytes(source)]) {
-    const name = posix.basename(given);
-    const match = await atPath(files, given, true, ({ path }, stats) => ({ path, name, stats }));
-    if (match === undefined) throw notFound(fromBytes(given), where);
-    matches.push(match);
-  }
+  for (const path of paths) matches.push(await findPath(files, path, where));
   return matches;
 }
 

@@ -33,7 +33,13 @@ function requestOf({ secrets = {}, ...given }: Given): RunRequest {
     secrets[id] === undefined ? undefined : Buffer.from(secrets[id]);
   return {
     ...{ target: '', platform: undefined, namedContexts: new Map(), labels: new Map() },
-    ...{ usesCache: true, uncachedStages: [], client: { secret }, network: { kind: 'none' }, ...given },
+    ...{
+      usesCache: true,
+      uncachedStages: [],
+      client: { secret },
+      network: { kind: 'none' },
+      ...given,
+    },
     args: new Map(Object.entries(given.args ?? {})),
   };
 }
