@@ -1,6 +1,7 @@
 /** All tests that need one manager and two workers, in one lab. */
 import { after, before, describe } from 'node:test';
 import { stackBuilds } from '../build/stack-build.ts';
+import { composeKeys } from '../cluster/compose-keys.ts';
 import { hostAccess } from '../cluster/host-access.ts';
 import { jobs } from '../cluster/jobs.ts';
 import { serviceLogs } from '../cluster/logs.ts';
@@ -40,6 +41,7 @@ describe('one manager and two workers', () => {
   describe('secrets and configs', secrets);
   describe('a stack', stack);
   describe('a stack with builds', stackBuilds);
+  describe('keys of Compose files', composeKeys);
   describe('service logs', serviceLogs);
   describe('registry', imagesFromRegistry);
   describe('images of other nodes', imagesOfNodes);
