@@ -89,7 +89,6 @@ export class MessageReader {
       const message = this.#nextMessage();
       if (message === undefined) break;
       this.#isWanted = false;
-      countSpentBuffer(message);
       this.#events.onMessage(message);
     }
     if (this.#isDone) return;
