@@ -180,6 +180,8 @@ export class Job {
         namedContexts,
         client: session,
         tags: [],
+        // The other entitlements only allow lines that the builder refuses anyway.
+        allowsHostNetwork: this.#request.entitlements.includes('network.host'),
       };
       const { builds, limiter } = this.#deps;
       const report = (event: BuildEvent): Promise<void> => this.#report(event, signal);
