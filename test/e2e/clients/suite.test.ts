@@ -4,6 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { skipWithoutClients } from '../../support/current-clients.ts';
 import { lab } from '../support/small-lab.ts';
 import { currentApi } from './api.ts';
+import { buildxBuilds } from './builds.ts';
 import { mustDocker } from './docker.ts';
 
 describe('current clients', { skip: skipWithoutClients }, () => {
@@ -21,4 +22,5 @@ describe('current clients', { skip: skipWithoutClients }, () => {
   });
 
   describe('the API of Docker 29', currentApi);
+  describe('builds through buildx', buildxBuilds);
 });
