@@ -6,6 +6,7 @@ import { lab } from '../support/small-lab.ts';
 import { currentApi } from './api.ts';
 import { buildxBuilds } from './builds.ts';
 import { mustDocker } from './docker.ts';
+import { dockerfiles } from './dockerfiles.ts';
 
 describe('current clients', { skip: skipWithoutClients }, () => {
   before(async () => {
@@ -22,5 +23,9 @@ describe('current clients', { skip: skipWithoutClients }, () => {
   });
 
   describe('the API of Docker 29', currentApi);
+<<<<<<< Updated upstream
   describe('builds through buildx', buildxBuilds);
+=======
+  describe('Dockerfiles', dockerfiles);
+>>>>>>> Stashed changes
 });
