@@ -1,7 +1,7 @@
 /** The configuration of an image, as it is stored. Fields that are not named here are kept. */
 
 export interface HistoryEntry {
-  readonly created?: string;
+  readonly created?: string | undefined;
   readonly created_by?: string;
   readonly comment?: string;
   readonly empty_layer?: boolean;
@@ -45,10 +45,10 @@ export interface ImageDocument {
   readonly history?: readonly HistoryEntry[] | null;
 }
 
-/** The history, with an empty entry for each layer that it does not describe. */
-export function historyOf({ history, rootfs }: ImageDocument): readonly HistoryEntry[] {
+/** The history, with a bare entry for each layer that it does not describe. */
+export function historyOf({ history, rootfs, created }: ImageDocument): readonly HistoryEntry[] {
   const entries = history ?? [];
   const missing =
     (rootfs.diff_ids?.length ?? 0) - entries.filter((each) => !each.empty_layer).length;
-  return [...entries, ...Array.from({ length: Math.max(0, missing) }, () => ({}))];
+  return [...entries, ...Array.from({ length: Math.max(0, missing) }, () => ({ created }))];
 }
