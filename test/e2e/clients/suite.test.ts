@@ -23,9 +23,6 @@ describe('current clients', { skip: skipWithoutClients }, () => {
   });
 
   describe('the API of Docker 29', currentApi);
-<<<<<<< Updated upstream
   describe('builds through buildx', buildxBuilds);
-=======
   describe('Dockerfiles', dockerfiles);
->>>>>>> Stashed changes
 });
