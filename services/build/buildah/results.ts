@@ -65,7 +65,10 @@ export async function callKey(
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 }
 
-/** The ids of images by the key of their call. The image may have been pruned since. */
+/**
+ * The ids of images by the key of their call, and the digests of mounted paths by stamp and path. An
+ * image may have been pruned since.
+ */
 export class Results {
   /** The least recently used first. */
   readonly #ids = new Map<string, string>();

@@ -20,11 +20,19 @@ export function noDockerfile(wanted: string): ShoalError {
   return new ShoalError('invalid_argument', message);
 }
 
+/** The digests of paths that have been read since the files last changed. */
+export interface KnownDigests {
+  get(path: string): string | undefined;
+  set(path: string, digest: string): void;
+}
+
 export class BuildContext {
   readonly path: string;
+  readonly #digests: KnownDigests | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, digests?: KnownDigests) {
     this.path = path;
+    this.#digests = digests;
   }
 
   async unpack(archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
@@ -83,9 +91,13 @@ export class BuildContext {
 
   /** A digest of the names, modes and contents at a path; undefined if it does not exist. */
   digest(path: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#at(path, true, (place) =>
-      treeDigest(join(toBytes(this.path), place.path), signal),
-    );
+    return this.#at(path, true, async (place) => {
+      const digest =
+        this.#digests?.get(place.path) ??
+        (await treeDigest(join(toBytes(this.path), place.path), signal));
+      this.#digests?.set(place.path, digest);
+      return digest;
+    });
   }
 
   async withRoot<T>(work: (directory: FileHandle) => Promise<T>): Promise<T> {

@@ -7,9 +7,9 @@ import { describe, type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { FakeDirectory, type FakeEntry } from '../testing/fake-directory.ts';
 import { precedes } from './listing.ts';
-import { receiveDirectory } from './receive.ts';
+import { blockBytes, receiveDirectory } from './receive.ts';
 
-const limits = { entriesMax: 500, bytesMax: 10_000, advice: 'send less' };
+const small = { entriesMax: 500, bytesMax: 10_000, advice: 'send less' };
 const filter = { excludes: [], paths: [] };
 const { signal } = new AbortController();
 
@@ -22,7 +22,7 @@ async function scratch(t: TestContext): Promise<string> {
 let transfers = 0;
 let stamp = '';
 
-async function receive(root: string, source: FakeDirectory): Promise<string> {
+async function receive(root: string, source: FakeDirectory, limits = small): Promise<string> {
   const report = async (): Promise<void> => {};
   const unique = `${transfers++}`;
   const received = await receiveDirectory({ source, filter, root, unique, limits, report, signal });
@@ -127,6 +127,20 @@ describe('receiving a directory', () => {
     assert.deepEqual(
       treeOf(files).map(({ data }) => data),
       names,
+    );
+  });
+
+  test('files of one or several blocks → arrive whole', async (t) => {
+    const text = Array.from({ length: blockBytes / 2 }, (_, index) => index).join();
+    const parts = [text.slice(1), text.slice(0, blockBytes), text];
+    const source = new FakeDirectory(parts.map((data, index) => ({ path: `${index}`, data })));
+    const files = await receive(join(await scratch(t), 'copy'), source, {
+      ...small,
+      bytesMax: 1e7,
+    });
+    assert.deepEqual(
+      treeOf(files).map(({ data }, index) => data === parts[index]),
+      [true, true, true],
     );
   });
 

@@ -43,6 +43,11 @@ const requestsMax = 128;
 /** Calls to the disk that have not ended, and their data. With more, the client has to wait. */
 const writesMax = 64;
 const writtenBytesMax = 2 * 1024 * 1024;
+/**
+ * Large files are written in blocks, which are used again. That saves calls, and the packets are
+ * garbage at once, while it is still cheap to collect them.
+ */
+export const blockBytes = 512 * 1024;
 const reportedBytes = 4 * 1024 * 1024;
 const messageLengthMax = 1_000;
 
@@ -51,20 +56,35 @@ class IncomingFile {
   readonly entry: Entry;
   bytes = 0;
   readonly #path: Buffer;
+  readonly #freeBlocks: Buffer[];
+  #block: Buffer | undefined;
+  #filled = 0;
   #file: FileHandle | undefined;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(entry: Entry, path: Buffer) {
+  constructor(entry: Entry, path: Buffer, freeBlocks: Buffer[]) {
+    this.#freeBlocks = freeBlocks;
     this.entry = entry;
     this.#path = path;
   }
 
+  /** Resolves when the calls so far have ended. The data may still be in a block. */
   write(data: Uint8Array): Promise<void> {
     this.bytes += data.length;
-    return this.#then((file) => file.writeFile(data));
+    if (this.entry[3] < blockBytes) return this.#then((file) => file.writeFile(data));
+    for (let at = 0; at < data.length; ) {
+      this.#block ??= this.#freeBlocks.pop() ?? Buffer.allocUnsafeSlow(blockBytes);
+      const part = data.subarray(at, at + blockBytes - this.#filled);
+      this.#block.set(part, this.#filled);
+      this.#filled += part.length;
+      at += part.length;
+      if (this.#filled === blockBytes) this.#writeBlock();
+    }
+    return this.#last;
   }
 
   end(): Promise<void> {
+    this.#writeBlock();
     const modified = modifiedOf(this.entry);
     void this.#then(async (file) => {
       await Promise.all([file.chmod(this.entry[2]), file.utimes(modified, modified)]);
@@ -74,6 +94,16 @@ class IncomingFile {
 
   close(): Promise<void> {
     return ignoreRejection(this.#last.finally(() => this.#file?.close()));
+  }
+
+  #writeBlock(): void {
+    const [block, filled] = [this.#block, this.#filled];
+    if (block === undefined) return;
+    [this.#block, this.#filled] = [undefined, 0];
+    void this.#then(async (file) => {
+      await file.writeFile(block.subarray(0, filled));
+      this.#freeBlocks.push(block);
+    });
   }
 
   #then(work: (file: FileHandle) => Promise<void>): Promise<void> {
@@ -92,6 +122,7 @@ class Receiver {
   readonly #packets: AsyncIterator<FilePacket>;
   readonly #requested = new Map<number, IncomingFile>();
   readonly #writes: { readonly done: Promise<void>; readonly bytes: number }[] = [];
+  readonly #freeBlocks: Buffer[] = [];
   #writtenBytes = 0;
   #listedBytes = 0;
   #receivedBytes = 0;
@@ -139,7 +170,7 @@ class Receiver {
 
   async #readFiles(): Promise<void> {
     for await (const [id, entry] of this.#mirror.missingFiles()) {
-      const file = new IncomingFile(entry, this.#mirror.pathOf(entry[0]));
+      const file = new IncomingFile(entry, this.#mirror.pathOf(entry[0]), this.#freeBlocks);
       if (entry[3] === 0) {
         await this.#track(file.end(), 0);
         continue;

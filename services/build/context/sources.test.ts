@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, type TestContext, test } from 'node:test';
+import { Results } from '../buildah/results.ts';
 import { startProgram } from '../program.ts';
 import { FakeDirectory } from '../testing/fake-directory.ts';
 import { Workspace } from '../workspace.ts';
@@ -20,6 +21,7 @@ async function makeNode(t: TestContext): Promise<Node> {
   t.after(() => rm(root, { recursive: true }));
   const copies = new DirectoryCopies(join(root, 'copies'));
   const roots = { disk: join(root, 'disk'), memory: join(root, 'memory'), cgroups: '' };
+  const results = new Results();
   let count = 0;
   const start: Node['start'] = async (request) => {
     const workspace = new Workspace(roots, `${count++}`);
@@ -31,7 +33,7 @@ async function makeNode(t: TestContext): Promise<Node> {
         namedContexts: new Map(),
         ...request,
       },
-      ...{ workspace, copies, startProgram, signal: t.signal },
+      ...{ workspace, copies, results, startProgram, signal: t.signal },
       download: () => Readable.from([Buffer.from('downloaded')]),
       report: async () => {},
     });
@@ -74,6 +76,26 @@ describe('sources of a build', () => {
     await endFirst();
     const [third] = await node.start({ context });
     assert.deepEqual([(await third.files(undefined, ['/'])).path, context.requested], [path, []]);
+  });
+
+  test('the digest of a path → follows the content from build to build, not the time', async (t) => {
+    const node = await makeNode(t);
+    const digests: unknown[] = [];
+    for (const [data, modifiedNs] of [
+      ['a', 1n],
+      ['a', 1n],
+      ['a', 2n],
+      ['b', 3n],
+    ] as const) {
+      const context = new FakeDirectory([{ path: 'a', data, modifiedNs }]);
+      const [sources, end] = await node.start({ context });
+      digests.push(await (await sources.files(undefined, ['/'])).digest('/a', t.signal));
+      await end();
+    }
+    assert.deepEqual(
+      digests.map((digest) => digests.indexOf(digest)),
+      [0, 0, 0, 3],
+    );
   });
 
   test('a failed transfer leaves no copy, and the number of copies is bounded', async (t) => {

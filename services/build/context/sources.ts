@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import { removeTrees } from '#agent/volumes/remove-tree';
 import { assert } from '#lib/assert';
 import { ignoreFileName, ignorePatterns } from '#lib/files/dockerignore';
+import type { Results } from '../buildah/results.ts';
 import type { BuildRequest, ClientDirectory, ContextSource, FileFilter, Report } from '../types.ts';
 import type { Workspace } from '../workspace.ts';
 import { BuildContext, dockerfileNames, noDockerfile } from './context.ts';
@@ -15,6 +16,7 @@ export interface SourcesDeps extends RemoteDeps {
   readonly request: Pick<BuildRequest, 'context' | 'dockerfile' | 'namedContexts'>;
   readonly workspace: Pick<Workspace, 'id' | 'disk' | 'memory' | 'defer'>;
   readonly copies: DirectoryCopies;
+  readonly results: Results;
   readonly report: Report;
   readonly signal: AbortSignal;
 }
@@ -188,12 +190,15 @@ export class Sources {
     root: string,
     limits: TransferLimits,
   ): Promise<BuildContext> {
-    const { workspace, report, signal } = this.#deps;
+    const { workspace, results, report, signal } = this.#deps;
     const unique = `${workspace.id}-${this.#count++}`;
     const transfer = { source, filter, root, unique, limits, report, signal };
     const { context, stamp } = await receiveDirectory(transfer);
     this.#stamps.set(context.path, stamp);
-    return context;
+    return new BuildContext(context.path, {
+      get: (path) => results.get(`${stamp}${path}`),
+      set: (path, digest) => results.set(`${stamp}${path}`, digest),
+    });
   }
 
   #newPath(place: 'disk' | 'memory'): string {
