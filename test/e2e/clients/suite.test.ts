@@ -5,6 +5,7 @@ import { skipWithoutClients } from '../../support/current-clients.ts';
 import { lab } from '../support/small-lab.ts';
 import { currentApi } from './api.ts';
 import { buildxBuilds } from './builds.ts';
+import { contexts } from './contexts.ts';
 import { mustDocker } from './docker.ts';
 import { dockerfiles } from './dockerfiles.ts';
 
@@ -24,5 +25,9 @@ describe('current clients', { skip: skipWithoutClients }, () => {
 
   describe('the API of Docker 29', currentApi);
   describe('builds through buildx', buildxBuilds);
+<<<<<<< Updated upstream
   describe('Dockerfiles', dockerfiles);
+=======
+  describe('build contexts', contexts);
+>>>>>>> Stashed changes
 });
