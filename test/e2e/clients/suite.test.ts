@@ -25,9 +25,6 @@ describe('current clients', { skip: skipWithoutClients }, () => {
 
   describe('the API of Docker 29', currentApi);
   describe('builds through buildx', buildxBuilds);
-<<<<<<< Updated upstream
   describe('Dockerfiles', dockerfiles);
-=======
   describe('build contexts', contexts);
->>>>>>> Stashed changes
 });
