@@ -26,8 +26,8 @@ export class BuildKit {
   }
 
   /**
-   * Never refuses: buildx takes a refusal of the connection to mean that the node has no builder,
-   * and starts one in a container.
+   * Serves a connection until it closes. One over the limit is closed, not refused with a status:
+   * buildx would take that to mean that the node has no builder, and start one in a container.
    */
   async serveCalls(connection: Duplex, signal: AbortSignal): Promise<void> {
     if (this.#connections >= connectionsMax) {

@@ -51,15 +51,16 @@ function sourceDetail({ name, text }: DockerfileText, line: number): Any {
   };
 }
 
-/** Gives an error of the job its line, and takes its code, which buildx would print before the text. */
+/** Adds the Dockerfile's line to an error. Drops its code, which buildx would print before the text. */
 async function explained<T>(job: Job, call: CallInfo, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
     if (!isShoalError(error) || error.code === 'cancelled') throw error;
     const line = Number(error.details.line);
-    if (job.dockerfile !== undefined && line > 0)
+    if (job.dockerfile !== undefined && line > 0) {
       call.addDetail(sourceDetail(job.dockerfile, line));
+    }
     throw new ShoalError('unknown', error.message);
   }
 }

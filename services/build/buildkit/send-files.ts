@@ -4,7 +4,9 @@ import { constants, createReadStream } from 'node:fs';
 import { lstat, open, readdir, readlink } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
 import { pack } from '#lib/files/pack';
-import { ignoreRejection, withEither } from '#lib/signal';
+import { toBytes } from '#lib/files/walk';
+import type { Client } from '#lib/rpc/types';
+import { ignoreRejection, Wakeup, withEither } from '#lib/signal';
 import { FileSendService, FileSyncService } from '#proto/gen/buildkit/filesync';
 import type { FilePacket, FileStat } from '../types.ts';
 import { fromWire, toWire } from './packets.ts';
@@ -101,70 +103,91 @@ async function* entriesOf(
   }
 }
 
-/** The client lists and asks at the same time, and stops reading if its requests are not served. */
-async function exchange(
-  delivery: Delivery,
-  failure: AbortController,
-  signal: AbortSignal,
-): Promise<void> {
-  const files = delivery.session.clientOf(DirectorySendService, headersOf(delivery));
-  const call = files.diffCopy({ signal });
-  const send = (packet: FilePacket): Promise<void> => call.send(toWire(packet));
-  const sources: (string | undefined)[] = [];
-  const list = async (): Promise<void> => {
-    const root = Buffer.from(delivery.directory).toString('latin1');
-    for await (const { stat, source } of entriesOf(root)) {
-      if (sources.push(source) > sentFilesMax) {
+/** One transfer of a directory. It lists, sends and reads at once: a client that fails stops reading. */
+class DirectorySender {
+  readonly #delivery: Delivery;
+  readonly #call: ReturnType<Client<typeof DirectorySendService>['diffCopy']>;
+  /** By the position in the list. Undefined once the client has asked for the content. */
+  readonly #sources: (string | undefined)[] = [];
+  readonly #requested: (readonly [id: number, source: string])[] = [];
+  readonly #wakeup = new Wakeup();
+  readonly #signal: AbortSignal;
+  #isFinished = false;
+
+  constructor(delivery: Delivery, signal: AbortSignal) {
+    this.#delivery = delivery;
+    this.#signal = signal;
+    const files = delivery.session.clientOf(DirectorySendService, headersOf(delivery));
+    this.#call = files.diffCopy({ signal });
+  }
+
+  async run(): Promise<void> {
+    await Promise.all([this.#list(), this.#serve(), this.#read()]);
+  }
+
+  async #list(): Promise<void> {
+    for await (const { stat, source } of entriesOf(toBytes(this.#delivery.directory))) {
+      if (this.#sources.push(source) > sentFilesMax) {
         const message = `the result has more than ${sentFilesMax} files: use --output type=tar`;
         throw new ShoalError('resource_exhausted', message);
       }
-      await send({ kind: 'stat', stat });
+      await this.#send({ kind: 'stat', stat });
     }
-    await send({ kind: 'stat', stat: undefined });
-  };
-  const listed = list().catch((error: unknown) => failure.abort(error));
-  let isFinished = false;
-  for await (const wire of call.responses) {
-    const packet = fromWire(wire);
-    if (packet.kind === 'error') throw new ShoalError('unknown', packet.message);
-    if (packet.kind === 'request') await sendContent(delivery, sources, packet.id, send);
-    if (packet.kind !== 'finish') continue;
-    isFinished = true;
-    await send(packet);
-    call.end();
+    await this.#send({ kind: 'stat', stat: undefined });
   }
-  await listed;
-  if (!isFinished) throw new ShoalError('data_loss', 'the client ended the transfer early');
+
+  async #serve(): Promise<void> {
+    while (!this.#isFinished && !this.#signal.aborted) {
+      await this.#wakeup.wait(this.#signal);
+      for (const [id, source] of this.#requested.splice(0)) {
+        for await (const data of createReadStream(bytesOf(source), { highWaterMark: chunkBytes })) {
+          await this.#send({ kind: 'data', id, data });
+          this.#delivery.onSent(data.length);
+        }
+        await this.#send({ kind: 'data', id, data: new Uint8Array() });
+      }
+    }
+  }
+
+  async #read(): Promise<void> {
+    for await (const wire of this.#call.responses) {
+      const packet = fromWire(wire);
+      // The packet may only say "context canceled". The reason follows as the status of the call.
+      if (packet.kind === 'error') this.#call.end();
+      if (packet.kind === 'request') this.#request(packet.id);
+      if (packet.kind === 'finish') {
+        this.#isFinished = true;
+        await this.#send(packet);
+        this.#call.end();
+      }
+      this.#wakeup.signal();
+    }
+    if (!this.#isFinished) throw new ShoalError('data_loss', 'the client ended the transfer early');
+  }
+
+  #request(id: number): void {
+    const source = this.#sources[id];
+    if (source === undefined) {
+      const message = `the client asked for entry ${id}, which is not a file or has been sent`;
+      throw new ShoalError('invalid_argument', message);
+    }
+    this.#sources[id] = undefined;
+    this.#requested.push([id, source]);
+  }
+
+  #send(packet: FilePacket): Promise<void> {
+    return this.#call.send(toWire(packet));
+  }
 }
 
-async function sendContent(
-  delivery: Delivery,
-  sources: readonly (string | undefined)[],
-  id: number,
-  send: (packet: FilePacket) => Promise<void>,
-): Promise<void> {
-  const source = sources[id];
-  if (source === undefined) {
-    throw new ShoalError(
-      'invalid_argument',
-      `the client asked for entry ${id}, which is not a file`,
-    );
-  }
-  for await (const data of createReadStream(bytesOf(source), { highWaterMark: chunkBytes })) {
-    await send({ kind: 'data', id, data });
-    delivery.onSent(data.length);
-  }
-  await send({ kind: 'data', id, data: new Uint8Array() });
-}
-
-/** Runs a call, and cancels it if `work` fails or aborts its controller. */
+/** Runs a call, and cancels it if `work` fails. */
 async function withCall(
   { signal }: Delivery,
-  work: (failure: AbortController, signal: AbortSignal) => Promise<void>,
+  work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const failure = new AbortController();
   await withEither([signal, failure.signal], (either) =>
-    work(failure, either).catch((error: unknown) => {
+    work(either).catch((error: unknown) => {
       failure.abort(error);
       throw error;
     }),
@@ -173,12 +196,12 @@ async function withCall(
 
 /** Resolves when the client has written every file. */
 export function sendDirectory(delivery: Delivery): Promise<void> {
-  return withCall(delivery, (failure, signal) => exchange(delivery, failure, signal));
+  return withCall(delivery, (signal) => new DirectorySender(delivery, signal).run());
 }
 
 /** Resolves when the client has written and closed the archive. */
 export function sendArchive(delivery: Delivery): Promise<void> {
-  return withCall(delivery, async (_failure, signal) => {
+  return withCall(delivery, async (signal) => {
     const files = delivery.session.clientOf(FileSendService, headersOf(delivery));
     const call = files.diffCopy({ signal });
     const answered = ignoreRejection(call.responses[Symbol.asyncIterator]().next());

@@ -214,6 +214,22 @@ describe('--output', () => {
     await assert.rejects(site.client.start(local).run(), /entry 4, which is not a file/);
   });
 
+  test('type=local, and the client fails and stops reading → the job gets its error', async (t) => {
+    const site = await startSite(t);
+    await withFiles(site);
+    // More than the connection takes without a reader.
+    await writeFile(join(site.files, 'a/z'), Buffer.alloc(8_000_000));
+    async function* diffCopy(packets: AsyncIterable<Packet>): AsyncGenerator<Packet> {
+      const reader = packets[Symbol.asyncIterator]();
+      while ((await reader.next()).value.stat !== undefined);
+      yield createPacket({ type: PacketType.REQUEST, id: 1 });
+      yield createPacket({ type: PacketType.ERROR, data: Buffer.from('context canceled') });
+      throw new ShoalError('unknown', 'no space left');
+    }
+    await site.client.openSession(routesOf(DirectorySendService, () => ({ diffCopy })));
+    await assert.rejects(site.client.start(local).run(), /no space left/);
+  });
+
   test('type=tar, and the client cannot close its file → the job fails', async (t) => {
     const site = await startSite(t);
     await withFiles(site);

@@ -67,7 +67,7 @@ class StreamCall implements CallTransport {
   }
 
   sendMessageWithContext({ callback }: Context, message: Buffer): void {
-    // If the stream is closed, the status of the call tells the sender.
+    // If the peer has ended the call, the sender gets its status once all responses are read.
     if (this.#stream.writable) this.#stream.write(framed(message), () => callback?.());
   }
 
