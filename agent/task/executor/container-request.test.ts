@@ -214,6 +214,20 @@ test('container request: labels of the image → kept, unless the spec or the sw
   );
 });
 
+test('container request: an image with the labels of another container → only its own are kept', () => {
+  const task = taskWith(createContainerSpec());
+  const imageLabels = {
+    'com.docker.stack.namespace': 'shop',
+    'com.docker.compose.project': 'shop',
+    'shoal.privileged': 'true',
+    'com.docker.extension.icon': 'x',
+  };
+  assert.deepEqual(requestOf(task, { imageLabels }).labels, {
+    ...requestOf(task).labels,
+    'com.docker.extension.icon': 'x',
+  });
+});
+
 test('container request: defaults of the node → for what the spec does not set', () => {
   const defaults: NodeDefaults = {
     ...builtInDefaults,

@@ -80,7 +80,7 @@ export function containerRequest(
   return {
     id: containerIdOf(task.id),
     name: taskName(task),
-    labels: { ...info.imageLabels, ...spec.labels, ...swarmLabels(task) },
+    labels: { ...inheritedLabels(info.imageLabels), ...spec.labels, ...swarmLabels(task) },
     image: info.image,
     imageText: spec.image,
     ...(info.healthcheck === undefined ? {} : { healthcheck: info.healthcheck }),
@@ -119,6 +119,17 @@ function logOf(task: Task, defaults: NodeDefaults): { log?: LogSettings; logConf
   const logConfig = logWithDefaults(task.logDriver ?? task.spec?.logDriver, defaults);
   const isPlain = logConfig.name === fileLogDriver && Object.keys(logConfig.options).length === 0;
   return isPlain ? {} : { log: effectiveLogSettings(logConfig), logConfig };
+}
+
+/** These say which stack or project a container belongs to, and what it may use of its node. */
+const reservedLabel = /^(com\.docker\.(stack|swarm|compose)|shoal)\./;
+
+/**
+ * The labels that a task takes from its image. An image of `docker commit` has the reserved labels
+ * of its container, which would show the task's events to the users of another stack.
+ */
+function inheritedLabels(labels: RequestInput['imageLabels'] = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels).filter(([name]) => !reservedLabel.test(name)));
 }
 
 function swarmLabels(task: Task): Record<string, string> {
