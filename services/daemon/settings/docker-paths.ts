@@ -8,6 +8,12 @@ import { isSystemError } from '#lib/disk/problem';
 import type { Flags } from '../process/flags.ts';
 import { type OptionReader, unusable } from './option-reader.ts';
 
+const usualPaths = {
+  dataRoot: '/var/lib/docker',
+  execRoot: '/run/docker',
+  pidfile: '/run/docker.pid',
+};
+
 /** Each of these is in a directory that dockerd has used, and shoald creates none of them. */
 const dataMarks = [
   'engine-id',
@@ -23,10 +29,8 @@ function realPath(path: string): string {
   return existsSync(full) ? realpathSync(full) : join(realPath(dirname(full)), basename(full));
 }
 
-function isDockers(path: string, usualPath: string, marks: readonly string[]): boolean {
-  return (
-    realPath(path) === realPath(usualPath) || marks.some((mark) => existsSync(join(path, mark)))
-  );
+function hasMark(path: string, marks: readonly string[]): boolean {
+  return marks.some((mark) => existsSync(join(path, mark)));
 }
 
 function namesDockerd(pidfile: string): boolean {
@@ -43,22 +47,25 @@ function namesDockerd(pidfile: string): boolean {
 export function checkPaths(
   read: OptionReader,
   { dataRoot, execRoot, pidfile }: Pick<Flags, 'dataRoot' | 'execRoot' | 'pidfile'>,
+  usual = usualPaths,
 ): void {
-  // A node that already has its data there must go on running.
+  // Earlier releases took every path, so a node that has run before keeps Docker's usual names.
   const isInUse = existsSync(join(dataRoot, 'format.json'));
+  const isReserved = (path: string, usualPath: string): boolean =>
+    !isInUse && realPath(path) === realPath(usualPath);
   read.check('data-root', () => {
-    if (isInUse || !isDockers(dataRoot, '/var/lib/docker', dataMarks)) return;
+    if (isInUse || !(isReserved(dataRoot, usual.dataRoot) || hasMark(dataRoot, dataMarks))) return;
     throw unusable(
       `${dataRoot} is the data directory of Docker Engine, which Shoal can neither read nor share: ` +
         `name another, such as ${join(dirname(resolve(dataRoot)), 'shoal')}`,
     );
   });
   read.check('exec-root', () => {
-    if (!isDockers(execRoot, '/run/docker', execMarks)) return;
+    if (!isReserved(execRoot, usual.execRoot) && !hasMark(execRoot, execMarks)) return;
     throw unusable(`${execRoot} belongs to Docker Engine: remove the option to use /run/shoal`);
   });
   read.check('pidfile', () => {
-    if (!isDockers(pidfile, '/run/docker.pid', []) && !namesDockerd(pidfile)) return;
+    if (!isReserved(pidfile, usual.pidfile) && !namesDockerd(pidfile)) return;
     throw unusable(`${pidfile} belongs to Docker Engine: remove the option, or name another file`);
   });
 }

@@ -3,7 +3,9 @@ import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { checkPaths } from './docker-paths.ts';
 import { loadSettings } from './load.ts';
+import { OptionReader } from './option-reader.ts';
 import type { Values } from './options.ts';
 
 async function machine(context: TestContext) {
@@ -44,4 +46,20 @@ test('settings: directories of a Docker Engine, also behind a link → refused a
   // A node that has run there before goes on running.
   await writeFile(join(data, 'format.json'), '');
   assert.equal((await load({ 'data-root': data })).flags.dataRoot, data);
+});
+
+test('settings: a node that has run with Docker’s usual paths → starts, unless Docker uses them', async (context) => {
+  const { folder } = await machine(context);
+  const [execRoot, pidfile] = [join(folder, 'run'), join(folder, 'docker.pid')];
+  const check = (): void => {
+    const read = new OptionReader({ values: {} });
+    const paths = { dataRoot: folder, execRoot, pidfile };
+    checkPaths(read, paths, { ...paths, dataRoot: join(folder, 'docker') });
+    read.finish();
+  };
+  assert.throws(check, /2 problems/);
+  await writeFile(join(folder, 'format.json'), '');
+  assert.doesNotThrow(check);
+  await mkdir(join(execRoot, 'libnetwork'), { recursive: true });
+  assert.throws(check, /a problem:\n.*--exec-root: .* belongs to Docker Engine/);
 });
