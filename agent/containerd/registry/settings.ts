@@ -1,6 +1,6 @@
 /** The node's settings for registries. */
 import { ShoalError } from '#lib/errors';
-import type { ProxySettings } from './transport/proxy.ts';
+import { maskPassword, type ProxySettings } from './transport/proxy.ts';
 
 export interface RegistrySettings {
   /** `host[:port]` or CIDR blocks that may use plain HTTP. Loopback always may. */
@@ -27,7 +27,7 @@ function checkMirror(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isPlain = url?.pathname === '/' && `${url.search}${url.hash}${url.username}` === '';
   if (isPlain && (url.protocol === 'https:' || url.protocol === 'http:')) return url.origin;
-  const message = `registry mirror ${JSON.stringify(text)} is not usable: want https://host[:port]`;
+  const message = `registry mirror ${JSON.stringify(maskPassword(text))} is not usable: want https://host[:port]`;
   throw new ShoalError('invalid_argument', message);
 }
 
