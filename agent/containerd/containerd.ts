@@ -55,6 +55,9 @@ import type {
   RuntimeFeatures,
 } from './types.ts';
 
+/** Enough for the exit and the restart of every container of a node. */
+const earlyEventsMax = 10_000;
+
 const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
 /** Measured: two starts per processor keep a machine busy, four are not faster. */
@@ -106,6 +109,8 @@ export class ContainerdRuntime implements Runtime {
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
   readonly #stopping: AbortController;
   #loops: readonly Promise<void>[] = [];
+  /** Undefined once they were taken. */
+  #earlyEvents: RuntimeEvent[] | undefined = [];
 
   private constructor(
     connection: Connection,
@@ -175,6 +180,12 @@ export class ContainerdRuntime implements Runtime {
     return () => this.#listeners.delete(listener);
   }
 
+  takeEarlyEvents(): readonly RuntimeEvent[] {
+    const events = this.#earlyEvents ?? [];
+    this.#earlyEvents = undefined;
+    return events;
+  }
+
   async devices(): Promise<readonly string[]> {
     return [...(await readCdiCatalog(cdiDirectories)).devices.keys()];
   }
@@ -196,6 +207,9 @@ export class ContainerdRuntime implements Runtime {
   }
 
   emit(event: RuntimeEvent): void {
+    if (this.#earlyEvents !== undefined && this.#earlyEvents.length < earlyEventsMax) {
+      this.#earlyEvents.push(event);
+    }
     for (const listener of [...this.#listeners]) {
       try {
         listener(event);

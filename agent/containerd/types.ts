@@ -469,6 +469,11 @@ export interface Runtime {
   watch(listener: (event: RuntimeEvent) => void): () => void;
   /** Passes an event that only the caller knows to the watchers. */
   emit(event: RuntimeEvent): void;
+  /**
+   * Returns the events since the runtime was opened, and stops keeping them. They include the exits
+   * of containers that ended while the daemon was down.
+   */
+  takeEarlyEvents?(): readonly RuntimeEvent[];
   /** The names of the devices in the node's CDI specs. */
   devices(): Promise<readonly string[]>;
   /** Version strings of containerd and runc for `docker info`. */

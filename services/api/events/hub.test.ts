@@ -67,6 +67,15 @@ describe('events of this node', () => {
     );
   });
 
+  test('a container ended before the API started → its exit is reported', async () => {
+    const { events } = harness.server;
+    events.stop();
+    const takeEarlyEvents = (): ContainerEvent[] => [{ kind: 'exit', id, exit }];
+    Object.assign(harness.backend.runtime, { takeEarlyEvents });
+    events.start();
+    assert.deepEqual(await actions(), ['container die', 'network disconnect', 'volume unmount']);
+  });
+
   test('a slow look-up for one event → later events of routes wait for it', async (t) => {
     const found = deferred<typeof info>();
     t.mock.method(harness.backend.runtime.containers, 'inspect', () => found.promise, { times: 1 });

@@ -51,6 +51,7 @@ export class EventHub {
     const { conditions, runtime, bridges, standalone, localVolumes } = this.#deps.backend;
     for (const condition of conditions?.all ?? [])
       this.#onCondition({ condition, hasEnded: false });
+    for (const event of runtime.takeEarlyEvents?.() ?? []) this.#onRuntime(event);
     this.#unwatch = [
       conditions?.watch((change) => this.#onCondition(change)),
       runtime.watch((event) => this.#onRuntime(event)),
