@@ -8,6 +8,7 @@ import type {
 } from '#agent/containerd/types';
 import { isRestarting } from '#agent/standalone/next-step';
 import { clockSkewMsMax } from '#lib/time/skew';
+import type { ContainerSpec } from '#proto/gen/swarm';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';
 import { isObject } from './codec.ts';
@@ -31,6 +32,7 @@ import {
   healthcheckJson,
   type JsonObject,
 } from './run/inspect-config.ts';
+import { taskHostConfigJson } from './task-host-config.ts';
 
 function msOf(time: string | undefined): number {
   const parsed = time === undefined ? undefined : parseRfc3339(time);
@@ -236,10 +238,12 @@ export interface InspectContext {
   readonly cgroupVersion: string;
   /** The ids of the commands that users run in the container. */
   readonly execIds?: readonly string[];
+  /** The spec of the container's task, if it has one. */
+  readonly spec?: ContainerSpec | undefined;
 }
 
 export function containerJson(info: ContainerInfo, context: InspectContext) {
-  const { image, agentStatus, localIds, cgroupVersion, execIds = [] } = context;
+  const { image, agentStatus, localIds, cgroupVersion, execIds = [], spec } = context;
   const { request } = info;
   const [path = '', ...args] = info.commandLine;
   return {
@@ -262,7 +266,10 @@ export function containerJson(info: ContainerInfo, context: InspectContext) {
     ProcessLabel: '',
     AppArmorProfile: request.appArmorProfile ?? '',
     ExecIDs: execIds.length === 0 ? null : execIds,
-    HostConfig: hostConfigJson(request, agentStatus, cgroupVersion),
+    HostConfig: {
+      ...hostConfigJson(request, agentStatus, cgroupVersion),
+      ...(spec && taskHostConfigJson(spec, request)),
+    },
     GraphDriver: { Name: 'overlayfs', Data: null },
     Mounts: mountsJson(request, agentStatus.standalone),
     Config: configJson(info, image, agentStatus),

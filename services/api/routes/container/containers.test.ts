@@ -4,7 +4,7 @@ import { plainImageConfig } from '#agent/containerd/testing/defaults';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Duration } from '#proto/gen/google';
-import { ContainerSpec, Task, TaskSpec } from '#proto/gen/swarm';
+import { ContainerSpec, Mount, MountType, Task, TaskSpec } from '#proto/gen/swarm';
 import { busybox, fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeContainer, makeImage } from '../../testing/objects.ts';
@@ -309,6 +309,30 @@ describe('containers', () => {
       backend.assigned = [];
     }
     assert.deepEqual(backend.runtime.calls, [`stop ${web.id} 45000`, `stop ${db.id} 20000`]);
+  });
+
+  test('inspect: the container of a task → the DNS settings, hosts and mounts of its spec', async (t) => {
+    const { backend } = harness;
+    const info = makeContainer('a1', 'web', { labels: { 'com.docker.swarm.task.id': 't1' } });
+    const mounts = [
+      { type: 'bind', source: '/v', target: '/db', options: [], volume: 'db1' },
+    ] as const;
+    backend.runtime.containerFacts = [{ ...info, request: { ...info.request, mounts } }];
+    const container = ContainerSpec.create({
+      dnsConfig: { nameservers: ['10.0.0.53'], search: ['corp'], options: ['ndots:2'] },
+      hosts: ['fd00::1 db sql'],
+      mounts: [Mount.create({ type: MountType.VOLUME, source: 'db{{.Task.Slot}}', target: '/db' })],
+    });
+    backend.assigned = [Task.create({ id: 't1', spec: TaskSpec.create({ container }) })];
+    t.after(() => {
+      backend.assigned = [];
+    });
+    const { Dns, DnsSearch, DnsOptions, ExtraHosts, Mounts } = (
+      await harness.get('/containers/web/json')
+    ).HostConfig;
+    assert.deepEqual([Dns, DnsSearch, DnsOptions], [['10.0.0.53'], ['corp'], ['ndots:2']]);
+    assert.deepEqual(ExtraHosts, ['db:fd00::1', 'sql:fd00::1']);
+    assert.deepEqual(Mounts, [{ Type: 'volume', Source: 'db1', Target: '/db' }]);
   });
 
   test('wait: running → headers at once, the exit code when it ends', async () => {

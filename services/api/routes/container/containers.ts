@@ -7,6 +7,7 @@ import { filterInTurns } from '#lib/pace/slices';
 import { ignoreRejection } from '#lib/signal';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel } from '#proto/model/task-name';
+import { taskOf } from '../../access/confine/backend.ts';
 import type { Backend } from '../../backend.ts';
 import { containerJson, containerSummaryJson, stateOf } from '../../convert/container.ts';
 import { currentContainerJson } from '../../convert/removed-fields.ts';
@@ -77,7 +78,8 @@ export async function inspected(backend: Backend, container: ContainerInfo) {
   const localIds = localNetworkIds(backend);
   const { cgroupVersion } = backend.machine();
   const execIds = backend.containers.execs.runningIn(container.id);
-  const context = { image, agentStatus, localIds, cgroupVersion, execIds };
+  const spec = taskOf(backend, container)?.spec?.container;
+  const context = { image, agentStatus, localIds, cgroupVersion, execIds, spec };
   return { image, shown: containerJson(container, context) };
 }
 
