@@ -1,14 +1,14 @@
 /** Errors that name a line of the Dockerfile. Clients show the line from `details.line`. */
 import { isShoalError, ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
+import { buildKitAdvice } from '../buildkit/refusal.ts';
 
 interface Place {
   readonly line: number;
 }
 
 /** The advice for what only BuildKit itself can build. */
-export const realBuildKit =
-  'to build with BuildKit itself, run "docker buildx create --use --driver docker-container --driver-opt default-load=true"';
+export const realBuildKit = `to build with BuildKit itself, ${buildKitAdvice}`;
 
 /** A mistake in the instruction at hand. `atLine` adds its line. */
 export function refusal(problem: string): ShoalError {

@@ -51,7 +51,7 @@ const keywords: ReadonlySet<string> = new Set(
 );
 
 /** Docker's own frontends, also through a mirror, with any tag or digest. */
-const ownSyntax = /^([^/\s]+[.:][^/\s]+\/(\S+\/)?)?docker\/dockerfile(-upstream)?([:@]|$)/;
+export const ownSyntax = /^([^/\s]+[.:][^/\s]+\/(\S+\/)?)?docker\/dockerfile(-upstream)?([:@]|$)/;
 
 function checkSyntax(directive: Directive | undefined): void {
   if (directive === undefined) return;
