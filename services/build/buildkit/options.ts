@@ -4,6 +4,7 @@
  */
 import type { Ulimit } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
+import { ownSyntax } from '../dockerfile/parse.ts';
 import type { BuildRequest, StepLimits } from '../types.ts';
 import { isTrue, type Options, type ValueReaders, withPrefix } from './option-values.ts';
 import { needsBuildKit } from './refusal.ts';
@@ -40,8 +41,6 @@ const ignored = [
   ...['multi-platform', 'attest:', 'hostname'],
 ];
 
-const officialFrontend = /^(docker\.io\/)?docker\/dockerfile(-upstream)?([:@]|$)/;
-
 function isListed(names: readonly string[], key: string): boolean {
   return names.some((name) => (name.endsWith(':') ? key.startsWith(name) : key === name));
 }
@@ -53,7 +52,7 @@ function listOf(value: string | undefined): readonly string[] {
 function refuseFrontend(frontend: string, { source = '' }: Options): void {
   if (frontend === 'dockerfile.v0') return;
   if (frontend !== 'gateway.v0') throw needsBuildKit(`the frontend ${frontend}`);
-  if (!officialFrontend.test(source)) throw needsBuildKit(`the frontend ${source}`);
+  if (!ownSyntax.test(source)) throw needsBuildKit(`the frontend ${source}`);
 }
 
 function refuseUnsupported(options: Options): void {
