@@ -8,7 +8,7 @@ import { entryOf, errorAt, isMap, type Node, type Source } from './document/node
 import { type Reader, text, textOrTexts } from './document/readers.ts';
 import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
-import { environmentOf } from './model/env-files.ts';
+import { environmentOf, type WrittenValue, writtenValues } from './model/env-files.ts';
 import type { Environment } from './model/environment.ts';
 import {
   type Network,
@@ -56,6 +56,8 @@ export interface Loaded {
   readonly warnings: readonly string[];
   /** Variables that the files use without a default, and that have no value. */
   readonly unset: readonly string[];
+  /** By service: the lines of its env files from which it gets another value than the written one. */
+  readonly interpreted: ReadonlyMap<string, readonly WrittenValue[]>;
   /** Builds an error that names the place of an option of a service. */
   readonly errorIn: (service: string, key: string, problem: string) => Error;
 }
@@ -73,31 +75,41 @@ function isInactive(service: Node, active: readonly string[]): boolean {
   return names.length > 0 && !active.includes('*') && !names.some((name) => active.includes(name));
 }
 
-function readCompleteService(node: Node): ProjectService {
+function readCompleteService(node: Node): [ProjectService, WrittenValue[]] {
   const whole = withoutConflicts(readService(node), node);
   const { environment = {}, env_file = [], label_file, profiles: _, ...service } = whole;
   for (const key of ['platform', 'pull_policy'] as const) {
     if (service[key] !== undefined && service.build === undefined) node.source.ignored.add(key);
   }
-  return {
+  const ofFiles = environmentOf(env_file, environment);
+  const interpreted = [...writtenValues(env_file).values()].filter(
+    ({ place: { key }, value }) => !Object.hasOwn(environment, key) && ofFiles[key] !== value,
+  );
+  const complete = {
     ...service,
     ...(label_file === undefined ? {} : { labels: { ...label_file, ...service.labels } }),
-    environment: { ...environmentOf(env_file, environment), ...environment },
+    environment: { ...ofFiles, ...environment },
   };
+  return [complete, interpreted];
 }
 
 function readServices(
   services: ReadonlyMap<string, Node>,
   active: readonly string[],
   warnings: Set<string>,
-): Record<string, ProjectService> {
+): Pick<Project, 'services'> & Pick<Loaded, 'interpreted'> {
   const read: Record<string, ProjectService> = {};
+  const interpreted = new Map<string, WrittenValue[]>();
   for (const [name, node] of services) {
     if (isInactive(node, active)) {
       warnings.add(`service ${name} is left out: no --profile names one of its profiles`);
-    } else read[name] = readCompleteService(node);
+      continue;
+    }
+    const [service, lines] = readCompleteService(node);
+    read[name] = service;
+    interpreted.set(name, lines);
   }
-  return effectiveDependencies(read, warnings);
+  return { services: effectiveDependencies(read, warnings), interpreted };
 }
 
 function readSection<T>(document: Node, section: string, read: Reader<T>): Record<string, T> {
@@ -143,8 +155,9 @@ export function loadCompose(
     const problem = `has ${services.size} entries, ${servicesMax} are allowed: split the stack`;
     throw errorAt(entryOf(document, 'services') ?? document, problem);
   }
+  const read = readServices(services, profiles, shared.warnings);
   const project = {
-    services: readServices(services, profiles, shared.warnings),
+    services: read.services,
     networks: readSection(document, 'networks', readNetwork),
     volumes: readSection(document, 'volumes', readVolume),
     secrets: readSection(document, 'secrets', readData),
@@ -152,6 +165,7 @@ export function loadCompose(
   };
   return {
     project,
+    interpreted: read.interpreted,
     warnings: warningsOf(shared),
     unset: [...shared.unset].sort(),
     errorIn: (service, key, problem) => {

@@ -8,7 +8,7 @@ import { decodeText } from '#lib/text/text-file';
 import { envFileWarnings, envLines } from '../../parse/env-file.ts';
 import { chargeText, lineBreak } from '../document/budget.ts';
 import { addDotEnv, dotEnvEntries, type EnvEntry } from '../document/dot-env.ts';
-import { remark } from '../document/findings.ts';
+import { type Place, remark } from '../document/findings.ts';
 import { errorAt, isList, isMap, type Node, parsedAt, type Source } from '../document/node.ts';
 import { flag, oneOf, type Reader, shape, text } from '../document/readers.ts';
 import { lookUp } from '../document/substitute.ts';
@@ -135,6 +135,26 @@ export function environmentOf(
     });
   }
   return Object.fromEntries(values);
+}
+
+/** A line of an env file, with the value that `docker stack` and Shoal 0.2.0 take from it. */
+export interface WrittenValue {
+  readonly place: Place;
+  readonly value: string;
+}
+
+/** Returns the last line that sets each variable, also from files that `docker stack` refuses. */
+export function writtenValues(files: readonly EnvFile[]): ReadonlyMap<string, WrittenValue> {
+  const values = new Map<string, WrittenValue>();
+  for (const { name: file, text, node } of files) {
+    for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+      const [, key, value] = /^\s*([^\s=#][^\s=]*)=(.*)$/s.exec(line) ?? [];
+      if (key === undefined) continue;
+      const place = { file, line: index + 1, key };
+      values.set(key, { place, value: value || (node.source.variable(key) ?? '') });
+    }
+  }
+  return values;
 }
 
 /** Values in the files of `label_file` may use earlier labels, but no variables. */

@@ -15,6 +15,7 @@ import { checkStackName } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { DryRunClient, ReadingClient } from './plan/dry-run.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
+import { warnOfReinterpreted } from './reinterpreted.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused, waitForStack } from './wait.ts';
 
@@ -103,6 +104,7 @@ export async function deployStack(
   const specs = stackSpecs(stack, { ...loaded, project }, allowed);
   refuseAmbiguousNames('secret', specs.secrets);
   refuseAmbiguousNames('config', specs.configs);
+  await warnOfReinterpreted(context, stack, loaded);
   const work = planImages(context, stack, loaded, flags);
   const deployment: Deployment = {
     stack,
