@@ -64,6 +64,27 @@ type Value = Pick<EnvEntry, 'value' | 'warnings'>;
 
 const forDollarSign = 'to keep a dollar sign, put the value in single quotes';
 
+/** Shoal 0.2.0 read these texts differently, and a deployed password may be one of them. */
+const changedReadings = {
+  hash: 'starts with #, which Shoal 0.2.0 read as a comment: put the value in quotes',
+  backslashes:
+    'keeps both backslashes of \\\\, where Shoal 0.2.0 kept one: ' +
+    'put the value in double quotes, with two backslashes for each one that you want',
+  escape:
+    'has an escape such as \\b or \\f, which is one character, where Shoal 0.2.0 kept the ' +
+    'backslash: to keep it, write it twice',
+  default:
+    'has a $ or braces after :- or :+ that Shoal 0.2.0 kept as text: ' +
+    `write \${NAME} for a variable; ${forDollarSign}`,
+} as const;
+
+function withWarning(value: Value, applies: boolean, warning: string): Value {
+  return applies ? { ...value, warnings: [...value.warnings, warning] } : value;
+}
+
+/** Matches `${A:-` and its like, up to a brace or a `$` that does not belong to a `${…}`. */
+const textInDefault = /\$\{\w+:?[-+][^${}]*(?:\$[$a-zA-Z_]|\{)/;
+
 function filled(text: string, variables: Variables): Value {
   const { text: value, unset, isCut } = substitute(text, variables, 'compose');
   // `PASSWORD=$ECRET` looks like a variable, too, so only names in braces are printed.
@@ -73,25 +94,30 @@ function filled(text: string, variables: Variables): Value {
     const cause = 'which is read as a variable and has no value';
     warnings.push(`loses a $ and the word after it, ${cause}: ${forDollarSign}`);
   }
-  return { value, warnings };
+  return withWarning({ value, warnings }, textInDefault.test(text), changedReadings.default);
 }
 
 function plainValue(line: string, variables: Variables): Value {
   if (/^["']/.test(line)) throw new Error('a quote is not closed');
   const comment = line.indexOf(' #');
   const text = (comment === -1 ? line : line.slice(0, comment)).trimEnd();
-  const { value, warnings } = filled(text, variables);
-  if (!/^#\s|\t#/.test(text)) return { value, warnings };
+  const value = filled(text, variables);
+  if (!/^#\s|\t#/.test(text)) return withWarning(value, text.startsWith('#'), changedReadings.hash);
   const keeps =
     'keeps a # and the text after it, because a comment needs a value and a space before it: ' +
     'put the value in quotes, also an empty one';
-  return { value, warnings: [...warnings, keeps] };
+  return withWarning(value, true, keeps);
 }
 
 function unescaped(text: string): string {
   return text.replace(/\\([abfnrtv$"\\]|0[0-3][0-7]{2})/g, (_, code: string) =>
     code.length > 1 ? String.fromCharCode(Number.parseInt(code, 8)) : (escapes[code] ?? code),
   );
+}
+
+function doubleQuotedValue(text: string, variables: Variables): Value {
+  const hasRareEscape = /\\(?:[abfv]|0[0-3][0-7]{2})/.test(text.replaceAll('\\\\', ''));
+  return withWarning(filled(unescaped(text), variables), hasRareEscape, changedReadings.escape);
 }
 
 function readValue(reader: Reader, variables: Variables): Value {
@@ -104,8 +130,9 @@ function readValue(reader: Reader, variables: Variables): Value {
   if ((reader.take(endOfLine) ?? reader.take(nextAssignment)) === undefined) {
     throw new Error('there is text after the quotes: put the whole value in one pair of quotes');
   }
-  if (single === undefined) return filled(unescaped(double ?? ''), variables);
-  return { value: single.replace(/\\[\s\S]/g, (two) => (two === "\\'" ? "'" : two)), warnings: [] };
+  if (single === undefined) return doubleQuotedValue(double ?? '', variables);
+  const value = single.replace(/\\[\s\S]/g, (two) => (two === "\\'" ? "'" : two));
+  return withWarning({ value, warnings: [] }, single.includes('\\\\'), changedReadings.backslashes);
 }
 
 /** Returns undefined for `NAME` alone if there is no such variable. */
