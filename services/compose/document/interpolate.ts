@@ -68,11 +68,30 @@ function readingOf(node: Node, text: string): Filled {
   return own;
 }
 
+const projectNameWarning =
+  `has the project's name in place of ${projectNameVariable}, which you have not set. docker ` +
+  'stack and Shoal 0.2.0 leave it empty. Set the variable to the value that you want';
+
+/** Matches the uses that `docker stack` accepts and fills with nothing. */
+const plainProjectName = new RegExp(
+  `\\$(?:${projectNameVariable}\\b|\\{${projectNameVariable}\\})`,
+);
+
+/** The name may be part of the path or the name of a volume, which then has other data. */
+function usesProjectName({ source }: Node, text: string): boolean {
+  return (
+    plainProjectName.test(text.replaceAll('$$', '')) &&
+    source.variable(projectNameVariable) === undefined &&
+    source.projectName() !== undefined
+  );
+}
+
 function textOf(node: Node, text: string): string {
   try {
     const filled = charging(node, () => readingOf(node, text));
     for (const name of filled.unset) node.source.unset.add(name);
     if (filled.isCut) warnAt(node, cutWarning);
+    if (usesProjectName(node, text)) warnAt(node, projectNameWarning);
     return filled.text;
   } catch (error) {
     if (error instanceof FillError) throw errorAt(node, `cannot be filled in: ${error.message}`);
