@@ -323,6 +323,7 @@ describe('cluster routes', () => {
         NodeState: 'ready',
       };
       assert.deepEqual(await list(`?${filters({ name: ['d'], node: ['w1'] })}`), { Volumes: [db] });
+      assert.deepEqual(await list(`?${filters({ name: ['^d.$'] })}`), { Volumes: [db] });
       assert.equal((await list()).Volumes.length, 2);
       assert.deepEqual(await list(`?${filters({ node: ['m1'] })}`), { Volumes: [] });
     });
