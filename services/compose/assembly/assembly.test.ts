@@ -256,3 +256,16 @@ test('profiles: one of them is active, * or none → the service is kept or left
     assert.throws(() => loadProject({ files, profiles }, 'c.yml'), /cpuset is not supported/);
   }
 });
+
+test('a later file names an env file again → it keeps its place, unless it is spelled differently', () => {
+  const valueWith = (path: string): unknown => {
+    const files = {
+      '1.yml': 'services: {web: {env_file: [a, b]}}',
+      '2.yml': `services: {web: {env_file: [${path}]}}`,
+      a: 'FROM=a',
+      b: 'FROM=b',
+    };
+    return loadProject({ files }, '1.yml', '2.yml').project.services.web?.environment.FROM;
+  };
+  assert.deepEqual(['a', './a'].map(valueWith), ['b', 'a']);
+});

@@ -191,10 +191,14 @@ function references(kind: ReferenceKind): Merge {
   };
 }
 
-/** Files of the same name in two directories are two files. */
-const files = listBy((item) =>
-  item.source.resolvePath(isMap(item.value) ? textOf(item, 'path') : String(item.value)),
-);
+/**
+ * Files of the same name in two directories are two files. As in Compose, so are `a` and `./a`:
+ * the later one is read again, and wins over the files between them.
+ */
+const files = listBy((item) => {
+  const path = isMap(item.value) ? textOf(item, 'path') : String(item.value);
+  return JSON.stringify([item.source.resolvePath(path), path]);
+});
 
 /** Pools of the same subnet are merged key by key. */
 const pools: Merge = (before, after) => {
