@@ -38,6 +38,7 @@ test('create: impossible specs → refused with the reason, and nothing is kept'
     [withOption('bridge.name', 'a\nb'), /not an interface name/],
     [withOption('bridge.enable_icc', 'no'), /want true or false/],
     [withOption('bridge.enable_ip_masquerade', 'false'), /is not available/],
+    [withOption('bridge.gateway_mode_ipv4', 'routed'), /"routed" is not available/],
   ];
   for (const [spec, message] of cases) await assert.rejects(bridges.create(spec), message);
   assert.equal(bridges.list().length, 1);
