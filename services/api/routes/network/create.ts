@@ -7,8 +7,10 @@ import {
   Driver,
   IPAMConfigAddressFamily,
   type NetworkSpec,
+  RemoveNetworkRequest,
 } from '#proto/gen/swarm';
 import { macvlanDriver, networkName, overlayDriver } from '#proto/model/network';
+import { wantedPrefix } from '#proto/model/validate/network';
 import { networkWarnings } from '#proto/model/validate/warnings';
 import { inputOf } from '../../convert/codec.ts';
 import { networkSpec } from '../../convert/spec/network-spec.ts';
@@ -51,7 +53,20 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
   const control = backend.swarm.control();
   const query = CreateNetworkRequest.create({ spec: wanted });
   const { network } = await control.createNetwork(query, callOptions(request));
-  const { id } = must(network, 'control returns the created network');
+  const { id, ipam } = must(network, 'control returns the created network');
+  // A leader before version 0.3.0 takes a subnet such as 0.0.0.0/26 for real addresses.
+  const unchosen = ipam?.configs.find((config) => wantedPrefix(config) !== undefined);
+  if (unchosen !== undefined) {
+    await control.removeNetwork(
+      RemoveNetworkRequest.create({ networkId: id }),
+      callOptions(request),
+    );
+    throw new ShoalError(
+      'unimplemented',
+      `network ${name}: the leader runs a version that cannot choose a subnet for ` +
+        `${unchosen.subnet}: upgrade all managers, or name a subnet`,
+    );
+  }
   return json({ Id: id, Warning: networkWarnings(wanted).join('; ') }, 201);
 }
 
