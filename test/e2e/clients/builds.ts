@@ -74,6 +74,20 @@ async function compose(t: TestContext): Promise<void> {
   assert.equal(await mustDocker(host, ['run', '--rm', 'buildx-b']), 'from-the-context');
 }
 
+async function bakeAndUp(t: TestContext): Promise<void> {
+  const directory = await project(t, {
+    Dockerfile: 'FROM busybox\nARG WORD\nRUN echo $WORD >/word\nCMD ["cat", "/word"]',
+  });
+  const file = join(directory, 'compose.yaml');
+  const app = `{image: baked, network_mode: none, build: {context: "${directory}", args: [WORD=up]}}`;
+  await writeFile(file, `name: baked\nservices: {app: ${app}}`);
+  t.after(() => docker(host, ['compose', '-f', file, 'down', '--rmi=all']));
+  const bake = ['buildx', 'bake', '-f', file, `--allow=fs.read=${directory}`];
+  await mustDocker(host, [...bake, '--set=app.args.WORD=bake']);
+  assert.equal(await mustDocker(host, ['run', '--rm', 'baked']), 'bake\n');
+  assert.match(await mustDocker(host, ['compose', '-f', file, 'up', '--build']), /app-1 +\| up\n/);
+}
+
 async function interruptAndPrune(t: TestContext): Promise<void> {
   const directory = await project(t, { Dockerfile: 'FROM busybox\nRUN echo started; sleep 4321' });
   const env = { ...process.env, ...clientEnv(host) };
@@ -104,6 +118,7 @@ export function buildxBuilds(): void {
   );
   it('a failed step → its line; several platforms → the command for a real BuildKit', failures);
   it('compose build: services that build on another → their images', compose);
+  it('bake, then compose up --build → each leaves its image on the node', bakeAndUp);
   it(
     'Ctrl-C → the step ends and leaves nothing; builder prune → an empty cache',
     interruptAndPrune,
