@@ -3,9 +3,11 @@ import { builtInDefaults, type NodeDefaults, ulimitsWithDefaults } from '#agent/
 import type { Platform } from '#agent/containerd/registry/platform';
 import type { Images } from '#agent/containerd/types';
 import type { Standalone } from '#agent/standalone/standalone';
+import type { Clock } from '#lib/clock';
 import type { LocalRegistry } from '#services/registry/local-registry';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
 import type { Results } from './buildah/results.ts';
+import type { Rerun } from './buildah/superseded.ts';
 import { readOwnLimits, stepUlimits } from './buildah/ulimits.ts';
 import type { DirectoryCopies } from './context/copies.ts';
 import type { RemoteDeps } from './context/remote.ts';
@@ -31,6 +33,8 @@ interface Build extends BuildOptions, BuildDeps {
   readonly request: BuildRequest;
   readonly buildah: Buildah;
   readonly results: Results;
+  readonly reruns: Rerun[];
+  readonly clock: Clock;
   readonly copies: DirectoryCopies;
   readonly workspace: Workspace;
   readonly report: Report;

@@ -5,12 +5,14 @@ import type { Platform } from '#agent/containerd/registry/platform';
 import type { Images } from '#agent/containerd/types';
 import type { Standalone } from '#agent/standalone/standalone';
 import type { LentNetwork, NetworkSettings } from '#agent/standalone/types';
+import type { Clock } from '#lib/clock';
 import { deferred } from '#lib/signal';
 import { serveAgent } from './agents.ts';
 import { findBaseImage } from './base-images.ts';
 import { type BuildPlaces, buildArguments, sharedPaths } from './buildah/arguments.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
 import { callKey, type Results } from './buildah/results.ts';
+import type { Rerun } from './buildah/superseded.ts';
 import { BuildContext } from './context/context.ts';
 import { checkOut, type RemoteDeps } from './context/remote.ts';
 import type { Sources } from './context/sources.ts';
@@ -27,6 +29,9 @@ export interface NodeHostDeps extends RemoteDeps {
   readonly workspace: Workspace;
   readonly sources: Pick<Sources, 'files' | 'stampOf'>;
   readonly results: Results;
+  /** The host adds those of this build. */
+  readonly reruns: Rerun[];
+  readonly clock: Clock;
   readonly endpoint: () => Promise<Endpoint>;
   readonly cgroup: string;
   readonly report: Report;
@@ -108,10 +113,19 @@ export class NodeHost implements BuildHost {
     if (id !== undefined && (await buildah.has(id))) {
       for (const event of call.output.cached(id)) await this.report(event);
     } else {
-      // Steps that run again replace their results, on which other calls have built.
-      id = await this.#runBuildah(call).finally(() => call.usesCache || results.clear());
+      id = await (call.usesCache ? this.#runBuildah(call) : this.#runAgain(call));
     }
     if (key !== undefined) results.set(key, id);
+    return id;
+  }
+
+  /** The steps replace their results, on which other calls have built. */
+  async #runAgain(call: BuildahCall): Promise<string> {
+    const { results, reruns, clock } = this.#deps;
+    const startedMs = clock.now();
+    const id = await this.#runBuildah(call);
+    results.clear();
+    reruns.push({ history: (await this.documentOf(id)).history ?? [], startedMs });
     return id;
   }
 

@@ -5,6 +5,8 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { namesIn } from '../workspace.ts';
+import type { History } from './superseded.ts';
 
 interface StoredImage {
   readonly id: string;
@@ -15,12 +17,25 @@ export function imageIdOf(config: string | Uint8Array): string {
   return createHash('sha256').update(config).digest('hex');
 }
 
+function configPath(storage: string, id: string): string {
+  return join(storage, 'overlay-images', id, `=${Buffer.from(`sha256:${id}`).toString('base64')}`);
+}
+
+/** By id, also of the results of earlier steps. Leaves out the images that it cannot read. */
+export async function storedHistories(storage: string): Promise<ReadonlyMap<string, History>> {
+  const histories = new Map<string, History>();
+  for (const id of await namesIn(join(storage, 'overlay-images'))) {
+    const config = await readFile(configPath(storage, id), 'utf8').catch(() => '');
+    if (imageIdOf(config) === id) histories.set(id, JSON.parse(config).history ?? []);
+  }
+  return histories;
+}
+
 /** The configuration of an image; undefined unless the storage has the whole image. */
 export async function storedConfig(storage: string, id: string): Promise<string | undefined> {
   const directory = join(storage, 'overlay-images');
   try {
-    const name = `=${Buffer.from(`sha256:${id}`).toString('base64')}`;
-    const config = await readFile(join(directory, id, name));
+    const config = await readFile(configPath(storage, id));
     // buildah replaces this file atomically, and adds the manifest after the layers.
     const images: readonly StoredImage[] = JSON.parse(
       await readFile(join(directory, 'images.json'), 'utf8'),
