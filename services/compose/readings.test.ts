@@ -154,6 +154,12 @@ describe('env_file', () => {
     assert.equal(warnings, '');
   });
 
+  test('the long form, and only the format raw accepts it → refused with that advice', () => {
+    const withText = (e: string) => () => read('env_file: [{path: e}]', { e });
+    assert.throws(withText("P='abc"), /a quote is not closed\. .* add format: raw$/);
+    assert.throws(withText('not a name'), /it must be NAME=VALUE$/);
+  });
+
   test("docker stack refuses it → Compose's reading", () => {
     const { container } = read('env_file: e', { e: 'A = 1\nexport B="2\n3"\n' });
     assert.deepEqual(container.Env, ['A=1', 'B=2\n3']);

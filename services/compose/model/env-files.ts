@@ -54,12 +54,16 @@ function asWritten({ name, text }: EnvFile, source: Source): Values {
   return new Map(lines.map(({ name, value }) => [name, value]));
 }
 
+function isOverBudget(error: unknown): boolean {
+  return error instanceof BudgetError || (error as Error).cause instanceof BudgetError;
+}
+
 /** Returns undefined if `parse` refuses the format of the file. */
 function unlessRefused<T>(parse: () => T): T | undefined {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof BudgetError || (error as Error).cause instanceof BudgetError) throw error;
+    if (isOverBudget(error)) throw error;
     return undefined;
   }
 }
@@ -118,6 +122,17 @@ function addEitherFormat(values: Values, file: EnvFile, given: Source): void {
   }
 }
 
+/** An error names the format `raw` if that would accept the file. */
+function addComposeFormat(values: Values, file: EnvFile, given: Source): void {
+  try {
+    addDotEnv(values, file, given);
+  } catch (cause) {
+    if (isOverBudget(cause) || !unlessRefused(() => asWritten(file, given))) throw cause;
+    const advice = 'To take each value as it is written, add format: raw';
+    throw new Error(`${(cause as Error).message}. ${advice}`, { cause });
+  }
+}
+
 /** Later files win. Their values may use `own`, the variables that the service sets itself. */
 export function environmentOf(
   files: readonly EnvFile[],
@@ -130,7 +145,7 @@ export function environmentOf(
       source.variable(name) ?? (Object.hasOwn(own, name) ? (own[name] ?? undefined) : undefined);
     parsedAt(file.node, () => {
       if (file.format === 'either') addEitherFormat(values, file, { ...source, variable });
-      else if (file.format === 'compose') addDotEnv(values, file, { ...source, variable });
+      else if (file.format === 'compose') addComposeFormat(values, file, { ...source, variable });
       else for (const [name, value] of asWritten(file, source)) values.set(name, value);
     });
   }
