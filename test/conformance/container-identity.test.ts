@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import { builtInDefaults } from '#agent/container/defaults';
 import { containerRequest } from '#agent/task/executor/container-request';
 import { BoolValue, Duration, Int64Value } from '#proto/gen/google';
 import {
@@ -17,7 +18,6 @@ import {
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { logSettingsOf } from '#proto/model/logging/log-driver';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { templateContextOf } from '#proto/model/template';
 import { runs } from '#test/support/runs';
@@ -58,6 +58,7 @@ const logChange = fc.constantFrom(
   Driver.create({ name: 'local', options: { tag: 'x' } }),
   Driver.create({ options: { 'max-size': '-1' } }),
   Driver.create({ options: { 'max-size': '5m' } }),
+  Driver.create({ name: 'json-file' }),
   Driver.create({ name: 'none' }),
 );
 const resourcesChange = anyOf<Partial<ResourceRequirements>>({
@@ -68,8 +69,8 @@ const resourcesChange = anyOf<Partial<ResourceRequirements>>({
 
 /**
  * The request without fields that do not identify a container: the image, which has many names, and
- * the stop timeout, which only matters for containers without a task. A missing log driver equals
- * the default.
+ * the stop timeout, which only matters for containers without a task. The node has a default log
+ * driver of its own.
  */
 function requestOf(spec: TaskSpec): unknown {
   const task = Task.create({ id: 't', serviceId: 's', slot: 1, spec });
@@ -77,7 +78,6 @@ function requestOf(spec: TaskSpec): unknown {
     image: _,
     imageText: __,
     stopGraceMs: ___,
-    log = logSettingsOf(undefined),
     ...request
   } = containerRequest(task, spec.container ?? ContainerSpec.create(), {
     image: '',
@@ -85,8 +85,9 @@ function requestOf(spec: TaskSpec): unknown {
     context: templateContextOf(task, undefined),
     mounts: [],
     netnsPath: '/ns',
+    defaults: { ...builtInDefaults, log: { name: 'syslog', options: {} } },
   });
-  return { ...request, log };
+  return request;
 }
 
 describe('identity of containers', () => {

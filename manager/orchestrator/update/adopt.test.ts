@@ -63,14 +63,14 @@ const harmless: Readonly<Record<string, ServiceChange>> = {
   },
   'a reservation that fits': reserved(500),
   'an ingress port': port(PortConfigPublishMode.INGRESS),
-  'a log option without effect': logged('json-file', { mode: 'non-blocking' }),
-  'another name of the same log driver': logged('local'),
+  'a log option without effect': logged('', { mode: 'non-blocking' }),
   'order of updates': {
     spec: { update: UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST }) },
   },
 };
 
 const replacing: Readonly<Record<string, ServiceChange>> = {
+  'a log driver instead of the default of the node': logged('json-file'),
   'a tag for the log': logged('json-file', { tag: 'x' }),
   'another digest': container({ image: `web:1@sha256:${'b'.repeat(64)}` }),
   environment: container({ env: ['A=2'] }),

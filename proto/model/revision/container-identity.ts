@@ -69,7 +69,7 @@ function containerInputs(spec: TaskSpec, defaultLog: Driver | undefined): unknow
     others: compact(others),
     // The order of the networks gives the interfaces their names.
     networks: compact(networks.map((one) => ({ ...one, aliases: normalAliases(one.aliases) }))),
-    log: isFileLogDriver(logDriver?.name) ? effectiveLogSettings(logDriver) : compact(logDriver),
+    log: logInputs(logDriver),
     container: container && compact(containerSpecInputs(container)),
     limits: compact(resources?.limits),
     generic: compact(generic),
@@ -77,6 +77,13 @@ function containerInputs(spec: TaskSpec, defaultLog: Driver | undefined): unknow
     swap: swapBytesOf(spec),
     swappiness: swappinessOf(spec),
   };
+}
+
+/** A node may have defaults of its own, so a named driver and an unlimited size count as settings. */
+function logInputs(driver: Driver | undefined): unknown {
+  if (!isFileLogDriver(driver?.name)) return compact(driver);
+  const { name = '', options = {} } = driver ?? {};
+  return { ...effectiveLogSettings(driver), name, setsSize: 'max-size' in options };
 }
 
 function containerSpecInputs(container: ContainerSpec): object {

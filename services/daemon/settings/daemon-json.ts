@@ -156,7 +156,8 @@ function parseObject(text: string, path: string): object {
 function optionsOf(key: string, value: unknown): readonly (readonly [OptionName, Value])[] {
   if (key === 'proxies') {
     const inner = Object.entries(isObject(value) ? value : { '': '' });
-    return inner.map(([name, item]) => {
+    const given = inner.filter(([, item]) => item !== null);
+    return given.map(([name, item]) => {
       if (isOptionName(name) && proxyKeys.includes(name)) return [name, optionValue(name, item)];
       throw unusable(`must be an object with ${proxyKeys.join(', ')}`);
     });

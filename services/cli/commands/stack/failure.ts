@@ -13,7 +13,10 @@ const advices: readonly (readonly [RegExp, string])[] = [
   [/no suitable node/, 'change the placement or the resources that the service asks for'],
   [/port .*(in use|taken)/i, 'publish another port, or end the program that uses this one'],
   // A task that waits for another service "to be healthy" has not failed.
-  [/exit|(?<!to be )health/i, 'the program in the container ended or is unhealthy: check its settings'],
+  [
+    /exit|(?<!to be )health/i,
+    'the program in the container ended or is unhealthy: check its settings',
+  ],
 ];
 
 /** Says what to do about the reason that a task or a service gives; undefined if we do not know. */
