@@ -40,20 +40,40 @@ export function gitSourceOf(remote: string): GitSource | undefined {
   return { url: url.replace(/^github/, 'https://github'), ref: ref || 'HEAD', directory };
 }
 
-/** Checks a repository out into the new directory `path`, and returns the id of the commit. */
+/**
+ * Moves the login of a URL into git's environment. git writes the URL into `.git`, which
+ * `ADD --keep-git-dir` copies into the image.
+ */
+function withoutLogin(given: string): { url: string; env: Readonly<Record<string, string>> } {
+  const [, scheme, login, host, path] = /^(https?:\/\/)([^/]*@)([^/]*\/)(.*)$/.exec(given) ?? [];
+  if (login === undefined) return { url: given, env: {} };
+  const env = {
+    GIT_CONFIG_COUNT: '1',
+    GIT_CONFIG_KEY_0: `url.${scheme}${login}${host}.insteadOf`,
+    GIT_CONFIG_VALUE_0: `${scheme}${host}`,
+  };
+  return { url: `${scheme}${host}${path}`, env };
+}
+
+/**
+ * Checks a repository out into the new directory `path`, and returns the id of the commit. With
+ * `allowsSsh`, git may log in with the node's keys, also for submodules.
+ */
 export async function checkOut(
-  repository: Repository,
+  repository: Repository & { readonly allowsSsh?: boolean },
   path: string,
   startProgram: StartProgram,
   signal: AbortSignal,
 ): Promise<string> {
+  const { url, env: login } = withoutLogin(repository.url);
   // A submodule must not name a repository on this node.
-  const env = { GIT_TERMINAL_PROMPT: '0', GIT_ALLOW_PROTOCOL: 'git:http:https:ssh' };
+  const protocols = repository.allowsSsh ? 'git:http:https:ssh' : 'git:http:https';
+  const env = { ...login, GIT_TERMINAL_PROMPT: '0', GIT_ALLOW_PROTOCOL: protocols };
   const git = (...args: string[]): Promise<string> =>
     outputOf(startProgram(['git', '-C', path, ...args], env, signal));
   await mkdir(path);
   await git('init', '--quiet');
-  await git('remote', 'add', '--', 'origin', repository.url);
+  await git('remote', 'add', '--', 'origin', url);
   const wanted = ['--quiet', '--', 'origin', repository.ref];
   // Plain web servers cannot serve a part of the history.
   await git('fetch', '--depth=1', ...wanted).catch(() => git('fetch', ...wanted));
@@ -70,7 +90,7 @@ async function clone(
   { scratch, signal }: Transfer,
   deps: RemoteDeps,
 ): Promise<BuildContext> {
-  const repository = { ...source, keepsGitDirectory: false, hasSubmodules: true };
+  const repository = { ...source, keepsGitDirectory: false, hasSubmodules: true, allowsSsh: true };
   await checkOut(repository, scratch, deps.startProgram, signal);
   const files = await new BuildContext(scratch).below(source.directory);
   if (files === undefined) throw new Error(`it has no directory ${source.directory}`);
