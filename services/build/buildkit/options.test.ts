@@ -108,7 +108,7 @@ describe('readOptions', () => {
 
   test('an unknown option, or one without effect → a warning', () => {
     assert.match(read({ future: '1' }).warnings.join(), /option future/);
-    assert.match(read({ 'build-arg:SOURCE_DATE_EPOCH': '1' }).warnings.join(), /time of the build/);
+    assert.deepEqual(read({ 'build-arg:SOURCE_DATE_EPOCH': '1' }).warnings, []);
   });
 
   test('a malformed value → invalid_argument', () => {

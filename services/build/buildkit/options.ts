@@ -88,9 +88,6 @@ function warningsOf(frontend: string, options: Options): readonly string[] {
   const warnings = Object.keys(options)
     .filter((key) => !isListed(known, key))
     .map((key) => `the node's builder does not know the option ${key}, and ignores it`);
-  if (options['build-arg:SOURCE_DATE_EPOCH']) {
-    warnings.push('SOURCE_DATE_EPOCH reaches the steps, but the image has the time of the build');
-  }
   if (options['build-arg:BUILDKIT_DOCKERFILE_CHECK']?.includes('error=true')) {
     warnings.push("BUILDKIT_DOCKERFILE_CHECK has no effect: the node's builder runs no checks");
   }
