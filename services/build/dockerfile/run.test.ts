@@ -102,6 +102,15 @@ describe('what buildah gets of a Dockerfile', () => {
     );
   });
 
+  test('--link with the name of an owner → copies onto the layers that know the name', async () => {
+    const basesOf = async (owner: string): Promise<string[]> => {
+      const recording = await record(`FROM a\nCOPY --link --chown=${owner} . /app`);
+      return linesIn(recording).filter((line) => line.startsWith('FROM'));
+    };
+    assert.deepEqual(await basesOf('node:node'), ['FROM a']);
+    assert.deepEqual(await basesOf('1000:1000'), ['FROM scratch']);
+  });
+
   test('history and labels → the user’s instructions, with no work for buildah', async () => {
     const labels = new Map([['k', '"$x\nRUN y']]);
     const args = { SOURCE_DATE_EPOCH: '60', V: '1', UNUSED: '' };

@@ -95,16 +95,18 @@ export function copyOf(instruction: Instruction, directory: string, scope: Scope
   const modeText = expand(flagValue(instruction, 'chmod'), scope);
   scope.budget.chargeSteps(modeText.length);
   const mode = modeText === '' ? undefined : parseMode(modeText);
+  const owner = requireOwner(expand(flagValue(instruction, 'chown'), scope));
+  // BuildKit ignores --link together with --chmod. A name needs /etc/passwd from the earlier layers.
+  const mayLink = mode === undefined && /^[\d:]*$/.test(owner);
   return {
     kind: 'copy',
     from: flagValue(instruction, 'from'),
     sources: sourcesOf(instruction, words.slice(0, -1), scope),
     destination: destinationOf(expand(last, scope), directory),
-    owner: requireOwner(expand(flagValue(instruction, 'chown'), scope)),
+    owner,
     mode,
     excludes: flagValues(instruction, 'exclude'),
-    // BuildKit ignores --link together with --chmod.
-    isLinked: flagSwitch(instruction, 'link') === true && mode === undefined,
+    isLinked: flagSwitch(instruction, 'link') === true && mayLink,
     unpacks: flagSwitch(instruction, 'unpack') ?? keyword === 'ADD',
   };
 }
