@@ -94,6 +94,15 @@ describe('what buildah gets of a Dockerfile', () => {
     );
   });
 
+  test('--squash with steps that need several calls → a warning that layers are left', async () => {
+    const eventsOf = async (flag: string): Promise<string> => {
+      const { events } = await record(`FROM a\nRUN x\nRUN ${flag} y`, { squashes: true });
+      return JSON.stringify(events);
+    };
+    assert.match(await eventsOf('--network=none'), /--squash has left 2 layers/);
+    assert.doesNotMatch(await eventsOf(''), /--squash/);
+  });
+
   test('a stage that must run again → only its call has no cache', async () => {
     const { calls } = await record('FROM a AS b\nRUN x\nFROM b\nRUN y', { uncachedStages: ['B'] });
     assert.deepEqual(

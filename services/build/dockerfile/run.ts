@@ -14,7 +14,7 @@ import { addCopy, addDirectory } from './copy/copy-step.ts';
 import { lineError, stepError } from './errors.ts';
 import { finalDocument, fixedTimeOf } from './final-image.ts';
 import type { BuildHost } from './host.ts';
-import { historyOf } from './image-document.ts';
+import { type HistoryEntry, historyOf } from './image-document.ts';
 import { copyText } from './literal.ts';
 import { type Dockerfile, parseDockerfile } from './parse.ts';
 import {
@@ -33,6 +33,7 @@ import { type Root, Shelf, shelfName } from './shelf.ts';
 export type RunRequest = Wanted &
   ClientInput &
   Pick<BuildRequest, 'labels' | 'usesCache' | 'uncachedStages'> & {
+    readonly squashes?: boolean;
     readonly network: Pick<BuildRequest['network'], 'kind'>;
     /** Whether the client has granted the entitlement `network.host`. */
     readonly allowsHostNetwork?: boolean;
@@ -185,6 +186,14 @@ function unusedArguments(
   );
 }
 
+/** buildah squashes each of its calls, and some steps need a call of their own. */
+function squashWarning(history: readonly HistoryEntry[], ownEntries: number): string | undefined {
+  const layers = history.slice(history.length - ownEntries).filter((each) => !each.empty_layer);
+  if (layers.length <= 1) return undefined;
+  const advice = 'to leave them out, copy the result into a new stage';
+  return `--squash has left ${layers.length} layers, which may keep deleted files: ${advice}`;
+}
+
 /**
  * Returns the id of the image in the build cache. Errors: invalid_argument for a mistake in the file,
  * and failed_precondition for a step that has failed. Both have the `line` in their details.
@@ -223,5 +232,7 @@ export async function runDockerfile(
   const target = must(plan.at(-1), 'a plan has its target');
   const { image, origins } = stages.resultOf(target);
   const built = image === scratch ? undefined : await host.documentOf(image);
+  const warning = request.squashes && squashWarning(built?.history ?? [], origins.length);
+  if (warning) await host.report({ kind: 'warning', text: warning });
   return host.store(finalDocument(target, { built, origins, labels: request.labels, fixedTime }));
 }

@@ -87,7 +87,11 @@ export async function record(text: string, given: Given = {}): Promise<Recording
       }
       return hashOf(call.text);
     },
-    documentOf: async () => documentOf(given.base),
+    // Each call has made one layer.
+    documentOf: async () => ({
+      ...documentOf(given.base),
+      history: recording.calls.map(() => ({})),
+    }),
     store: async (document) => `stored-${recording.stored.push(document)}`,
     withFiles: (_, work) => work(files),
     clone: async (_, path) => mkdir(path).then(() => 'c0ffee'),
