@@ -1,4 +1,4 @@
-/** How one client gets its events: their fields depend on its API version, the framing on `Accept`. */
+/** How one client gets its events: their kinds depend on its API version, the framing on `Accept`. */
 import { jsonLine, jsonType } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
 import type { ApiEvent } from './event.ts';
@@ -41,9 +41,7 @@ export function eventFormatOf(request: ApiRequest): EventFormat {
     record,
     event: (event) => {
       if (!hasImageCreation && event.Type === 'image' && event.Action === 'create') return '';
-      if (!isCurrent) return record(event);
-      const { status: _status, id: _id, from: _from, ...current } = event;
-      return record(current);
+      return record(event);
     },
   };
 }

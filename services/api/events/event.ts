@@ -6,7 +6,7 @@ import { stackOfLabels } from '#proto/model/events/stack';
 import type { Filters } from '../http/filters.ts';
 
 export interface ApiEvent {
-  /** Clients before API 1.52 may read these three instead of `Type`, `Action` and `Actor`. */
+  /** Older clients read these three instead of `Type`, `Action` and `Actor`. */
   readonly status?: string;
   readonly id?: string;
   readonly from?: string;

@@ -115,9 +115,9 @@ describe('events of this node', () => {
       ['/v1.45', '*/*', 'application/json', /^\{"status":"tag".*\r\n$/],
       ['/v1.51', sequence, 'application/json', /^(\{"status".*\r\n){2}$/],
       ['', '*/*', 'application/json', /^(\{"status".*\r\n){2}$/],
-      ['/v1.52', '*/*', ndjson, /^(\{"Type".*\}\n){2}$/],
-      ['/v1.52', `${sequence};q=0.5, ${ndjson}`, ndjson, /^(\{"Type".*\}\n){2}$/],
-      ['/v1.52', sequence, sequence, /^(RS\{"Type".*\}\n){2}$/],
+      ['/v1.52', '*/*', ndjson, /^(\{"status".*\}\n){2}$/],
+      ['/v1.52', `${sequence};q=0.5, ${ndjson}`, ndjson, /^(\{"status".*\}\n){2}$/],
+      ['/v1.52', sequence, sequence, /^(RS\{"status".*\}\n){2}$/],
     ];
     for (const [prefix, accept, type, text] of cases) {
       const reply = await read(prefix, '', accept);

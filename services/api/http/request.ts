@@ -116,8 +116,8 @@ export class ApiRequest {
   }
 
   /**
-   * Whether the path names this version or a later one. Only such a client loses what the version
-   * has removed: programs that name no version must keep working after an upgrade.
+   * Whether the path names this version or a later one. Only such a client gets an answer of
+   * another form: programs that name no version must keep working after an upgrade.
    */
   asksFor(version: string): boolean {
     return this.version !== undefined && compareVersions(this.version, version) >= 0;

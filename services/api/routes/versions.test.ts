@@ -46,44 +46,36 @@ function only(a: unknown, b: unknown): string {
 
 describe('fields by API version', () => {
   useHarness();
-  const oldSettings = [
-    ...['Bridge', 'HairpinMode', 'LinkLocalIPv6Address', 'LinkLocalIPv6PrefixLen'],
-    ...['SecondaryIPAddresses', 'SecondaryIPv6Addresses', 'EndpointID', 'Gateway'],
-    ...['GlobalIPv6Address', 'GlobalIPv6PrefixLen', 'IPAddress', 'IPPrefixLen', 'IPv6Gateway'],
-    'MacAddress',
-  ].map((name) => `NetworkSettings.${name}`);
   const summaries = 'ImageUsage ContainerUsage VolumeUsage BuildCacheUsage';
-  const cases: readonly [path: string, added: string, removed: readonly string[]][] = [
-    ['/info', 'FirewallBackend DiscoveredDevices', []],
-    ['/containers/json', 'Health', []],
-    [
-      '/containers/web.1.t1/json',
-      'Storage',
-      ['HostConfig.KernelMemoryTCP', 'GraphDriver', 'Config.OnBuild', ...oldSettings],
-    ],
-    ['/containers/web.2.t2/stats?stream=0', 'os_type', []],
-    ['/images/busybox/json', '', ['Parent', 'DockerVersion', 'Config.User', 'Config.Labels']],
-    ['/networks/lan', 'Status', []],
-    ['/networks/bridge', 'Status', []],
-    ['/system/df', summaries, []],
-    ['/system/df?verbose=1', summaries, ['LayersSize', 'Images', 'Volumes', 'BuildCache']],
+  const cases: readonly [path: string, added: string][] = [
+    ['/info', 'FirewallBackend DiscoveredDevices'],
+    ['/containers/json', 'Health'],
+    ['/containers/web.1.t1/json', 'Storage'],
+    ['/containers/web.2.t2/stats?stream=0', 'os_type'],
+    ['/images/busybox/json', ''],
+    ['/networks/lan', 'Status'],
+    ['/networks/bridge', 'Status'],
+    ['/system/df', summaries],
   ];
-  for (const [path, added, removed] of cases) {
-    test(`${path} → 1.52 adds and removes fields; a path without a version loses none`, async () => {
-      const [old, current, plain] = await Promise.all(
-        ['/v1.49', '/v1.52', ''].map((prefix) => harness.get(`${prefix}${path}`)),
-      );
-      assert.equal(only(current, old), added);
-      assert.equal(only(plain, old), added);
-      assert.equal(only(old, plain), '');
-      const lost = only(old, current).split(' ');
-      assert.deepEqual(
-        removed.filter((field) => !lost.includes(field)),
-        [],
-      );
-      if (removed.length === 0) assert.deepEqual(lost, ['']);
+  // Programs such as docker-compose 1 take the server's version and still read the old fields.
+  for (const [path, added] of cases) {
+    test(`${path} → 1.52 and a path without a version add fields and lose none`, async () => {
+      const old = await harness.get(`/v1.49${path}`);
+      for (const current of [await harness.get(`/v1.52${path}`), await harness.get(path)]) {
+        assert.equal(only(current, old), added);
+        assert.equal(only(old, current), '');
+      }
     });
   }
+
+  test('/system/df?verbose=1 of 1.52 → the items are in the summaries only', async () => {
+    const [old, current] = [
+      await harness.get('/v1.49/system/df'),
+      await harness.get('/v1.52/system/df?verbose=1'),
+    ];
+    assert.equal(only(current, old), summaries);
+    assert.equal(only(old, current), 'LayersSize Images Containers Volumes BuildCache');
+  });
 });
 
 describe('images of API 1.52', () => {

@@ -10,7 +10,6 @@ import { taskIdLabel } from '#proto/model/task-name';
 import { taskOf } from '../../access/confine/backend.ts';
 import type { Backend } from '../../backend.ts';
 import { containerJson, containerSummaryJson, stateOf } from '../../convert/container.ts';
-import { currentContainerJson } from '../../convert/removed-fields.ts';
 import { type Answer, empty, json, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -88,7 +87,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const { image, shown } = await inspected(backend, container);
   const storage = { RootFS: { Snapshot: { Name: shown.Driver } } };
   return json({
-    ...(request.asksFor('1.52') ? currentContainerJson(shown) : shown),
+    ...shown,
     ...(request.speaks('1.52') ? { Storage: storage } : {}),
     ...(request.flag('size') ? await sizesJson(backend, container, image, request.signal) : {}),
   });

@@ -3,7 +3,6 @@ import { filterInTurns } from '#lib/pace/slices';
 import { groupImages, imageSummaryJson, newTagName } from '../../convert/image.ts';
 import { historyJson, imageJson } from '../../convert/image-details.ts';
 import { contentBytes, manifestsJson } from '../../convert/image-manifests.ts';
-import { currentImageJson } from '../../convert/removed-fields.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
@@ -54,11 +53,10 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const info = await requestedImage(backend, request);
   const details = imageJson(await withNames(backend, info));
-  const shown = request.asksFor('1.52') ? currentImageJson(details) : details;
-  if (!request.flag('manifests')) return json(shown);
+  if (!request.flag('manifests')) return json(details);
   const { containers, images } = backend.runtime;
   const users = containersByImage(await containers.list(), await images.list());
-  return json({ ...shown, Manifests: manifestsJson(info, users.get(info.configDigest) ?? []) });
+  return json({ ...details, Manifests: manifestsJson(info, users.get(info.configDigest) ?? []) });
 }
 
 async function tag(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
