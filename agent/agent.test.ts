@@ -7,6 +7,8 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import type { RunCommand } from '#machine/network/command';
+import { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -23,9 +25,7 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { Agent } from './agent.ts';
-import { FakeRuntime } from './containerd/testing/fake.ts';
 import { noCopies } from './images/testing/no-copies.ts';
-import type { RunCommand } from './network/command.ts';
 import { add, FakeManager } from './session/testing/fake-manager.ts';
 import { FakeTables } from './tables/testing/fake-tables.ts';
 

@@ -2,24 +2,24 @@
 import type { Clock } from '#lib/clock';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
+import type { NodeConditions } from '#machine/conditions/node-conditions';
+import type { StartDetached, WatchCommand } from '#machine/network/command';
+import type { ReadProcNet } from '#machine/network/listeners';
+import type { SavedBlockDeps } from '#machine/network/local/saved-block';
+import type { ResolverProcessSettings } from '#machine/network/resolver/process/placement';
+import type { Runtime } from '#machine/runtime/types';
+import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { AgentService } from '#proto/gen/shoal';
 import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
-import type { NodeDisk } from './conditions/disk-watch.ts';
-import type { NodeConditions } from './conditions/node-conditions.ts';
-import type { Runtime } from './containerd/types.ts';
+import type { RelayClient } from './calls/relay.ts';
 import type { EngineSettings, MachineResources } from './description/node-description.ts';
 import type { ImageCopier } from './images/image-copier.ts';
-import type { SavedBlockDeps } from './local/saved-block.ts';
-import type { StartDetached, WatchCommand } from './network/command.ts';
-import type { ReadProcNet } from './network/listeners.ts';
-import type { ResolverProcessSettings } from './network/resolver/process/placement.ts';
-import type { RelayClient } from './relay/relay.ts';
 import type { Sealing } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
 import type { Connect } from './session/types.ts';
 import type { TablesClient } from './tables/tables.ts';
-import type { Presence } from './task/attachment/attachment-executor.ts';
-import type { LocalVolumes } from './volumes/volumes.ts';
+import type { Presence } from './task/executor/attachment-executor.ts';
 
 export interface AgentOptions {
   readonly nodeId: string;

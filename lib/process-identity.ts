@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
-import { readIfExists, writeDurable } from './durable-file.ts';
+import { readIfExists, writeDurable } from './disk/durable-file.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;

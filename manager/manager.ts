@@ -51,7 +51,7 @@ import { Leader, type LeaderDeps } from './leader.ts';
 import { delegate, notLeader } from './leader-only.ts';
 import { confirmLeadership, linearizableReads } from './linearizable.ts';
 import { Membership } from './membership/membership.ts';
-import { sharedTablesService } from './network-tables/fan-out/shared-encoding.ts';
+import { sharedTablesService } from './network-tables/shared-encoding.ts';
 import { RaftNode } from './raft/node.ts';
 import type { RaftDeps, RaftOptions, StartMode } from './raft/types.ts';
 import { callEngineLogs, isDockerEngine } from './relay/engine-logs/call.ts';

@@ -21,7 +21,7 @@ import { bundled } from './support/bundled.ts';
 import { allRuns } from './support/runs.ts';
 
 const root = join(import.meta.dirname, '..');
-const modules = ['lib', 'proto', 'manager', 'agent', 'services', 'test'];
+const modules = ['lib', 'proto', 'manager', 'machine', 'agent', 'services', 'test'];
 /** Needs root and real containers; `npm run e2e` runs it. */
 const excluded = 'test/e2e/';
 

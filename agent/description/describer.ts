@@ -4,8 +4,8 @@
  */
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { NodeDescription } from '#proto/gen/swarm';
-import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { isSameDescription } from './node-description.ts';
 import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 

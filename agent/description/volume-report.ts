@@ -5,6 +5,12 @@
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import {
+  anonymousLabel,
+  type LocalVolumes,
+  type Removal,
+  type Volume,
+} from '#machine/volumes/volumes';
 import { createNodeVolume, type NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
@@ -15,12 +21,6 @@ import {
   reportedRemovalsBytesMax,
   volumeReportPeriodMs,
 } from '#proto/model/volumes/report';
-import {
-  anonymousLabel,
-  type LocalVolumes,
-  type Removal,
-  type Volume,
-} from '../volumes/volumes.ts';
 
 /** A deployment creates several volumes at once. They are reported together. */
 const reportDelayMs = 200;

@@ -3,6 +3,10 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { withHeadroom } from '#lib/memory/headroom';
 import type { CallOptions, Client } from '#lib/rpc/types';
+import { mediaTypeOf, partsOf } from '#machine/images/content/documents';
+import type { ImageContent } from '#machine/images/content/types';
+import { parseManifest } from '#machine/images/registry-client/manifest';
+import { parsePlatform, runsOn } from '#machine/images/registry-client/platform';
 import {
   type AgentService,
   type FindImageRequest,
@@ -10,10 +14,6 @@ import {
   NodeImage,
   type ReadImageRequest,
 } from '#proto/gen/shoal';
-import { mediaTypeOf, partsOf } from '../containerd/content/documents.ts';
-import type { ImageContent } from '../containerd/content/types.ts';
-import { parseManifest } from '../containerd/registry/manifest.ts';
-import { parsePlatform, runsOn } from '../containerd/registry/platform.ts';
 
 /** These serve as handlers of the relay, and as a client for the manager in this process. */
 export type ImageCalls = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;

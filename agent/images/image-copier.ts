@@ -6,9 +6,9 @@ import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
+import { parseReference, repositoryName } from '#machine/images/registry-client/reference';
+import type { ImageInfo, Images, PullProgress } from '#machine/runtime/types';
 import type { ImageLocation } from '#proto/gen/shoal';
-import { parseReference, repositoryName } from '../containerd/registry/reference.ts';
-import type { ImageInfo, Images, PullProgress } from '../containerd/types.ts';
 import { NodeSource } from './node-source.ts';
 import type { ImageManagers, WantedImage } from './types.ts';
 

@@ -5,9 +5,9 @@
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { deferred, withEither } from '#lib/signal';
+import type { ImageInfo, Images, RegistryAuth } from '#machine/runtime/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
-import type { ImageInfo, Images, RegistryAuth } from '../containerd/types.ts';
 import type { Copy, ImageCopier } from './image-copier.ts';
 
 /** A registry nearby answers within this time, and the other nodes are not asked at all. */

@@ -4,15 +4,15 @@
  */
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { ImageLocation } from '#proto/gen/shoal';
-import { mediaTypeOf } from '../containerd/content/documents.ts';
-import { documentBytesMax } from '../containerd/registry/manifest.ts';
+import { mediaTypeOf } from '#machine/images/content/documents';
+import { documentBytesMax } from '#machine/images/registry-client/manifest';
 import {
   type BlobPart,
   type FetchedManifest,
   type ImageSource,
   sha256Digest,
-} from '../containerd/registry/registry.ts';
+} from '#machine/images/registry-client/registry';
+import type { ImageLocation } from '#proto/gen/shoal';
 import type { ImageManagers, WantedImage } from './types.ts';
 
 /**

@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { Merge } from '#lib/merge/merge';
 import type { Handlers } from '#lib/rpc/types';
 import { ignoreRejection } from '#lib/signal';
+import type { Containers } from '#machine/runtime/types';
 import {
   type AgentService,
   createReadLogsResponse,
@@ -11,7 +12,6 @@ import {
   type TaskLogLine,
 } from '#proto/gen/shoal';
 import { runBytes, splitRun } from '#proto/model/logging/line-run';
-import type { Containers } from '../containerd/types.ts';
 import { logMergeLimits } from './limits.ts';
 import { readTaskLog } from './task-log.ts';
 

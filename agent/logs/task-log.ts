@@ -2,6 +2,7 @@
 import { sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
+import type { LogLine, LogQuery } from '#machine/runtime/types';
 import {
   createTaskLogLine,
   LogLineKind,
@@ -11,7 +12,6 @@ import {
 } from '#proto/gen/shoal';
 import { lastTimeOf, runAfter } from '#proto/model/logging/line-run';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
-import type { LogLine, LogQuery } from '../containerd/types.ts';
 import { startPeriodMs } from './limits.ts';
 import type { LogCallsDeps } from './log-calls.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { RunCommand } from '../network/command.ts';
+import type { RunCommand } from '#machine/network/command';
 import { ContainerFiles } from './container-files.ts';
 
 /** Its number in statfs(2). */

@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import type { MountRequest } from '../containerd/types.ts';
-import type { RunCommand } from '../network/command.ts';
+import type { RunCommand } from '#machine/network/command';
+import type { MountRequest } from '#machine/runtime/types';
 
 /** A secret or config as a file of a container. */
 export interface ContainerFile {

@@ -3,7 +3,7 @@
  * while no manager is reachable. Losing the file is harmless: managers send its content again.
  */
 import { join } from 'node:path';
-import { readIfExists, removeDurable, writeDurable } from '#lib/durable-file';
+import { readIfExists, removeDurable, writeDurable } from '#lib/disk/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { AssignmentsMessage } from '#proto/gen/swarm';

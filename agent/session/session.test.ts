@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { protocolRefusal } from '#lib/rpc/protocol/protocol';
+import { protocolRefusal } from '#lib/rpc/protocol';
 import type { Deferred } from '#lib/signal';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';

@@ -6,8 +6,8 @@
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { makeDirectory, readIfExists } from '#lib/disk/durable-file';
 import { withPath } from '#lib/disk/problem';
-import { makeDirectory, readIfExists } from '#lib/durable-file';
 import { TablesMessage } from '#proto/gen/shoal';
 
 /** Length and checksum of the message that follows. */

@@ -3,7 +3,7 @@
  * forwarding rules and names. Managers can send the tables again, so an unreadable file is set
  * aside.
  */
-import { readIfExists, setAside, writeDurable } from '#lib/durable-file';
+import { readIfExists, setAside, writeDurable } from '#lib/disk/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TablePort } from '#proto/gen/shoal';

@@ -11,6 +11,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Client } from '#lib/rpc/types';
+import type { NetworkTablesView } from '#machine/network/table-source';
 import type {
   NetworkTable,
   NetworkTablesService,
@@ -23,7 +24,6 @@ import { applyMessage, replay } from './apply.ts';
 import { TablesJournal } from './journal.ts';
 import { ReportSender } from './report-sender.ts';
 import { loadTables, saveTables } from './table-file.ts';
-import type { NetworkTablesView } from './types.ts';
 import { UnhealthyTasks } from './unhealthy-tasks.ts';
 
 /** Changes in quick succession share one report. */

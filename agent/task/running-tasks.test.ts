@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { ContainerInfo, ContainerState } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
-import type { ContainerInfo, ContainerState } from '../containerd/types.ts';
 import { runningTasks } from './running-tasks.ts';
 
 function container(state: ContainerState, taskId?: string): ContainerInfo {

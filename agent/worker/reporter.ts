@@ -8,7 +8,7 @@ import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { Pacer } from '#lib/pace/pacer';
+import { Pacer } from '#lib/pacer';
 import type { Random } from '#lib/random';
 import { Wakeup, withEither } from '#lib/signal';
 import { TaskState, type TaskStatus } from '#proto/gen/swarm';

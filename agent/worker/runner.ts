@@ -11,6 +11,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
 import { printable } from '#lib/text/printable';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeCondition, Task, TaskStatus } from '#proto/gen/swarm';
 import {
   createContainerStatus,
@@ -21,7 +22,6 @@ import {
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
-import type { NodeDisk } from '../conditions/disk-watch.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';

@@ -4,8 +4,8 @@
  */
 import type { FileHandle } from 'node:fs/promises';
 import { open } from 'node:fs/promises';
+import { damagedPath, readIfExists, setAside, writeDurable } from '#lib/disk/durable-file';
 import { withPath } from '#lib/disk/problem';
-import { damagedPath, readIfExists, setAside, writeDurable } from '#lib/durable-file';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Deferred } from '#lib/signal';

@@ -1,9 +1,9 @@
 /** Applies the patterns of a .dockerignore file to a build context. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Budget, BudgetError, type BudgetLimits } from '../budget/budget.ts';
+import { Budget, BudgetError, type BudgetLimits } from '../budget.ts';
 import { ShoalError } from '../errors.ts';
-import { filterInTurns } from '../pace/slices.ts';
+import { filterInTurns } from '../slices.ts';
 import { printable } from '../text/printable.ts';
 import { Glob } from './glob.ts';
 import { fromBytes, toBytes } from './walk.ts';

@@ -2,7 +2,7 @@
  * The patterns of .dockerignore files: `*`, `?`, `[a-z]`, `**` and `\`. Matching follows all
  * alternatives side by side. A RegExp would try them one by one, which takes years for `*?*?*?…`.
  */
-import type { Budget } from '../budget/budget.ts';
+import type { Budget } from '../budget.ts';
 
 interface Part {
   readonly accepts: (char: string) => boolean;

@@ -4,11 +4,11 @@
  */
 import { type experimental, Metadata, type StatusObject, status } from '@grpc/grpc-js';
 import { ShoalError } from '#lib/errors';
+import { actorHeader } from './actor.ts';
 import { foreignRoot } from './caller.ts';
 import { foreignRootText } from './channel-tls.ts';
 import { Inbox } from './inbox.ts';
 import { asBuffer, Outbox } from './outbox.ts';
-import { actorHeader } from './protocol/actor.ts';
 import type { Method } from './service.ts';
 import { errorOf, isFromHandler } from './status.ts';
 import type { CallOptions } from './types.ts';

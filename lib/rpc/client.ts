@@ -4,7 +4,7 @@
  */
 import { ignoreRejection } from '../signal.ts';
 import { type CallChannel, type CallHeaders, ClientCall } from './client-call.ts';
-import { ownProtocol, protocolHeader, renderProtocol } from './protocol/protocol.ts';
+import { ownProtocol, protocolHeader, renderProtocol } from './protocol.ts';
 import type { Method, Service } from './service.ts';
 import type { CallOptions, Client } from './types.ts';
 

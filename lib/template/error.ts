@@ -1,5 +1,5 @@
 /** The errors of templates. */
-import { BudgetError } from '#lib/budget/budget';
+import { BudgetError } from '#lib/budget';
 
 /** A template cannot be parsed or rendered. */
 export class TemplateError extends Error {

@@ -2,7 +2,7 @@
  * The functions of templates: those of Go, and those that docker adds for `--format`. A function
  * charges the budget for each text and item before it reads or makes it. `show` does most of that.
  */
-import { type Budget, unlimitedBudget } from '#lib/budget/budget';
+import { type Budget, unlimitedBudget } from '#lib/budget';
 import { TemplateError } from './error.ts';
 
 export type Value = unknown;

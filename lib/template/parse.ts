@@ -2,7 +2,7 @@
  * Parses a Go template into nodes: text, printed values, variables, and the blocks `range`, `if`
  * and `with` with their `else`. `{{-` and `-}}` trim the adjacent text.
  */
-import { type Budget, unlimitedBudget } from '#lib/budget/budget';
+import { type Budget, unlimitedBudget } from '#lib/budget';
 import { TemplateError } from './error.ts';
 import { depthMax, type Expression, parseExpression } from './expression.ts';
 import type { Functions } from './functions.ts';

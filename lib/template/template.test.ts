@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Budget } from '#lib/budget/budget';
+import { Budget } from '#lib/budget';
 import { TemplateError } from './error.ts';
 import { formatFunctions } from './functions.ts';
 import { parseTemplate, type Template } from './parse.ts';

@@ -3,7 +3,7 @@
  * of time and memory, so an untrusted one needs a budget. A step is a node, a value, a round of a
  * `range` or an item of a list. Bytes are the texts that functions read and make, and the result.
  */
-import { type Budget, unlimitedBudget } from '#lib/budget/budget';
+import { type Budget, unlimitedBudget } from '#lib/budget';
 import { TemplateError } from './error.ts';
 import type { Expression } from './expression.ts';
 import { entriesOf, type Functions, member, show, truthy, type Value } from './functions.ts';

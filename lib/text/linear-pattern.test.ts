@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Budget } from '#lib/budget/budget';
+import { Budget } from '#lib/budget';
 import { linearPattern, patternLimits } from './linear-pattern.ts';
 
 describe('linearPattern', () => {

@@ -4,7 +4,7 @@
  * Compiling writes out each repeat, so a budget limits the size of the result before it starts.
  */
 import { RE2JS, RE2JSSyntaxException } from 're2js';
-import { Budget, BudgetError, type BudgetLimits } from '#lib/budget/budget';
+import { Budget, BudgetError, type BudgetLimits } from '#lib/budget';
 import { ShoalError } from '#lib/errors';
 import { printable } from './printable.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { trustedActor } from '#lib/rpc/protocol/actor';
+import { trustedActor } from '#lib/rpc/actor';
 import { StoreRecord } from '#proto/gen/swarm';
 import { context, createFixture } from './testing/fixture.ts';
 

@@ -10,12 +10,12 @@ import {
   type UpdateClusterRequest,
   UpdateClusterResponse,
 } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
 import {
   dispatcherConfigOf,
   heartbeatSettingMs,
   requestedDispatcherConfig,
-} from '#proto/model/cluster/heartbeat';
-import { deepEqual } from '#proto/model/equal';
+} from '#proto/model/heartbeat';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { matchesFilters } from './filters.ts';

@@ -11,7 +11,7 @@ import { actorOf } from './actor.ts';
 import { auditHandlers } from './audit.ts';
 import { clusterHandlers } from './clusters.ts';
 import { dataHandlers } from './data/handlers.ts';
-import { networkHandlers } from './network/networks.ts';
+import { networkHandlers } from './networks.ts';
 import { nodeHandlers } from './node/nodes.ts';
 import { RemovedTasks } from './removed-tasks.ts';
 import { historyHandlers } from './service/history.ts';

@@ -1,5 +1,5 @@
 /** Lists tasks, and removes single ones. */
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   GetTaskResponse,

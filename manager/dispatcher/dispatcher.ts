@@ -7,7 +7,7 @@ import type { Clock, Timer } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
-import { answerEach } from '#lib/rpc/protocol/repeated-call';
+import { answerEach } from '#lib/rpc/repeated-call';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import {
@@ -25,7 +25,7 @@ import {
   UpdateTaskStatusResponse,
   type WeightedPeer,
 } from '#proto/gen/swarm';
-import { heartbeatSettingMs } from '#proto/model/cluster/heartbeat';
+import { heartbeatSettingMs } from '#proto/model/heartbeat';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import {

@@ -14,7 +14,7 @@ import {
   NodeStatusState,
   WeightedPeer,
 } from '#proto/gen/swarm';
-import { dispatcherConfigOf } from '#proto/model/cluster/heartbeat';
+import { dispatcherConfigOf } from '#proto/model/heartbeat';
 import { durationOfMs } from '#proto/model/time';
 import { Dispatcher, type DispatcherDeps } from './dispatcher.ts';
 import { alone, context, description, first, hello, setUp, setUpHeld } from './testing/sessions.ts';

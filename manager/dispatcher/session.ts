@@ -2,7 +2,7 @@
  * An agent's registration with the leader. Sessions exist only in the leader's memory: after a
  * leader change agents register again, and old session ids are invalid.
  */
-import { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
+import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
 import { AssignmentSet } from './assignment-set.ts';

@@ -2,7 +2,7 @@
  * Says why tasks of a service are not running, and what would help. It asks the scheduler's and the
  * orchestrator's own rules about the stored state, so it needs no records and works on any manager.
  */
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
 import { placementCheck } from '#manager/orchestrator/placement';
 import {
   activeTasks,

@@ -1,7 +1,7 @@
 /** Explains why tasks have no node, and why nodes have no task of a global service. */
 
 import { must } from '#lib/assert';
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
 import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
 import { revisionOf } from '#manager/scheduler/plan';
 import { hostnameOf } from '#manager/scheduler/volumes/places';

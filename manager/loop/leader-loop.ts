@@ -6,9 +6,9 @@
 import type { Clock } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { nextTurn } from '#lib/pace/slices';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { WallClock } from '#lib/time/wall-clock';
+import { nextTurn } from '#lib/slices';
+import { WallClock } from '#lib/wall-clock';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 
 /** A task takes about 2 KiB, a log entry at most 1.5 MiB. Small entries also keep commits fast. */

@@ -8,8 +8,8 @@ import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { answerEach } from '#lib/rpc/protocol/repeated-call';
-import { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
+import { answerEach } from '#lib/rpc/repeated-call';
+import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Commit, Store } from '#manager/store/types';
 import {
@@ -24,7 +24,6 @@ import {
 import { NodeStatusState } from '#proto/gen/swarm';
 import { servedServices } from '#proto/model/mesh/served-services';
 import { Drains } from './drains.ts';
-import { SendQueue } from './fan-out/send-queue.ts';
 import {
   drainDeadlineMs,
   joinPauseMsPerStream,
@@ -33,6 +32,7 @@ import {
   unpacedStreamsMax,
 } from './limits.ts';
 import { NodeReports } from './node-reports.ts';
+import { SendQueue } from './send-queue.ts';
 import { Tables } from './tables.ts';
 import { type AgentOf, Verifications } from './verifications.ts';
 import { rowsOfMessage, Watcher } from './watcher.ts';

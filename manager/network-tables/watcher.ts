@@ -3,8 +3,8 @@
  * node up to date. All streams share the same row and change objects.
  */
 import type { Clock } from '#lib/clock';
-import { Pacer } from '#lib/pace/pacer';
-import type { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
+import { Pacer } from '#lib/pacer';
+import type { StreamWaiter } from '#lib/rpc/stream-waiter';
 import { type NetworkTable, type TableChange, TablesMessage } from '#proto/gen/shoal';
 import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
 import { rowsOfChange, type Table } from './table.ts';

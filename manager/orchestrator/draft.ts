@@ -4,7 +4,7 @@
  */
 import { assert, must } from '#lib/assert';
 import { type Service, type Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on/depends-on';
+import { dependenciesOf } from '#proto/model/depends-on';
 import { newTask } from './new-task.ts';
 import type { Adoption, Change, Plan, PlanInput, ServicePatch } from './plan.ts';
 import {

@@ -1,10 +1,10 @@
 /** Runs all orchestrators on the leader. They communicate only through the store. */
 import { LeaderLoop } from '#manager/loop/leader-loop';
-import { StoredTimes } from './clocks/stored-times.ts';
 import { ConstraintEnforcer } from './constraint-enforcer/constraint-enforcer.ts';
 import { TaskReaper } from './reaper/reaper.ts';
 import { VersionReaper } from './reaper/version-reaper.ts';
 import { type OrchestratorDeps, ServiceLoop } from './service-loop.ts';
+import { StoredTimes } from './stored-times.ts';
 
 export type { OrchestratorDeps } from './service-loop.ts';
 

@@ -4,7 +4,7 @@
  */
 import { BoundedQueue } from '#lib/bounded-queue';
 import { ShoalError } from '#lib/errors';
-import { StreamWaiter } from '#lib/rpc/protocol/stream-waiter';
+import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Store } from '#manager/store/types';
 import {

@@ -23,9 +23,9 @@ import {
 import { deepFreeze } from './freeze.ts';
 import { defaultLimits } from './limits.ts';
 import { tableNames } from './schema.ts';
-import { withSharedParts } from './sharing/task-parts.ts';
 import type { Tables, UntypedChange } from './state.ts';
 import type { StoredObject } from './table.ts';
+import { withSharedParts } from './task-parts.ts';
 import type { Outcome } from './transaction.ts';
 import type { Change, ChangeKind, TableName } from './types.ts';
 

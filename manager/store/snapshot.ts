@@ -17,9 +17,9 @@ import { deepFreeze } from './freeze.ts';
 import { snapshotChunkBytes, snapshotObjectBytesMax } from './limits.ts';
 import type { Owner } from './ordered-map.ts';
 import { tableNames } from './schema.ts';
-import { withSharedParts } from './sharing/task-parts.ts';
 import { emptyState, type State, type Tables, versionOf } from './state.ts';
 import { type StoredObject, withObject } from './table.ts';
+import { withSharedParts } from './task-parts.ts';
 import type { Backlog, TableName } from './types.ts';
 
 const fields = {

@@ -12,7 +12,7 @@ import {
   RaftConfig,
   TaskDefaults,
 } from '#proto/gen/swarm';
-import { requestedDispatcherConfig } from './cluster/heartbeat.ts';
+import { requestedDispatcherConfig } from './heartbeat.ts';
 import { defaultTaskHistoryLimit } from './spec-defaults.ts';
 
 /** The name of the one cluster object. */

@@ -3,7 +3,7 @@
  * `{{.Node.Hostname}}`, `{{index .Service.Labels "x"}}`, `{{if eq .Task.Slot "1"}}…{{end}}`. They
  * are Go templates with Swarm's fields.
  */
-import { Budget } from '#lib/budget/budget';
+import { Budget } from '#lib/budget';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, goFunctions, joined, show, type Value } from '#lib/template/functions';

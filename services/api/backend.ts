@@ -4,22 +4,24 @@
  */
 
 import type { Duplex } from 'node:stream';
-import type { Bridges } from '#agent/bridge/bridges';
-import type { NodeDisk } from '#agent/conditions/disk-watch';
-import type { NodeConditions } from '#agent/conditions/node-conditions';
-import type { NodeContainers } from '#agent/container/containers';
-import type { NodeDefaults } from '#agent/container/defaults';
-import type { Requester } from '#agent/container/exec-record';
-import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
-import type { RegistrySettings } from '#agent/containerd/registry/settings';
-import type { Registries, Runtime } from '#agent/containerd/types';
-import type { ContainerStatus } from '#agent/local/container-status';
-import type { BridgeStatus } from '#agent/standalone/networks/on-bridges';
-import type { Standalone } from '#agent/standalone/standalone';
-import type { StandaloneRecord } from '#agent/standalone/types';
-import type { VolumeArchives } from '#agent/volumes/volume-archives';
-import type { LocalVolumes } from '#agent/volumes/volumes';
 import type { CallOptions, Client } from '#lib/rpc/types';
+import type { Builds } from '#machine/builds/builds';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
+import type { NodeConditions } from '#machine/conditions/node-conditions';
+import type { NodeContainers } from '#machine/containers/containers';
+import type { NodeDefaults } from '#machine/containers/defaults';
+import type { Requester } from '#machine/containers/exec-record';
+import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
+import type { Standalone } from '#machine/containers/standalone/standalone';
+import type { StandaloneRecord } from '#machine/containers/standalone/types';
+import type { RegistrySettings } from '#machine/images/registry-client/settings';
+import type { LocalRegistry } from '#machine/images/registry-server/local-registry';
+import type { ImageTransfers } from '#machine/images/transfer/transfers';
+import type { Bridges } from '#machine/network/bridge/bridges';
+import type { ContainerStatus } from '#machine/network/local/container-status';
+import type { Registries, Runtime } from '#machine/runtime/types';
+import type { VolumeArchives } from '#machine/volumes/volume-archives';
+import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { EventLog } from '#manager/events/event-log';
 import type { Commit, Store } from '#manager/store/types';
 import type {
@@ -30,8 +32,6 @@ import type {
   VerificationsResponse,
 } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
-import type { Builds } from '#services/build/builds';
-import type { LocalRegistry } from '#services/registry/local-registry';
 import type { Archive } from './archive/types.ts';
 
 /** State of a node's membership in a swarm, in Docker's terms. */

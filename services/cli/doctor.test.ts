@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseNftRuleset } from '#agent/network/firewall/parse-nft';
+import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
 import { healthyMachine, idleInfo } from '#services/doctor/testing/machine';
 import { ufwRules } from '#services/doctor/testing/rulesets';
 import { shoal } from './testing/shoal.ts';

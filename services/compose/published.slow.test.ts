@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, test } from 'node:test';
-import { dependsOnLabel } from '#proto/model/depends-on/depends-on';
+import { dependsOnLabel } from '#proto/model/depends-on';
 import type { ServiceSpecJson } from '../parse/json.ts';
 import { loadCompose } from './load.ts';
 import { stackSpecs } from './specs/stack-specs.ts';

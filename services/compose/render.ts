@@ -1,6 +1,6 @@
 /** Writes merged Compose files as one, for `stack config`. Reading it again gives the same stack. */
 import { stringify } from 'yaml';
-import { durationText } from '../parse/units.ts';
+import { durationText } from '#lib/text/units';
 import { isList, isMap, type Node } from './document/node.ts';
 import type { Project } from './load.ts';
 

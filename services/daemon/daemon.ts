@@ -5,31 +5,6 @@
 
 import { chown } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import type { Bridges } from '#agent/bridge/bridges';
-import { DiskWatch } from '#agent/conditions/disk-watch';
-import { NodeConditions } from '#agent/conditions/node-conditions';
-import { Reserve } from '#agent/conditions/reserve';
-import { NodeContainers } from '#agent/container/containers';
-import type { NodeDefaults } from '#agent/container/defaults';
-import { ContainerdRuntime } from '#agent/containerd/containerd';
-import { nodePlatform } from '#agent/containerd/registry/platform';
-import { LocalNetworks } from '#agent/local/local-networks';
-import { openBridges } from '#agent/local/open-bridges';
-import {
-  loadLocalBlock,
-  type SavedBlockDeps,
-  savedLocalBlock,
-  updateLocalBlock,
-} from '#agent/local/saved-block';
-import { runCommand, startDetached, watchCommand } from '#agent/network/command';
-import { hostAddress } from '#agent/network/names';
-import { mountNetnsDirectory } from '#agent/network/probe/netns-directory';
-import { endResolverProcess, resolverFiles } from '#agent/network/resolver/process/files';
-import { bridgesOf } from '#agent/standalone/networks/on-bridges';
-import { Standalone } from '#agent/standalone/standalone';
-import { VolumeUnmounter } from '#agent/volumes/unmounter';
-import { VolumeArchives } from '#agent/volumes/volume-archives';
-import { LocalVolumes } from '#agent/volumes/volumes';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { systemDisks } from '#lib/disk/space';
@@ -38,6 +13,34 @@ import { syncFileSystem } from '#lib/files/sync';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
+import { Builds } from '#machine/builds/builds';
+import { startProgram } from '#machine/builds/program';
+import { DiskWatch } from '#machine/conditions/disk-watch';
+import { NodeConditions } from '#machine/conditions/node-conditions';
+import { Reserve } from '#machine/conditions/reserve';
+import { ContainerdRuntime } from '#machine/containerd/containerd';
+import { NodeContainers } from '#machine/containers/containers';
+import type { NodeDefaults } from '#machine/containers/defaults';
+import { bridgesOf } from '#machine/containers/standalone/on-bridges';
+import { Standalone } from '#machine/containers/standalone/standalone';
+import { nodePlatform } from '#machine/images/registry-client/platform';
+import { LocalRegistry } from '#machine/images/registry-server/local-registry';
+import type { Bridges } from '#machine/network/bridge/bridges';
+import { runCommand, startDetached, watchCommand } from '#machine/network/command';
+import { LocalNetworks } from '#machine/network/local/local-networks';
+import { openBridges } from '#machine/network/local/open-bridges';
+import {
+  loadLocalBlock,
+  type SavedBlockDeps,
+  savedLocalBlock,
+  updateLocalBlock,
+} from '#machine/network/local/saved-block';
+import { hostAddress } from '#machine/network/names';
+import { mountNetnsDirectory } from '#machine/network/probe/netns-directory';
+import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
+import { VolumeUnmounter } from '#machine/volumes/unmounter';
+import { VolumeArchives } from '#machine/volumes/volume-archives';
+import { LocalVolumes } from '#machine/volumes/volumes';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -51,16 +54,13 @@ import type {
 } from '#services/api/backend';
 import { serveNodeEvents } from '#services/api/events/node-calls';
 import { listeningSockets } from '#services/api/http/unix-table';
-import { Builds } from '../build/builds.ts';
-import { startProgram } from '../build/program.ts';
-import type { NatsArchive } from '../events/archive.ts';
+import type { NatsArchive } from '../nats/archive.ts';
 import { IdentityFiles } from '../node/identity/files.ts';
 import { readKernelFile, readProcNet, readResolvConf } from '../node/kernel-files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { resolverProcessOf } from '../node/resolver-program.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
-import { LocalRegistry } from '../registry/local-registry.ts';
 import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
 import { type Flags, inheritedSockets } from './process/flags.ts';

@@ -4,11 +4,11 @@
  * the daemon until a signal ends it.
  */
 import { resolve } from 'node:path';
-import { recordDaemon, resolverFiles } from '#agent/network/resolver/process/files';
 import { systemClock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
 import { Daemon } from './daemon.ts';
 import { delayOptimization } from './process/compiler.ts';
 import { claimDataRoot } from './process/data-format.ts';

@@ -1,9 +1,9 @@
 /** Connects the archive of `--nats-url` to the parts of the daemon. */
 import { hostname } from 'node:os';
-import { watchUsage } from '#agent/container/stats/watch-usage';
-import type { Runtime } from '#agent/containerd/types';
-import { type ArchiveDeps, NatsArchive, type NodeState } from '../events/archive.ts';
-import type { NatsSettings } from '../events/settings.ts';
+import { watchUsage } from '#machine/containers/stats/watch-usage';
+import type { Runtime } from '#machine/runtime/types';
+import { type ArchiveDeps, NatsArchive, type NodeState } from '../nats/archive.ts';
+import type { NatsSettings } from '../nats/settings.ts';
 import { readKernelFile } from '../node/kernel-files.ts';
 import type { SwarmBackend } from '../node/swarm-backend.ts';
 
@@ -26,7 +26,7 @@ export async function openArchive(
   { clock, random, log, runtime }: ArchiveParts,
 ): Promise<NatsArchive | undefined> {
   if (settings === undefined) return undefined;
-  const { checkFiles, connector } = await import('../events/nats/connect.ts');
+  const { checkFiles, connector } = await import('../nats/client/connect.ts');
   await checkFiles(settings);
   return new NatsArchive(
     { settings, hostname: hostname() },

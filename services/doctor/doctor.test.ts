@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
-import { probeNetwork } from '#agent/network/probe/probe';
+import { probeNetwork } from '#machine/network/probe/probe';
 import { describeLack } from './checks/machine.ts';
 import { parseListeners } from './read/listeners.ts';
 import { reach, reachPeers, reachRegistries } from './read/reach.ts';

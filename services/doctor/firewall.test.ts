@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseIptables } from '#agent/network/firewall/parse-iptables';
-import { parseNftRuleset } from '#agent/network/firewall/parse-nft';
-import type { FirewallTable } from '#agent/network/firewall/verdict';
+import { parseIptables } from '#machine/network/firewall/parse-iptables';
+import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
+import type { FirewallTable } from '#machine/network/firewall/verdict';
 import { checkFirewall } from './checks/firewall.ts';
 import { healthyMachine, idleInfo } from './testing/machine.ts';
 import { firewalldRules, iptablesRules, plainRules, ufwRules } from './testing/rulesets.ts';

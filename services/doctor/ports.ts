@@ -1,5 +1,5 @@
 /** The ports that the node needs, and the interface at which other nodes reach it. */
-import type { NodePort } from '#agent/network/firewall/ports';
+import type { NodePort } from '#machine/network/firewall/ports';
 import type { DaemonInfo, Link } from './types.ts';
 
 const managerPort = 2377;

@@ -1,5 +1,5 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
-import type { FirewallTable } from '#agent/network/firewall/verdict';
+import type { FirewallTable } from '#machine/network/firewall/verdict';
 
 /** Topics in the order of the report. */
 export const topics = [

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { TaskNode } from '#agent/container/testing/task-node';
-import { newCounters } from '#agent/network/resolver/types';
+import { TaskNode } from '#agent/calls/testing/task-node';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
-import { nextTurn } from '#lib/pace/slices';
+import { nextTurn } from '#lib/slices';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { newCounters } from '#machine/network/resolver/types';
 import type { RaftStatus } from '#manager/raft/types';
 import { createTestStore } from '#manager/store/testing/test-store';
 import { NetworkTable } from '#proto/gen/shoal';

@@ -2,11 +2,12 @@
  * Collects all metrics of this node for a scrape. It never asks another node, and a collector that
  * fails or hangs does not hold back the others: metrics matter most when something is broken.
  */
-import type { UsageDeps } from '#agent/container/stats/watch-usage';
+
 import { within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
+import type { UsageDeps } from '#machine/containers/stats/watch-usage';
 import { type AgentState, agentFamilies } from './families/agent.ts';
 import { clusterFamilies, readCluster } from './families/cluster.ts';
 import { type ManagerState, managerFamilies } from './families/manager.ts';

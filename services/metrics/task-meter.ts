@@ -1,10 +1,11 @@
 /** Reads the usage of the tasks of this node. It asks containerd only about new containers. */
-import { readUsage, type UsageSource } from '#agent/container/stats/read-usage';
-import { findSource, type UsageDeps } from '#agent/container/stats/watch-usage';
-import type { ContainerUsage } from '#agent/container/usage';
+
 import type { AssignedTask } from '#agent/worker/worker';
 import { isShoalError } from '#lib/errors';
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
+import { readUsage, type UsageSource } from '#machine/containers/stats/read-usage';
+import { findSource, type UsageDeps } from '#machine/containers/stats/watch-usage';
+import type { ContainerUsage } from '#machine/containers/usage';
 import { TaskState } from '#proto/gen/swarm';
 import type { MeasuredTask } from './families/tasks.ts';
 

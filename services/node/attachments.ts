@@ -3,7 +3,7 @@
  * may go to any manager: a follower answers with the leader's address.
  */
 import { ShoalError } from '#lib/errors';
-import { callLeader, hadNoEffect } from '#lib/rpc/leader/leader-client';
+import { callLeader, hadNoEffect } from '#lib/rpc/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import {
   AttachNetworkRequest,

@@ -6,7 +6,7 @@
  */
 import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { callKnownLeader } from '#lib/rpc/leader/leader-client';
+import { callKnownLeader } from '#lib/rpc/leader-client';
 import type { CallOptions, Client, Handlers, Peer } from '#lib/rpc/types';
 import type { RaftStatus } from '#manager/raft/types';
 import { ControlService } from '#proto/gen/swarm';

@@ -5,16 +5,16 @@
 
 import { rm } from 'node:fs/promises';
 import type { ImageCalls } from '#agent/images/image-calls';
-import { readProcNet } from '#agent/network/listeners';
 import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { tryConnection } from '#lib/ip/reach';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/headroom';
 import type { Random } from '#lib/random';
-import { askManagers } from '#lib/rpc/leader/leader-client';
+import { askManagers } from '#lib/rpc/leader-client';
 import { RpcServer } from '#lib/rpc/server';
 import type { Client, Peer } from '#lib/rpc/types';
+import { readProcNet } from '#machine/network/listeners';
 import { Manager } from '#manager/manager';
 import { systemDisk } from '#manager/raft/disk/system-disk';
 import type { Member, StartMode } from '#manager/raft/types';

@@ -3,7 +3,7 @@
  * advertised addresses, its Raft member and the managers it knew last.
  */
 
-import { readIfExists } from '#lib/durable-file';
+import { readIfExists } from '#lib/disk/durable-file';
 import { ShoalError } from '#lib/errors';
 import { parseHostPort } from './address.ts';
 import { writeStateFile } from './lock/write.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Relay } from '#agent/relay/relay';
+import { Relay } from '#agent/calls/relay';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import type { RpcServer } from '#lib/rpc/server';

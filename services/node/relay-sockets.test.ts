@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import { Relay } from '#agent/relay/relay';
+import { Relay } from '#agent/calls/relay';
 import { systemClock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';

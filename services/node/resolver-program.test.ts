@@ -6,23 +6,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import type { ClientAttachment } from '#agent/network/resolver/directory/clients';
-import { checkPeriodMs, NodeResolver } from '#agent/network/resolver/node-resolver';
-import {
-  endResolverProcess,
-  isOlderDaemonRunning,
-  recordDaemon,
-} from '#agent/network/resolver/process/files';
-import type { ResolverProgram } from '#agent/network/resolver/process/messages';
-import { lingerMs } from '#agent/network/resolver/process/placement';
-import { openHere } from '#agent/network/resolver/sockets/open';
-import { makeTable, webTask } from '#agent/network/resolver/testing/tables';
-import { noTables } from '#agent/tables/types';
 import { systemClock } from '#lib/clock';
 import { type Logger, nullLogger } from '#lib/log';
 import { identify } from '#lib/process-identity';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { ClientAttachment } from '#machine/network/resolver/directory/clients';
+import { checkPeriodMs, NodeResolver } from '#machine/network/resolver/node-resolver';
+import {
+  endResolverProcess,
+  isOlderDaemonRunning,
+  recordDaemon,
+} from '#machine/network/resolver/process/files';
+import type { ResolverProgram } from '#machine/network/resolver/process/messages';
+import { lingerMs } from '#machine/network/resolver/process/placement';
+import { openHere } from '#machine/network/resolver/sockets/open';
+import { makeTable, webTask } from '#machine/network/resolver/testing/tables';
+import { noTables } from '#machine/network/table-source';
 import { resolverProcessOf } from './resolver-program.ts';
 
 const address = '127.0.0.1';

@@ -1,9 +1,9 @@
 /** Finds the program of the resolver's process, beside the daemon's own bundle or sources. */
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { resolverFiles } from '#agent/network/resolver/process/files';
-import type { ResolverProgram } from '#agent/network/resolver/process/messages';
-import type { ResolverProcessSettings } from '#agent/network/resolver/process/placement';
+import { resolverFiles } from '#machine/network/resolver/process/files';
+import type { ResolverProgram } from '#machine/network/resolver/process/messages';
+import type { ResolverProcessSettings } from '#machine/network/resolver/process/placement';
 
 /** The process keeps little and has one thread of work, so a small heap and pool save memory. */
 const memoryFlags = ['--max-semi-space-size=1', '--v8-pool-size=1'];

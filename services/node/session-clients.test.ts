@@ -3,12 +3,12 @@ import { describe, it, type TestContext } from 'node:test';
 import type { TablesClient } from '#agent/tables/tables';
 import { ShoalError } from '#lib/errors';
 import type { ChannelOptions } from '#lib/rpc/channel';
-import { answerEach } from '#lib/rpc/protocol/repeated-call';
+import { answerEach } from '#lib/rpc/repeated-call';
 import type { RpcServer } from '#lib/rpc/server';
 import { channelTo, startServer, TestAuthority, until } from '#lib/rpc/testing/echo';
 import type { Handlers } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { sharedTablesService } from '#manager/network-tables/fan-out/shared-encoding';
+import { sharedTablesService } from '#manager/network-tables/shared-encoding';
 import {
   NetworkTable,
   ReportTablesRequest,

@@ -8,7 +8,7 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { type Channel, type ChannelOptions, connectTimeoutMsDefault } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
-import { RepeatedCall } from '#lib/rpc/protocol/repeated-call';
+import { RepeatedCall } from '#lib/rpc/repeated-call';
 import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
 import { DispatcherService } from '#proto/gen/swarm';
 import { heartbeatsPerStream } from '#proto/model/limits';

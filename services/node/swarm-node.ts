@@ -5,26 +5,26 @@
 
 import { arch } from 'node:os';
 import { Agent } from '#agent/agent';
-import type { NodeDisk } from '#agent/conditions/disk-watch';
-import type { NodeConditions } from '#agent/conditions/node-conditions';
-import type { DefaultsDeps } from '#agent/container/defaults';
-import { nodePlatform, platformText } from '#agent/containerd/registry/platform';
-import type { Runtime } from '#agent/containerd/types';
 import { readMachine } from '#agent/description/node-description';
 import { imageCalls } from '#agent/images/image-calls';
 import { ImageCopier } from '#agent/images/image-copier';
-import type { LocalNetworks } from '#agent/local/local-networks';
-import { runCommand, startDetached, watchCommand } from '#agent/network/command';
-import type { Standalone } from '#agent/standalone/standalone';
-import type { LocalVolumes } from '#agent/volumes/volumes';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { systemDisks } from '#lib/disk/space';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { askManagers } from '#lib/rpc/leader/leader-client';
+import { askManagers } from '#lib/rpc/leader-client';
 import type { Handlers } from '#lib/rpc/types';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
+import type { NodeConditions } from '#machine/conditions/node-conditions';
+import type { DefaultsDeps } from '#machine/containers/defaults';
+import type { Standalone } from '#machine/containers/standalone/standalone';
+import { nodePlatform, platformText } from '#machine/images/registry-client/platform';
+import { runCommand, startDetached, watchCommand } from '#machine/network/command';
+import type { LocalNetworks } from '#machine/network/local/local-networks';
+import type { Runtime } from '#machine/runtime/types';
+import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { StartMode } from '#manager/raft/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
@@ -39,7 +39,6 @@ import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts'
 import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
-import { ManagerImages } from './images/manager-images.ts';
 import { readKernelFile, readProcNet, readResolvConf } from './kernel-files.ts';
 import {
   announceLeave,
@@ -49,6 +48,7 @@ import {
   type LocalManagerDeps,
 } from './local-manager.ts';
 import type { NodeLock } from './lock/node-lock.ts';
+import { ManagerImages } from './manager-images.ts';
 import { demote } from './membership/demote.ts';
 import { removeMembership, removeTaskContainers } from './membership/remove-membership.ts';
 import { RoleFollower } from './membership/role-follower.ts';

@@ -1,5 +1,5 @@
 /** Parses `--mount type=volume,source=data,target=/data` into the API's Mount. */
-import { parseBytes, parsePairs } from './units.ts';
+import { parseBytes, parsePairs } from '#lib/text/units';
 
 export interface MountJson {
   Type: string;

@@ -1,6 +1,7 @@
 /** Parses `--network`: a name, or `name=backend,alias=db,driver-opt=key=value`. */
+
+import { parsePairs } from '#lib/text/units';
 import { splitFields } from './mount.ts';
-import { parsePairs } from './units.ts';
 
 export interface NetworkAttachmentJson {
   Target: string;

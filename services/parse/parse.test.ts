@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { parseDuration } from '#lib/text/duration';
+import { durationText, parseBytes, parseCpus, parseInteger, parseRatio } from '#lib/text/units';
 import { mergeCapabilities } from './capabilities.ts';
 import { splitCommand } from './command-line.ts';
 import { envEntry, envFileWarnings, parseEnvFile } from './env-file.ts';
@@ -9,7 +10,6 @@ import { parseMount, splitFields } from './mount.ts';
 import { parseNetwork } from './network.ts';
 import { parsePublish } from './port.ts';
 import { parseTimestamp } from './timestamp.ts';
-import { durationText, parseBytes, parseCpus, parseInteger, parseRatio } from './units.ts';
 
 describe('units', () => {
   const durations: [string, number][] = [

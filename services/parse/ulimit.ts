@@ -1,5 +1,5 @@
 /** Parses a limit of a process, as `--ulimit` and `--default-ulimit` take it. */
-import { parseInteger } from './units.ts';
+import { parseInteger } from '#lib/text/units';
 
 export function parseUlimit(text: string): { Name: string; Soft: number; Hard: number } {
   const [name = '', values = ''] = text.split('=', 2);

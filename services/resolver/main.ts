@@ -2,12 +2,13 @@
  * The entry point of the resolver's process, which answers the DNS queries of containers and
  * outlives shoald. Only shoald starts it, with its exec root as the argument.
  */
-import { resolverFiles } from '#agent/network/resolver/process/files';
-import type { ToSuccessor } from '#agent/network/resolver/process/messages';
-import { ResolverProcess } from '#agent/network/resolver/process/resolver-process';
+
 import { systemClock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { systemRandom } from '#lib/random';
+import { resolverFiles } from '#machine/network/resolver/process/files';
+import type { ToSuccessor } from '#machine/network/resolver/process/messages';
+import { ResolverProcess } from '#machine/network/resolver/process/resolver-process';
 import { readResolvConf } from '../node/kernel-files.ts';
 
 const [, , execRoot] = process.argv;

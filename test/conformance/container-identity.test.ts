@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { builtInDefaults } from '#agent/container/defaults';
 import { containerRequest } from '#agent/task/executor/container-request';
+import { builtInDefaults } from '#machine/containers/defaults';
 import { BoolValue, Duration, Int64Value } from '#proto/gen/google';
 import {
   ContainerSpec,

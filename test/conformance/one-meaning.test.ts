@@ -1,9 +1,9 @@
 /** Options of `docker run` and of services that mean the same must give equal containers. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { mergeHealthcheck } from '#agent/container/health/health';
-import { containerRequestOf, recordOf } from '#agent/standalone/creation';
 import { containerRequest } from '#agent/task/executor/container-request';
+import { mergeHealthcheck } from '#machine/containers/health';
+import { containerRequestOf, recordOf } from '#machine/containers/standalone/creation';
 import { Driver, Network, NetworkAttachment, NodeDescription, Task } from '#proto/gen/swarm';
 import { templateContextOf } from '#proto/model/template';
 import { createRequestOf } from '#services/api/convert/run/create';

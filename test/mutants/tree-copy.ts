@@ -13,6 +13,7 @@ const parts = [
   'lib',
   'manager',
   'proto',
+  'machine',
   'agent',
   'services',
   'test/lin',

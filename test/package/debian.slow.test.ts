@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { hostLink, hostTable } from '#agent/network/names';
-import { wireguardLink, wireguardTable } from '#agent/network/wireguard/numbers';
+import { hostLink, hostTable } from '#machine/network/names';
+import { wireguardLink, wireguardTable } from '#machine/network/wireguard/numbers';
 import { namespacePrefix } from '#services/node/paths';
 
 const root = join(import.meta.dirname, '..', '..');

@@ -35,7 +35,8 @@ const bans: readonly Ban[] = [
   {
     pattern: /\bprocess\.env\b/,
     instead: 'only programs read the environment',
-    except: /^(services|test)\//,
+    // The builder passes the daemon's environment on to buildah and git.
+    except: /^(services|test|machine\/builds)\//,
   },
   { pattern: /\bas any\b/, instead: 'name the type', except: nowhere },
   { pattern: /@ts-(ignore|expect-error|nocheck)/, instead: 'fix the type', except: nowhere },

@@ -1,5 +1,5 @@
 /**
- * Who may import whom. A room is a top-level folder; in manager/ and agent/ each sub-folder is one,
+ * Who may import whom. A room is a top-level folder; in most of them each sub-folder is one,
  * too. Parts of the manager meet in the store and do not import one another.
  */
 import { posix } from 'node:path';
@@ -26,7 +26,7 @@ export function importsOf(source: Source): Import[] {
 export function areaOf(path: string): string {
   const parts = path.split('/');
   const [room = '', sub = ''] = parts;
-  const divided = room === 'manager' || room === 'agent' || room === 'services' || room === 'proto';
+  const divided = ['manager', 'machine', 'agent', 'services', 'proto'].includes(room);
   return divided && parts.length > 2 ? `${room}/${sub}` : room;
 }
 
@@ -42,6 +42,8 @@ export function importedPaths(source: Source): string[] {
   return importsOf(source).flatMap(({ target }) => resolve(source, target) ?? []);
 }
 
+const shared = ['lib', 'proto/gen', 'proto/model'];
+
 /** Which areas an area may import, besides itself. `node` and `npm` stand for those outside. */
 const allowed: Readonly<Record<string, readonly string[]>> = {
   lib: ['node', 'npm'],
@@ -52,37 +54,28 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'manager/raft': ['lib', 'proto/gen', 'proto/codec', 'node'],
   'manager/store': ['lib', 'proto/gen', 'proto/codec', 'proto/model'],
   manager: ['lib', 'proto/gen', 'proto/model', 'manager/*', 'node'],
-  'agent/containerd': ['lib', 'proto/gen', 'proto/model', 'node', 'npm'],
-  'agent/container': ['lib', 'proto/gen', 'proto/model', 'agent/*', 'node', 'npm'],
-  'agent/network': ['lib', 'proto/gen', 'proto/model', 'agent/*', 'node', 'npm'],
-  agent: ['lib', 'proto/gen', 'proto/model', 'agent/*', 'node'],
+  machine: [...shared, 'machine/*', 'node', 'npm'],
+  'machine/network': [...shared, 'machine/*', 'agent/tables', 'agent/task', 'node', 'npm'],
+  'machine/containers': [...shared, 'machine/*', 'agent/worker', 'node', 'npm'],
+  agent: [...shared, 'machine', 'machine/*', 'agent', 'agent/*', 'node'],
   services: ['*'],
   'services/daemon': ['*'],
-  'services/resolver': ['lib', 'agent/network', 'services/node'],
+  'services/resolver': ['lib', 'machine/network', 'services/node'],
   'services/api': [
-    'lib',
-    'proto/gen',
-    'proto/model',
-    'agent/bridge',
-    'agent/conditions',
-    'agent/container',
-    'agent/containerd',
-    'agent/local',
-    'agent/standalone',
-    'agent/volumes',
+    ...shared,
+    'machine',
+    'machine/*',
     'manager/events',
     'manager/store',
-    'services/build',
     'services/dashboard',
     'services/parse',
-    'services/registry',
     'node',
     'npm',
   ],
   'services/node': [
-    'lib',
-    'proto/gen',
-    'proto/model',
+    ...shared,
+    'machine',
+    'machine/*',
     'agent',
     'agent/*',
     'manager',
@@ -100,36 +93,12 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/build': [
-    'lib',
-    'proto/gen',
-    'proto/model',
-    'agent/container',
-    'agent/containerd',
-    'agent/standalone',
-    'agent/volumes',
-    'proto/codec',
-    'proto/gen',
-    'proto/model',
-    'services/parse',
-    'services/registry',
-    'node',
-    'npm',
-  ],
   'services/compose': ['lib', 'proto/model', 'services/parse', 'node', 'npm'],
   'services/dashboard': ['lib', 'services/parse', 'node', 'npm'],
-  'services/doctor': [
-    'lib',
-    'agent/containerd',
-    'agent/network',
-    'services/build',
-    'services/node',
-    'node',
-  ],
+  'services/doctor': ['lib', 'machine/*', 'services/node', 'node'],
   'services/metrics': [
-    'lib',
-    'proto/gen',
-    'proto/model',
+    ...shared,
+    'machine/*',
     'agent/*',
     'manager/*',
     'services/compose',
@@ -137,12 +106,9 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/events': [
-    'lib',
-    'proto/gen',
-    'proto/model',
-    'agent/container',
-    'agent/containerd',
+  'services/nats': [
+    ...shared,
+    'machine/*',
     'agent/logs',
     'agent/worker',
     'manager/events',
@@ -152,11 +118,10 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'npm',
   ],
   'services/parse': ['lib', 'proto/model', 'node'],
-  'services/registry': ['lib', 'agent/containerd', 'node'],
   test: ['*'],
 };
 
-/** For the parts of the manager and the agent that have no line of their own. */
+/** For the parts of the manager that have no line of their own. */
 const managerPart = [
   'lib',
   'proto/gen',
@@ -166,7 +131,6 @@ const managerPart = [
   'manager/raft',
   'node',
 ];
-const agentPart = ['lib', 'proto/gen', 'proto/model', 'agent/containerd', 'agent/*', 'node'];
 
 /** Functions over a view of the store that a part of the manager borrows from other parts. */
 const borrowed: Readonly<Record<string, readonly string[]>> = {
@@ -178,8 +142,8 @@ const borrowed: Readonly<Record<string, readonly string[]>> = {
 function allowedFor(area: string): readonly string[] {
   if (allowed[area] !== undefined) return allowed[area];
   if (area.startsWith('manager/')) return [...managerPart, ...(borrowed[area] ?? [])];
-  if (area.startsWith('agent/')) return agentPart;
-  return [];
+  const [room = ''] = area.split('/');
+  return room === 'machine' || room === 'agent' ? (allowed[room] ?? []) : [];
 }
 
 function permits(rule: string, target: string): boolean {
@@ -193,61 +157,11 @@ const faces: Readonly<Record<string, RegExp>> = {
   'manager/store': /^manager\/store\/(types|store)\.ts$/,
 };
 
-/**
- * A module of the agent offers the files directly in its directory to the others, and these. Only
- * the code that puts a node together may import the rest of its sub-directories.
- */
-const publicFiles = new Set([
-  'agent/container/archive/file-errors.ts',
-  'agent/container/archive/node-files.ts',
-  'agent/container/archive/unpack.ts',
-  'agent/container/health/health.ts',
-  'agent/container/health/prober.ts',
-  'agent/container/mounts/etc-files.ts',
-  'agent/container/mounts/mounts.ts',
-  'agent/container/stats/read-usage.ts',
-  'agent/container/stats/usage-rate.ts',
-  'agent/container/stats/watch-usage.ts',
-  'agent/containerd/content/documents.ts',
-  'agent/containerd/content/types.ts',
-  'agent/containerd/images/layers.ts',
-  'agent/containerd/images/match.ts',
-  'agent/containerd/images/transfer/transfers.ts',
-  'agent/containerd/log-drivers/pace.ts',
-  'agent/containerd/registry/auth/authorization.ts',
-  'agent/containerd/node/probe.ts',
-  'agent/containerd/registry/auth/credentials.ts',
-  'agent/containerd/registry/manifest.ts',
-  'agent/containerd/registry/platform.ts',
-  'agent/containerd/registry/reference.ts',
-  'agent/containerd/registry/registry.ts',
-  'agent/containerd/registry/settings.ts',
-  'agent/containerd/registry/transport/proxy.ts',
-  'agent/containerd/spec/limits.ts',
-  'agent/containerd/spec/spec.ts',
-  'agent/containerd/spec/user.ts',
-  'agent/network/addresses/local-block.ts',
-  'agent/network/attachment/container-networking.ts',
-  'agent/network/attachment/task-attachment.ts',
-  'agent/network/resolver/resolv-conf.ts',
-  'agent/network/resolver/types.ts',
-  'agent/standalone/networks/on-bridges.ts',
-]);
-/** These put a node together from the parts of the agent, or use its probes. */
-const wiring = [
-  'agent',
-  'agent/local',
-  'services/daemon',
-  'services/doctor',
-  'services/node',
-  'services/resolver',
-];
+/** These open the machine or probe it. All other code outside the machine uses `Runtime`. */
+const containerdUsers = /^(machine|services\/daemon|services\/doctor)/;
 
 function isPrivate(path: string, area: string): boolean {
-  if (path.startsWith('agent/')) {
-    const isDeep = path.split('/').length > 3;
-    return isDeep && !publicFiles.has(path) && !wiring.includes(area);
-  }
+  if (path.startsWith('machine/containerd/')) return !containerdUsers.test(area);
   if (area === 'manager' || area.startsWith('services')) return false;
   const face = faces[areaOf(path)];
   return face !== undefined && !face.test(path);

@@ -20,7 +20,17 @@ export interface Manual {
   readonly names: ReadonlySet<string>;
 }
 
-const directories = ['agent', 'docs', 'infra', 'lib', 'manager', 'proto', 'services', 'test'];
+const directories = [
+  'agent',
+  'docs',
+  'infra',
+  'lib',
+  'machine',
+  'manager',
+  'proto',
+  'services',
+  'test',
+];
 
 const linkPattern = /\]\(([^()\s]+)\)/g;
 /** A path at the beginning of a word; `*`, `…` and `$` stand for something that the reader fills in. */

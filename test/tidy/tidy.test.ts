@@ -30,10 +30,10 @@ describe('tidy', () => {
       /is private to manager\/store/,
     ],
     [
-      'agent module imports an inner file of another one',
+      'agent imports containerd',
       'agent/task/a.ts',
-      "import { x } from '../containerd/images/pull.ts';",
-      /is private to agent\/containerd/,
+      "import { x } from '#machine/containerd/containerd';",
+      /is private to machine\/containerd/,
     ],
     [
       'part imports the store types',

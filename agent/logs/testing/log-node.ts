@@ -3,9 +3,9 @@ import { ShoalError } from '#lib/errors';
 import { LocalLink } from '#lib/rpc/testing/local-link';
 import type { Client } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { FakeContainerState } from '#machine/runtime/testing/fake-container';
+import type { ContainerRequest } from '#machine/runtime/types';
 import { AgentService } from '#proto/gen/shoal';
-import { FakeContainerState } from '../../containerd/testing/fake-container.ts';
-import type { ContainerRequest } from '../../containerd/types.ts';
 import { logCalls } from '../log-calls.ts';
 
 export class LogNode {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
 import type { ContainerSpec, Task } from '#proto/gen/swarm';
 import {
   createAnnotations,
@@ -18,7 +19,6 @@ import {
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
 import { templateContextOf } from '#proto/model/template';
-import { builtInDefaults, type NodeDefaults } from '../../container/defaults.ts';
 import { containerIdOf, containerRequest, type RequestInput } from './container-request.ts';
 
 function taskWith(container: ContainerSpec, rest: Partial<Task> = {}): Task {

@@ -3,6 +3,21 @@
  * or created on the node.
  */
 import { createHash } from 'node:crypto';
+import {
+  accessWithDefaults,
+  builtInDefaults,
+  defaultSeccompProfile,
+  type LogConfig,
+  logWithDefaults,
+  type NodeDefaults,
+  ulimitsWithDefaults,
+} from '#machine/containers/defaults';
+import type {
+  ContainerRequest,
+  Healthcheck,
+  MountRequest,
+  ResourceRequest,
+} from '#machine/runtime/types';
 import type { ContainerSpec, GenericResource, Privileges, Task } from '#proto/gen/swarm';
 import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,
@@ -18,21 +33,6 @@ import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import type { TemplateContext } from '#proto/model/template';
 import { expandNames, expandTemplates } from '#proto/model/template';
-import {
-  accessWithDefaults,
-  builtInDefaults,
-  defaultSeccompProfile,
-  type LogConfig,
-  logWithDefaults,
-  type NodeDefaults,
-  ulimitsWithDefaults,
-} from '../../container/defaults.ts';
-import type {
-  ContainerRequest,
-  Healthcheck,
-  MountRequest,
-  ResourceRequest,
-} from '../../containerd/types.ts';
 import { nodeAccessOf } from './host-access.ts';
 import { networkingOf } from './task-networking.ts';
 

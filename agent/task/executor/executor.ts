@@ -8,14 +8,8 @@ import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
-import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
-import { MountType, TaskState } from '#proto/gen/swarm';
-import { removedLogMs } from '#proto/model/logging/removed-log';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { taskIdLabel, taskName } from '#proto/model/task-name';
-import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../../container/defaults.ts';
+import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/containers/defaults';
+import { etcMounts, readNodeResolvConf, writeEtcFiles } from '#machine/containers/etc-files';
 import {
   afterReport,
   type HealthCheck,
@@ -23,33 +17,39 @@ import {
   healthChange,
   healthCheckOf,
   mergeHealthcheck,
-} from '../../container/health/health.ts';
-import { type ProberDeps, probeUntilChange } from '../../container/health/prober.ts';
-import { etcMounts, readNodeResolvConf, writeEtcFiles } from '../../container/mounts/etc-files.ts';
+} from '#machine/containers/health';
 import {
   mountDepsOf,
   prepareMounts,
   removeAnonymousVolumes,
   startWithVolumes,
-} from '../../container/mounts/mounts.ts';
+} from '#machine/containers/mounts';
+import { type ProberDeps, probeUntilChange } from '#machine/containers/prober';
+import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
+import type { RunCommand } from '#machine/network/command';
+import type { ContainerNetworks } from '#machine/network/container-networks';
+import {
+  parseResolvConf,
+  renderHostResolvConf,
+  renderResolvConf,
+} from '#machine/network/resolver/resolv-conf';
 import type {
   ContainerInfo,
   Healthcheck,
   ImageInfo,
   MountRequest,
   Runtime,
-} from '../../containerd/types.ts';
-import type { TaskAttachment } from '../../network/attachment/task-attachment.ts';
-import type { RunCommand } from '../../network/command.ts';
-import type { ContainerNetworks } from '../../network/container-networks.ts';
-import {
-  parseResolvConf,
-  renderHostResolvConf,
-  renderResolvConf,
-} from '../../network/resolver/resolv-conf.ts';
+} from '#machine/runtime/types';
+import type { LocalVolumes } from '#machine/volumes/volumes';
+import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
+import { MountType, TaskState } from '#proto/gen/swarm';
+import { removedLogMs } from '#proto/model/logging/removed-log';
+import { stopGraceMs } from '#proto/model/spec-defaults';
+import { taskIdLabel, taskName } from '#proto/model/task-name';
+import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
+import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { ContainerFiles } from '../../secrets/container-files.ts';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
-import type { LocalVolumes } from '../../volumes/volumes.ts';
 import type { ContainerView } from '../next-step.ts';
 import type { ContainerTaskExecutor, WatchOutcome } from '../types.ts';
 import { containerIdOf, containerRequest, hostnameOf } from './container-request.ts';
@@ -75,7 +75,7 @@ export type TaskNetwork = Pick<
 >;
 
 export interface ExecutorDeps extends DefaultsDeps {
-  /** `agent/containerd/containers/containers.ts` implements its `containers`. */
+  /** `machine/containerd/containers/containers.ts` implements its `containers`. */
   readonly runtime: Runtime;
   readonly copier: ImagePullerDeps['copier'];
   readonly network: TaskNetwork;

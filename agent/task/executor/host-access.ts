@@ -1,9 +1,9 @@
 /** Gives the container of a task the host access that its spec asks for and the leader allowed. */
 import { ShoalError } from '#lib/errors';
+import type { NodeAccess } from '#machine/runtime/access';
 import type { ContainerSpec, Task } from '#proto/gen/swarm';
 import { neededBy } from '#proto/model/host-access/policy';
 import { hostAccessOf } from '#proto/model/host-access/settings';
-import type { NodeAccess } from '../../containerd/access.ts';
 
 /** Throws `permission_denied` for a task from an older leader, which knows no policy. */
 export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess {

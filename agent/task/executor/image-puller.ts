@@ -7,9 +7,9 @@
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
-import { fullName } from '../../containerd/images/match.ts';
-import { accessDenied } from '../../containerd/registry/auth/authorization.ts';
-import type { ImageInfo, Images, RegistryAuth } from '../../containerd/types.ts';
+import { fullName } from '#machine/images/match';
+import { accessDenied } from '#machine/images/registry-client/authorization';
+import type { ImageInfo, Images, RegistryAuth } from '#machine/runtime/types';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
 export interface ImagePullerDeps extends MissingImageDeps {

@@ -1,8 +1,9 @@
 /** Converts host-mode ports between the API and the network. */
+
+import type { PortRequest } from '#machine/network/host-ports';
+import type { PublishedPort, TransportProtocol } from '#machine/network/types';
 import type { PortConfig, Task } from '#proto/gen/swarm';
 import { createPortConfig, PortConfigProtocol, PortConfigPublishMode } from '#proto/gen/swarm';
-import type { PortRequest } from '../../network/host-ports.ts';
-import type { PublishedPort, TransportProtocol } from '../../network/types.ts';
 
 const protocolNames: Readonly<Record<PortConfigProtocol, TransportProtocol>> = {
   [PortConfigProtocol.TCP]: 'tcp',

@@ -1,7 +1,8 @@
 /** Reads the registry credentials in a service's spec. */
+
+import { decodeCredentials } from '#machine/images/registry-client/credentials';
+import type { RegistryAuth } from '#machine/runtime/types';
 import { parseImageReference } from '#proto/model/image-reference';
-import { decodeCredentials } from '../../containerd/registry/auth/credentials.ts';
-import type { RegistryAuth } from '../../containerd/types.ts';
 
 const advice =
   'the registry credentials in the service cannot be read: update it --with-registry-auth';

@@ -1,5 +1,10 @@
 /** Derives the networks of a task's container from what the allocator assigned. Pure. */
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import type {
+  ContainerNetwork,
+  ContainerNetworking,
+  LanAttachment,
+} from '#machine/network/attachment/container-networking';
 import type { Network, NetworkAttachment, Task } from '#proto/gen/swarm';
 import {
   macvlanDriver,
@@ -9,11 +14,6 @@ import {
   taskAliases,
 } from '#proto/model/network';
 import type { TemplateContext } from '#proto/model/template';
-import type {
-  ContainerNetwork,
-  ContainerNetworking,
-  LanAttachment,
-} from '../../network/attachment/container-networking.ts';
 
 /** Drivers of networks that belong to the node instead of the cluster. */
 const hostDriver = 'host';

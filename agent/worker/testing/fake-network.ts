@@ -3,10 +3,10 @@ import { ShoalError } from '#lib/errors';
 import type {
   ContainerNetwork,
   ContainerNetworking,
-} from '../../network/attachment/container-networking.ts';
-import type { TaskAttachment } from '../../network/attachment/task-attachment.ts';
-import type { Reach } from '../../network/types.ts';
-import type { AttachmentNetwork } from '../../task/attachment/attachment-executor.ts';
+} from '#machine/network/attachment/container-networking';
+import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
+import type { Reach } from '#machine/network/types';
+import type { AttachmentNetwork } from '../../task/executor/attachment-executor.ts';
 import type { TaskNetwork } from '../../task/executor/executor.ts';
 
 export class FakeNetwork implements TaskNetwork, AttachmentNetwork {

@@ -5,8 +5,8 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { FakeClock } from '#lib/testing/fake-clock';
-import { FakeRuntime } from '../../containerd/testing/fake.ts';
-import type { ExecResult, Runtime, RuntimeEvent } from '../../containerd/types.ts';
+import { FakeRuntime } from '#machine/runtime/testing/fake';
+import type { ExecResult, Runtime, RuntimeEvent } from '#machine/runtime/types';
 
 type Call = <T>(work: () => Promise<T>) => Promise<T>;
 type AnyMethod = (...args: unknown[]) => Promise<unknown>;

@@ -9,6 +9,10 @@ import { must } from '#lib/assert';
 import { nullLogger, streamLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { FakeDisk } from '#machine/conditions/testing/fake-disk';
+import { Presence } from '#machine/containers/standalone/presence';
+import { plainRecord } from '#machine/containers/standalone/testing/records';
+import { LocalVolumes } from '#machine/volumes/volumes';
 import type { AssignmentChange, Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -24,15 +28,11 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import { FakeDisk } from '../../conditions/testing/fake-disk.ts';
 import { noCopies } from '../../images/testing/no-copies.ts';
 import { DependencyStore } from '../../secrets/dependency-store.ts';
 import { SavedDependencies, type Sealing } from '../../secrets/saved-dependencies.ts';
-import { Presence } from '../../standalone/presence.ts';
-import { plainRecord } from '../../standalone/testing/records.ts';
-import { AttachmentExecutor, isAttachment } from '../../task/attachment/attachment-executor.ts';
+import { AttachmentExecutor, isAttachment } from '../../task/executor/attachment-executor.ts';
 import { ContainerExecutor } from '../../task/executor/executor.ts';
-import { LocalVolumes } from '../../volumes/volumes.ts';
 import type { StatusUpdate } from '../reporter.ts';
 import { Reporter } from '../reporter.ts';
 import { TaskFile } from '../task-file.ts';

@@ -1,7 +1,7 @@
 /** Counts tasks for the REPLICAS column of `docker service ls`. */
 
 import { must } from '#lib/assert';
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   type ListServiceStatusesRequest,

@@ -1,6 +1,6 @@
 /** The dependency part of a plan: prepares tasks on their nodes and holds them back there. */
 import { DependenciesMet, type Task, TaskState } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on/depends-on';
+import { dependenciesOf } from '#proto/model/depends-on';
 import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';

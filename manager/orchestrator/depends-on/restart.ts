@@ -4,7 +4,7 @@
  * stored.
  */
 import { type Task, TaskState, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on/depends-on';
+import { dependenciesOf } from '#proto/model/depends-on';
 import { observedState } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';

@@ -4,11 +4,7 @@
  * job waits before each run, and an update until jobs have completed.
  */
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import {
-  type Dependency,
-  dependenciesOf,
-  dependsOnLabel,
-} from '#proto/model/depends-on/depends-on';
+import { type Dependency, dependenciesOf, dependsOnLabel } from '#proto/model/depends-on';
 import { isOfIteration } from '#proto/model/revision/iteration';
 import { isScheduled } from '#proto/model/schedule/status';
 import { observedState } from '#proto/model/task-state';

@@ -7,7 +7,7 @@
 import { constants, write } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { syncDirectory } from '#lib/durable-file';
+import { syncDirectory } from '#lib/disk/durable-file';
 import { ShoalError } from '#lib/errors';
 import type { Disk, DiskFile, OpenMode } from '../disk.ts';
 

@@ -10,7 +10,7 @@ import {
   type RelayService,
 } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import { isDockerVersion } from '#proto/model/engine/version';
+import { isDockerVersion } from '#proto/model/engine-version';
 import { nameOfNode } from '../node-name.ts';
 import { isTransient } from '../summon.ts';
 import { confirmDeadlineMs, listenDeadlineMs, retryPeriodMs } from './limits.ts';

@@ -5,7 +5,7 @@
  * The timeline fixes each time on the monotonic clock when it first sees it, and takes a time in the
  * future as that moment. So a delay ends after its length, whatever the wall clock does meanwhile.
  */
-import { WallClock } from '#lib/time/wall-clock';
+import { WallClock } from '#lib/wall-clock';
 import type { Timestamp } from '#proto/gen/google';
 import { msOfTimestamp, timestampOfMs } from '../time.ts';
 

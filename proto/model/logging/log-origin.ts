@@ -2,7 +2,7 @@
  * What log drivers tell about a container: its tag, which is a Go template with Docker's fields, and
  * the labels and variables that the log options select.
  */
-import { Budget, type BudgetLimits } from '#lib/budget/budget';
+import { Budget, type BudgetLimits } from '#lib/budget';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, formatFunctions } from '#lib/template/functions';

@@ -1,5 +1,5 @@
 /** What the templates of one service may cost, on the managers and for each task on its node. */
-import type { BudgetLimits } from '#lib/budget/budget';
+import type { BudgetLimits } from '#lib/budget';
 
 const KiB = 1024;
 const advice = 'use fewer or simpler templates';

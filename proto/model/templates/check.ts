@@ -1,5 +1,5 @@
 /** Checks all templates of a service with one budget, as the node will expand them. */
-import { Budget } from '#lib/budget/budget';
+import { Budget } from '#lib/budget';
 import type { ServiceSpec, TaskSpec } from '#proto/gen/swarm';
 import { restoreFieldNames } from '../network.ts';
 import { checkTemplate } from '../template.ts';

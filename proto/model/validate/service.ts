@@ -13,7 +13,7 @@ import {
   type UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
-import { validateDependsOn } from '../depends-on/depends-on.ts';
+import { validateDependsOn } from '../depends-on.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
 import { affinities, affinityLabel } from '../mesh/affinity.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';

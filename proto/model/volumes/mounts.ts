@@ -1,5 +1,5 @@
 /** The mounts of named volumes in the spec of a task. */
-import { sha256Hex } from '#lib/hash/sha256';
+import { sha256Hex } from '#lib/sha256';
 import { type Mount, MountType, type TaskSpec } from '#proto/gen/swarm';
 import type { VolumeOptions } from '../validate/volume-options.ts';
 import { optionsText } from './report.ts';

@@ -1,5 +1,5 @@
 /** What nodes report about their volumes, and how managers read it. */
-import { sha256Hex } from '#lib/hash/sha256';
+import { sha256Hex } from '#lib/sha256';
 import type { NodeVolume, Node as SwarmNode } from '#proto/gen/swarm';
 import type { VolumeOptions } from '../validate/volume-options.ts';
 

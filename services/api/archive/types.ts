@@ -1,6 +1,6 @@
 /**
  * What the API reads from the archive: the logs, stats and events that nodes have sent to NATS.
- * `services/events/archive.ts` implements it. Reads fail with `unavailable` while NATS is away.
+ * `services/nats/archive.ts` implements it. Reads fail with `unavailable` while NATS is away.
  */
 import type { LogSelection } from '#proto/gen/shoal';
 import type { ApiEvent } from '../events/event.ts';

@@ -1,6 +1,7 @@
 /** The mounts of a container, as the API shows them. */
-import type { ContainerRequest, MountRequest } from '#agent/containerd/types';
-import type { ShownContainer, StandaloneRecord } from '#agent/standalone/types';
+
+import type { ShownContainer, StandaloneRecord } from '#machine/containers/standalone/types';
+import type { ContainerRequest, MountRequest } from '#machine/runtime/types';
 
 /** Mounts without the agent's internal ones, which Docker does not show either. */
 function visibleMounts(request: ContainerRequest): readonly MountRequest[] {

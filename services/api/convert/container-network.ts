@@ -1,9 +1,13 @@
 /** The networks, addresses and ports of a container, as the API shows them. */
 import { createHash } from 'node:crypto';
-import { withPrefixes } from '#agent/bridge/endpoints';
-import type { ContainerInfo } from '#agent/containerd/types';
-import type { BridgeStatus } from '#agent/standalone/networks/on-bridges';
-import { isOnBridge, type StandaloneRecord, type WantedNetwork } from '#agent/standalone/types';
+import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
+import {
+  isOnBridge,
+  type StandaloneRecord,
+  type WantedNetwork,
+} from '#machine/containers/standalone/types';
+import { withPrefixes } from '#machine/network/bridge/endpoints';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { hardwareAddress } from '#proto/model/network';
 import type { AgentStatus } from '../backend.ts';
 

@@ -1,13 +1,13 @@
 /** Containers of this node as the API shows them. */
 
+import { clockSkewMsMax } from '#lib/skew';
+import { isRestarting } from '#machine/containers/standalone/next-step';
 import type {
   ContainerInfo,
   ContainerRequest,
   ContainerState,
   ImageInfo,
-} from '#agent/containerd/types';
-import { isRestarting } from '#agent/standalone/next-step';
-import { clockSkewMsMax } from '#lib/time/skew';
+} from '#machine/runtime/types';
 import type { ContainerSpec } from '#proto/gen/swarm';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';

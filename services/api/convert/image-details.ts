@@ -1,5 +1,5 @@
 /** The details of one image, for `docker image inspect` and `docker history`. */
-import type { ImageInfo } from '#agent/containerd/types';
+import type { ImageInfo } from '#machine/runtime/types';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { NamedImage } from './image.ts';
 import { healthcheckJson } from './run/inspect-config.ts';

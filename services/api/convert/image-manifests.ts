@@ -1,6 +1,6 @@
 /** The manifest of an image, from which `docker images` takes its sizes and its platforms. */
-import { mediaTypes } from '#agent/containerd/registry/manifest';
-import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
+import { mediaTypes } from '#machine/images/registry-client/manifest';
+import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
 
 /** The bytes of the documents and layer archives, which a pull or a push transfers. */
 export function contentBytes({ manifest, blobs = [] }: ImageInfo): number {

@@ -1,6 +1,7 @@
 /** Images of this node as the API shows them: one entry per image id, with all its names. */
-import type { DamagedImage, ImageInfo } from '#agent/containerd/types';
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { DamagedImage, ImageInfo } from '#machine/runtime/types';
 import {
   familiarImageText,
   type ImageReference,

@@ -1,10 +1,10 @@
 /** The answers to `docker info` and `docker version`. */
 
-import { builtInDefaults, type NodeDefaults } from '#agent/container/defaults';
-import { cdiDirectories } from '#agent/containerd/access';
-import type { RegistrySettings } from '#agent/containerd/registry/settings';
-import { maskPassword } from '#agent/containerd/registry/transport/proxy';
-import type { DamagedImage, RuntimeFeatures } from '#agent/containerd/types';
+import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
+import type { RegistrySettings } from '#machine/images/registry-client/settings';
+import { maskPassword } from '#machine/images/registry-client/transport/proxy';
+import { cdiDirectories } from '#machine/runtime/access';
+import type { DamagedImage, RuntimeFeatures } from '#machine/runtime/types';
 import type { Cluster } from '#proto/gen/swarm';
 import { logDrivers } from '#proto/model/logging/log-driver';
 import type { EngineInfo, SwarmMembership } from '../backend.ts';

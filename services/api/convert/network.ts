@@ -2,7 +2,7 @@
  * Networks in Docker's two formats: as `/networks` shows them (with `Id`, not `ID`), and as tasks
  * carry copies of them. Also the networks that a node has for itself.
  */
-import type { BridgeNetwork } from '#agent/bridge/types';
+import type { BridgeNetwork } from '#machine/network/bridge/types';
 import {
   IPAMConfig,
   type IPAMOptions,

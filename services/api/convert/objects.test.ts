@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
 import { isShoalError } from '#lib/errors';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import {
   Cluster,
   ClusterSpec,

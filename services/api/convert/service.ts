@@ -14,7 +14,7 @@ import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
-import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling/scaling.ts';
+import { autoscaleJson, rebalanceJson, specWithLiveReplicas } from './scaling.ts';
 import { port } from './spec/common.ts';
 import { endpointSpec, serviceSpec } from './spec/service-spec.ts';
 

@@ -1,5 +1,5 @@
 /** The fields in the `HostConfig` of a task's container that only the task's spec has. */
-import type { ContainerRequest } from '#agent/containerd/types';
+import type { ContainerRequest } from '#machine/runtime/types';
 import type { ContainerSpec } from '#proto/gen/swarm';
 import type { JsonObject } from './run/inspect-config.ts';
 import { mount } from './spec/mount.ts';

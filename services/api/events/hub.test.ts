@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import type { ContainerEvent } from '#agent/containerd/events';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { ContainerEvent } from '#machine/runtime/events';
 import { Harness, type Loose, type Reply } from '../testing/harness.ts';
 import { makeContainer } from '../testing/objects.ts';
 import { filters, lines, runPending } from '../testing/reading.ts';

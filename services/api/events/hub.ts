@@ -2,14 +2,15 @@
  * Collects the events of this node's containers, images, volumes and networks, and keeps the newest
  * for clients that ask with `since`. The cluster's events are in `manager/events`.
  */
-import type { ConditionChange } from '#agent/conditions/node-conditions';
-import type { ContainerEvent, RuntimeEvent } from '#agent/containerd/events';
-import type { ContainerInfo } from '#agent/containerd/types';
+
 import { BoundedQueue } from '#lib/bounded-queue';
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Wakeup } from '#lib/signal';
+import type { ConditionChange } from '#machine/conditions/node-conditions';
+import type { ContainerEvent, RuntimeEvent } from '#machine/runtime/events';
+import type { ContainerInfo } from '#machine/runtime/types';
 import type { Backend } from '../backend.ts';
 import { shortImageName } from '../convert/image.ts';
 import { eventContainersMax, eventQueueItemsMax, replayEventsMax } from '../limits.ts';

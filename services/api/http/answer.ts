@@ -1,6 +1,6 @@
 /** The answers that routes return and the server writes to the connection. */
 
-import { nextTurn } from '#lib/pace/slices';
+import { nextTurn } from '#lib/slices';
 import type { RawConnection } from './raw-connection.ts';
 
 export type Chunk = string | Uint8Array;

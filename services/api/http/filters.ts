@@ -2,7 +2,7 @@
  * The `filters` parameter: JSON that clients write in two forms, `{"name":{"web":true}}` and
  * `{"name":["web"]}`. An object passes if it matches one value of every key.
  */
-import { Budget } from '#lib/budget/budget';
+import { Budget } from '#lib/budget';
 import { ShoalError } from '#lib/errors';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';

@@ -1,6 +1,6 @@
 /** Writes lines of logs as the stock client expects them. */
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
-import { nextTurn } from '#lib/pace/slices';
+import { nextTurn } from '#lib/slices';
 import { endOfLine, type LineRun, splitRun, timeOfLine } from '#proto/model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';

@@ -4,8 +4,8 @@
  */
 import { type Clock, sleep, within } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
-import { nextTurn } from '#lib/pace/slices';
 import { ignoreRejection, Wakeup } from '#lib/signal';
+import { nextTurn } from '#lib/slices';
 import {
   ListNodesRequest,
   ListNodesRequestFilters,

@@ -30,7 +30,7 @@ import type {
   TaskRow,
 } from '#services/dashboard/overview';
 import { availabilityWords, nodeStateText } from '../convert/node.ts';
-import { autoscaleJson } from '../convert/scaling/scaling.ts';
+import { autoscaleJson } from '../convert/scaling.ts';
 import { updateStateText } from '../convert/service.ts';
 
 const stackLabel = 'com.docker.stack.namespace';

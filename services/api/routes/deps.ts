@@ -3,8 +3,8 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import type { BuildKit } from '#machine/builds/buildkit/buildkit';
 import type { UserSpec } from '#proto/gen/swarm';
-import type { BuildKit } from '#services/build/buildkit/buildkit';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';

@@ -2,9 +2,10 @@
  * Reads registry credentials: URL-safe base64 of JSON in a header, or JSON in the body of a login.
  * They are never logged and never part of an answer.
  */
-import { credentialsOf, decodeCredentials } from '#agent/containerd/registry/auth/credentials';
-import type { RegistryAuth } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import { credentialsOf, decodeCredentials } from '#machine/images/registry-client/credentials';
+import type { RegistryAuth } from '#machine/runtime/types';
 import { isObject } from '../convert/codec.ts';
 import type { ApiRequest } from '../http/request.ts';
 

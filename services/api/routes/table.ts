@@ -12,6 +12,7 @@ import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
 import { swarmRoutes } from './cluster/swarm.ts';
 import { taskRoutes } from './cluster/tasks.ts';
+import { userRoutes } from './cluster/users.ts';
 import { clusterVolumeRoutes } from './cluster/volumes.ts';
 import { containerArchiveRoutes } from './container/archive.ts';
 import { attachRoutes } from './container/attach.ts';
@@ -31,10 +32,9 @@ import { networkRoutes } from './network/networks.ts';
 import { distributionRoutes } from './node/distribution.ts';
 import { loginRoutes } from './node/login.ts';
 import { systemRoutes } from './node/system.ts';
+import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { unsupportedRoutes } from './unsupported.ts';
-import { userRoutes } from './user/users.ts';
-import { volumeArchiveRoutes } from './volume/archive.ts';
 
 export function routeTable(deps: RouteDeps): readonly Route[] {
   return withAudit(deps, [

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { requestOf } from '#agent/bridge/testing/fake-bridges';
-import { parsePlatform } from '#agent/containerd/registry/platform';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
+import { parsePlatform } from '#machine/images/registry-client/platform';
+import { requestOf } from '#machine/network/bridge/testing/fake-bridges';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { isObject } from '../convert/codec.ts';
 import { busybox, fillRuntime } from '../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../testing/harness.ts';

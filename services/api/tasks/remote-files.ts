@@ -1,7 +1,8 @@
 /** The files of a task's container on any node. */
-import type { FileAccess, PathStat } from '#agent/container/container-files';
+
 import { ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
+import type { FileAccess, PathStat } from '#machine/containers/container-files';
 import {
   type AgentService,
   createReadTaskFilesRequest,

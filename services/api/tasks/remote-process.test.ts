@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TaskNode } from '#agent/container/testing/task-node';
-import { type FakeProcess, writeUntilFull } from '#agent/containerd/testing/fake-process';
+import { TaskNode } from '#agent/calls/testing/task-node';
 import { must } from '#lib/assert';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { type FakeProcess, writeUntilFull } from '#machine/runtime/testing/fake-process';
 import { startInTask } from './remote-process.ts';
 
 const request = {

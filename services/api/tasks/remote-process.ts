@@ -1,9 +1,10 @@
 /** A process in the container of a task on any node, with the interface of a local one. */
-import type { ExecOrigin } from '#agent/container/exec-record';
-import type { ContainerProcess, OutputChunk, ProcessRequest } from '#agent/containerd/process';
+
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import { abortable, deferred } from '#lib/signal';
+import type { ExecOrigin } from '#machine/containers/exec-record';
+import type { ContainerProcess, OutputChunk, ProcessRequest } from '#machine/runtime/process';
 import {
   type AgentService,
   createRequester,

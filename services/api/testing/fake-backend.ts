@@ -3,16 +3,16 @@
  * control service.
  */
 
-import { fakeBridges } from '#agent/bridge/testing/fake-bridges';
-import { NodeContainers } from '#agent/container/containers';
-import type { Requester } from '#agent/container/exec-record';
-import { registrySettings } from '#agent/containerd/registry/settings';
-import type { Registries } from '#agent/containerd/types';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import type { CallContext, CallOptions, Client } from '#lib/rpc/types';
+import { NodeContainers } from '#machine/containers/containers';
+import type { Requester } from '#machine/containers/exec-record';
+import { registrySettings } from '#machine/images/registry-client/settings';
+import { fakeBridges } from '#machine/network/bridge/testing/fake-bridges';
+import type { Registries } from '#machine/runtime/types';
 import { allocateNetwork } from '#manager/allocator/network/allocate';
 import { Releases } from '#manager/allocator/releases';
 import { type ControlDeps, createControl } from '#manager/control/control';

@@ -1,10 +1,10 @@
 /** Image transfers that only record what was asked. */
 
 import { text } from 'node:stream/consumers';
-import type { ImportRequest } from '#agent/containerd/images/transfer/import-files';
-import type { PushedImage } from '#agent/containerd/images/transfer/push';
-import type { ImageTransfers } from '#agent/containerd/images/transfer/transfers';
-import type { SearchResult } from '#agent/containerd/registry/search';
+import type { SearchResult } from '#machine/images/registry-client/search';
+import type { ImportRequest } from '#machine/images/transfer/import-files';
+import type { PushedImage } from '#machine/images/transfer/push';
+import type { ImageTransfers } from '#machine/images/transfer/transfers';
 
 export class FakeImageTransfers implements ImageTransfers {
   readonly pushes: string[] = [];

@@ -1,9 +1,12 @@
 /** A fake container runtime, whose images and containers are lists that tests fill. */
 
-import { MemoryContent } from '#agent/containerd/content/testing/memory-content';
-import { OutputQueue } from '#agent/containerd/processes/output-queue';
-import { FakeInput, FakeProcess } from '#agent/containerd/testing/fake-process';
-import { openFakeRoot } from '#agent/containerd/testing/fake-root';
+import { must } from '#lib/assert';
+import { ShoalError } from '#lib/errors';
+import { deferred } from '#lib/signal';
+import { OutputQueue } from '#machine/containerd/processes/output-queue';
+import { MemoryContent } from '#machine/images/content/testing/memory-content';
+import { FakeInput, FakeProcess } from '#machine/runtime/testing/fake-process';
+import { openFakeRoot } from '#machine/runtime/testing/fake-root';
 import type {
   ContainerInfo,
   FileChange,
@@ -16,10 +19,7 @@ import type {
   Runtime,
   RuntimeEvent,
   RuntimeFeatures,
-} from '#agent/containerd/types';
-import { must } from '#lib/assert';
-import { ShoalError } from '#lib/errors';
-import { deferred } from '#lib/signal';
+} from '#machine/runtime/types';
 import { makeContainer, makeImage } from './objects.ts';
 
 export class FakeRuntime implements Runtime {

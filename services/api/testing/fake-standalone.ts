@@ -1,8 +1,9 @@
 /** Fake standalone containers for tests of the API. */
-import type { ContainerInfo, ResourceRequest } from '#agent/containerd/types';
-import type { StandaloneRecord, StandaloneRequest } from '#agent/standalone/types';
+
 import { must } from '#lib/assert';
 import type { ShoalError } from '#lib/errors';
+import type { StandaloneRecord, StandaloneRequest } from '#machine/containers/standalone/types';
+import type { ContainerInfo, ResourceRequest } from '#machine/runtime/types';
 import type { StandaloneContainers } from '../backend.ts';
 
 export const standaloneId = 'a'.repeat(64);

@@ -1,6 +1,7 @@
 /** The volumes of a fake backend, kept in its `volumeFacts`. */
-import type { VolumeWatcher } from '#agent/volumes/volumes';
+
 import { ShoalError } from '#lib/errors';
+import type { VolumeWatcher } from '#machine/volumes/volumes';
 import type { Backend, VolumeInfo } from '../backend.ts';
 
 export function fakeVolumes(backend: { volumeFacts: VolumeInfo[] }): Backend['localVolumes'] {

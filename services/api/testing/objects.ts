@@ -1,6 +1,6 @@
 /** Creates complete nodes, tasks, images and containers for tests. */
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
-import type { ContainerInfo, ContainerRequest, ImageInfo } from '#agent/containerd/types';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
+import type { ContainerInfo, ContainerRequest, ImageInfo } from '#machine/runtime/types';
 import {
   Annotations,
   EngineDescription,

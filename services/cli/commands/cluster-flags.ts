@@ -1,9 +1,9 @@
 /** The flags that `swarm init` and `swarm update` share, and the settings that they change. */
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
+import { parseInteger } from '#lib/text/units';
 import { allowLabel, parsePermissions, permissions } from '#proto/model/host-access/policy';
 import { prometheusLabels } from '#proto/model/scaling/labels';
-import { parseInteger } from '../../parse/units.ts';
 import { collect } from '../collect.ts';
 
 export interface ClusterFlags {

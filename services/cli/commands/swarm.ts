@@ -1,8 +1,8 @@
 /** `shoal swarm`: creates, joins, updates and leaves a swarm, and manages its join tokens. */
 import { type Command, Option } from 'commander';
+import { parseInteger } from '#lib/text/units';
 import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson } from '../../parse/json.ts';
-import { parseInteger } from '../../parse/units.ts';
 import { path } from '../client.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';

@@ -2,7 +2,7 @@
  * Compares the versions of the nodes, so that the operator sees during an upgrade which nodes are
  * left.
  */
-import { isDockerVersion } from '#proto/model/engine/version';
+import { isDockerVersion } from '#proto/model/engine-version';
 import type { NodeJson } from '../../parse/json.ts';
 import { compareNatural } from './natural.ts';
 

@@ -1,6 +1,6 @@
 /** Formats times and sizes as docker does: `2 minutes ago`, `4.26MB`. */
 
-import { clockSkewMsMax } from '#lib/time/skew';
+import { clockSkewMsMax } from '#lib/skew';
 
 const hoursPerDay = 24;
 const hoursPerWeek = 7 * hoursPerDay;

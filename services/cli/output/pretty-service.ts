@@ -1,5 +1,6 @@
 /** `service inspect --pretty`, with docker's fields and headings. */
 
+import { durationText } from '#lib/text/units';
 import {
   devicesLabel,
   entriesOf,
@@ -18,7 +19,6 @@ import type {
   UpdateConfigJson,
 } from '../../parse/json.ts';
 import { shmPath } from '../../parse/mount.ts';
-import { durationText } from '../../parse/units.ts';
 import { ago, humanMemory } from './human.ts';
 import { labelLines, lines, section } from './pretty.ts';
 

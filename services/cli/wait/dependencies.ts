@@ -1,5 +1,5 @@
 /** Watches the services outside a request for which its services wait, directly or through others. */
-import { type Dependency, dependenciesIn } from '#proto/model/depends-on/depends-on';
+import { type Dependency, dependenciesIn } from '#proto/model/depends-on';
 import type { ServiceJson } from '../../parse/json.ts';
 import { ApiError } from '../client.ts';
 import type { Observation, Observer } from './observe.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { dependsOnLabel } from '#proto/model/depends-on/depends-on';
+import { dependsOnLabel } from '#proto/model/depends-on';
 import { ApiError, type Client } from '../client.ts';
 import type { Context } from '../context.ts';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';

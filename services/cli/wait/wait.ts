@@ -4,7 +4,7 @@
  */
 import { InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '#lib/text/duration';
-import { durationText } from '../../parse/units.ts';
+import { durationText } from '#lib/text/units';
 import type { Context } from '../context.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import { Display } from '../output/progress.ts';

@@ -2,7 +2,7 @@
  * The one budget of a Compose project. Files, aliases, variables, `extends` and port ranges all
  * draw on it, because each of them can make a small file huge.
  */
-import { Budget, BudgetError } from '#lib/budget/budget';
+import { Budget, BudgetError } from '#lib/budget';
 import { errorAt, isList, isMap, type Node } from './node.ts';
 
 /** Limit of nested values, and of variables in the defaults of variables. */

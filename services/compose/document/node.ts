@@ -1,5 +1,5 @@
 /** A value in a Compose file, with the place that error messages name. */
-import type { Budget } from '#lib/budget/budget';
+import type { Budget } from '#lib/budget';
 import { ShoalError } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import type { Findings } from './findings.ts';

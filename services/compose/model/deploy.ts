@@ -1,5 +1,5 @@
 /** Reads `deploy` of a service. */
-import { parseRatio } from '../../parse/units.ts';
+import { parseRatio } from '#lib/text/units';
 import {
   count,
   list,

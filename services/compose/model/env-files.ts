@@ -3,7 +3,7 @@
  * it is written; Compose removes quotes and comments and fills in variables. A file that both
  * accept is read as written, with a warning for each value that differs.
  */
-import { BudgetError } from '#lib/budget/budget';
+import { BudgetError } from '#lib/budget';
 import { decodeText } from '#lib/text/text-file';
 import { envFileWarnings, envLines } from '../../parse/env-file.ts';
 import { chargeText, lineBreak } from '../document/budget.ts';

@@ -1,6 +1,6 @@
 /** Reads durations, sizes and file modes. */
 import { parseDurationWith } from '#lib/text/duration';
-import { parseBytes, parseCpus } from '../../parse/units.ts';
+import { parseBytes, parseCpus } from '#lib/text/units';
 import { integer, parsed, type Reader, text } from '../document/readers.ts';
 
 const dayNs = 24 * 3600e9;

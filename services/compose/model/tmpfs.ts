@@ -2,8 +2,9 @@
  * Reads `tmpfs` of a service: `PATH` or `PATH:OPTION,…`. `docker stack deploy` ignores the key, so
  * what a service cannot have causes a warning, not an error.
  */
+
+import { parseBytes } from '#lib/text/units';
 import type { MountJson } from '../../parse/mount.ts';
-import { parseBytes } from '../../parse/units.ts';
 import { ignore, warnAt } from '../document/findings.ts';
 import { isList, type Node } from '../document/node.ts';
 import { listByTarget, type Reader, text } from '../document/readers.ts';

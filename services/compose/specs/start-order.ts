@@ -1,9 +1,5 @@
 /** Turns `depends_on` into the label that managers obey, and into the order of deployment. */
-import {
-  type Dependency,
-  dependsOnLabel,
-  formatDependencies,
-} from '#proto/model/depends-on/depends-on';
+import { type Dependency, dependsOnLabel, formatDependencies } from '#proto/model/depends-on';
 import type { Loaded, ProjectService } from '../load.ts';
 import { conditionOf } from '../model/depends-on.ts';
 import { own, type Scope } from './scope.ts';

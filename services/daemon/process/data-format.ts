@@ -3,7 +3,7 @@
  * it changes anything there. docs/internals/formats.md says when the number changes.
  */
 import { join } from 'node:path';
-import { readIfExists, writeDurable } from '#lib/durable-file';
+import { readIfExists, writeDurable } from '#lib/disk/durable-file';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 

@@ -1,14 +1,15 @@
 /** The settings of shoald, made from the values of its options. Pure. */
-import type { NodeDefaults } from '#agent/container/defaults';
-import { cgroupPathOf } from '#agent/containerd/access';
-import { type RegistrySettings, registrySettings } from '#agent/containerd/registry/settings';
-import { proxyUrl } from '#agent/containerd/registry/transport/proxy';
+
 import type { LogLevel } from '#lib/log';
 import { parseDuration } from '#lib/text/duration';
+import type { NodeDefaults } from '#machine/containers/defaults';
+import { type RegistrySettings, registrySettings } from '#machine/images/registry-client/settings';
+import { proxyUrl } from '#machine/images/registry-client/transport/proxy';
+import { cgroupPathOf } from '#machine/runtime/access';
 import { restartMsMax } from '#proto/model/limits';
 import type { NetworkOptions } from '#services/api/access/tls/options';
-import { type NatsSettings, natsSettingsOf } from '#services/events/settings';
 import { parseMetricsAddress } from '#services/metrics/address';
+import { type NatsSettings, natsSettingsOf } from '#services/nats/settings';
 import type { HostPort } from '#services/node/address';
 import { type ReadFile, readNodeDefaults } from '../settings/node-defaults.ts';
 import { type OptionReader, unusable, withCode } from '../settings/option-reader.ts';

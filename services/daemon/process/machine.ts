@@ -1,10 +1,10 @@
 /** Reads the machine's properties for `docker info` and `docker version`, once at start. */
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
-import type { NodeDefaults } from '#agent/container/defaults';
-import type { RegistrySettings } from '#agent/containerd/registry/settings';
+import { readIfExists, writeDurable } from '#lib/disk/durable-file';
 import { diskProblemOf } from '#lib/disk/problem';
-import { readIfExists, writeDurable } from '#lib/durable-file';
 import type { Random } from '#lib/random';
+import type { NodeDefaults } from '#machine/containers/defaults';
+import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import type { EngineInfo } from '#services/api/backend';
 
 /** Node.js names for x86_64 and aarch64. */

@@ -3,7 +3,7 @@
  * to no process or to another program.
  */
 import { readFile, rm } from 'node:fs/promises';
-import { readIfExists, writeDurable } from '#lib/durable-file';
+import { readIfExists, writeDurable } from '#lib/disk/durable-file';
 import { ShoalError } from '#lib/errors';
 
 const readableByAll = 0o644;

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
-import type { Requester } from '#agent/container/exec-record';
 import { isShoalError } from '#lib/errors';
-import { peerOf } from '#lib/kernel/system-calls';
+import { peerOf } from '#lib/linux/system-calls';
+import type { Requester } from '#machine/containers/exec-record';
 
 /** The kernel's value for processes that no user's login has started. */
 const noLogin = 2 ** 32 - 1;

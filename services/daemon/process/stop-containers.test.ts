@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ContainerInfo, ContainerState, Containers } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
+import type { ContainerInfo, ContainerState, Containers } from '#machine/runtime/types';
 import { stopContainers } from './stop-containers.ts';
 
 test('shutdown: running containers → stopped in parallel, each with its grace period up to the limit', async () => {

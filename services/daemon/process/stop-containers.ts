@@ -2,9 +2,10 @@
  * Stops all containers when the machine shuts down, in parallel, each with its own signal and grace
  * period. Otherwise the machine would kill them, and they could lose data.
  */
-import type { Runtime } from '#agent/containerd/types';
+
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { Runtime } from '#machine/runtime/types';
 
 export interface StopContainersOptions {
   /** Upper limit for every container. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { ImageOrigin, LocalImage } from '#agent/containerd/images/image-store';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import type { ImageOrigin, LocalImage } from '#machine/images/image-store';
 import { ContainerSpec, Task, TaskSpec } from '#proto/gen/swarm';
 import type { LocalNodeState } from '#services/api/backend';
 import { makeImage } from '#services/api/testing/objects';

@@ -2,20 +2,21 @@
  * Keeps the disk from filling up: above a threshold it removes the build cache, then images that
  * can be pulled again. plan.ts decides which.
  */
-import type { NodeDisk } from '#agent/conditions/disk-watch';
-import type { ImageStore } from '#agent/containerd/images/image-store';
-import type { Containers } from '#agent/containerd/types';
+
 import type { Clock } from '#lib/clock';
 import type { Disks } from '#lib/disk/space';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { Builds } from '#machine/builds/builds';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
+import type { ImageStore } from '#machine/images/image-store';
+import type { Containers } from '#machine/runtime/types';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import { shortImageName } from '#services/api/convert/image';
 import type { EventHub } from '#services/api/events/hub';
 import { usedImageIds } from '#services/api/routes/image/users';
-import type { Builds } from '../../build/builds.ts';
 import { candidatesOf, excessBytes, idleMsMin, usedPercent } from './plan.ts';
 
 /** A look at the disk costs two system calls. */

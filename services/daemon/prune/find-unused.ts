@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { LocalNodeState } from '#services/api/backend';
-import type { ManagerImages } from '#services/node/images/manager-images';
+import type { ManagerImages } from '#services/node/manager-images';
 
 export interface Membership {
   readonly node: { readonly images: Pick<ManagerImages, 'findUnused'> } | undefined;

@@ -1,6 +1,7 @@
 /** Decides when a node removes unused images and build cache, and which images it may remove. Pure. */
-import type { LocalImage } from '#agent/containerd/images/image-store';
+
 import type { DiskSpace } from '#lib/disk/space';
+import type { LocalImage } from '#machine/images/image-store';
 import type { ImageNames } from '#proto/gen/shoal';
 
 /** A removal goes this far below the threshold, so that not every pull causes another one. */

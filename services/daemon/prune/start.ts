@@ -1,6 +1,7 @@
 /** Connects the automatic prune to the parts of the daemon. */
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
+
 import { systemDisks } from '#lib/disk/space';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { AutoPrune, type AutoPruneDeps } from './auto-prune.ts';
 import { findUnused, type Membership } from './find-unused.ts';
 

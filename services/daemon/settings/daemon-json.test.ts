@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { builtInDefaults } from '#agent/container/defaults';
+import { builtInDefaults } from '#machine/containers/defaults';
 import { knownKeys, parseConfigFile } from './daemon-json.ts';
 import { flagsFrom } from './testing/flags.ts';
 

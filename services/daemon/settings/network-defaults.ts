@@ -1,9 +1,5 @@
 /** Reads the options that set the addresses and the defaults of this node's networks. Pure. */
-import { validateOptions } from '#agent/bridge/options';
-import type { NodeDefaults } from '#agent/container/defaults';
-import { ownAddress } from '#agent/network/addresses/address-pool';
-import { blockOf, specialBlocks } from '#agent/network/addresses/local-block';
-import type { FixedBlock, SubnetPool } from '#agent/network/subnet-pools';
+
 import {
   bitsOf,
   blockAround,
@@ -14,11 +10,16 @@ import {
   ipBlocksOverlap,
   parseIp,
 } from '#lib/ip/ip-block';
+import { parsePairs } from '#lib/text/units';
+import type { NodeDefaults } from '#machine/containers/defaults';
+import { ownAddress } from '#machine/network/addresses/address-pool';
+import { blockOf, specialBlocks } from '#machine/network/addresses/local-block';
+import { validateOptions } from '#machine/network/bridge/options';
+import type { FixedBlock, SubnetPool } from '#machine/network/subnet-pools';
 import { gatewayPool } from '#manager/allocator/limits';
 import { mtuMax, mtuMinIpv6 } from '#proto/model/limits';
 import { mtuOption } from '#proto/model/network';
 import { validateMtu } from '#proto/model/validate/mtu';
-import { parsePairs } from '#services/parse/units';
 import { type OptionReader, unusable } from './option-reader.ts';
 
 type NetworkDefaults = Pick<

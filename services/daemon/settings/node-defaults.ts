@@ -1,20 +1,20 @@
 /** Reads the options that set the defaults of this node's containers. Pure. */
 import { isIP } from 'node:net';
+import { isSystemError } from '#lib/disk/problem';
+import { explain } from '#lib/errors';
+import { parseBytes, parseInteger, parsePairs } from '#lib/text/units';
 import {
   builtInDefaults,
   type LogConfig,
   type NodeDefaults,
   type SeccompDefault,
-} from '#agent/container/defaults';
-import { parseProfile } from '#agent/containerd/spec/seccomp';
-import type { Ulimit } from '#agent/containerd/types';
-import { isSystemError } from '#lib/disk/problem';
-import { explain } from '#lib/errors';
+} from '#machine/containers/defaults';
+import { parseProfile } from '#machine/oci/seccomp';
+import type { Ulimit } from '#machine/runtime/types';
 import { GenericResource } from '#proto/gen/swarm';
 import { ulimitNames } from '#proto/model/kernel/names';
 import { logSettingsOf, requireLogDriver } from '#proto/model/logging/log-driver';
 import { parseUlimit } from '#services/parse/ulimit';
-import { parseBytes, parseInteger, parsePairs } from '#services/parse/units';
 import { readNetworkDefaults } from './network-defaults.ts';
 import { type OptionReader, unusable, withCode } from './option-reader.ts';
 

@@ -1,7 +1,7 @@
 /** The options of shoald, with dockerd's names for those of the same meaning. */
 import { parseArgs } from 'node:util';
 import { explain, ShoalError } from '#lib/errors';
-import { natsOptions } from '#services/events/settings';
+import { natsOptions } from '#services/nats/settings';
 
 export const options = {
   'data-root': { type: 'string' },

@@ -2,8 +2,9 @@
  * The keys of dockerd's daemon.json that no option of shoald stands for. A value that cannot matter
  * here is ignored. All others are refused, above all those that protect the machine.
  */
-import { cdiDirectories } from '#agent/containerd/access';
+
 import { blockAround, ipBlockCovers } from '#lib/ip/ip-block';
+import { cdiDirectories } from '#machine/runtime/access';
 import { isObject } from '#services/api/convert/codec';
 
 export interface Verdict {

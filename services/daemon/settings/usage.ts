@@ -1,5 +1,5 @@
 /** The text of `shoald --help`. */
-import { natsUsage } from '#services/events/settings';
+import { natsUsage } from '#services/nats/settings';
 
 export const usage = `Usage: shoald [OPTIONS]
 

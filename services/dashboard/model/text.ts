@@ -1,5 +1,5 @@
 /** Short texts for the page, and the search in them. */
-import { clockSkewMsMax } from '#lib/time/skew';
+import { clockSkewMsMax } from '#lib/skew';
 
 export const compareNames: (a: string, b: string) => number = new Intl.Collator('en', {
   numeric: true,

@@ -1,12 +1,12 @@
 /** Checks whether the machine's firewalls let the swarm's and the containers' packets pass. Pure. */
-import { closedPorts, type NodePort } from '#agent/network/firewall/ports';
+import { closedPorts, type NodePort } from '#machine/network/firewall/ports';
 import {
   type Direction,
   type DroppingChain,
   droppingChains,
   type FirewallTable,
-} from '#agent/network/firewall/verdict';
-import { hostLink } from '#agent/network/names';
+} from '#machine/network/firewall/verdict';
+import { hostLink } from '#machine/network/names';
 import { neededPorts, swarmLink } from '../ports.ts';
 import type { EntranceFacts, Finding } from '../types.ts';
 

@@ -1,5 +1,5 @@
 /** Checks what the machine offers containers: kernel, cgroups, disk, clock and links. Pure. */
-import { needsNetavark, versionProblem } from '#services/build/buildah/version';
+import { needsNetavark, versionProblem } from '#machine/builds/buildah/version';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';
 

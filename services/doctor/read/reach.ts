@@ -3,8 +3,8 @@
  * the swarm. Sends nothing.
  */
 
-import { proxyFor } from '#agent/containerd/registry/transport/proxy';
 import { tryConnection } from '#lib/ip/reach';
+import { proxyFor } from '#machine/images/registry-client/transport/proxy';
 import { parseHostPort } from '#services/node/address';
 import type { DaemonInfo, Reached } from '../types.ts';
 

@@ -1,6 +1,6 @@
 /** Metrics of the whole cluster. Only the leader serves them, because a follower may be behind. */
 import { must } from '#lib/assert';
-import { slices } from '#lib/pace/slices';
+import { slices } from '#lib/slices';
 import { listStatusesInTurns } from '#manager/control/service/status';
 import type { ReadTx } from '#manager/store/types';
 import {

@@ -1,6 +1,6 @@
 /** What each running task of this node uses, as the kernel counts it. */
-import { usedBytes } from '#agent/container/stats/usage-rate';
-import type { ContainerUsage, InterfaceCounters } from '#agent/container/usage';
+import { usedBytes } from '#machine/containers/stats/usage-rate';
+import type { ContainerUsage, InterfaceCounters } from '#machine/containers/usage';
 import type { Task } from '#proto/gen/swarm';
 import { type Family, family, nsPerSecond, type Value } from '../family.ts';
 import { serviceLabels } from './labels.ts';

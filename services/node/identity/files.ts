@@ -4,7 +4,7 @@
  * are.
  */
 import { join } from 'node:path';
-import { readIfExists, removeDurable, writeDurable } from '#lib/durable-file';
+import { readIfExists, removeDurable, writeDurable } from '#lib/disk/durable-file';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { isKeyOf } from '#lib/tls/verify';
 import { inClear, isSealed, type Secrets } from '../lock/sealing.ts';

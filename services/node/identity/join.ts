@@ -3,7 +3,7 @@
  * certificate for a new key. Nothing else is sent before the digest matches.
  */
 import { ShoalError } from '#lib/errors';
-import { askManagers, type ManagersDeps } from '#lib/rpc/leader/leader-client';
+import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { parseToken } from '#manager/ca/join-token';

@@ -8,7 +8,7 @@ import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { askManagers } from '#lib/rpc/leader/leader-client';
+import { askManagers } from '#lib/rpc/leader-client';
 import { Wakeup } from '#lib/signal';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';

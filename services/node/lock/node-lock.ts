@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { assert, must } from '#lib/assert';
-import { readIfExists, removeDurable } from '#lib/durable-file';
+import { readIfExists, removeDurable } from '#lib/disk/durable-file';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import {

@@ -5,7 +5,7 @@
  * the node is locked.
  */
 
-import { readIfExists } from '#lib/durable-file';
+import { readIfExists } from '#lib/disk/durable-file';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { type CipherKey, createCipher, type KeyRing } from '#manager/raft/cipher';

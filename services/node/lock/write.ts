@@ -1,5 +1,5 @@
 /** Writes small state files of the node durably. */
-import { writeDurable } from '#lib/durable-file';
+import { writeDurable } from '#lib/disk/durable-file';
 import { explain, ShoalError } from '#lib/errors';
 
 /** Rejects with `unavailable` if the file cannot be written; the old content remains. */

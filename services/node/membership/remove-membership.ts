@@ -1,8 +1,8 @@
 /** Removes what a swarm leaves on a node. */
 import { join } from 'node:path';
-import type { Runtime } from '#agent/containerd/types';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';

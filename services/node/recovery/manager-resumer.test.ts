@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NodeConditions } from '#agent/conditions/node-conditions';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { NodeConditions } from '#machine/conditions/node-conditions';
 import { LostEntriesError, WalFailure } from '#manager/raft/wal/failure';
 import { ManagerResumer } from './manager-resumer.ts';
 

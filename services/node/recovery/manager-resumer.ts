@@ -3,8 +3,7 @@
  * stopped. It opens the log again once the disk takes writes. A member that has lost entries joins
  * the group under a new id, because it must not vote as if it still had them.
  */
-import { type DiskState, diskCondition } from '#agent/conditions/disk-state';
-import type { NodeConditions } from '#agent/conditions/node-conditions';
+
 import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
 import { diskProblemOf } from '#lib/disk/problem';
@@ -12,6 +11,8 @@ import type { Disks } from '#lib/disk/space';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { type DiskState, diskCondition } from '#machine/conditions/disk-state';
+import type { NodeConditions } from '#machine/conditions/node-conditions';
 import { LostEntriesError, WalFailure } from '#manager/raft/wal/failure';
 import { createNodeCondition } from '#proto/gen/swarm';
 

@@ -1,9 +1,5 @@
 /** Nodes with images in memory, a leader, and the node `target` that copies from them. */
 
-import { partsOf } from '#agent/containerd/content/documents';
-import { MemoryContent } from '#agent/containerd/content/testing/memory-content';
-import { parseManifest } from '#agent/containerd/registry/manifest';
-import type { ImageInfo, Images } from '#agent/containerd/types';
 import { imageCalls } from '#agent/images/image-calls';
 import { ImageCopier } from '#agent/images/image-copier';
 import { fetchMissingImage } from '#agent/images/missing-image';
@@ -13,6 +9,10 @@ import { nullLogger } from '#lib/log';
 import type { CallContext } from '#lib/rpc/types';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { partsOf } from '#machine/images/content/documents';
+import { MemoryContent } from '#machine/images/content/testing/memory-content';
+import { parseManifest } from '#machine/images/registry-client/manifest';
+import type { ImageInfo, Images } from '#machine/runtime/types';
 import { ImageDirectory } from '#manager/images/directory';
 import { BlobTransfers } from '#manager/images/transfers';
 import { createTestStore } from '#manager/store/testing/test-store';

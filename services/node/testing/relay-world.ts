@@ -1,5 +1,5 @@
 /** Managers and nodes that call each other through the relay, without a network. */
-import { Relay } from '#agent/relay/relay';
+import { Relay } from '#agent/calls/relay';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';

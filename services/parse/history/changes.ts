@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
+import { durationText } from '#lib/text/units';
 import type { ServiceSpecJson } from '../json.ts';
 import type { MountJson } from '../mount.ts';
 import type { ReferenceFileJson } from '../reference.ts';
 import { imageLabel, stackLabel } from '../stack-labels.ts';
-import { durationText } from '../units.ts';
 import { essential, modeOf, withNormalLists } from './compare.ts';
 import type { FieldChangeJson } from './json.ts';
 

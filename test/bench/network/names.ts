@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resolverPort } from '#agent/network/names';
-import { containerNameserver, resolverAddress } from '#agent/network/resolver/render-dns';
+import { resolverPort } from '#machine/network/names';
+import { containerNameserver, resolverAddress } from '#machine/network/resolver/render-dns';
 import type { Children } from '../processes/children.ts';
 import type { Load as LoadResult } from '../processes/load.ts';
 import { cpuMs } from '../processes/process-usage.ts';

@@ -4,20 +4,20 @@
  */
 
 import { join } from 'node:path';
-import { runCommand, startDetached, watchCommand } from '#agent/network/command';
-import { ContainerNetworks } from '#agent/network/container-networks';
-import { readProcNet } from '#agent/network/listeners';
-import { openProbe } from '#agent/network/mesh/probe-socket';
-import { type ProbeReport, probeNetwork } from '#agent/network/probe/probe';
-import { NodeResolver } from '#agent/network/resolver/node-resolver';
-import { planDns } from '#agent/network/resolver/render-dns';
-import { wireguardLink } from '#agent/network/wireguard/numbers';
 import { NodeTables } from '#agent/tables/tables';
 // Import by path, because this process runs the build, which does not contain test support.
 import { FakeTables } from '#agent/tables/testing/fake-tables';
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { runCommand, startDetached, watchCommand } from '#machine/network/command';
+import { ContainerNetworks } from '#machine/network/container-networks';
+import { readProcNet } from '#machine/network/listeners';
+import { openProbe } from '#machine/network/mesh/probe-socket';
+import { type ProbeReport, probeNetwork } from '#machine/network/probe/probe';
+import { NodeResolver } from '#machine/network/resolver/node-resolver';
+import { planDns } from '#machine/network/resolver/render-dns';
+import { wireguardLink } from '#machine/network/wireguard/numbers';
 import type { TablesMessage } from '#proto/gen/shoal';
 import { createNetwork, createNetworkAttachment, createTask, type Task } from '#proto/gen/swarm';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';

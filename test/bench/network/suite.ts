@@ -2,8 +2,9 @@
  * `npm run bench -- network`: measures the data path that the agent sets up against baselines.
  * Within a round, both are measured one after the other, in alternating order.
  */
-import { runCommand } from '#agent/network/command';
+
 import { isShoalError } from '#lib/errors';
+import { runCommand } from '#machine/network/command';
 import type { BenchOptions } from '../../measure/options.ts';
 import { renderReport } from '../../measure/report.ts';
 import { sameRoundRatios } from '../../measure/same-round.ts';

@@ -6,8 +6,8 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCommand } from '#agent/network/command';
-import { sandboxName } from '#agent/network/names';
+import { runCommand } from '#machine/network/command';
+import { sandboxName } from '#machine/network/names';
 
 export const netnsDirectory = '/run/netns';
 export const underlayMtu = 1500;

@@ -2,8 +2,9 @@
  * A worker without containers and kernel. The leader sees what it sees of a real one: a TLS
  * connection, the real session and reporter, the stream of calls, and the network tables.
  */
+
+import { Relay } from '#agent/calls/relay';
 import { describeNode } from '#agent/description/node-description';
-import { Relay } from '#agent/relay/relay';
 import { Session } from '#agent/session/session';
 import { Reporter } from '#agent/worker/reporter';
 import { systemClock } from '#lib/clock';

@@ -2,12 +2,13 @@
  * Starts and removes containers directly through containerd, without networks and logs, to show how
  * much the daemon adds.
  */
-import { Connection, callDeadlineMs } from '#agent/containerd/connection/connection';
-import { jsonAny, textOf, typeUrls } from '#agent/containerd/connection/values';
-import type { OciSpec } from '#agent/containerd/spec/oci';
-import { specJson } from '#agent/containerd/spec/spec';
+
 import { must } from '#lib/assert';
 import { Limiter } from '#lib/limiter';
+import { Connection, callDeadlineMs } from '#machine/containerd/connection';
+import { jsonAny, textOf, typeUrls } from '#machine/containerd/values';
+import type { OciSpec } from '#machine/oci/oci';
+import { specJson } from '#machine/oci/spec';
 import type { Container } from '#proto/gen/containerd/containers';
 import { CreateTaskRequest } from '#proto/gen/containerd/tasks';
 import { sigkill } from '#proto/model/kernel/signals';

@@ -7,16 +7,16 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Agent } from '#agent/agent';
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
 import { readMachine } from '#agent/description/node-description';
 import { noCopies } from '#agent/images/testing/no-copies';
-import type { RunCommand } from '#agent/network/command';
-import { runCommand, startDetached } from '#agent/network/command';
 import { add, FakeManager } from '#agent/session/testing/fake-manager';
 import { FakeTables } from '#agent/tables/testing/fake-tables';
 import { systemClock } from '#lib/clock';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import type { RunCommand } from '#machine/network/command';
+import { runCommand, startDetached } from '#machine/network/command';
 import type { Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,

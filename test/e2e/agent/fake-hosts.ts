@@ -4,13 +4,13 @@
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import type { RunCommand } from '#agent/network/command';
-import { runCommand, startDetached } from '#agent/network/command';
-import { ContainerNetworks } from '#agent/network/container-networks';
-import type { OpenProbe } from '#agent/network/mesh/prober';
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import type { RunCommand } from '#machine/network/command';
+import { runCommand, startDetached } from '#machine/network/command';
+import { ContainerNetworks } from '#machine/network/container-networks';
+import type { OpenProbe } from '#machine/network/mesh/prober';
 import type { NetworkTable } from '#proto/gen/shoal';
 
 export const netnsDirectory = '/run/netns';

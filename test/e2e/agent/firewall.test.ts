@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { after, afterEach, before, test } from 'node:test';
-import type { RunCommand } from '#agent/network/command';
-import { runCommand } from '#agent/network/command';
-import { probeNetwork } from '#agent/network/probe/probe';
+import type { RunCommand } from '#machine/network/command';
+import { runCommand } from '#machine/network/command';
+import { probeNetwork } from '#machine/network/probe/probe';
 import { must, netnsDirectory, prefix } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;

@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { type RunCommand, runCommand } from '#agent/network/command';
-import { NetworkExecutor } from '#agent/network/executor';
+import { type RunCommand, runCommand } from '#machine/network/command';
+import { NetworkExecutor } from '#machine/network/executor';
 import { must, netnsDirectory, prefix } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;

@@ -4,13 +4,13 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { type RunCommand, runCommand } from '#agent/network/command';
-import { NetworkExecutor } from '#agent/network/executor';
-import { createRelay, operations } from '#agent/network/netlink/relay';
-import { planDns } from '#agent/network/resolver/render-dns';
-import { balanceRules } from '#agent/network/sandbox/balancer';
-import type { NetworkStep } from '#agent/network/types';
 import { systemClock } from '#lib/clock';
+import { type RunCommand, runCommand } from '#machine/network/command';
+import { NetworkExecutor } from '#machine/network/executor';
+import { createRelay, operations } from '#machine/network/netlink/relay';
+import { planDns } from '#machine/network/resolver/render-dns';
+import { balanceRules } from '#machine/network/sandbox/balancer';
+import type { NetworkStep } from '#machine/network/types';
 import { must, netnsDirectory, prefix, removeHosts } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;

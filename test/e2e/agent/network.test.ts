@@ -5,16 +5,16 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { after, before, test } from 'node:test';
-import { runCommand } from '#agent/network/command';
-import { NodeNetwork } from '#agent/network/network';
-import { probeNetwork } from '#agent/network/probe/probe';
-import { NodeResolver } from '#agent/network/resolver/node-resolver';
-import { planDns } from '#agent/network/resolver/render-dns';
-import { noTables } from '#agent/tables/types';
 import { systemClock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { runCommand } from '#machine/network/command';
+import { NodeNetwork } from '#machine/network/network';
+import { probeNetwork } from '#machine/network/probe/probe';
+import { NodeResolver } from '#machine/network/resolver/node-resolver';
+import { planDns } from '#machine/network/resolver/render-dns';
+import { noTables } from '#machine/network/table-source';
 import { waitFor } from '../support/wait.ts';
 import { runIn } from './fake-hosts.ts';
 

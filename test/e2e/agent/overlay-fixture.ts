@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { after, before } from 'node:test';
-import type { OpenProbe } from '#agent/network/mesh/prober';
+import type { OpenProbe } from '#machine/network/mesh/prober';
 import type { NetworkTable, TableEndpoint } from '#proto/gen/shoal';
 import {
   createNetworkTable,

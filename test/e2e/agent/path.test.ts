@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { OpenProbe } from '#agent/network/mesh/prober';
+import type { OpenProbe } from '#machine/network/mesh/prober';
 import { createNetworkTable, createTableNode } from '#proto/gen/shoal';
 import { waitFor } from '../support/wait.ts';
 import { createHosts, Host, narrowPath, prefix, removeHosts, SharedTables } from './fake-hosts.ts';

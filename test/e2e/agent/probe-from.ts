@@ -2,10 +2,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
-import type { OpenProbe } from '#agent/network/mesh/prober';
+import type { OpenProbe } from '#machine/network/mesh/prober';
 import { netnsDirectory } from './fake-hosts.ts';
 
-const source = new URL('../../../agent/network/mesh/probe-socket.ts', import.meta.url);
+const source = new URL('../../../machine/network/mesh/probe-socket.ts', import.meta.url);
 const program = `${transformSync(readFileSync(source, 'utf8'), { loader: 'ts' }).code}
   const sockets = [];
   process.on('disconnect', () => process.exit());

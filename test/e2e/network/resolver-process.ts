@@ -1,10 +1,15 @@
 /** Runs the resolver as a separate process, so that a test can start it in a network namespace. */
 
-import { Resolver } from '#agent/network/resolver/resolver';
-import { makeClient, makeTable, makeTables, webTask } from '#agent/network/resolver/testing/tables';
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { Resolver } from '#machine/network/resolver/resolver';
+import {
+  makeClient,
+  makeTable,
+  makeTables,
+  webTask,
+} from '#machine/network/resolver/testing/tables';
 
 const [, , containerAddress = '', taskCount = '0'] = process.argv;
 const tasks = Array.from({ length: Number(taskCount) }, (_, slot) => webTask(slot));

@@ -7,10 +7,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { runCommand } from '#agent/network/command';
-import { NetworkExecutor } from '#agent/network/executor';
-import { planDns } from '#agent/network/resolver/render-dns';
-import { renderResolvConf } from '#agent/network/resolver/resolv-conf';
+import { runCommand } from '#machine/network/command';
+import { NetworkExecutor } from '#machine/network/executor';
+import { planDns } from '#machine/network/resolver/render-dns';
+import { renderResolvConf } from '#machine/network/resolver/resolv-conf';
 
 const netnsDirectory = '/run/netns';
 const node = `rt${process.pid}-node`;

@@ -6,9 +6,9 @@ import { chmodSync, copyFileSync, existsSync, readFileSync, rmSync, statSync } f
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
-import { ownId, readLogs, requestOf } from '#agent/containerd/testing/runtime-suite';
-import type { RuntimeEvent } from '#agent/containerd/types';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
+import type { RuntimeEvent } from '#machine/runtime/types';
 import { createFixture, type Fixture, image, load, never, skipReason, until } from './support.ts';
 
 function parentOf(pid: number): number {

@@ -11,12 +11,12 @@ import {
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
-import { Connection } from '#agent/containerd/connection/connection';
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
-import { chainIds } from '#agent/containerd/images/layers';
-import { withLease } from '#agent/containerd/images/lease';
-import { ownId, requestOf } from '#agent/containerd/testing/runtime-suite';
 import { must } from '#lib/assert';
+import { Connection } from '#machine/containerd/connection';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import { chainIds } from '#machine/images/layers';
+import { withLease } from '#machine/images/lease';
+import { ownId, requestOf } from '#machine/runtime/testing/runtime-suite';
 import { mustRun } from '../support/command.ts';
 import { type FaultyRegistry, registryImage, startFaultyRegistry } from './registry-server.ts';
 import { createFixture, deps, type Fixture, image, load, never, skipReason } from './support.ts';

@@ -5,15 +5,15 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import {
   allLogs,
   ownId,
   readLogs,
   requestOf,
   withCode,
-} from '#agent/containerd/testing/runtime-suite';
-import type { ContainerRequest, LogLine } from '#agent/containerd/types';
+} from '#machine/runtime/testing/runtime-suite';
+import type { ContainerRequest, LogLine } from '#machine/runtime/types';
 import {
   createFixture,
   type Fixture,

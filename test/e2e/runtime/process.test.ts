@@ -4,9 +4,9 @@ import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
-import type { ProcessRequest, ProcessStreams } from '#agent/containerd/process';
-import { ownId, requestOf, withCode } from '#agent/containerd/testing/runtime-suite';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import type { ProcessRequest, ProcessStreams } from '#machine/runtime/process';
+import { ownId, requestOf, withCode } from '#machine/runtime/testing/runtime-suite';
 import { createFixture, type Fixture, image, load, never, skipReason, until } from './support.ts';
 
 const plain: Omit<ProcessRequest, 'command'> = {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import type { ContainerdRuntime } from '#agent/containerd/containerd';
-import { ownId, requestOf, withCode } from '#agent/containerd/testing/runtime-suite';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import { ownId, requestOf, withCode } from '#machine/runtime/testing/runtime-suite';
 import { busyboxArchive, tarOf } from './busybox-archive.ts';
 import {
   type Faults,

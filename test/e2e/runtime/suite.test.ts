@@ -4,7 +4,7 @@ import {
   describeRuntime,
   type ProgramKind,
   readLogs,
-} from '#agent/containerd/testing/runtime-suite';
+} from '#machine/runtime/testing/runtime-suite';
 import { createFixture, image, load, skipReason, until } from './support.ts';
 
 const commands: Readonly<Record<ProgramKind, readonly string[]>> = {

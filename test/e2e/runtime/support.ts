@@ -7,10 +7,10 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ContainerdRuntime, type ContainerdRuntimeOptions } from '#agent/containerd/containerd';
 import { systemClock } from '#lib/clock';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { ContainerdRuntime, type ContainerdRuntimeOptions } from '#machine/containerd/containerd';
 import { waitFor } from '../support/wait.ts';
 import { busyboxArchive, type TestImage } from './busybox-archive.ts';
 

@@ -3,11 +3,11 @@
 import { CronExpression } from '#lib/cron/cron-expression';
 import { isShoalError } from '#lib/errors';
 import { parseIgnoreFile } from '#lib/files/dockerignore';
+import { targetOf } from '#machine/builds/dockerfile/testing/plans';
 import { Annotations, Task } from '#proto/gen/swarm';
 import { type LogOrigin, logTag } from '#proto/model/logging/log-origin';
 import { expandData, expandTemplate, templateContextOf } from '#proto/model/template';
 import { parseFilters } from '#services/api/http/filters';
-import { targetOf } from '#services/build/dockerfile/testing/plans';
 import { parseDotEnv } from '#services/compose/document/dot-env';
 import { loadProject } from '#services/compose/testing/compose-project';
 import { parseEnvFile } from '#services/parse/env-file';

@@ -1,14 +1,10 @@
 /** Image archives: reading their files, and planning the import from their JSON files. */
 import { pack } from 'tar-stream';
-import {
-  type ArchiveFiles,
-  planArchive,
-  type StoredFile,
-} from '#agent/containerd/images/archive-plan';
-import type { BlobWrite, OpenSource } from '#agent/containerd/images/content-store';
-import { readArchive } from '#agent/containerd/images/transfer/archive-read';
-import { nodePlatform } from '#agent/containerd/registry/platform';
-import { sha256Digest } from '#agent/containerd/registry/registry';
+import { type ArchiveFiles, planArchive, type StoredFile } from '#machine/images/archive-plan';
+import type { BlobWrite, OpenSource } from '#machine/images/content-store';
+import { nodePlatform } from '#machine/images/registry-client/platform';
+import { sha256Digest } from '#machine/images/registry-client/registry';
+import { readArchive } from '#machine/images/transfer/archive-read';
 import type { Parse, ParserRow } from '../row.ts';
 
 const platform = nodePlatform('x64');

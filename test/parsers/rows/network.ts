@@ -1,14 +1,14 @@
 /** DNS queries of containers, network tables from managers, firewall rules and WireGuard peers. */
 import { encode } from 'dns-packet';
-import { parseIptables } from '#agent/network/firewall/parse-iptables';
-import { parseNftRuleset } from '#agent/network/firewall/parse-nft';
-import { readQuery } from '#agent/network/resolver/packet';
-import { describePart } from '#agent/network/sandbox/plan';
-import { emptyState } from '#agent/network/sandbox/state';
-import { wireguardPart } from '#agent/network/wireguard/desired';
-import { describeDevice } from '#agent/network/wireguard/state';
 import { applyMessage, type Tables } from '#agent/tables/apply';
 import { parseTables, renderTables } from '#agent/tables/table-file';
+import { parseIptables } from '#machine/network/firewall/parse-iptables';
+import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
+import { readQuery } from '#machine/network/resolver/packet';
+import { describePart } from '#machine/network/sandbox/plan';
+import { emptyState } from '#machine/network/sandbox/state';
+import { wireguardPart } from '#machine/network/wireguard/desired';
+import { describeDevice } from '#machine/network/wireguard/state';
 import {
   createNetworkTable,
   createTableChange,

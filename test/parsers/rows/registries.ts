@@ -1,8 +1,12 @@
 /** Responses of registries: manifests, image configurations and authentication challenges. */
-import { parseChallenges } from '#agent/containerd/registry/auth/challenge';
-import { parseImageConfig } from '#agent/containerd/registry/image-config';
-import { documentBytesMax, layersMax, parseManifest } from '#agent/containerd/registry/manifest';
-import { choosePlatform, nodePlatform } from '#agent/containerd/registry/platform';
+import { parseChallenges } from '#machine/images/registry-client/challenge';
+import { parseImageConfig } from '#machine/images/registry-client/image-config';
+import {
+  documentBytesMax,
+  layersMax,
+  parseManifest,
+} from '#machine/images/registry-client/manifest';
+import { choosePlatform, nodePlatform } from '#machine/images/registry-client/platform';
 import type { Parse, ParserRow } from '../row.ts';
 
 const digest = `sha256:${'1'.repeat(64)}`;

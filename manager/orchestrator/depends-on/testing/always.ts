@@ -13,11 +13,7 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import {
-  conditions,
-  type Dependency,
-  formatDependencies,
-} from '#proto/model/depends-on/depends-on';
+import { conditions, type Dependency, formatDependencies } from '#proto/model/depends-on';
 import { isOfIteration } from '#proto/model/revision/iteration';
 import { observedState } from '#proto/model/task-state';
 import { type Behaviour, type ServiceChange, TestCluster } from '../../testing/test-cluster.ts';

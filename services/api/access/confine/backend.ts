@@ -2,9 +2,10 @@
  * The daemon as a viewer or operator has it. The routes run unchanged on it, so their lists,
  * look-ups by name and error messages know only what the user may see.
  */
-import type { ExecRequest } from '#agent/container/execs';
-import type { ContainerInfo } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import type { ExecRequest } from '#machine/containers/execs';
+import type { ContainerInfo } from '#machine/runtime/types';
 import type { Change } from '#manager/store/types';
 import type { Task, UserSpec } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';

@@ -3,9 +3,9 @@
  * resolved ids, exactly as the leader will. A method that is not listed here is for admins.
  */
 
-import { flatMapInTurns } from '#lib/pace/slices';
 import type { Service as RpcService } from '#lib/rpc/service';
 import type { CallOptions } from '#lib/rpc/types';
+import { flatMapInTurns } from '#lib/slices';
 import {
   type Cluster,
   ControlService,

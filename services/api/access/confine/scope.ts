@@ -1,7 +1,7 @@
 /** The part of the cluster that one viewer or operator sees and may change. */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { mapInBatches } from '#lib/pace/slices';
 import type { CallOptions } from '#lib/rpc/types';
+import { mapInBatches } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   type Annotations,

@@ -3,7 +3,7 @@
 import type { ReadTx } from '#manager/store/types';
 import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
 import { coversStack, stackOf } from '#proto/model/access/roles';
-import { dependenciesOf, dependsOnLabel } from '#proto/model/depends-on/depends-on';
+import { dependenciesOf, dependsOnLabel } from '#proto/model/depends-on';
 import { affinityLabel } from '#proto/model/mesh/affinity';
 import { rebalanceLabels, scaleLabels } from '#proto/model/scaling/labels';
 import {

@@ -4,7 +4,7 @@ import {
   type NamespaceKind,
   type NamespaceMode,
   type NodeAccess,
-} from '#agent/containerd/access';
+} from '#machine/runtime/access';
 import type { GpuRequest } from '#proto/model/host-access/gpus';
 import {
   type DeviceMapping,

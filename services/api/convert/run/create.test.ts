@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
 import { isShoalError } from '#lib/errors';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { MountType } from '#proto/gen/swarm';
 import { makeImage } from '../../testing/objects.ts';
 import { createRequestOf } from './create.ts';

@@ -1,12 +1,13 @@
 /** Converts the body of `POST /containers/create` to a request to the agent. */
+
+import { ShoalError } from '#lib/errors';
 import {
   builtInDefaults,
   defaultSeccompProfile,
   type NodeDefaults,
-} from '#agent/container/defaults';
-import type { ImageInfo } from '#agent/containerd/types';
-import type { RestartPolicy, StandaloneRequest } from '#agent/standalone/types';
-import { ShoalError } from '#lib/errors';
+} from '#machine/containers/defaults';
+import type { RestartPolicy, StandaloneRequest } from '#machine/containers/standalone/types';
+import type { ImageInfo } from '#machine/runtime/types';
 import { Driver } from '#proto/gen/swarm';
 import {
   isFileLogDriver,
@@ -16,7 +17,6 @@ import {
   requireLogDriver,
 } from '#proto/model/logging/log-driver';
 import { stopContainerDefaultMs } from '../../limits.ts';
-import { hostConfigWithDefaults } from '../../node-defaults/host-config.ts';
 import { type Codec, invalidJson } from '../codec.ts';
 import { healthcheck, ulimit } from '../spec/container-spec.ts';
 import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
@@ -24,6 +24,7 @@ import { accessOf } from './access.ts';
 import { inspectConfigOf, resetsEntrypoint } from './inspect-config.ts';
 import { mountsOf, refuseVolumeDriver } from './mounts.ts';
 import { networkSettingsOf } from './network-settings.ts';
+import { hostConfigWithDefaults } from './node-defaults.ts';
 import { borrowedMountsOf, joinedPeer, type Peers, refuseNetworkSettings } from './peers.ts';
 import { Reader } from './reader.ts';
 import { resourcesOf } from './resources.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requestedDevice } from '#agent/bridge/options';
+import { requestedDevice } from '#machine/network/bridge/options';
 import { checkPredefinedEndpoint, endpointOf, type RequestedEndpoint } from './endpoint.ts';
 
 function named(name: string): RequestedEndpoint {

@@ -1,7 +1,8 @@
 /** Converts the settings of a container on one network. */
-import { requestedDevice, requestedSysctls } from '#agent/bridge/options';
-import type { EndpointSettings, Link, WantedNetwork } from '#agent/standalone/types';
+
 import { formatIp, type IpFamily, parseIp } from '#lib/ip/ip-block';
+import type { EndpointSettings, Link, WantedNetwork } from '#machine/containers/standalone/types';
+import { requestedDevice, requestedSysctls } from '#machine/network/bridge/options';
 import { invalidJson } from '../codec.ts';
 import { list, text, textMap } from '../values.ts';
 import { Reader } from './reader.ts';

@@ -3,9 +3,9 @@
  * image and the defaults. Clients can send them back to create the same container again.
  */
 
-import { maskedPaths, readonlyPaths } from '#agent/containerd/spec/spec';
-import type { Healthcheck, ImageInfo } from '#agent/containerd/types';
-import type { ShownContainer, StandaloneRequest } from '#agent/standalone/types';
+import type { ShownContainer, StandaloneRequest } from '#machine/containers/standalone/types';
+import { maskedPaths, readonlyPaths } from '#machine/oci/spec';
+import type { Healthcheck, ImageInfo } from '#machine/runtime/types';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
 import { text } from '../values.ts';

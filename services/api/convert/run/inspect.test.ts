@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
-import type { ImageInfo } from '#agent/containerd/types';
-import { plainRecord } from '#agent/standalone/testing/records';
-import type { StandaloneRequest } from '#agent/standalone/types';
+import { plainRecord } from '#machine/containers/standalone/testing/records';
+import type { StandaloneRequest } from '#machine/containers/standalone/types';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
+import type { ImageInfo } from '#machine/runtime/types';
 import { makeContainer, makeImage } from '../../testing/objects.ts';
 import { containerJson } from '../container.ts';
 import { createRequestOf } from './create.ts';

@@ -1,7 +1,7 @@
 /** Converts mounts, which Docker's clients request in three ways, to one form. */
 import { posix } from 'node:path';
-import type { MountRequest } from '#agent/containerd/types';
-import type { StandaloneRequest } from '#agent/standalone/types';
+import type { StandaloneRequest } from '#machine/containers/standalone/types';
+import type { MountRequest } from '#machine/runtime/types';
 import {
   createMount,
   createMountBindOptions,

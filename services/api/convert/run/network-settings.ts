@@ -3,10 +3,10 @@
  */
 
 import { isIP } from 'node:net';
-import { builtInDefaults } from '#agent/container/defaults';
-import type { NetworkSettings, WantedNetwork } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { builtInDefaults } from '#machine/containers/defaults';
+import type { NetworkSettings, WantedNetwork } from '#machine/containers/standalone/types';
 import { hostGateway } from '#proto/model/network';
 import { validateLine } from '#proto/model/validate/common';
 import { invalidJson, isObject } from '../codec.ts';

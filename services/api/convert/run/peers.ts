@@ -1,8 +1,8 @@
 /** What a new container takes from existing ones: namespaces, the network's files, and volumes. */
 import { posix } from 'node:path';
-import { peerOf } from '#agent/containerd/access';
-import type { ContainerRequest, MountRequest } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
+import { peerOf } from '#machine/runtime/access';
+import type { ContainerRequest, MountRequest } from '#machine/runtime/types';
 import { invalidJson } from '../codec.ts';
 import { list, text } from '../values.ts';
 import { Reader } from './reader.ts';

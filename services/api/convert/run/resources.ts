@@ -1,6 +1,7 @@
 /** Converts the limits of a container: processors, memory, processes and disks. */
-import type { DiskLimit, ResourceRequest } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import type { DiskLimit, ResourceRequest } from '#machine/runtime/types';
 import { invalidJson } from '../codec.ts';
 import { flag, int64, text, uint64 } from '../values.ts';
 import type { Reader } from './reader.ts';

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { renderSpec } from '#agent/containerd/spec/spec';
-import { plainHost } from '#agent/containerd/spec/testing/inputs';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
-import { containerRequestOf, recordOf } from '#agent/standalone/creation';
-import type { StandaloneRequest } from '#agent/standalone/types';
+import { containerRequestOf, recordOf } from '#machine/containers/standalone/creation';
+import type { StandaloneRequest } from '#machine/containers/standalone/types';
+import { renderSpec } from '#machine/oci/spec';
+import { plainHost } from '#machine/oci/testing/inputs';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { runs } from '#test/support/runs';
 import { makeImage } from '../../testing/objects.ts';
 import { createRequestOf } from './create.ts';

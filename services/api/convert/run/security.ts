@@ -1,5 +1,5 @@
 /** Converts `--security-opt`. */
-import type { NodeAccess } from '#agent/containerd/access';
+import type { NodeAccess } from '#machine/runtime/access';
 import { invalidJson } from '../codec.ts';
 import { list, text } from '../values.ts';
 import type { Reader } from './reader.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ChangeableSettings } from '#agent/standalone/types';
 import { isShoalError } from '#lib/errors';
+import type { ChangeableSettings } from '#machine/containers/standalone/types';
 import { makeImage } from '../../testing/objects.ts';
 import { createRequestOf } from './create.ts';
 import { changeSettings } from './update.ts';

@@ -1,7 +1,7 @@
 /** Applies the body of `POST /containers/{id}/update` to the settings of a container. */
 import { isDeepStrictEqual } from 'node:util';
-import type { ChangeableSettings } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
+import type { ChangeableSettings } from '#machine/containers/standalone/types';
 import { restartOf } from './create.ts';
 import type { JsonObject } from './inspect-config.ts';
 import { Reader } from './reader.ts';

@@ -4,7 +4,7 @@ import type {
   CpuUsage,
   DeviceCount,
   InterfaceCounters,
-} from '#agent/container/usage';
+} from '#machine/containers/usage';
 
 /** How Go writes a time that is not set. */
 const noTime = '0001-01-01T00:00:00Z';

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { BuildRequest } from '#services/build/types';
+import type { BuildRequest } from '#machine/builds/types';
 import { type CallInit, Harness } from '../../testing/harness.ts';
 
 const id = `sha256:${'ab'.repeat(32)}`;

@@ -5,9 +5,9 @@
 import { PassThrough } from 'node:stream';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { abortable, deferred } from '#lib/signal';
-import { shortIdLength } from '#services/build/buildah/output';
-import { classicTexts } from '#services/build/classic-text';
-import type { BuildEvent, Report } from '#services/build/types';
+import { shortIdLength } from '#machine/builds/buildah/output';
+import { classicTexts } from '#machine/builds/classic-text';
+import type { BuildEvent, Report } from '#machine/builds/types';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

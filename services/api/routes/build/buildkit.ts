@@ -1,7 +1,7 @@
 /** `/grpc` and `/session`: the connections of buildx, which switch to HTTP/2. */
 import { statfs } from 'node:fs/promises';
-import type { BuildKit } from '#services/build/buildkit/buildkit';
-import type { Serve } from '#services/build/buildkit/sessions';
+import type { BuildKit } from '#machine/builds/buildkit/buildkit';
+import type { Serve } from '#machine/builds/buildkit/sessions';
 import { shortImageName } from '../../convert/image.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import type { Answer } from '../../http/answer.ts';
@@ -19,7 +19,7 @@ type Deps = Pick<RouteDeps, 'backend' | 'clock' | 'log' | 'events'>;
 const protocol = 'h2c';
 
 async function load(deps: Deps): Promise<BuildKit> {
-  const { BuildKit } = await import('#services/build/buildkit/buildkit');
+  const { BuildKit } = await import('#machine/builds/buildkit/buildkit');
   const { backend, clock, log } = deps;
   return new BuildKit({
     builds: backend.builds,

@@ -1,12 +1,13 @@
 /** Reads the parameters, headers and body of `POST /build`. */
-import { credentialsOf } from '#agent/containerd/registry/auth/credentials';
-import { type Platform, parsePlatform } from '#agent/containerd/registry/platform';
-import type { RegistryAuth } from '#agent/containerd/types';
-import type { NetworkSettings } from '#agent/standalone/types';
+
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
-import { fixedClient } from '#services/build/fixed-client';
-import type { BuildRequest, StepLimits } from '#services/build/types';
+import { fixedClient } from '#machine/builds/fixed-client';
+import type { BuildRequest, StepLimits } from '#machine/builds/types';
+import type { NetworkSettings } from '#machine/containers/standalone/types';
+import { credentialsOf } from '#machine/images/registry-client/credentials';
+import { type Platform, parsePlatform } from '#machine/images/registry-client/platform';
+import type { RegistryAuth } from '#machine/runtime/types';
 import { type Codec, isObject } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
 import { networkSettingsOf } from '../../convert/run/network-settings.ts';

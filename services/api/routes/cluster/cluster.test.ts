@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import type { Registries } from '#agent/containerd/types';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { Registries } from '#machine/runtime/types';
 import { NodeDescription, NodeVolume, Service, TaskState } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import { busybox } from '../../testing/fake-runtime.ts';

@@ -3,11 +3,11 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
-import { TaskNode } from '#agent/container/testing/task-node';
-import type { FakeProcess } from '#agent/containerd/testing/fake-process';
+import { TaskNode } from '#agent/calls/testing/task-node';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import type { FakeProcess } from '#machine/runtime/testing/fake-process';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { type Outcome, shoal } from '#services/cli/testing/shoal';
 import { Harness, type Loose } from '../../testing/harness.ts';

@@ -1,6 +1,7 @@
 /** `/services/{id}/logs` and `/tasks/{id}/logs`: the output of tasks on any nodes. */
-import type { LogQuery } from '#agent/containerd/types';
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { LogQuery } from '#machine/runtime/types';
 import { ListTasksRequest, ListTasksRequestFilters, type Task } from '#proto/gen/swarm';
 import { hasReadableLog, unreadableLogText } from '#proto/model/logging/log-driver';
 import { forgottenByName, forgottenOfService } from '../../archive/forgotten-tasks.ts';

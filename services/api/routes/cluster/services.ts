@@ -20,7 +20,7 @@ import {
 import { needsHostAccess } from '#proto/model/host-access/policy';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { serviceWarnings } from '#proto/model/validate/warnings';
-import { scalingWarnings } from '../../convert/scaling/scaling.ts';
+import { scalingWarnings } from '../../convert/scaling.ts';
 import { serviceJson } from '../../convert/service.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
@@ -28,10 +28,10 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import type { Route } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { historyRoutes } from '../history/history.ts';
-import { rebalanceRoutes } from '../scaling/rebalance.ts';
 import { type Control, callOptions } from './control.ts';
 import { ingressOf } from './ingress.ts';
 import { refuseOlderLeader } from './policy.ts';
+import { rebalanceRoutes } from './rebalance.ts';
 import { resolveService } from './resolve.ts';
 import {
   readServiceSpec,

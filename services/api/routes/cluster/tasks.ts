@@ -1,7 +1,7 @@
 /** `/tasks`: the tasks of the cluster. */
 
 import { ShoalError } from '#lib/errors';
-import { mapInBatches } from '#lib/pace/slices';
+import { mapInBatches } from '#lib/slices';
 import {
   ListTasksRequest,
   ListTasksRequestFilters,

@@ -1,5 +1,5 @@
 /** `GET /shoal/v1/volumes`: the named volumes of all nodes, as the nodes last reported them. */
-import { filterInTurns } from '#lib/pace/slices';
+import { filterInTurns } from '#lib/slices';
 import { ListNodesRequest, type Node, type NodeVolume } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
 import { nodeStateText } from '../../convert/node.ts';

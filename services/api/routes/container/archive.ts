@@ -3,8 +3,8 @@
  * archives and as a list of what differs from its image.
  */
 
-import type { FileAccess, PathStat } from '#agent/container/container-files';
-import type { FileChange } from '#agent/containerd/types';
+import type { FileAccess, PathStat } from '#machine/containers/container-files';
+import type { FileChange } from '#machine/runtime/types';
 import { pathBytesMax } from '#proto/model/limits';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';

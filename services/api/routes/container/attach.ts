@@ -2,8 +2,9 @@
  * Works on the main process of a container: attach, terminal size, list of processes, pause. And
  * its name.
  */
-import { parseDetachKeys } from '#agent/container/detach-keys';
+
 import { isShoalError } from '#lib/errors';
+import { parseDetachKeys } from '#machine/containers/detach-keys';
 import { stateOf } from '../../convert/container.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { frame } from '../../http/frames.ts';

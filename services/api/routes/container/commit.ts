@@ -1,6 +1,7 @@
 /** `/commit`: makes an image of a container. */
-import type { ContainerInfo } from '#agent/containerd/types';
+
 import { isShoalError } from '#lib/errors';
+import type { ContainerInfo } from '#machine/runtime/types';
 import { inputOf } from '../../convert/codec.ts';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type ConfigJson, changeConfig } from '../../convert/run/image-changes.ts';

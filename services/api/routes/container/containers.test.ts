@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { Duration } from '#proto/gen/google';
 import { ContainerSpec, Mount, MountType, Task, TaskSpec } from '#proto/gen/swarm';
 import { busybox, fillRuntime } from '../../testing/fake-runtime.ts';

@@ -1,10 +1,10 @@
 /** `/containers`: lists, inspects, stops and kills the containers of this node. */
 
-import type { WaitCondition } from '#agent/container/containers';
-import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
-import { filterInTurns } from '#lib/pace/slices';
 import { ignoreRejection } from '#lib/signal';
+import { filterInTurns } from '#lib/slices';
+import type { WaitCondition } from '#machine/containers/containers';
+import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel } from '#proto/model/task-name';
 import { taskOf } from '../../access/confine/backend.ts';

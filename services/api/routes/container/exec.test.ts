@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
 import { after, beforeEach, describe, test } from 'node:test';
-import { type FakeProcess, writeUntilFull } from '#agent/containerd/testing/fake-process';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
+import { type FakeProcess, writeUntilFull } from '#machine/runtime/testing/fake-process';
 import { fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 

@@ -1,10 +1,11 @@
 /** `/containers/{id}/exec` and `/exec`: commands that users run in containers of this node. */
-import { parseDetachKeys } from '#agent/container/detach-keys';
-import type { Exec, ExecRequest } from '#agent/container/execs';
-import type { ContainerProcess, TerminalSize } from '#agent/containerd/process';
+
 import { isShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { shortened } from '#lib/text/printable';
+import { parseDetachKeys } from '#machine/containers/detach-keys';
+import type { Exec, ExecRequest } from '#machine/containers/execs';
+import type { ContainerProcess, TerminalSize } from '#machine/runtime/process';
 import { argumentBytesMax, pathBytesMax } from '#proto/model/limits';
 import { taskIdLabel } from '#proto/model/task-name';
 import { list, uint32 } from '../../convert/values.ts';

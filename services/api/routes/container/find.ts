@@ -1,6 +1,7 @@
 /** Finds a container by id, name or id prefix, and checks its state. */
-import type { ContainerInfo } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import type { ContainerInfo } from '#machine/runtime/types';
 import type { Backend } from '../../backend.ts';
 import { HttpError } from '../../http/http-error.ts';
 

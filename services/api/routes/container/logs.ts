@@ -1,6 +1,7 @@
 /** `/containers/{id}/logs`: the past and future output of a container. */
-import type { LogLine, LogQuery } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import type { LogLine, LogQuery } from '#machine/runtime/types';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
 import type { Backend } from '../../backend.ts';
 import { isObject } from '../../convert/codec.ts';

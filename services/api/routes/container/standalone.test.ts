@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
-import { plainRecord } from '#agent/standalone/testing/records';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { plainRecord } from '#machine/containers/standalone/testing/records';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { busybox } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeContainer, makeImage } from '../../testing/objects.ts';

@@ -3,9 +3,9 @@
  * containers of tasks; all other routes serve both.
  */
 
-import { ignoredLimits } from '#agent/containerd/spec/limits';
-import type { ContainerInfo } from '#agent/containerd/types';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { ignoredLimits } from '#machine/oci/limits';
+import type { ContainerInfo } from '#machine/runtime/types';
 import type { Backend, StandaloneContainers } from '../../backend.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
 import { type Peer, type Peers, peerNamesOf } from '../../convert/run/peers.ts';

@@ -1,5 +1,5 @@
 /** `/containers/{id}/stats`: what a container uses, once or each second. */
-import type { ContainerUsage } from '#agent/container/usage';
+import type { ContainerUsage } from '#machine/containers/usage';
 import { usageJson } from '../../convert/run/usage.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';

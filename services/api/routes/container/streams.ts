@@ -2,9 +2,10 @@
  * Connects a client with the streams of a process: raw with a terminal, else in frames that name
  * the output stream.
  */
-import { DetachFilter } from '#agent/container/detach-keys';
-import type { OutputStream, ProcessInput, ProcessStreams } from '#agent/containerd/process';
+
 import { explain } from '#lib/errors';
+import { DetachFilter } from '#machine/containers/detach-keys';
+import type { OutputStream, ProcessInput, ProcessStreams } from '#machine/runtime/process';
 import type { Answer, Chunk } from '../../http/answer.ts';
 import { frame, frameHead, multiplexedType, rawType } from '../../http/frames.ts';
 import type { RawConnection } from '../../http/raw-connection.ts';

@@ -1,6 +1,7 @@
 /** `POST /containers/{id}/update`: changes limits and restart policy of a standalone container. */
-import { ignoredLimits } from '#agent/containerd/spec/limits';
+
 import { ShoalError } from '#lib/errors';
+import { ignoredLimits } from '#machine/oci/limits';
 import { Reader } from '../../convert/run/reader.ts';
 import { obsoleteLimits } from '../../convert/run/resources.ts';
 import { changeSettings } from '../../convert/run/update.ts';

@@ -1,7 +1,8 @@
 /** Images as tar archives: `docker save`, `docker load` and `docker import`. */
-import { isIdOf, isTagged } from '#agent/containerd/images/match';
-import type { ImageInfo } from '#agent/containerd/types';
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import { isIdOf, isTagged } from '#machine/images/match';
+import type { ImageInfo } from '#machine/runtime/types';
 import { newTagName, shortImageName } from '../../convert/image.ts';
 import { changeConfig } from '../../convert/run/image-changes.ts';
 import { type Answer, fileStream, jsonLine } from '../../http/answer.ts';

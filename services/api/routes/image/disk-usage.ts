@@ -2,9 +2,10 @@
  * Disk usage of images, containers and volumes, for `/system/df` and for clients that ask for
  * sizes.
  */
-import { chainIds } from '#agent/containerd/images/layers';
-import type { ContainerInfo, ImageInfo } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import { chainIds } from '#machine/images/layers';
+import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
 import type { Backend } from '../../backend.ts';
 import { containerSummaryJson } from '../../convert/container.ts';
 import { groupImages, imageSummaryJson, type NamedImage } from '../../convert/image.ts';

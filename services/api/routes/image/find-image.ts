@@ -1,9 +1,10 @@
 /** Finds a local image by name, digest, id or id prefix. */
-import { fullName, isTagged, repositoryOf } from '#agent/containerd/images/match';
-import { platformOf } from '#agent/containerd/registry/manifest';
-import { isImageFor, parsePlatform, platformText } from '#agent/containerd/registry/platform';
-import type { DamagedImage, ImageInfo } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import { fullName, isTagged, repositoryOf } from '#machine/images/match';
+import { platformOf } from '#machine/images/registry-client/manifest';
+import { isImageFor, parsePlatform, platformText } from '#machine/images/registry-client/platform';
+import type { DamagedImage, ImageInfo } from '#machine/runtime/types';
 import { imageReferenceText } from '#proto/model/image-reference';
 import type { Backend } from '../../backend.ts';
 import { damageText, groupImages, imageReferenceOf, type NamedImage } from '../../convert/image.ts';

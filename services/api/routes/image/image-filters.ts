@@ -1,8 +1,9 @@
 /** The filters of `docker images` and `docker image prune`. */
-import type { ImageInfo } from '#agent/containerd/types';
-import { Budget } from '#lib/budget/budget';
-import { flatMapInTurns } from '#lib/pace/slices';
+
+import { Budget } from '#lib/budget';
+import { flatMapInTurns } from '#lib/slices';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
+import type { ImageInfo } from '#machine/runtime/types';
 import { parseRfc3339 } from '#proto/model/time';
 import { fullImageName, type NamedImage } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import { parseImageConfig } from '#agent/containerd/registry/image-config';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
-import type { Registries } from '#agent/containerd/types';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { parseImageConfig } from '#machine/images/registry-client/image-config';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
+import type { Registries } from '#machine/runtime/types';
 import { ImageLocation, NodeImage } from '#proto/gen/shoal';
 import { ContainerSpec, Mount, MountType, Task, TaskSpec } from '#proto/gen/swarm';
 import { registryLookupDeadlineMs } from '../../limits.ts';

@@ -1,5 +1,5 @@
 /** `/images`: the routes for the images of this node; lists, inspects and tags them. */
-import { filterInTurns } from '#lib/pace/slices';
+import { filterInTurns } from '#lib/slices';
 import { groupImages, imageSummaryJson, newTagName } from '../../convert/image.ts';
 import { historyJson, imageJson } from '../../convert/image-details.ts';
 import { contentBytes, manifestsJson } from '../../convert/image-manifests.ts';

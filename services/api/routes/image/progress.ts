@@ -1,8 +1,9 @@
 /** Reports the progress of pulls, pushes and imports as JSON lines. */
-import type { PullProgress } from '#agent/containerd/types';
+
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
+import type { PullProgress } from '#machine/runtime/types';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import { progressPeriodMs } from '../../limits.ts';
 

@@ -1,7 +1,8 @@
 /** `docker push`: pushes one tag, or all tags of a repository. */
-import { repositoryOf } from '#agent/containerd/images/match';
-import type { ImageInfo } from '#agent/containerd/types';
+
 import { ShoalError } from '#lib/errors';
+import { repositoryOf } from '#machine/images/match';
+import type { ImageInfo } from '#machine/runtime/types';
 import { parseImageReference } from '#proto/model/image-reference';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine } from '../../http/answer.ts';

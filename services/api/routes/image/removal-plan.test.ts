@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ContainerState } from '#agent/containerd/types';
 import { must } from '#lib/assert';
+import type { ContainerState } from '#machine/runtime/types';
 import { makeContainer, makeImage } from '../../testing/objects.ts';
 import { planRemoval, type RemovalPlan } from './removal-plan.ts';
 import { containersByImage } from './users.ts';

@@ -2,8 +2,9 @@
  * Finds the images that a prune must leave to services: built and loaded ones that the current or
  * previous spec of a service names. No registry has them, so a rollback may need this very copy.
  */
-import type { ImageInfo } from '#agent/containerd/types';
+
 import { isShoalError } from '#lib/errors';
+import type { ImageInfo } from '#machine/runtime/types';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { RouteDeps } from '../deps.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { requestOf } from '#agent/bridge/testing/fake-bridges';
-import { builtInDefaults } from '#agent/container/defaults';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { builtInDefaults } from '#machine/containers/defaults';
+import { requestOf } from '#machine/network/bridge/testing/fake-bridges';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { linkVariables } from './links.ts';
 

@@ -4,10 +4,10 @@
  * node may ask for its own containers.
  */
 
-import type { ContainerInfo } from '#agent/containerd/types';
-import { refuseBridgeSettings } from '#agent/standalone/networks/on-bridges';
-import type { EndpointSettings } from '#agent/standalone/types';
 import { ShoalError } from '#lib/errors';
+import { refuseBridgeSettings } from '#machine/containers/standalone/on-bridges';
+import type { EndpointSettings } from '#machine/containers/standalone/types';
+import type { ContainerInfo } from '#machine/runtime/types';
 import type { Task } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
 import { taskIdLabel } from '#proto/model/task-name';

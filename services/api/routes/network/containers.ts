@@ -1,7 +1,8 @@
 /** The containers of this node on a network, as `docker network inspect` shows them. */
-import { withPrefixes } from '#agent/bridge/endpoints';
-import type { BridgeNetwork } from '#agent/bridge/types';
+
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import { withPrefixes } from '#machine/network/bridge/endpoints';
+import type { BridgeNetwork } from '#machine/network/bridge/types';
 import type { Network } from '#proto/gen/swarm';
 import { hardwareAddress } from '#proto/model/network';
 import { taskIdLabel } from '#proto/model/task-name';

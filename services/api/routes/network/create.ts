@@ -1,7 +1,8 @@
 /** `POST /networks/create`: creates networks of the swarm and bridge networks of this node. */
-import { nameTaken } from '#agent/bridge/new-network';
+
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { nameTaken } from '#machine/network/bridge/new-network';
 import {
   CreateNetworkRequest,
   Driver,

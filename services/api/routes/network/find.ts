@@ -1,8 +1,9 @@
 /** Finds networks: those of this node and, on managers, those of the swarm. */
-import type { BridgeNetwork } from '#agent/bridge/types';
+
 import { within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
+import type { BridgeNetwork } from '#machine/network/bridge/types';
 import {
   GetNetworkRequest,
   ListNetworksRequest,

@@ -1,6 +1,11 @@
 /** Links between containers on the predefined network `bridge`: `run --link` and `rm --link`. */
-import { isOnBridge, type Link, type StandaloneRequest } from '#agent/standalone/types';
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import {
+  isOnBridge,
+  type Link,
+  type StandaloneRequest,
+} from '#machine/containers/standalone/types';
 import type { Backend } from '../../backend.ts';
 import { exposedPortsOf } from '../../convert/container.ts';
 import { type Answer, empty } from '../../http/answer.ts';

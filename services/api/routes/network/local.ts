@@ -1,7 +1,7 @@
 /** The predefined networks, which every node has for itself and tools expect to find. */
 import { createHash } from 'node:crypto';
-import { hostIpOption, iccOption } from '#agent/bridge/options';
-import { builtInDefaults, type NodeDefaults } from '#agent/container/defaults';
+import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
+import { hostIpOption, iccOption } from '#machine/network/bridge/options';
 import { mtuOption } from '#proto/model/network';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { Backend } from '../../backend.ts';

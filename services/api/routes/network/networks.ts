@@ -1,6 +1,6 @@
 /** `/networks`: swarm networks, and the node's bridge networks and predefined networks. */
 import { ShoalError } from '#lib/errors';
-import { filterInTurns } from '#lib/pace/slices';
+import { filterInTurns } from '#lib/slices';
 import type { Matches } from '#lib/text/linear-pattern';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';

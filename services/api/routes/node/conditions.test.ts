@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { FakeDisk } from '#agent/conditions/testing/fake-disk';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { FakeDisk } from '#machine/conditions/testing/fake-disk';
 import {
   Annotations,
   EndpointSpec,

@@ -3,9 +3,10 @@
  * create` and put the digest into the service. The registry is asked first, because the images
  * of the nodes may be old. With `from=nodes`, for images that a stack builds, it is not asked.
  */
-import { isIdOf } from '#agent/containerd/images/match';
-import type { ImageInfo } from '#agent/containerd/types';
+
 import { isShoalError, ShoalError } from '#lib/errors';
+import { isIdOf } from '#machine/images/match';
+import type { ImageInfo } from '#machine/runtime/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';

@@ -1,7 +1,8 @@
 /** Keeps requests that remove something working on a full disk, and explains those that fail. */
-import type { NodeDisk } from '#agent/conditions/disk-watch';
+
 import { diskProblemOf, isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { Route } from '../../http/router.ts';
 
 /** Whether the request frees space on this node, or ends what fills it. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import { plainImageConfig } from '#agent/containerd/testing/defaults';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { busybox, fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeImage } from '../../testing/objects.ts';

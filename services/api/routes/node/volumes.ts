@@ -1,9 +1,10 @@
 /** `/volumes`: the local volumes of this node. */
-import type { ContainerInfo } from '#agent/containerd/types';
-import { containersWith, usersOf } from '#agent/volumes/volume-users';
-import { anonymousLabel, type Volume } from '#agent/volumes/volumes';
+
 import { isShoalError, ShoalError } from '#lib/errors';
-import { filterInTurns } from '#lib/pace/slices';
+import { filterInTurns } from '#lib/slices';
+import type { ContainerInfo } from '#machine/runtime/types';
+import { containersWith, usersOf } from '#machine/volumes/volume-users';
+import { anonymousLabel, type Volume } from '#machine/volumes/volumes';
 import type { Backend, VolumeInfo } from '../../backend.ts';
 import { inputOf } from '../../convert/codec.ts';
 import { textMap } from '../../convert/values.ts';

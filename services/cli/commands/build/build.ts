@@ -1,8 +1,8 @@
 /** `shoal build` and `shoal builder`. */
 import { rm, writeFile } from 'node:fs/promises';
 import type { Command } from 'commander';
+import { parseBytes, parsePairs } from '#lib/text/units';
 import { envEntry } from '#services/parse/env-file';
-import { parseBytes, parsePairs } from '#services/parse/units';
 import { filtersParameter } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

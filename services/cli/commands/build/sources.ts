@@ -8,7 +8,7 @@ import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerign
 import { packPaths } from '#lib/files/pack';
 import { codeOf } from '#lib/files/walk';
 import { decodeText, readTextFile } from '#lib/text/text-file';
-import { parsePairs } from '#services/parse/units';
+import { parsePairs } from '#lib/text/units';
 import type { Context } from '../../context.ts';
 
 export interface BuildSource {

@@ -1,9 +1,9 @@
 /** The flags of `shoal run` and `update` for limits and access to the node, as `HostConfig`. */
 import { type Command, Option } from 'commander';
+import { parseBytes, parseCpus, parseInteger, parsePairs } from '#lib/text/units';
 import { parseGpus } from '#proto/model/host-access/gpus';
 import { isCdiName, parseDevice } from '#proto/model/kernel/devices';
 import { parseUlimit } from '../../../parse/ulimit.ts';
-import { parseBytes, parseCpus, parseInteger, parsePairs } from '../../../parse/units.ts';
 import { collect } from '../../collect.ts';
 
 type Parse = (text: string, flag: string) => unknown;

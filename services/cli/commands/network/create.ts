@@ -1,6 +1,6 @@
 /** Builds the API request of `network create` from the flags. Pure. */
 import { parseSubnet } from '#lib/ip/ip-address';
-import { parsePairs } from '../../../parse/units.ts';
+import { parsePairs } from '#lib/text/units';
 
 /** Values as typed by the user. */
 export interface CreateFlags {

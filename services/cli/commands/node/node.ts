@@ -1,7 +1,7 @@
 /** `shoal node`: shows and changes the nodes of the swarm. */
 import { type Command, Option } from 'commander';
+import { parsePairs } from '#lib/text/units';
 import type { NodeJson, TaskJson } from '../../../parse/json.ts';
-import { parsePairs } from '../../../parse/units.ts';
 import { type Client, filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

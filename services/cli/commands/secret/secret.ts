@@ -1,8 +1,8 @@
 /** `shoal secret` and `shoal config`: the same commands for two kinds of object. */
 import { isUtf8 } from 'node:buffer';
 import type { Command } from 'commander';
+import { parsePairs } from '#lib/text/units';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { parsePairs } from '../../../parse/units.ts';
 import { filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

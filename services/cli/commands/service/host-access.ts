@@ -1,4 +1,6 @@
 /** Applies the flags for privileges, GPUs, host namespaces and /dev/shm to a container's spec. */
+
+import { parseBytes } from '#lib/text/units';
 import {
   entriesOf,
   gpusLabel,
@@ -8,7 +10,6 @@ import {
 } from '#proto/model/host-access/settings';
 import type { ContainerSpecJson } from '../../../parse/json.ts';
 import { shmMount, shmPath } from '../../../parse/mount.ts';
-import { parseBytes } from '../../../parse/units.ts';
 import type { ServiceFlags } from './flags.ts';
 
 /** An empty value removes the label. */

@@ -3,6 +3,7 @@
  * it.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { parseInteger, parsePairs } from '#lib/text/units';
 import { deviceKey, devicesLabel, entriesOf } from '#proto/model/host-access/settings';
 import type { ServiceSpecJson } from '../../../parse/json.ts';
 import { type MountJson, parseMount } from '../../../parse/mount.ts';
@@ -10,7 +11,6 @@ import { type NetworkAttachmentJson, parseNetwork } from '../../../parse/network
 import { type PortJson, parsePublish } from '../../../parse/port.ts';
 import { parseReferences, type ReferenceFileJson } from '../../../parse/reference.ts';
 import { parseUlimit } from '../../../parse/ulimit.ts';
-import { parseInteger, parsePairs } from '../../../parse/units.ts';
 import type { ServiceFlags } from './flags.ts';
 import { setLabel } from './host-access.ts';
 import type { ListName } from './options.ts';

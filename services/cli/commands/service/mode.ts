@@ -1,7 +1,7 @@
 /** The mode of a service: `--mode`, `--replicas`, `--max-concurrent` and `service scale`. */
 
+import { parseInteger } from '#lib/text/units';
 import type { ServiceSpecJson } from '../../../parse/json.ts';
-import { parseInteger } from '../../../parse/units.ts';
 import type { ServiceFlags } from './flags.ts';
 
 export type ModeJson = NonNullable<ServiceSpecJson['Mode']>;

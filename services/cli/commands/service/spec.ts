@@ -1,6 +1,7 @@
 /** Applies flags to a service spec. Pure, so tests need no daemon. */
 
 import { parseDuration } from '#lib/text/duration';
+import { parseBytes, parseCpus, parseInteger, parsePairs, parseRatio } from '#lib/text/units';
 import { affinityLabel } from '#proto/model/mesh/affinity';
 import {
   deadlineLabel,
@@ -17,13 +18,6 @@ import type {
   ServiceSpecJson,
   UpdateConfigJson,
 } from '../../../parse/json.ts';
-import {
-  parseBytes,
-  parseCpus,
-  parseInteger,
-  parsePairs,
-  parseRatio,
-} from '../../../parse/units.ts';
 import { isJob } from '../../output/convergence.ts';
 import type { ServiceFlags } from './flags.ts';
 import { applyHostAccess } from './host-access.ts';

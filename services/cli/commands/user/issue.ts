@@ -8,7 +8,7 @@ import { systemRandom } from '#lib/random';
 import { parseDuration } from '#lib/text/duration';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
-import type { IssuedJson } from '../../../parse/user/json.ts';
+import type { IssuedJson } from '../../../parse/user-json.ts';
 import type { Json } from '../../client.ts';
 import { configFolder, contextPaths, readContextMeta } from '../../connection/contexts.ts';
 import { dialerOf } from '../../connection/dial.ts';

@@ -1,6 +1,6 @@
 /** `shoal user`: who may use the API over the network, and with which role. */
 import type { Command } from 'commander';
-import type { UserJson, UserSpecJson } from '../../../parse/user/json.ts';
+import type { UserJson, UserSpecJson } from '../../../parse/user-json.ts';
 import { path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

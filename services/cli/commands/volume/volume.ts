@@ -1,6 +1,6 @@
 /** `shoal volume`: lists the volumes of the swarm, and manages those of this node. */
 import type { Command } from 'commander';
-import { parsePairs } from '../../../parse/units.ts';
+import { parsePairs } from '#lib/text/units';
 import { filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

@@ -1,0 +1,52 @@
+/** The calls that a node answers for managers: archives, images, logs, exec and verification. */
+
+import { syncFileSystem } from '#lib/files/sync';
+import type { Handlers } from '#lib/rpc/types';
+import { fileCalls } from '#machine/containers/archive/file-calls';
+import { ContainerFiles } from '#machine/containers/container-files';
+import type { ContainerNetworks } from '#machine/network/container-networks';
+import { VolumeArchives } from '#machine/volumes/volume-archives';
+import type { LocalVolumes } from '#machine/volumes/volumes';
+import type { AgentService } from '#proto/gen/shoal';
+import { isTerminal } from '#proto/model/task-state';
+import { imageCalls } from '../images/image-calls.ts';
+import { logCalls } from '../logs/log-calls.ts';
+import type { NodeTables } from '../tables/tables.ts';
+import { containerIdOf } from '../task/executor/container-request.ts';
+import type { AgentDeps } from '../types.ts';
+import type { AssignedTask } from '../worker/worker.ts';
+import { taskCalls } from './task-calls.ts';
+import { verifyCalls } from './verify-calls.ts';
+import { archiveCalls } from './volume-calls.ts';
+
+export interface ManagerCallsDeps extends AgentDeps {
+  readonly volumes: LocalVolumes;
+  readonly tables: NodeTables;
+  readonly networks: () => ContainerNetworks | undefined;
+  readonly tasks: () => readonly AssignedTask[];
+  /** Resolves when the agent has resumed its tasks. */
+  readonly whenStarted: (signal: AbortSignal) => Promise<void>;
+}
+
+export function managerCalls(
+  nodeId: string,
+  deps: ManagerCallsDeps,
+): Handlers<typeof AgentService> {
+  const archives = new VolumeArchives({
+    ...deps,
+    tasks: () => deps.tasks().map(({ task }) => task),
+    sync: syncFileSystem,
+  });
+  const files = new ContainerFiles({ ...deps, holdVolumes: (names) => deps.volumes.hold(names) });
+  const isActive = (taskId: string): boolean =>
+    deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
+  return {
+    ...deps.daemonCalls,
+    ...archiveCalls(archives),
+    ...imageCalls(deps.runtime.content, deps.clock),
+    ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
+    ...taskCalls({ ...deps, containerIdOf, nodeId }),
+    ...fileCalls({ ...deps, containerIdOf, files }),
+    ...verifyCalls(deps),
+  };
+}

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
+import type { FakeProcess } from '#machine/runtime/testing/fake-process';
+import {
+  createRunInTaskRequest,
+  createTaskCommand,
+  createWatchTaskUsageRequest,
+} from '#proto/gen/shoal';
+import { TaskNode } from './testing/task-node.ts';
+
+for (const [how, isHungUp] of [
+  ['leaves it', false],
+  ['is gone', true],
+] as const) {
+  test(`command in a terminal: its user ${how} → ${isHungUp ? 'hangs up' : 'runs on'}`, async () => {
+    const node = new TaskNode(new FakeClock());
+    await node.addTask('t1');
+    let process: FakeProcess | undefined;
+    node.onProcess = (started) => {
+      process = started;
+    };
+    const call = new AbortController();
+    const { send, responses } = node.client.runInTask({ signal: call.signal });
+    const command = { taskId: 't1', command: ['sh'], hasTerminal: true, stdin: true, stdout: true };
+    await send(createRunInTaskRequest({ start: createTaskCommand(command) }));
+    const reading = responses[Symbol.asyncIterator]();
+    await reading.next();
+    if (isHungUp) call.abort();
+    else {
+      await send(createRunInTaskRequest({ leaves: true }));
+      assert.equal((await reading.next()).done, true);
+    }
+    for (let round = 0; process?.input?.isClosed !== true && round < 1_000; round++) await settle();
+    assert.deepEqual([process?.input?.isClosed, process?.isHungUp], [true, isHungUp]);
+  });
+}
+
+test('usage of tasks: their containers end and are removed → left out, then the end of the stream', async () => {
+  const clock = new FakeClock();
+  const node = new TaskNode(clock);
+  node.files.set(`/proc/${2 ** 22 + 1}/net/dev`, 'eth0: 1 2 3 4 0 0 0 0 5 6 7 8');
+  await node.addTask('t1');
+  await node.addTask('t2');
+  const request = createWatchTaskUsageRequest({ taskIds: ['t1', 't2', 'missing'] });
+  const responses = node.client.watchTaskUsage(request)[Symbol.asyncIterator]();
+  const next = async (): Promise<string | undefined> => {
+    const reading = responses.next();
+    await clock.advanceAsync(1_000);
+    const { done, value } = await reading;
+    return done === true ? undefined : value.usages.map(({ taskId }) => taskId).join();
+  };
+  assert.equal(await next(), 't1,t2');
+  // The fake's containers share one process, which also tells whether they run.
+  node.files.clear();
+  assert.deepEqual([await next(), await next()], ['', '']);
+  await node.runtime.containers.remove('t1');
+  await node.runtime.containers.remove('t2');
+  await next();
+  assert.equal(await next(), undefined);
+});

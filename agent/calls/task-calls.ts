@@ -1,0 +1,145 @@
+/** Lets managers work inside the containers of this node's tasks. */
+import { ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { Handlers } from '#lib/rpc/types';
+import { type ExecOrigin, recordExec } from '#machine/containers/exec-record';
+import { usageRate } from '#machine/containers/stats/usage-rate';
+import { type UsageDeps, watchUsage } from '#machine/containers/stats/watch-usage';
+import { listProcesses } from '#machine/containers/top';
+import type { ContainerUsage } from '#machine/containers/usage';
+import type { RunCommand } from '#machine/network/command-shell';
+import type { ContainerProcess, ProcessRequest } from '#machine/runtime/process';
+import {
+  type AgentService,
+  createListTaskProcessesResponse,
+  createProcessRow,
+  createRunInTaskResponse,
+  createWatchTaskUsageResponse,
+  type RunInTaskRequest,
+  type RunInTaskResponse,
+  type TaskCommand,
+  type TaskUsage,
+} from '#proto/gen/shoal';
+
+type Calls = Pick<
+  Handlers<typeof AgentService>,
+  'runInTask' | 'listTaskProcesses' | 'watchTaskUsage'
+>;
+
+export interface TaskCallsDeps extends UsageDeps {
+  readonly log: Logger;
+  /** The id of this node. */
+  readonly nodeId: string;
+  readonly runCommand: RunCommand;
+  containerIdOf(taskId: string): string;
+}
+
+function processRequestOf(start: TaskCommand): ProcessRequest {
+  const { command, env, workingDirectory, user, hasTerminal, size, isPrivileged } = start;
+  const { stdin, stdout, stderr } = start;
+  const streams = { stdin, stdout, stderr };
+  return { command, env, workingDirectory, user, hasTerminal, size, isPrivileged, streams };
+}
+
+function originOf({ execId, requester }: TaskCommand, managerId: string): ExecOrigin {
+  const { pid, uid, loginUid } = requester ?? {};
+  const known = Object.entries({ pid, uid, loginUid }).filter((entry) => entry[1] !== undefined);
+  return { execId, requester: { ...Object.fromEntries(known), managerId } };
+}
+
+/** Passes on input until the user leaves the process, the call ends or the caller goes away. */
+async function copyInput(
+  requests: AsyncIterator<RunInTaskRequest>,
+  { input, resize }: ContainerProcess,
+  leave: () => void,
+): Promise<void> {
+  for (let next = await requests.next(); next.done !== true; next = await requests.next()) {
+    const { stdin, endsStdin, resize: size, leaves } = next.value;
+    if (stdin.length > 0) await input?.write(stdin);
+    if (endsStdin) await input?.end();
+    // The process may have ended in the meantime.
+    if (size !== undefined) await resize(size).catch(() => undefined);
+    if (leaves) return leave();
+  }
+}
+
+/** Yields what the process writes and its exit code, unless its user leaves it or is lost. */
+async function* runProcess(
+  process: ContainerProcess,
+  inputs: AsyncIterator<RunInTaskRequest>,
+  signal: AbortSignal,
+): AsyncGenerator<RunInTaskResponse> {
+  const { input, output, exit } = process;
+  let hasLeft = false;
+  const leave = (): void => {
+    hasLeft = true;
+    output.close();
+  };
+  const lose = (): void => {
+    if (!hasLeft) process.hangUp();
+    leave();
+  };
+  signal.addEventListener('abort', lose, { once: true });
+  if (signal.aborted) lose();
+  // An error means that the caller has gone: then `signal` aborts, too.
+  copyInput(inputs, process, leave).catch(lose);
+  try {
+    yield createRunInTaskResponse();
+    for await (const { stream, data } of output) yield createRunInTaskResponse({ [stream]: data });
+    if (!hasLeft) yield createRunInTaskResponse({ exitCode: await exit });
+  } finally {
+    input?.close();
+  }
+}
+
+/** Compares each sample with the one before; undefined while the container does not run. */
+async function* ratesOf(
+  taskId: string,
+  samples: AsyncIterable<ContainerUsage | undefined>,
+): AsyncGenerator<TaskUsage | undefined> {
+  let previous: ContainerUsage | undefined;
+  let isFirst = true;
+  for await (const usage of samples) {
+    if (!isFirst) yield usage && previous && usageRate(taskId, usage, previous);
+    isFirst = false;
+    previous = usage;
+  }
+}
+
+export function taskCalls(deps: TaskCallsDeps): Calls {
+  const { containers } = deps.runtime;
+  return {
+    async *runInTask(requests, { peer, signal }) {
+      const inputs = requests[Symbol.asyncIterator]();
+      const first = await inputs.next();
+      const start = first.done === true ? undefined : first.value.start;
+      if (start === undefined)
+        throw new ShoalError('invalid_argument', 'name a task and a command');
+      const { taskId } = start;
+      const containerId = deps.containerIdOf(taskId);
+      const place = { nodeId: deps.nodeId, taskId, containerId };
+      const request = processRequestOf(start);
+      const process = await recordExec(place, originOf(start, peer.nodeId), request, deps, () =>
+        containers.startProcess(containerId, request),
+      );
+      yield* runProcess(process, inputs, signal);
+    },
+    async listTaskProcesses({ taskId, psArgs }) {
+      const pids = await containers.processIds(deps.containerIdOf(taskId));
+      const { titles, processes } = await listProcesses(psArgs, pids, deps.runCommand);
+      const rows = processes.map((fields) => createProcessRow({ fields }));
+      return createListTaskProcessesResponse({ titles, processes: rows });
+    },
+    async *watchTaskUsage({ taskIds }, { signal }) {
+      let watched = taskIds.map((taskId) =>
+        ratesOf(taskId, watchUsage(deps.containerIdOf(taskId), deps, signal)),
+      );
+      while (watched.length > 0) {
+        const results = await Promise.all(watched.map((rates) => rates.next()));
+        watched = watched.filter((_, index) => results[index]?.done !== true);
+        const usages = results.flatMap(({ value }) => value ?? []);
+        yield createWatchTaskUsageResponse({ usages });
+      }
+    },
+  };
+}

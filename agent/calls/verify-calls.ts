@@ -1,0 +1,58 @@
+/** Serves the leader's call to verify the networks of this node. */
+import type { Clock } from '#lib/clock';
+import { ShoalError } from '#lib/errors';
+import type { Handlers } from '#lib/rpc/types';
+import { abortable, deferred } from '#lib/signal';
+import type { ContainerNetworks } from '#machine/network/container-networks';
+import type { NetworkTablesView } from '#machine/network/table-source';
+import type { AgentService } from '#proto/gen/shoal';
+
+/** After this time the node checks the tables that it has, and is shown as behind. */
+export const tablesDeadlineMs = 2_000;
+
+export interface VerifyCallsDeps {
+  readonly clock: Clock;
+  readonly tables: Pick<NetworkTablesView, 'table' | 'onChange'>;
+  /** Undefined while the agent starts. */
+  networks(): Pick<ContainerNetworks, 'verifyForManager' | 'report'> | undefined;
+}
+
+type VerifyCalls = Required<Pick<Handlers<typeof AgentService>, 'verifyNetworks'>>;
+
+export function verifyCalls(deps: VerifyCallsDeps): VerifyCalls {
+  return {
+    verifyNetworks: async ({ tableVersions }, { signal }) => {
+      await awaitTables(deps, tableVersions, signal);
+      const networks = deps.networks();
+      if (networks === undefined) {
+        throw new ShoalError('unavailable', 'the node is starting: try again in a few seconds');
+      }
+      const differences = Object.fromEntries(await abortable(networks.verifyForManager(), signal));
+      const { applied, silentNodes } = networks.report();
+      return { differences, applied: Object.fromEntries(applied), silentNodes };
+    },
+  };
+}
+
+/** Tables travel on another stream, so the call may overtake them. */
+async function awaitTables(
+  { clock, tables }: VerifyCallsDeps,
+  versions: Readonly<Record<string, number>>,
+  signal: AbortSignal,
+): Promise<void> {
+  const done = deferred<void>();
+  const wanted = Object.entries(versions);
+  const check = (): void => {
+    if (wanted.every(([id, version]) => (tables.table(id)?.version ?? 0) >= version))
+      done.resolve();
+  };
+  const stopListening = tables.onChange(check);
+  const timer = clock.schedule(tablesDeadlineMs, () => done.resolve());
+  try {
+    check();
+    await abortable(done.promise, signal);
+  } finally {
+    stopListening();
+    timer.cancel();
+  }
+}

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { describe, test } from 'node:test';
+import { makeImage } from '#services/api/testing/objects';
+import { parsePlatform } from '../images/registry-client/platform.ts';
+import type { Images } from '../runtime/types.ts';
+import { findBaseImage } from './base-images.ts';
+import { Buildah } from './buildah/buildah.ts';
+import { fixedClient } from './fixed-client.ts';
+
+const { signal } = new AbortController();
+
+function requireFrom(output: string, code: number): Promise<void> {
+  const buildah = new Buildah({ storage: '', state: '', temporary: '' }, ([name = '']) => {
+    const ended = Promise.resolve(code);
+    return { name, stdout: Readable.from([output]), stderr: Readable.from([]), ended };
+  });
+  return buildah.requireVersion(signal);
+}
+
+describe('what a build needs', () => {
+  test('buildah is missing or old → the refusal says what to install', async () => {
+    await assert.rejects(requireFrom('', 127), /"apt-get install buildah"/);
+    await assert.rejects(
+      requireFrom('buildah version 1.9.0 (', 0),
+      /1.28 or newer.* has 1.9.0.*buildx create/,
+    );
+    await requireFrom('buildah version 1.28.2 (', 0);
+  });
+
+  test('a base image → pulled only if necessary, with the login of its own registry', async () => {
+    const image = makeImage('docker.io/library/local:latest');
+    const pulled: string[] = [];
+    const images: Pick<Images, 'find' | 'pull'> = {
+      find: async (name) => (name === 'local' ? image : undefined),
+      pull: async (name, auth, _signal, _progress, options) => {
+        pulled.push([name, auth?.username, options?.platform].join());
+        return image;
+      },
+    };
+    const credentials = new Map([['example.com', { username: 'ann', password: 'pw' }]]);
+    const cases = [
+      ['local', false, undefined],
+      ['local', true, undefined],
+      ['local', false, parsePlatform('s390x')],
+      ['example.com/a:1', false, undefined],
+    ] as const;
+    for (const [reference, pulls, platform] of cases) {
+      const source = { reference, platform };
+      await findBaseImage(
+        source,
+        { pulls, client: fixedClient(new Map(), credentials) },
+        { images, report: async () => {} },
+        signal,
+      );
+    }
+    assert.deepEqual(pulled, [
+      `${image.name},,`,
+      `${image.name},,linux/s390x`,
+      'example.com/a:1,ann,',
+    ]);
+  });
+});

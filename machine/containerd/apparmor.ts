@@ -1,0 +1,86 @@
+/** Loads the AppArmor profile of containers into the kernel, if AppArmor is enabled. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { readIfExists } from '#lib/disk/durable-file';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { appArmorProfileName, renderAppArmorProfile } from './apparmor-profile.ts';
+
+/** Loads a profile into the kernel. Rejects with the reason, or `deadline_exceeded`. */
+export type LoadProfile = (profile: string) => Promise<void>;
+
+export interface AppArmorState {
+  /** Undefined if containers run without a profile. */
+  readonly profile: string | undefined;
+  /** Why the profile could not be loaded. */
+  readonly warning: string | undefined;
+}
+
+/** Compiling takes seconds on a slow machine. The daemon waits for it when it starts. */
+const loadDeadlineMs = 30_000;
+/** A timeout does not show that the profile cannot be loaded, and without it containers get none. */
+const loadAttemptsMax = 4;
+
+/** Uses the parser from AppArmor's package. */
+export const loadWithParser: LoadProfile = async (profile) => {
+  // The cache may be on a read-only file system.
+  const child = spawn('apparmor_parser', ['--skip-cache', '--replace'], {
+    stdio: ['pipe', 'ignore', 'pipe'],
+    timeout: loadDeadlineMs,
+    killSignal: 'SIGKILL',
+  });
+  const ended = once(child, 'close');
+  // The parser may exit before it has read everything.
+  child.stdin.on('error', () => {});
+  child.stdin.end(profile);
+  const [message] = await Promise.all([text(child.stderr), ended]);
+  if (child.killed) {
+    throw new ShoalError('deadline_exceeded', `apparmor_parser took over ${loadDeadlineMs} ms`);
+  }
+  const end = child.signalCode ?? `exit code ${child.exitCode}`;
+  if (child.exitCode !== 0) throw new Error(message.trim() || `apparmor_parser ended: ${end}`);
+};
+
+async function loadPatiently(load: LoadProfile, profile: string): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await load(profile);
+    } catch (error) {
+      if (attempt === loadAttemptsMax || !isShoalError(error, 'deadline_exceeded')) throw error;
+    }
+  }
+}
+
+async function read(...path: readonly string[]): Promise<string | undefined> {
+  return (await readIfExists(join(...path)))?.toString('utf8');
+}
+
+/** Keeps a profile that is already loaded: it may be Docker's or the operator's own version. */
+export async function ensureAppArmor(root: string, load: LoadProfile): Promise<AppArmorState> {
+  const enabled = await read(root, 'sys/module/apparmor/parameters/enabled');
+  if (enabled?.startsWith('Y') !== true) return { profile: undefined, warning: undefined };
+  try {
+    const loaded = (await read(root, 'sys/kernel/security/apparmor/profiles')) ?? '';
+    if (!loaded.split('\n').some((line) => line.startsWith(`${appArmorProfileName} (`))) {
+      const library = join(root, 'etc/apparmor.d');
+      const own = (await read(root, 'proc/self/attr/current')) ?? '';
+      const profile = renderAppArmorProfile({
+        hasAbi3: (await read(library, 'abi/3.0')) !== undefined,
+        hasTunables: (await read(library, 'tunables/global')) !== undefined,
+        hasBase: (await read(library, 'abstractions/base')) !== undefined,
+        ownProfile: own.trim().replace(/ \(\w+\)$/, '') || 'unconfined',
+      });
+      await loadPatiently(load, profile);
+    }
+    return { profile: appArmorProfileName, warning: undefined };
+  } catch (error) {
+    const remedy = isShoalError(error, 'deadline_exceeded')
+      ? 'restart shoald when the machine is less busy'
+      : 'install the package apparmor and restart shoald';
+    const warning =
+      `containers run without AppArmor: the profile ${appArmorProfileName} cannot be loaded ` +
+      `(${explain(error)}); ${remedy}`;
+    return { profile: undefined, warning };
+  }
+}

@@ -1,0 +1,344 @@
+/**
+ * The containers of a node, managed through containerd. All state is in containerd, so that after a
+ * crash the next process sees the same containers in the same state.
+ */
+import { join } from 'node:path';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import { abortable } from '#lib/signal';
+import type { Mount } from '#proto/gen/containerd/types';
+import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
+import { shownAttributes } from '#proto/model/logging/log-origin';
+import { commitContainer } from '../../images/commit.ts';
+import { rawPaths } from '../../logs/container-log.ts';
+import { SharedMemory } from '../../oci/shared-memory.ts';
+import { storeRunSpec } from '../../oci/store.ts';
+import { cdiDirectories } from '../../runtime/access.ts';
+import type {
+  ContainerProcess,
+  ProcessRequest,
+  ProcessStreams,
+  TerminalSize,
+} from '../../runtime/process.ts';
+import type {
+  AttachOptions,
+  CommitRequest,
+  ContainerCgroup,
+  ContainerInfo,
+  ContainerRequest,
+  ContainerRoot,
+  Containers,
+  ExecResult,
+  ExitStatus,
+  FileChange,
+  LogLine,
+  LogQuery,
+  ResourceRequest,
+} from '../../runtime/types.ts';
+import { ContainerRoots } from '../files/container-roots.ts';
+import { ExecProcesses } from '../processes/exec-processes.ts';
+import { attach } from '../processes/main-process.ts';
+import { type OutputFiles, StalledOutput } from '../shims/stalled-output.ts';
+import { mountOf } from './cgroup.ts';
+import { Creator } from './creator.ts';
+import type { ContainersDeps, ContainersOptions } from './deps.ts';
+import { ExecRunner } from './exec.ts';
+import { ExitWatcher } from './exit-watcher.ts';
+import { containerInfo } from './info.ts';
+import { nameLabel } from './record.ts';
+import { RecordStore } from './record-store.ts';
+import { Starter } from './starter.ts';
+import { Stopper } from './stopper.ts';
+import { TaskControl } from './task-control.ts';
+import { updateContainer } from './updater.ts';
+
+export class ContainerdContainers implements Containers {
+  readonly #deps: ContainersDeps;
+  readonly #records: RecordStore;
+  readonly #exits: ExitWatcher;
+  readonly #creation: Creator;
+  readonly #start: Starter;
+  readonly #ending: Stopper;
+  readonly #exec: ExecRunner;
+  readonly #processes: ExecProcesses;
+  readonly #control: TaskControl;
+  readonly #roots: ContainerRoots;
+  readonly #sharedMemory: SharedMemory;
+  readonly #snapshotter: string;
+  /** A starting container keeps a processor busy: more at once would only delay each of them. */
+  readonly #starts: Limiter;
+  readonly #removals: Limiter;
+  readonly #execs: Limiter;
+  /** Caches the root mounts of containers between `create` and `start`. */
+  readonly #mounts = new Map<string, readonly Mount[]>();
+
+  /** `signal` ends all waits and log copies. Containers keep running. */
+  constructor(options: ContainersOptions, deps: ContainersDeps, signal: AbortSignal) {
+    this.#deps = deps;
+    this.#snapshotter = options.snapshotter;
+    this.#records = new RecordStore(deps.connection);
+    const sharedMemory = new SharedMemory(options.sharedMemoryFolder);
+    this.#sharedMemory = sharedMemory;
+    const handleExit = (id: string, exit: ExitStatus): void => {
+      sharedMemory.release(id).catch((error: unknown) => {
+        deps.logger.warn('cannot release shared memory', { id, reason: explain(error) });
+      });
+      deps.emit({ kind: 'exit', id, exit });
+    };
+    this.#exits = new ExitWatcher(deps, this.#records, handleExit, signal);
+    this.#creation = new Creator(options, deps, this.#records);
+    const runDeps = {
+      ...deps,
+      records: this.#records,
+      cdiDirectories,
+      sharedMemory,
+      inspect: (id: string) => this.inspect(id),
+    };
+    this.#start = new Starter(
+      { ...deps, storeRunSpec: (request) => storeRunSpec(request, runDeps) },
+      this.#records,
+      this.#exits,
+    );
+    this.#ending = new Stopper(options, deps, this.#records, this.#exits);
+    this.#exec = new ExecRunner(options, deps);
+    this.#processes = new ExecProcesses(
+      options.pipeFolder,
+      { ...deps, records: this.#records },
+      signal,
+    );
+    this.#control = new TaskControl(deps.connection, this.#records);
+    this.#roots = new ContainerRoots({
+      ...deps,
+      ...options,
+      mountPoint: options.rootMountPoint,
+      rootMounts: (id) => this.#creation.mounts(id),
+    });
+    this.#starts = new Limiter(options.startsMax);
+    this.#removals = new Limiter(options.startsMax);
+    this.#execs = new Limiter(options.execsMax);
+    const stalled = new StalledOutput({ ...deps, running: () => this.#outputFiles() });
+    deps.logs.onFailure = () => stalled.wake();
+    stalled.start(signal);
+  }
+
+  async create(request: ContainerRequest): Promise<void> {
+    this.#mounts.set(request.id, await this.#creation.create(request));
+  }
+
+  async start(id: string): Promise<{ pid: number }> {
+    await this.#roots.whenClosed(id);
+    return this.#starts.run(async () => {
+      const mounts = async (): Promise<readonly Mount[]> =>
+        this.#mounts.get(id) ?? (await this.#creation.mounts(id));
+      const { pid } = await this.#start.start(id, mounts);
+      this.#mounts.delete(id);
+      return { pid };
+    });
+  }
+
+  wait(id: string, signal: AbortSignal): Promise<ExitStatus> {
+    return this.#exits.wait(id, signal);
+  }
+
+  stop(id: string, graceMs: number, how?: 'kill'): Promise<ExitStatus> {
+    return this.#ending.stop(id, graceMs, how);
+  }
+
+  kill(id: string, signal: string): Promise<void> {
+    return this.#ending.kill(id, signal);
+  }
+
+  async remove(id: string, keptLogMs = 0): Promise<void> {
+    await this.#removals.run(() => this.#ending.remove(id, keptLogMs));
+    await this.#sharedMemory.release(id);
+    this.#mounts.delete(id);
+  }
+
+  async inspect(id: string): Promise<ContainerInfo | undefined> {
+    const observed = await this.#records.observe(id);
+    return observed && containerInfo(observed.record, observed.task);
+  }
+
+  async list(): Promise<readonly ContainerInfo[]> {
+    return (await this.#records.observeAll()).map(({ record, task }) =>
+      containerInfo(record, task),
+    );
+  }
+
+  writtenBytes(id: string, signal: AbortSignal): Promise<number> {
+    return this.#deps.store.snapshotBytes(id, { signal });
+  }
+
+  async *logs(
+    id: string,
+    query: LogQuery,
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly LogLine[]> {
+    const { logs, removedLogs } = this.#deps;
+    // Taken before the record, so that it cannot belong to a later run.
+    const settled = this.#exits.settled(id);
+    const record = await this.#records.find(id);
+    if (record === undefined) {
+      if (!removedLogs.has(id)) throw new ShoalError('not_found', `No such container: ${id}`);
+      yield* logs.read(id, query, signal);
+      return;
+    }
+    const { name, log } = record.request;
+    if (log?.driver === noLogDriver) {
+      const message = `container ${name} keeps no log: its log driver is "${noLogDriver}"`;
+      throw new ShoalError('unimplemented', message);
+    }
+    if (!hasReadableLog(log?.driver, log?.options)) {
+      throw new ShoalError('unimplemented', unreadableLogText);
+    }
+    // The exit is reported before the last lines are in the log.
+    if (record.exit !== undefined && !query.follow) await abortable(settled, signal);
+    yield* logs.read(id, query, signal);
+  }
+
+  async logAttributes(id: string): Promise<Readonly<Record<string, string>>> {
+    const { options } = (await this.#records.find(id))?.request.log ?? {};
+    const origin = options === undefined ? undefined : await this.#deps.originOf(id);
+    return options === undefined || origin === undefined ? {} : shownAttributes(options, origin);
+  }
+
+  exec(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
+    return this.#execs.run(() => this.#exec.exec(id, command, timeoutMs));
+  }
+
+  startProcess(id: string, request: ProcessRequest): Promise<ContainerProcess> {
+    return this.#processes.start(id, request);
+  }
+
+  attach(id: string, options: AttachOptions = {}): Promise<ProcessStreams> {
+    const closeInput = (of: string): Promise<void> => this.#control.closeInput(of);
+    return attach(id, options, { records: this.#records, logs: this.#deps.logs, closeInput });
+  }
+
+  resize(id: string, size: TerminalSize): Promise<void> {
+    return this.#control.resize(id, size);
+  }
+
+  pause(id: string): Promise<void> {
+    return this.#control.pause(id);
+  }
+
+  resume(id: string): Promise<void> {
+    return this.#control.resume(id);
+  }
+
+  processIds(id: string): Promise<readonly number[]> {
+    return this.#control.processIds(id);
+  }
+
+  async rename(id: string, name: string): Promise<void> {
+    await this.#records.get(id);
+    await this.#records.mark(id, nameLabel, name);
+  }
+
+  update(id: string, resources: ResourceRequest): Promise<void> {
+    return updateContainer(id, resources, this.#deps, this.#records);
+  }
+
+  async cgroup(id: string): Promise<ContainerCgroup> {
+    const { cgroupsPath } = await this.#records.get(id);
+    const { cgroups } = this.#deps;
+    const directoryOf = (controller: string): string | undefined => {
+      const mount = mountOf(cgroups, controller);
+      return mount && join(mount, cgroupsPath);
+    };
+    return { version: cgroups.version, directoryOf };
+  }
+
+  openRoot(id: string, scope: 'all' | 'own' = 'all'): Promise<ContainerRoot> {
+    return this.#roots.open(id, scope);
+  }
+
+  changes(id: string, signal: AbortSignal): Promise<readonly FileChange[]> {
+    return this.#roots.changes(id, signal);
+  }
+
+  async commit(id: string, request: CommitRequest, signal: AbortSignal): Promise<string> {
+    const { imageId = '' } = await this.#records.get(id);
+    const mounts = await this.#creation.mounts(id);
+    const deps = { ...this.#deps, snapshotter: this.#snapshotter };
+    return commitContainer(deps, { id, imageId, mounts }, request, signal);
+  }
+
+  /** Takes over the processes that an earlier run of this program started in containers. */
+  adoptProcesses(): Promise<void> {
+    return this.#processes.adopt();
+  }
+
+  /** Called when containerd reports that a record was deleted. */
+  recordDeletion(id: string): void {
+    this.#records.invalidate(id);
+  }
+
+  /** Called for OOM events from containerd. */
+  recordOom(id: string): void {
+    this.#exits.recordOom(id);
+  }
+
+  /**
+   * Follows the exits and logs of all running containers that containerd has. Call this after the
+   * start of this process and after a broken connection. Logs continue where they stopped.
+   */
+  async reconcile(): Promise<void> {
+    const [records, tasks] = await Promise.all([this.#records.load(), this.#records.tasks()]);
+    const known = new Set(records.map((record) => record.request.id));
+    for (const error of this.#records.damaged) this.#deps.logger.error(explain(error));
+    for (const { request, startedAt, exit } of records) {
+      if (startedAt === undefined) continue;
+      const { id, log } = request;
+      if (exit === undefined) {
+        await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
+        this.#exits.follow(id);
+      } else if (tasks.has(id)) {
+        await this.#settleExited(request);
+      }
+      // Also that of an ended container, whose last lines may still wait.
+      await this.#ofOneLog(id, this.#deps.forwarders.follow(id, log));
+    }
+    this.#deps.shims.release();
+    for (const id of await this.#deps.logs.list()) {
+      if (!known.has(id)) await this.#ofOneLog(id, this.#removeStrayLog(id));
+    }
+  }
+
+  /** Only logs a failure of the files: a damaged log must not affect other containers. */
+  async #ofOneLog(id: string, work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      if (isShoalError(error, 'unavailable') || isShoalError(error, 'deadline_exceeded'))
+        throw error;
+      const fields = { folder: this.#deps.logs.folder(id), reason: explain(error) };
+      this.#deps.logger.error('the log of a container cannot be used', fields);
+    }
+  }
+
+  /** Deletes the task if this process crashed after it had recorded the exit. */
+  async #settleExited({ id, log }: ContainerRequest): Promise<void> {
+    await this.#exits.settled(id);
+    await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
+    await this.#exits.settle(id);
+  }
+
+  async #removeStrayLog(id: string): Promise<void> {
+    const { logs, removedLogs } = this.#deps;
+    if ((await this.#records.find(id)) !== undefined || (await removedLogs.adopt(id))) return;
+    await logs.remove(id);
+  }
+
+  /** The running containers whose shims write their output to files. */
+  async #outputFiles(): Promise<readonly OutputFiles[]> {
+    const { logs } = this.#deps;
+    return (await this.list()).flatMap(({ id, pid, request }) => {
+      const hasFiles = request.log?.driver !== noLogDriver && !logs.isPiped(id);
+      return pid !== 0 && hasFiles
+        ? [{ pid, hasTerminal: request.tty, ...rawPaths(logs.folder(id)) }]
+        : [];
+    });
+  }
+}

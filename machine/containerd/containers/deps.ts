@@ -1,0 +1,59 @@
+/** Options and dependencies that the classes of this directory share. */
+import type { Clock } from '#lib/clock';
+import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
+import type { LogOrigin } from '#proto/model/logging/log-origin';
+import type { ImageStore } from '../../images/image-store.ts';
+import type { LayerFiles } from '../../images/layer-files.ts';
+import type { ImageViews } from '../../images/view.ts';
+import type { LogForwarders } from '../../logs/drivers/forwarders.ts';
+import type { LogCollector } from '../../logs/log-collector.ts';
+import type { RemovedLogs } from '../../logs/removed-logs.ts';
+import type { HostCapabilities } from '../../oci/host-capabilities.ts';
+import type { ContainerEvent } from '../../runtime/events.ts';
+import type { Connection } from '../connection.ts';
+import type { ShimExits } from '../shims/shim-exits.ts';
+import type { CgroupMounts } from './cgroup.ts';
+import type { ImageMounts } from './image-mounts.ts';
+import type { ImageUsers } from './users.ts';
+
+export interface ContainersOptions {
+  readonly snapshotter: string;
+  /** The parent cgroup of the containers, e.g. `/shoal`. */
+  readonly cgroupParent: string;
+  /** The directory for the output of exec commands. */
+  readonly execFolder: string;
+  /** The directory for the pipes of processes that users start in containers. */
+  readonly pipeFolder: string;
+  /** A directory for private mounts of the files of containers. */
+  readonly rootMountPoint: string;
+  /** The directory for the /dev/shm that containers share. */
+  readonly sharedMemoryFolder: string;
+  /** Limit of concurrent starts, and also of concurrent removals. */
+  readonly startsMax: number;
+  /** Limit of concurrent exec commands, such as health checks. */
+  readonly execsMax: number;
+}
+
+export interface ContainersDeps {
+  readonly connection: Connection;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly store: ImageStore;
+  readonly users: ImageUsers;
+  readonly imageMounts: ImageMounts;
+  readonly views: ImageViews;
+  readonly layerFiles: LayerFiles;
+  readonly logs: LogCollector;
+  readonly removedLogs: RemovedLogs;
+  readonly forwarders: Pick<LogForwarders, 'requireSocket' | 'follow' | 'finish'>;
+  /** Returns undefined if there is no such container. */
+  originOf(id: string): Promise<LogOrigin | undefined>;
+  readonly info: HostCapabilities;
+  readonly cgroups: CgroupMounts;
+  readonly shims: Pick<ShimExits, 'ask' | 'take' | 'forget' | 'release'>;
+  emit(event: ContainerEvent): void;
+}
+
+export const runtimeName = 'io.containerd.runc.v2';

@@ -1,0 +1,70 @@
+/**
+ * The data that we store in containerd's record of a container, so that it survives a crash of
+ * either daemon: the request as an extension, start and exit as labels.
+ */
+import { ShoalError } from '#lib/errors';
+import type { Container } from '#proto/gen/containerd/containers';
+import type { ContainerRequest, ExitStatus } from '../../runtime/types.ts';
+import { isoTime, jsonAny, textOf, typeUrls } from '../values.ts';
+import type { ImageMount } from './image-mounts.ts';
+
+export const recordExtension = 'shoal.record';
+/** The start time, set while the task is created. It prevents a second start unless restartable. */
+export const startedLabel = 'shoal/started';
+/** The name if it was changed after the creation. */
+export const nameLabel = 'shoal/name';
+/** The digest of the image's configuration. */
+export const imageLabel = 'shoal/image';
+/** The exit status as JSON. */
+export const exitLabel = 'shoal/exit';
+
+/** Written at creation. Only its limits change later. */
+export interface StoredRecord {
+  readonly request: ContainerRequest;
+  readonly commandLine: readonly string[];
+  /** From the request or else from the image. */
+  readonly stopSignal: string;
+  readonly cgroupsPath: string;
+  /** Absent if the container mounts no images. */
+  readonly images?: readonly ImageMount[];
+}
+
+/** The record together with the state from its labels. */
+export interface ContainerRecord extends StoredRecord {
+  readonly imageId?: string | undefined;
+  readonly createdAt: string;
+  readonly startedAt: string | undefined;
+  readonly exit: ExitStatus | undefined;
+}
+
+export function renderExtension(record: StoredRecord): Container['extensions'] {
+  return { [recordExtension]: jsonAny(typeUrls.record, JSON.stringify(record)) };
+}
+
+/** Returns undefined for a container that another client created in our namespace. */
+export function parseStored(container: Container): StoredRecord | undefined {
+  const text = textOf(container.extensions[recordExtension]);
+  return text === '' ? undefined : (JSON.parse(text) as StoredRecord);
+}
+
+/** Returns undefined for a container that another client created in our namespace. */
+export function parseRecord(container: Container): ContainerRecord | undefined {
+  const exit = container.labels[exitLabel];
+  try {
+    const record = parseStored(container);
+    if (record === undefined) return undefined;
+    const name = container.labels[nameLabel] || record.request.name;
+    return {
+      ...record,
+      request: { ...record.request, name },
+      imageId: container.labels[imageLabel],
+      createdAt: isoTime(container.createdAt) ?? new Date(0).toISOString(),
+      startedAt: container.labels[startedLabel] || undefined,
+      exit: exit ? (JSON.parse(exit) as ExitStatus) : undefined,
+    };
+  } catch (cause) {
+    throw new ShoalError('data_loss', `the record of container ${container.id} is damaged`, {
+      cause,
+    });
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Changes the limits of a container: those of its processes at once, and those in its record, from
+ * which later runs start.
+ */
+import { isShoalError, ShoalError } from '#lib/errors';
+import { createContainer } from '#proto/gen/containerd/containers';
+import { Status } from '#proto/gen/containerd/task-types';
+import { renderResourceChange, renderResources } from '../../oci/limits.ts';
+import type { OciSpec } from '../../oci/oci.ts';
+import { specJson } from '../../oci/spec.ts';
+import type { ResourceRequest } from '../../runtime/types.ts';
+import { callDeadlineMs } from '../connection.ts';
+import { jsonAny, textOf, typeUrls } from '../values.ts';
+import type { ContainersDeps } from './deps.ts';
+import { parseStored, recordExtension, renderExtension } from './record.ts';
+import type { RecordStore } from './record-store.ts';
+
+const callOptions = { deadlineMs: callDeadlineMs };
+
+/** Errors: not_found, invalid_argument, failed_precondition with the reason of the runtime. */
+export async function updateContainer(
+  id: string,
+  resources: ResourceRequest,
+  { connection, info }: Pick<ContainersDeps, 'connection' | 'info'>,
+  records: RecordStore,
+): Promise<void> {
+  const { containers, tasks } = connection.clients;
+  const { request } = await records.get(id);
+  const limits = renderResources(resources, info);
+  const task = await records.task(id);
+  if (task !== undefined && task.status !== Status.STOPPED) {
+    const change = renderResourceChange(renderResources(request.resources, info), limits);
+    const message = {
+      containerId: id,
+      resources: jsonAny(typeUrls.resources, JSON.stringify(change)),
+      annotations: {},
+    };
+    try {
+      await tasks.update(message, callOptions);
+    } catch (error) {
+      throw explainFailure(request.name, error);
+    }
+  }
+  const { container } = await containers.get({ id }, callOptions);
+  const stored = container && parseStored(container);
+  if (container === undefined || stored === undefined) {
+    throw new ShoalError('not_found', `No such container: ${id}`);
+  }
+  const spec = JSON.parse(textOf(container.spec)) as OciSpec;
+  const linux = { ...spec.linux, resources: limits };
+  const changed = createContainer({
+    id,
+    spec: jsonAny(typeUrls.spec, specJson({ ...spec, linux })),
+    extensions: renderExtension({ ...stored, request: { ...stored.request, resources } }),
+  });
+  await records.update(changed, ['spec', `extensions.${recordExtension}`]);
+}
+
+/** containerd appends `: unknown` to errors from runc. */
+function explainFailure(name: string, error: unknown): unknown {
+  if (!isShoalError(error) || error.code === 'unavailable') return error;
+  const reason = error.message.replace(/: unknown$/, '');
+  const message = `the limits of container ${name} cannot be changed: ${reason}`;
+  return new ShoalError('failed_precondition', message, { cause: error });
+}

@@ -1,0 +1,216 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import files, { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { it } from 'node:test';
+import { systemClock } from '#lib/clock';
+import { ShoalError } from '#lib/errors';
+import { nullLogger } from '#lib/log';
+import {
+  identify,
+  isAlive,
+  isProgramReplaced,
+  parseStartTicks,
+  readIdentity,
+  writeIdentity,
+} from '#lib/process-identity';
+import { seededRandom } from '#lib/random';
+import { RpcServer } from '#lib/rpc/server';
+import { createVersionResponse, VersionService } from '#proto/gen/containerd/version';
+import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
+import { daemonPaths, renderDaemonConfig } from './config.ts';
+import { PrivateContainerd } from './daemon.ts';
+import { privateContainerd, skippingClock } from './testing/private-containerd.ts';
+
+it('configuration: rendered → own directories, no CRI plugin', () => {
+  const text = renderDaemonConfig(daemonPaths('/var/lib/shoal', '/run/shoal'), 'warn');
+  assert.match(text, /^version = 2\n/);
+  assert.match(text, /^root = "\/var\/lib\/shoal\/containerd\/root"$/m);
+  assert.match(text, /^state = "\/run\/shoal\/containerd\/state"$/m);
+  assert.match(text, /^ {2}address = "\/run\/shoal\/containerd\/containerd.sock"$/m);
+  const dependent = ['podsandbox.controller.v1.podsandbox', 'grpc.v1.sandbox-controllers'];
+  for (const plugin of ['grpc.v1.cri', 'cri.v1.images', 'cri.v1.runtime', ...dependent]) {
+    assert.ok(text.includes(`"io.containerd.${plugin}",`), plugin);
+  }
+});
+
+it('configuration: quotes in a path → escaped', () => {
+  const text = renderDaemonConfig(daemonPaths('/var/a"b', '/run/shoal'), 'warn');
+  assert.match(text, /root = "\/var\/a\\"b\/containerd\/root"/);
+});
+
+it('paths: socket path too long for the kernel → invalid_argument', () => {
+  const long = `/run/${'x'.repeat(90)}`;
+  assert.throws(() => daemonPaths('/var/lib/shoal', long), withCode('invalid_argument'));
+});
+
+it('start ticks: name with spaces and parentheses → field 22; zombie → 0', () => {
+  const rest = Array.from({ length: 20 }, (_, index) => (index === 18 ? '777' : `${index}`));
+  assert.equal(parseStartTicks(`12 (a) b (c)) S ${rest.join(' ')}`), 777);
+  assert.equal(parseStartTicks(`12 (x) Z ${rest.join(' ')}`), 0);
+  assert.equal(parseStartTicks(''), 0);
+});
+
+it('identity: this process → alive; another start time or boot → not alive', async (context) => {
+  const own = await identify(process.pid);
+  if (own === undefined) {
+    context.skip('needs /proc');
+    return;
+  }
+  assert.equal(await isAlive(own), true);
+  assert.equal(await isAlive({ ...own, startTicks: own.startTicks - 1 }), false);
+  assert.equal(await isAlive({ ...own, bootId: 'other' }), false);
+});
+
+it('identity: checked again → reads only one file', async (context) => {
+  const own = await identify(process.pid);
+  if (own === undefined) {
+    context.skip('needs /proc');
+    return;
+  }
+  const reads = [context.mock.method(files, 'readFile'), context.mock.method(fs, 'readFileSync')];
+  syncBuiltinESMExports();
+  try {
+    assert.equal(await isAlive(own), true);
+    assert.deepEqual(
+      reads.flatMap((read) => read.mock.calls.map((call) => call.arguments[0])),
+      [`/proc/${own.pid}/stat`],
+    );
+  } finally {
+    for (const read of reads) read.mock.restore();
+    syncBuiltinESMExports();
+  }
+});
+
+it('program: replaced by another file → true; removed or unchanged → false', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-program-'));
+  const program = join(folder, 'sleep');
+  await copyFile('/bin/sleep', program);
+  const child = spawn(program, ['600'], { stdio: 'ignore' });
+  try {
+    await once(child, 'spawn');
+    const pid = child.pid ?? 0;
+    if ((await identify(pid)) === undefined) {
+      context.skip('needs /proc');
+      return;
+    }
+    assert.equal(await isProgramReplaced(pid), false);
+    await rm(program);
+    assert.equal(await isProgramReplaced(pid), false);
+    await copyFile('/bin/sleep', program);
+    assert.equal(await isProgramReplaced(pid), true);
+  } finally {
+    child.kill('SIGKILL');
+    await rm(folder, { recursive: true, force: true });
+  }
+});
+
+it('pid file: written → read back; missing or damaged → undefined', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-pid-'));
+  try {
+    const path = join(folder, 'pid');
+    assert.equal(await readIdentity(path), undefined);
+    const identity = { pid: 5, startTicks: 6, bootId: 'b' };
+    await writeIdentity(path, identity);
+    assert.deepEqual(await readIdentity(path), identity);
+    await writeFile(path, '12\n');
+    assert.equal(await readIdentity(path), undefined);
+    await writeFile(path, '{');
+    assert.equal(await readIdentity(path), undefined);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+});
+
+/** Starts a server on containerd's socket that answers version requests. */
+async function answerAt(socketPath: string, onQuestion = (): void => {}): Promise<RpcServer> {
+  const rules = { organization: 'o', standingOf: () => undefined };
+  const server = new RpcServer({ rules }, { clock: systemClock, log: nullLogger });
+  server.handle(VersionService, {
+    version: async () => {
+      onQuestion();
+      return createVersionResponse({ version: '1', revision: '1' });
+    },
+  });
+  await mkdir(dirname(socketPath), { recursive: true });
+  await server.listenLocal(socketPath);
+  return server;
+}
+
+it('running, but its program was upgraded → ended, and the new version started', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-upgraded-'));
+  const program = join(folder, 'old-containerd');
+  await copyFile('/bin/sleep', program);
+  const old = spawn(program, ['600'], { stdio: 'ignore' });
+  await once(old, 'spawn');
+  const starts: string[] = [];
+  const daemon = privateContainerd(folder, 'no-such-program', {
+    beforeStart: async () => {
+      starts.push((await identify(old.pid ?? 0)) === undefined ? 'ended' : 'runs');
+    },
+  });
+  const server = await answerAt(daemon.paths.socket);
+  try {
+    const identity = await identify(old.pid ?? 0);
+    if (identity === undefined) {
+      context.skip('needs /proc');
+      return;
+    }
+    await writeIdentity(daemon.paths.pidFile, identity);
+    await writeFile(daemon.paths.logFile, '');
+    await daemon.ensure(never);
+    assert.deepEqual(starts, [], 'untouched, it is used as it is');
+    await rm(program);
+    await copyFile('/bin/sleep', program);
+    await assert.rejects(daemon.ensure(never), /no-such-program cannot be started/);
+    assert.deepEqual(starts, ['ended'], 'shims are asked before there is another containerd');
+  } finally {
+    old.kill('SIGKILL');
+    await server.stop(0);
+    await rm(folder, { recursive: true, force: true });
+  }
+});
+
+it('running and answering → process checked every period, pinged rarely', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shoal-idle-'));
+  const program = spawn('sleep', ['600'], { stdio: 'ignore' });
+  const stopping = new AbortController();
+  let server: RpcServer | undefined;
+  let questions = 0;
+  let looks = 0;
+  const clock = skippingClock((nowMs) => {
+    looks++;
+    if (nowMs >= 120_000) stopping.abort(new ShoalError('cancelled', 'seen enough'));
+  });
+  try {
+    await once(program, 'spawn');
+    const identity = await identify(program.pid ?? 0);
+    if (identity === undefined) {
+      context.skip('needs /proc');
+      return;
+    }
+    const daemon = new PrivateContainerd(
+      { dataRoot: folder, execRoot: folder, binary: 'no-such-program', logLevel: 'warn' },
+      { clock, random: seededRandom(1), logger: nullLogger },
+    );
+    await writeIdentity(daemon.paths.pidFile, identity);
+    await writeFile(daemon.paths.logFile, '');
+    server = await answerAt(daemon.paths.socket, () => {
+      questions++;
+    });
+    await daemon.ensure(never);
+    await daemon.supervise(stopping.signal);
+    assert.ok(questions >= 2 && questions <= 7, `${questions} questions in two minutes`);
+    assert.ok(looks >= 60, `${looks} looks`);
+    assert.equal(daemon.pid, program.pid);
+  } finally {
+    stopping.abort();
+    program.kill('SIGKILL');
+    await server?.stop(0);
+    await rm(folder, { recursive: true, force: true });
+  }
+});

@@ -1,0 +1,311 @@
+/**
+ * Runs the private containerd: adopts it if it is running, else starts it, and restarts it when it
+ * dies or hangs. It keeps running when this process exits; only `stop` ends it.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { type FileHandle, open, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { Backoff } from '#lib/backoff';
+import { type Clock, sleep } from '#lib/clock';
+import { makeDirectory, writeDurable } from '#lib/disk/durable-file';
+import { diskProblemOf } from '#lib/disk/problem';
+import { systemDisks } from '#lib/disk/space';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import {
+  identify,
+  isAlive,
+  isProgramReplaced,
+  type ProcessIdentity,
+  readIdentity,
+  writeIdentity,
+} from '#lib/process-identity';
+import type { Random } from '#lib/random';
+import { Wakeup, withEither } from '#lib/signal';
+import { Connection } from '../connection.ts';
+import { type DaemonPaths, daemonPaths, renderDaemonConfig } from './config.ts';
+
+/** containerd answers after 100 ms on an idle machine, later if it has to recover many shims. */
+const readyWaitMsMax = 60_000;
+const readyLookFirstMs = 10;
+const readyLookMsMax = 200;
+/** An adopted containerd is not a child process, so its death is detected by polling. */
+const healthPeriodMs = 2_000;
+/** The time between pings, which need a new connection each. Failed ones are repeated sooner. */
+const answerPeriodMs = 20_000;
+const healthDeadlineMs = 10_000;
+/** A live containerd that has not answered for this long hangs and is replaced. */
+const hangMsMax = 60_000;
+const restartFirstMs = 100;
+const restartMsMax = 10_000;
+const stopWaitMsMax = 15_000;
+const stopLookMs = 20;
+const logBytesMax = 10 * 1024 * 1024;
+
+export interface PrivateContainerdOptions {
+  readonly dataRoot: string;
+  readonly execRoot: string;
+  /** Name or path of the program. */
+  readonly binary: string;
+  readonly logLevel: string;
+}
+
+export interface PrivateContainerdDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Awaited before each start. Must not reject. */
+  beforeStart?(): Promise<void>;
+}
+
+export class PrivateContainerd {
+  readonly paths: DaemonPaths;
+  readonly #options: PrivateContainerdOptions;
+  readonly #deps: PrivateContainerdDeps;
+  readonly #ended = new Wakeup();
+  #identity: ProcessIdentity | undefined;
+  /** Set by `stop`: `supervise` does not restart containerd until the next `ensure`. */
+  #isStopped = false;
+  /** Whether containerd runs as a child process, whose end needs no polling. */
+  #hasChild = false;
+  /** The log of the containerd that this process started last. */
+  #logFile: string;
+
+  constructor(options: PrivateContainerdOptions, deps: PrivateContainerdDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.paths = daemonPaths(options.dataRoot, options.execRoot);
+    this.#logFile = this.paths.logFile;
+  }
+
+  get pid(): number | undefined {
+    return this.#identity?.pid;
+  }
+
+  /**
+   * Resolves when containerd answers. Errors: failed_precondition with the last lines of its log.
+   */
+  async ensure(signal: AbortSignal): Promise<void> {
+    this.#isStopped = false;
+    const recorded = await readIdentity(this.paths.pidFile);
+    if (recorded !== undefined && (await isAlive(recorded))) {
+      this.#identity = recorded;
+      const { pid } = recorded;
+      if (await isProgramReplaced(pid)) {
+        // New shims need the new containerd, and the upgrade may fix a vulnerability.
+        this.#deps.logger.info('containerd was upgraded and is restarted', { pid });
+      } else {
+        this.#deps.logger.info('containerd is already running', { pid });
+        if (await this.#becomesReady(signal)) return;
+        // Replace it, or every start would fail until an operator kills it.
+        this.#deps.logger.error('containerd hangs and is replaced', { pid });
+      }
+      await this.#terminate(recorded);
+    }
+    await this.#deps.beforeStart?.();
+    await this.#spawn();
+    await this.#awaitReady(signal);
+  }
+
+  /** The snapshotter that containerd could use last, if containerd's disk takes no writes now. */
+  async snapshotterIfDiskRefuses(): Promise<string | undefined> {
+    const { root } = this.paths;
+    if ((await systemDisks.tryWrite(root)) === undefined) return undefined;
+    const wasUsable = (name: string): boolean =>
+      existsSync(join(root, `io.containerd.snapshotter.v1.${name}`, 'snapshots'));
+    return ['overlayfs', 'native'].find(wasUsable);
+  }
+
+  /** Returns false if containerd does not answer in time or has ended. */
+  async #becomesReady(signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.#awaitReady(signal);
+      return true;
+    } catch (error) {
+      if (!isShoalError(error, 'failed_precondition')) throw error;
+      return false;
+    }
+  }
+
+  /** Restarts containerd when it dies or hangs, until the signal aborts. Never rejects. */
+  async supervise(signal: AbortSignal): Promise<void> {
+    const { clock, random, logger } = this.#deps;
+    const backoff = new Backoff({ firstMs: restartFirstMs, capMs: restartMsMax }, random);
+    let answeredAt = clock.monotonic();
+    while (!signal.aborted) {
+      const untilPingMs = answeredAt + answerPeriodMs - clock.monotonic();
+      await this.#pause(Math.max(healthPeriodMs, this.#hasChild ? untilPingMs : 0), signal);
+      if (signal.aborted) return;
+      if (this.#isStopped) continue;
+      try {
+        const isAnswerRecent = clock.monotonic() - answeredAt < answerPeriodMs;
+        if (isAnswerRecent && (await this.#isRunning())) continue;
+        if (await this.#isResponsive(healthDeadlineMs)) {
+          answeredAt = clock.monotonic();
+          backoff.reset();
+          await this.#limitLog();
+          continue;
+        }
+        if (this.#identity !== undefined && (await this.#isRunning())) {
+          if (clock.monotonic() - answeredAt < hangMsMax) continue;
+          logger.error('containerd hangs and is replaced', { pid: this.pid });
+          await this.#terminate(this.#identity);
+        }
+        await sleep(clock, backoff.nextMs(), signal);
+        if (this.#isStopped) continue;
+        logger.warn('containerd is gone and is started again', { pid: this.pid });
+        await this.ensure(signal);
+        answeredAt = clock.monotonic();
+      } catch (error) {
+        if (!signal.aborted) {
+          logger.error('containerd cannot be started', { reason: explain(error) });
+        }
+      }
+    }
+  }
+
+  /** Ends containerd; containers keep running. Only for an explicit request. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    const identity = this.#identity ?? (await readIdentity(this.paths.pidFile));
+    if (identity !== undefined) await this.#terminate(identity);
+  }
+
+  async #terminate(identity: ProcessIdentity): Promise<void> {
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      if (!(await isAlive(identity))) return;
+      process.kill(identity.pid, signal);
+      if (await this.#awaitEnd(identity)) return;
+    }
+    throw new ShoalError('deadline_exceeded', `containerd ${identity.pid} survives SIGKILL`);
+  }
+
+  async #isRunning(): Promise<boolean> {
+    return this.#identity !== undefined && (await isAlive(this.#identity));
+  }
+
+  async #spawn(): Promise<void> {
+    const { configFile, socket, root, pidFile } = this.paths;
+    for (const folder of [root, dirname(socket)]) {
+      await makeDirectory(folder, 0o711);
+    }
+    await writeDurable(configFile, renderDaemonConfig(this.paths, this.#options.logLevel));
+    const log = await this.#openLog();
+    try {
+      // `detached` starts a new session: containerd outlives this process and gets none of its
+      // signals.
+      const child = spawn(this.#options.binary, ['--config', configFile], {
+        detached: true,
+        stdio: ['ignore', log.fd, log.fd],
+        cwd: '/',
+      });
+      const pid = await this.#awaitSpawn(child);
+      child.unref();
+      this.#hasChild = true;
+      child.on('exit', () => {
+        this.#hasChild = false;
+        this.#ended.signal();
+      });
+      this.#identity = await identify(pid);
+      if (this.#identity === undefined) throw await this.#startupError('it exited immediately');
+      await writeIdentity(pidFile, this.#identity);
+      this.#deps.logger.info('started containerd', { pid });
+    } finally {
+      await log.close();
+    }
+  }
+
+  /** On a full disk the log would not even say why containerd does not start. */
+  async #openLog(): Promise<FileHandle> {
+    const { logFile, spareLogFile } = this.paths;
+    const problem = await systemDisks.tryWrite(dirname(logFile));
+    this.#logFile = problem === undefined ? logFile : spareLogFile;
+    return open(this.#logFile, 'a', 0o600);
+  }
+
+  async #awaitSpawn(child: ChildProcess): Promise<number> {
+    return new Promise((resolve, reject) => {
+      child.once('error', (cause) => {
+        const { binary } = this.#options;
+        const hint = `${binary} cannot be started: install containerd or name its socket`;
+        reject(new ShoalError('failed_precondition', hint, { cause }));
+      });
+      child.once('spawn', () => resolve(child.pid ?? 0));
+    });
+  }
+
+  async #awaitReady(signal: AbortSignal): Promise<void> {
+    const { clock, random } = this.#deps;
+    const backoff = new Backoff({ firstMs: readyLookFirstMs, capMs: readyLookMsMax }, random);
+    const deadline = clock.monotonic() + readyWaitMsMax;
+    while (!(await this.#isResponsive(readyLookMsMax * 10))) {
+      if (!(await this.#isRunning())) throw await this.#startupError('it exited during startup');
+      if (clock.monotonic() > deadline) throw await this.#startupError('it does not answer');
+      await sleep(clock, backoff.nextMs(), signal);
+    }
+  }
+
+  /** Uses a new connection each time: an old one may not have noticed yet that it is broken. */
+  async #isResponsive(deadlineMs: number): Promise<boolean> {
+    const connection = new Connection({ socketPath: this.paths.socket, namespace: 'shoal' });
+    try {
+      await connection.clients.version.version({}, { deadlineMs });
+      return true;
+    } catch (error) {
+      if (isShoalError(error)) return false;
+      throw error;
+    } finally {
+      connection.close();
+    }
+  }
+
+  async #awaitEnd(identity: ProcessIdentity): Promise<boolean> {
+    const { clock } = this.#deps;
+    const deadline = clock.monotonic() + stopWaitMsMax;
+    while (await isAlive(identity)) {
+      if (clock.monotonic() > deadline) return false;
+      await sleep(clock, stopLookMs);
+    }
+    return true;
+  }
+
+  /** Resolves after the period, when the child process ends or when the signal aborts. */
+  async #pause(periodMs: number, signal: AbortSignal): Promise<void> {
+    const timeout = new AbortController();
+    const timer = this.#deps.clock.schedule(periodMs, () => timeout.abort());
+    await withEither([signal, timeout.signal], (either) => this.#ended.wait(either));
+    timer.cancel();
+  }
+
+  async #startupError(why: string): Promise<ShoalError> {
+    const log = await open(this.#logFile, 'r');
+    try {
+      const { size } = await log.stat();
+      const length = Math.min(size, 2048);
+      const { buffer } = await log.read(Buffer.alloc(length), 0, length, size - length);
+      const tail = buffer.toString('utf8').trim().split('\n').slice(-3).join(' | ');
+      const logFile = this.#logFile;
+      return new ShoalError('failed_precondition', `containerd: ${why}; see ${logFile}: ${tail}`);
+    } finally {
+      await log.close();
+    }
+  }
+
+  /** Rotates the log. containerd keeps the file open, so the content is copied and truncated. */
+  async #limitLog(): Promise<void> {
+    const logFile = this.#logFile;
+    const { size } = await stat(logFile);
+    if (size < logBytesMax) return;
+    const old = await open(logFile, 'r+');
+    try {
+      await writeDurable(`${logFile}.1`, await old.readFile()).catch((error: unknown) => {
+        // Without room for the copy, the old lines are dropped.
+        if (diskProblemOf(error) !== 'full') throw error;
+      });
+      await old.truncate(0);
+    } finally {
+      await old.close();
+    }
+  }
+}

@@ -1,0 +1,259 @@
+/**
+ * Opens the files of containers from outside, as Docker does for `cp`: the root file system with its
+ * volumes and bind mounts, but without tmpfs and the kernel's file systems. The container may run or
+ * not. All users of a container share one view, because the same files must not be mounted twice.
+ */
+import type { Stats } from 'node:fs';
+import { type FileHandle, mkdir, open, readFile, stat } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { assert } from '#lib/assert';
+import { type Clock, within } from '#lib/clock';
+import { ShoalError } from '#lib/errors';
+import { codeOf, entryPath, fromBytes, makeDirectories, toBytes, walk } from '#lib/files/walk';
+import { type Deferred, deferred } from '#lib/signal';
+import type { Mount } from '#proto/gen/containerd/types';
+import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
+import type { OciMount, OciSpec } from '../../oci/oci.ts';
+import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
+import { type Connection, callDeadlineMs } from '../connection.ts';
+import type { ImageMounts } from '../containers/image-mounts.ts';
+import { parseStored } from '../containers/record.ts';
+import { unlessMissing } from '../containers/record-store.ts';
+import { textOf } from '../values.ts';
+import { changesOf } from './changes.ts';
+import { type BindMount, type FirstMount, PrivateMounts, safeOptions } from './private-mounts.ts';
+
+/** A client that reads slowly must not keep a container from starting for longer. */
+const startWaitMsMax = 10_000;
+const mountPointMode = 0o755;
+const upperOption = 'upperdir=';
+
+const scopes = ['all', 'own'] as const;
+type Scope = (typeof scopes)[number];
+
+export interface ContainerRootsDeps {
+  readonly clock: Clock;
+  /** Any directory. The mounts on it are private. */
+  readonly mountPoint: string;
+  readonly connection: Connection;
+  readonly imageMounts: Pick<ImageMounts, 'whileMounted'>;
+  readonly views: Pick<ImageViews, 'withRoot'>;
+  readonly snapshotter: string;
+  /** The mounts of the container's own files. */
+  rootMounts(id: string): Promise<readonly Mount[]>;
+}
+
+interface OpenedFiles {
+  readonly mounts: PrivateMounts;
+  readonly mountPaths: readonly string[];
+}
+
+interface View {
+  readonly opening: Promise<OpenedFiles>;
+  /** Resolves when the last user has closed it. */
+  readonly closed: Deferred<void>;
+  users: number;
+}
+
+export class ContainerRoots {
+  readonly #deps: ContainerRootsDeps;
+  readonly #views = new Map<string, View>();
+
+  constructor(deps: ContainerRootsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Errors: not_found, unavailable. */
+  async open(id: string, scope: Scope): Promise<ContainerRoot> {
+    const key = `${id} ${scope}`;
+    const view = this.#views.get(key) ?? this.#add(id, scope, key);
+    view.users += 1;
+    const close = async (): Promise<void> => {
+      view.users -= 1;
+      if (view.users > 0) return;
+      this.#views.delete(key);
+      await view.opening.then(
+        ({ mounts }) => mounts.close(),
+        () => undefined,
+      );
+      view.closed.resolve();
+    };
+    try {
+      const { mounts, mountPaths } = await view.opening;
+      return { directory: mounts.root, mountPaths, close };
+    } catch (error) {
+      await close();
+      throw error;
+    }
+  }
+
+  #add(id: string, scope: Scope, key: string): View {
+    const view = { opening: this.#mount(id, scope), closed: deferred<void>(), users: 0 };
+    this.#views.set(key, view);
+    return view;
+  }
+
+  /** See `changesOf`. Errors: not_found, unavailable. */
+  async changes(id: string, signal: AbortSignal): Promise<readonly FileChange[]> {
+    const { connection, snapshotter, views, rootMounts } = this.#deps;
+    const { directory: current, mountPaths, close } = await this.open(id, 'own');
+    try {
+      const [mount] = await rootMounts(id);
+      const upper = mount?.options.find((option) => option.startsWith(upperOption));
+      const written = upper && (await open(upper.slice(upperOption.length), 'r'));
+      try {
+        const { snapshots } = connection.clients;
+        const options = { deadlineMs: callDeadlineMs };
+        const { info } = await snapshots.stat({ snapshotter, key: id }, options);
+        const compare = async (image: FileHandle | undefined): Promise<readonly FileChange[]> => {
+          const trees = { current, image, written: written || undefined };
+          const changes: FileChange[] = [];
+          for await (const change of changesOf({ ...trees, mountPaths: new Set(mountPaths) })) {
+            signal.throwIfAborted();
+            changes.push(change);
+          }
+          return changes;
+        };
+        const found = await views.withRoot(info?.parent ?? '', async (root) => {
+          const image = await open(root, 'r');
+          return compare(image).finally(() => image.close());
+        });
+        return found ?? (await compare(undefined));
+      } finally {
+        if (written) await written.close();
+      }
+    } finally {
+      await close();
+    }
+  }
+
+  /** Resolves when the container can start: its files are not open, or not for much longer. */
+  async whenClosed(id: string): Promise<void> {
+    const views = scopes.flatMap((scope) => this.#views.get(`${id} ${scope}`) ?? []);
+    if (views.length === 0) return;
+    const closed = Promise.all(views.map((view) => view.closed.promise));
+    await within(this.#deps.clock, startWaitMsMax, closed);
+  }
+
+  async #mount(id: string, scope: Scope): Promise<OpenedFiles> {
+    const { connection, mountPoint, rootMounts, imageMounts } = this.#deps;
+    const options = { deadlineMs: callDeadlineMs };
+    const found = await unlessMissing(connection.clients.containers.get({ id }, options));
+    if (found?.container === undefined) {
+      throw new ShoalError('not_found', `No such container: ${id}`);
+    }
+    const { mounts } = JSON.parse(textOf(found.container.spec)) as OciSpec;
+    const images = parseStored(found.container)?.images ?? [];
+    const [mount] = await rootMounts(id);
+    assert(mount !== undefined, 'a snapshot has a mount');
+    await mkdir(mountPoint, { recursive: true, mode: 0o700 });
+    const first = firstMount(mount, await readFile('/proc/self/mountinfo', 'utf8'));
+    if (scope === 'own') {
+      const mountPaths = mounts.map(({ destination }) => posix.normalize(destination));
+      return { mounts: await PrivateMounts.open(first, mountPoint), mountPaths };
+    }
+    return imageMounts.whileMounted(images, async () => {
+      const opened = await PrivateMounts.open(first, mountPoint);
+      try {
+        return { mounts: opened, mountPaths: await bindAll(opened, mounts, mountPoint) };
+      } catch (error) {
+        await opened.close();
+        throw error;
+      }
+    });
+  }
+}
+
+/** The files of a running container are mounted already. */
+export function firstMount(mount: Mount, mountinfo: string): FirstMount {
+  const upper = mount.options.find((option) => option.startsWith(upperOption));
+  const mounted = upper && mountPointOf(upper, mountinfo);
+  if (mounted) return { folder: '/', args: ['-o', `bind,${safeOptions}`, '--', mounted] };
+  const { folder, options } = shortenLowerdirs(mount.options);
+  const type = mount.type === 'bind' ? 'none' : mount.type;
+  const text = [...options, safeOptions].join(',');
+  return { folder, args: ['-t', type, '-o', text, '--', mount.source] };
+}
+
+/** Where the file system with this option is mounted. */
+function mountPointOf(option: string, mountinfo: string): string | undefined {
+  for (const line of mountinfo.split('\n')) {
+    const [place = '', system = ''] = line.split(' - ');
+    const options = unescapeField(system.split(' ')[2] ?? '').split(',');
+    if (options.includes(option)) return unescapeField(place.split(' ')[4] ?? '');
+  }
+  return undefined;
+}
+
+function unescapeField(text: string): string {
+  const bytes = text.replaceAll(/\\([0-7]{3})/g, (_, octal: string) =>
+    String.fromCharCode(Number.parseInt(octal, 8)),
+  );
+  return fromBytes(bytes);
+}
+
+/**
+ * Adds the bind mounts in their order, and returns the paths of all mounts. A mount whose source is
+ * gone, such as a secret of a task that has ended, is left out.
+ */
+async function bindAll(
+  opened: PrivateMounts,
+  mounts: readonly OciMount[],
+  mountPoint: string,
+): Promise<readonly string[]> {
+  const paths: string[] = [];
+  let batch: BindMount[] = [];
+  for (const { destination, source, options, type } of mounts) {
+    const stats = type === 'bind' ? await statSource(source) : undefined;
+    if (stats === undefined) {
+      paths.push(posix.normalize(destination));
+      continue;
+    }
+    // A target inside another mount can only be found once that one is there.
+    if (batch.some(({ target }) => `${mountPoint}${destination}`.startsWith(`${target}/`))) {
+      await opened.bind(batch);
+      batch = [];
+    }
+    const path = await makeTarget(opened.root, destination, stats.isDirectory());
+    const target = `${mountPoint}${path}`;
+    paths.push(path);
+    batch.push({ source, target, isReadOnly: options.includes('ro') });
+  }
+  await opened.bind(batch);
+  return paths;
+}
+
+async function statSource(source: string): Promise<Stats | undefined> {
+  try {
+    return await stat(source);
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/** Creates the target like the start of the container would, and returns its path without links. */
+async function makeTarget(
+  root: FileHandle,
+  destination: string,
+  isDirectory: boolean,
+): Promise<string> {
+  const path = toBytes(destination);
+  if (isDirectory) {
+    const made = await makeDirectories(root, path, mountPointMode);
+    await made.close();
+    return fromBytes(made.path);
+  }
+  const found = await walk(root, path, true);
+  await found.close();
+  if (found.stats === undefined) {
+    const { dir, base } = posix.parse(found.path);
+    const parent = await makeDirectories(root, dir, mountPointMode);
+    try {
+      await (await open(entryPath(parent.directory, base), 'ax', mountPointMode)).close();
+    } finally {
+      await parent.close();
+    }
+  }
+  return fromBytes(found.path);
+}

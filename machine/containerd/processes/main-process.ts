@@ -1,0 +1,173 @@
+/** The streams of a container's main process for a client that attaches to it. */
+import { ShoalError } from '#lib/errors';
+import { ignoreRejection } from '#lib/signal';
+import { Status } from '#proto/gen/containerd/task-types';
+import { noLogDriver } from '#proto/model/logging/log-driver';
+import { stdinPath } from '../../logs/container-log.ts';
+import type { LogCollector } from '../../logs/log-collector.ts';
+import type { LogMark } from '../../logs/piped-log.ts';
+import type {
+  OutputChunk,
+  ProcessInput,
+  ProcessOutput,
+  ProcessStreams,
+} from '../../runtime/process.ts';
+import type { AttachOptions, LogQuery } from '../../runtime/types.ts';
+import type { RecordStore } from '../containers/record-store.ts';
+import type { Attachment } from './attachments.ts';
+import { PipeWriter } from './pipe-writer.ts';
+
+const wholeLog: LogQuery = {
+  stdout: true,
+  stderr: true,
+  follow: false,
+  tail: undefined,
+  sinceMs: undefined,
+  untilMs: undefined,
+};
+
+export interface AttachDeps {
+  readonly records: RecordStore;
+  readonly logs: LogCollector;
+  /** Makes the shim close its end of the input, so that the process reads its end. */
+  closeInput(id: string): Promise<void>;
+}
+
+export async function attach(
+  id: string,
+  { withLog = false }: AttachOptions,
+  deps: AttachDeps,
+): Promise<ProcessStreams> {
+  const { records, logs } = deps;
+  const [record, task] = await Promise.all([records.get(id), records.task(id)]);
+  const { tty, openStdin, log, name } = record.request;
+  const isAlive = task?.status === Status.RUNNING || task?.status === Status.PAUSED;
+  const isPiped = logs.isPiped(id);
+  if (isAlive && !isPiped && log?.driver === noLogDriver) {
+    const message = `container ${name} keeps no output: its log driver is "${noLogDriver}"`;
+    throw new ShoalError('unimplemented', message);
+  }
+  const add = (): Attachment => logs.attachments.add(id, isAlive);
+  const marked =
+    withLog && isPiped ? await logs.mark(id, (at) => ({ at, made: add() })) : undefined;
+  const { made = add(), at } = marked ?? {};
+  const output =
+    isAlive && !isPiped
+      ? new LogOutput(logs, id, withLog)
+      : withLog
+        ? new OutputWithLog(logs, id, at, made.output)
+        : made.output;
+  const input = openStdin ? new MainInput(stdinPath(logs.folder(id)), made, deps, id) : undefined;
+  return { hasTerminal: tty, input, output };
+}
+
+/** The output of a process that writes to files: each line once it is in the log. */
+class LogOutput implements ProcessOutput {
+  readonly #closing = new AbortController();
+  readonly #lines: AsyncIterable<readonly OutputChunk[]>;
+
+  constructor(logs: LogCollector, id: string, withLog: boolean) {
+    const query = { ...wholeLog, follow: true, tail: withLog ? undefined : 0 };
+    this.#lines = logs.read(id, query, this.#closing.signal);
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
+    try {
+      for await (const lines of this.#lines) yield* lines;
+    } finally {
+      this.close();
+    }
+  }
+}
+
+/** The log up to the moment when the client attached, then the output since. */
+class OutputWithLog implements ProcessOutput {
+  readonly #logs: LogCollector;
+  readonly #id: string;
+  /** Undefined if the container did not run: then the log was complete. */
+  readonly #mark: LogMark | undefined;
+  readonly #since: ProcessOutput;
+  readonly #closing = new AbortController();
+
+  constructor(logs: LogCollector, id: string, mark: LogMark | undefined, since: ProcessOutput) {
+    this.#logs = logs;
+    this.#id = id;
+    this.#mark = mark;
+    this.#since = since;
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#since.close();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
+    try {
+      const last = this.#mark?.timestamp;
+      for await (const lines of this.#logs.read(this.#id, wholeLog, this.#closing.signal)) {
+        const earlier = lines.filter(({ timestamp }) => last === undefined || timestamp <= last);
+        yield* earlier;
+        if (earlier.length < lines.length) break;
+      }
+      yield* this.#mark?.unfinished ?? [];
+      yield* this.#since;
+    } finally {
+      this.close();
+    }
+  }
+}
+
+/** Opens the pipe once the process takes input: before that, the pipe does not exist. */
+class MainInput implements ProcessInput {
+  readonly #path: string;
+  readonly #attachment: Attachment;
+  readonly #deps: AttachDeps;
+  readonly #id: string;
+  #opening: Promise<PipeWriter | undefined> | undefined;
+  #isClosed = false;
+
+  constructor(path: string, attachment: Attachment, deps: AttachDeps, id: string) {
+    this.#path = path;
+    this.#attachment = attachment;
+    this.#deps = deps;
+    this.#id = id;
+    ignoreRejection(attachment.ended.then(() => this.close()));
+  }
+
+  async write(data: Uint8Array): Promise<void> {
+    await (await this.#open())?.write(data);
+  }
+
+  async end(): Promise<void> {
+    const writer = await this.#open();
+    await writer?.flush();
+    if (writer !== undefined) await this.#deps.closeInput(this.#id);
+    this.close();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    const closing = this.#opening?.then((writer) => writer?.close());
+    if (closing !== undefined) ignoreRejection(closing);
+  }
+
+  #open(): Promise<PipeWriter | undefined> {
+    this.#opening ??= this.#openNow();
+    return this.#opening;
+  }
+
+  async #openNow(): Promise<PipeWriter | undefined> {
+    if (!(await this.#attachment.started) || this.#isClosed) return undefined;
+    try {
+      return new PipeWriter(this.#path);
+    } catch (error) {
+      // The run has ended, and its pipe is gone.
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * The clients that are attached to containers of `docker run`. A container is not removed while a
+ * client still reads its output, and a client does not wait for a start that has failed.
+ */
+import type { OutputChunk, ProcessOutput, ProcessStreams } from '../runtime/process.ts';
+import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
+
+interface Client {
+  readonly output: ProcessOutput;
+  readonly isOver: Promise<void>;
+  /** Whether its container has not started yet. */
+  isWaiting: boolean;
+}
+
+export class AttachedClients {
+  readonly #runtime: Pick<Runtime, 'containers'>;
+  readonly #clients = new Map<string, Set<Client>>();
+
+  constructor(runtime: Pick<Runtime, 'containers'>) {
+    this.#runtime = runtime;
+  }
+
+  /** The client counts until it leaves the loop over the output, or closes it. */
+  async attach(
+    { id, state }: Pick<ContainerInfo, 'id' | 'state'>,
+    options: AttachOptions,
+  ): Promise<ProcessStreams> {
+    const streams = await this.#runtime.containers.attach(id, options);
+    const isWaiting = state !== 'running' && state !== 'paused';
+    let finish: () => void = () => undefined;
+    const isOver = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
+    const client = { output: streams.output, isOver, isWaiting };
+    const clients = this.#clients.get(id) ?? new Set();
+    this.#clients.set(id, clients.add(client));
+    const forget = (): void => {
+      clients.delete(client);
+      if (clients.size === 0 && this.#clients.get(id) === clients) this.#clients.delete(id);
+      finish();
+    };
+    return { ...streams, output: new WatchedOutput(streams.output, forget) };
+  }
+
+  /** Resolves when no client reads the container's output any more. */
+  async drained(id: string): Promise<void> {
+    await Promise.all([...(this.#clients.get(id) ?? [])].map(({ isOver }) => isOver));
+  }
+
+  /** The container runs. */
+  running(id: string): void {
+    for (const client of this.#clients.get(id) ?? []) client.isWaiting = false;
+  }
+
+  /** The container was not started or is being removed: the output of waiting clients ends. */
+  notStarted(id: string): void {
+    for (const { output, isWaiting } of this.#clients.get(id) ?? []) {
+      if (isWaiting) output.close();
+    }
+  }
+}
+
+/** Calls `onOver` when the reader is gone or has everything. */
+class WatchedOutput implements ProcessOutput {
+  readonly #output: ProcessOutput;
+  readonly #onOver: () => void;
+
+  constructor(output: ProcessOutput, onOver: () => void) {
+    this.#output = output;
+    this.#onOver = onOver;
+  }
+
+  close(): void {
+    this.#output.close();
+    this.#onOver();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<OutputChunk> {
+    try {
+      yield* this.#output;
+    } finally {
+      this.close();
+    }
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * One place to ask about a container of this node, no matter whether a task of a service or
+ * `docker run` made it.
+ */
+import { ShoalError } from '#lib/errors';
+import type { RunCommand } from '../network/command-shell.ts';
+import type { ProcessStreams, TerminalSize } from '../runtime/process.ts';
+import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
+import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';
+import { Execs, type ExecsDeps } from './execs.ts';
+import { killContainer } from './kill.ts';
+import { type UsageDeps, watchUsage } from './stats/watch-usage.ts';
+import { listProcesses, type ProcessTable } from './top.ts';
+import type { ContainerUsage } from './usage.ts';
+
+export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
+
+interface OwnContainer {
+  /** The settings that its client has sent. */
+  readonly shown?: { readonly config: Readonly<Record<string, unknown>> } | undefined;
+}
+
+/** The containers of `docker run`, which have a life of their own on this node. */
+export interface OwnContainers {
+  find(id: string): OwnContainer | undefined;
+  attach(id: string, options: AttachOptions): Promise<ProcessStreams>;
+  rename(id: string, name: string): Promise<void>;
+  wait(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number>;
+  kill(id: string, signal: string): Promise<void>;
+  stopContainer(id: string, graceMs: number | undefined): Promise<boolean>;
+}
+
+export interface NodeContainersDeps extends ExecsDeps, UsageDeps, ContainerFilesDeps {
+  readonly runtime: Runtime;
+  readonly own: OwnContainers;
+  readonly runCommand: RunCommand;
+}
+
+export class NodeContainers {
+  readonly execs: Execs;
+  readonly files: ContainerFiles;
+  readonly #deps: NodeContainersDeps;
+
+  constructor(deps: NodeContainersDeps) {
+    this.#deps = deps;
+    this.execs = new Execs(deps);
+    this.files = new ContainerFiles(deps);
+  }
+
+  /** Whether `docker run` or `docker create` made the container. */
+  isStandalone(id: string): boolean {
+    return this.#deps.own.find(id) !== undefined;
+  }
+
+  /** Whether the process reads the end of its input when the client that attached first leaves. */
+  endsInput(id: string): boolean {
+    return this.#deps.own.find(id)?.shown?.config.StdinOnce === true;
+  }
+
+  /** The streams of the container's main process, or those of its next run. */
+  attach(id: string, options: AttachOptions): Promise<ProcessStreams> {
+    const { own, runtime } = this.#deps;
+    return this.isStandalone(id) ? own.attach(id, options) : runtime.containers.attach(id, options);
+  }
+
+  /** Waits for what happens from now on. Resolves to the exit code. */
+  async wait(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number> {
+    const { own, runtime } = this.#deps;
+    if (this.isStandalone(id)) return own.wait(id, condition, signal);
+    // The container of a task runs only once, and is removed with the task.
+    return (await runtime.containers.wait(id, signal)).code;
+  }
+
+  kill(id: string, signal: string): Promise<void> {
+    const { own } = this.#deps;
+    return this.isStandalone(id) ? own.kill(id, signal) : killContainer(this.#deps, id, signal);
+  }
+
+  /**
+   * Stops the container; the task that it belongs to is replaced under its restart policy. Without
+   * `graceMs`, `taskGraceMs` applies to tasks. Returns false if the container did not run.
+   */
+  async stop(
+    { id, state }: Pick<ContainerInfo, 'id' | 'state'>,
+    graceMs: number | undefined,
+    taskGraceMs: number,
+  ): Promise<boolean> {
+    const { own, runtime } = this.#deps;
+    if (this.isStandalone(id)) return own.stopContainer(id, graceMs);
+    if (state !== 'running' && state !== 'paused') return false;
+    await runtime.containers.stop(id, graceMs ?? taskGraceMs);
+    return true;
+  }
+
+  resize(id: string, size: TerminalSize): Promise<void> {
+    return this.#deps.runtime.containers.resize(id, size);
+  }
+
+  pause(id: string): Promise<void> {
+    return this.#deps.runtime.containers.pause(id);
+  }
+
+  resume(id: string): Promise<void> {
+    return this.#deps.runtime.containers.resume(id);
+  }
+
+  /** `psArgs` are options of ps(1). */
+  async processes(id: string, psArgs: string): Promise<ProcessTable> {
+    const { runtime, runCommand } = this.#deps;
+    return listProcesses(psArgs, await runtime.containers.processIds(id), runCommand);
+  }
+
+  /** Samples of what the container uses; see `watchUsage`. */
+  watchUsage(id: string, signal: AbortSignal): AsyncIterable<ContainerUsage | undefined> {
+    return watchUsage(id, this.#deps, signal);
+  }
+
+  async rename(id: string, name: string): Promise<void> {
+    if (this.isStandalone(id)) return this.#deps.own.rename(id, name);
+    const message = 'containers of services are named after their tasks and cannot be renamed';
+    throw new ShoalError('unimplemented', message);
+  }
+}

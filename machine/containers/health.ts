@@ -1,0 +1,152 @@
+/**
+ * The rules of health checks: when the next probe is due, and what its result means. Pure. As in
+ * Docker, one probe per interval counts. Until the first success there are uncounted probes in
+ * between, so that a container that is ready early becomes healthy early.
+ */
+import type { Duration } from '#proto/gen/google';
+import type { HealthConfig } from '#proto/gen/swarm';
+import { msOfDuration } from '#proto/model/time';
+import type { Healthcheck } from '../runtime/types.ts';
+
+export interface HealthCheck {
+  readonly command: readonly string[];
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  /** Counted failures in a row that make a container unhealthy. */
+  readonly retries: number;
+  readonly startPeriodMs: number;
+  /** The interval during the start period. */
+  readonly startIntervalMs: number;
+}
+
+const intervalDefaultMs = 30_000;
+const timeoutDefaultMs = 30_000;
+const retriesDefault = 3;
+const startIntervalDefaultMs = 5_000;
+/** Time until the first uncounted probe. It roughly doubles with each further one. */
+const eagerFirstMs = 500;
+
+/** As in Docker, the image fills in each field that the spec leaves out. */
+export function mergeHealthcheck(
+  spec: HealthConfig | undefined,
+  image: Healthcheck | undefined,
+): Healthcheck | undefined {
+  if (spec === undefined) return image;
+  const ms = (own: Duration | undefined, other = 0): number =>
+    (own === undefined ? 0 : msOfDuration(own)) || other;
+  return {
+    test: spec.test.length > 0 ? spec.test : (image?.test ?? []),
+    intervalMs: ms(spec.interval, image?.intervalMs),
+    timeoutMs: ms(spec.timeout, image?.timeoutMs),
+    startPeriodMs: ms(spec.startPeriod, image?.startPeriodMs),
+    startIntervalMs: ms(spec.startInterval, image?.startIntervalMs),
+    retries: spec.retries > 0 ? spec.retries : (image?.retries ?? 0),
+  };
+}
+
+/** Undefined if there is no check, or if it is disabled. */
+export function healthCheckOf(config: Healthcheck | undefined): HealthCheck | undefined {
+  const [mode, ...rest] = config?.test ?? [];
+  if (config === undefined || mode === undefined || mode === 'NONE') return undefined;
+  const command = mode === 'CMD-SHELL' ? ['/bin/sh', '-c', ...rest] : rest;
+  if (command.length === 0) return undefined;
+  return {
+    command,
+    intervalMs: config.intervalMs || intervalDefaultMs,
+    timeoutMs: config.timeoutMs || timeoutDefaultMs,
+    retries: config.retries || retriesDefault,
+    startPeriodMs: config.startPeriodMs,
+    startIntervalMs: config.startIntervalMs || startIntervalDefaultMs,
+  };
+}
+
+export interface HealthState {
+  readonly status: 'starting' | 'healthy' | 'unhealthy';
+  /** Counted failures in a row. */
+  readonly failures: number;
+  /** Due times, counted from the start of the container. */
+  readonly nextCountedMs: number;
+  readonly nextEagerMs: number;
+}
+
+export function initialHealth(check: HealthCheck, isStarting: boolean): HealthState {
+  return {
+    status: isStarting ? 'starting' : 'healthy',
+    failures: 0,
+    nextCountedMs: isStarting ? intervalAt(check, 0) : check.intervalMs,
+    nextEagerMs: isStarting ? eagerFirstMs : Number.POSITIVE_INFINITY,
+  };
+}
+
+/** When the next probe is due, counted from the start of the container. */
+export function nextProbeMs({ nextCountedMs, nextEagerMs }: HealthState): number {
+  return Math.min(nextCountedMs, nextEagerMs);
+}
+
+/** The state after a probe that began when it was due and ended at `endMs`. */
+export function afterProbe(
+  state: HealthState,
+  check: HealthCheck,
+  isSuccess: boolean,
+  endMs: number,
+): HealthState {
+  const isCounted = state.nextCountedMs <= state.nextEagerMs;
+  if (isSuccess) {
+    return {
+      status: 'healthy',
+      failures: 0,
+      nextCountedMs: endMs + check.intervalMs,
+      nextEagerMs: Number.POSITIVE_INFINITY,
+    };
+  }
+  if (!isCounted) return { ...state, nextEagerMs: endMs + state.nextEagerMs };
+  const isForgiven = state.status === 'starting' && endMs < check.startPeriodMs;
+  const failures = isForgiven ? 0 : state.failures + 1;
+  return {
+    status: failures >= check.retries ? 'unhealthy' : state.status,
+    failures,
+    nextCountedMs: endMs + intervalAt(check, state.status === 'starting' ? endMs : Infinity),
+    nextEagerMs: state.nextEagerMs,
+  };
+}
+
+function intervalAt(check: HealthCheck, elapsedMs: number): number {
+  return elapsedMs < check.startPeriodMs ? check.startIntervalMs : check.intervalMs;
+}
+
+/** One probe, as users see it. */
+export interface ProbeRecord {
+  /** ISO 8601. */
+  readonly startedAt: string;
+  readonly endedAt: string;
+  readonly code: number;
+  readonly output: string;
+}
+
+/** The health of a container, as users see it. */
+export interface HealthReport {
+  readonly status: HealthState['status'];
+  /** Counted failures in a row. */
+  readonly failures: number;
+  /** The latest probes, oldest first. */
+  readonly probes: readonly ProbeRecord[];
+}
+
+/** As many as Docker shows. */
+const probesKept = 5;
+
+export function afterReport(
+  before: HealthReport,
+  { status, failures }: HealthState,
+  probe: ProbeRecord,
+): HealthReport {
+  return { status, failures, probes: [...before.probes, probe].slice(-probesKept) };
+}
+
+/** The new status, if it differs from the one before. As in Docker, `starting` is not reported. */
+export function healthChange(
+  before: HealthReport,
+  { status }: HealthReport,
+): 'healthy' | 'unhealthy' | undefined {
+  return status === before.status || status === 'starting' ? undefined : status;
+}

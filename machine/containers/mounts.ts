@@ -1,0 +1,278 @@
+/** Finds or creates the sources of a container's mounts on this node, and renders the mounts. */
+import { createHash } from 'node:crypto';
+import { mkdir, stat } from 'node:fs/promises';
+import { isAbsolute, posix } from 'node:path';
+import { ShoalError } from '#lib/errors';
+import type { Mount, TaskVolumes } from '#proto/gen/swarm';
+import { createMount, MountType } from '#proto/gen/swarm';
+import type { TemplateContext } from '#proto/model/template';
+import { expandTemplate } from '#proto/model/template';
+import {
+  anonymousSubpathRefusal,
+  rootTargetRefusal,
+  subpathRefusal,
+} from '#proto/model/validate/mount';
+import { sourceKey } from '#proto/model/volumes/mounts';
+import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
+import { isSocketPath } from '../volumes/node-paths.ts';
+import { requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
+import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
+import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
+
+/** The mounts to prepare, and the context that they need. */
+export interface MountInput {
+  readonly mounts: readonly Mount[];
+  /** Paths that the image declares as volumes. */
+  readonly imageVolumes: readonly string[];
+  readonly taskId: string;
+  /** Values for the templates in the mounts; undefined if there are no templates. */
+  readonly context: TemplateContext | undefined;
+  /** What the leader says about the volumes of a task. */
+  readonly localVolumes?: TaskVolumes | undefined;
+}
+
+export interface MountDeps {
+  readonly volumes: LocalVolumes;
+  /** Finds an image that is to be mounted, or pulls it. */
+  findImage(reference: string): Promise<ImageInfo>;
+  /** Copies what the image has at `path` into a volume that is still empty. */
+  fill(volume: Volume, path: string): Promise<void>;
+}
+
+/** The volumes of this node, each of which starts with the image's content at its path. */
+export function mountDepsOf(
+  image: ImageInfo,
+  { volumes, runtime }: { readonly volumes: LocalVolumes; readonly runtime: Runtime },
+  signal: AbortSignal,
+  findImage: MountDeps['findImage'],
+): MountDeps {
+  /** Whether a container has mounted the volume, or will mount it at its start. */
+  const isMounted = async (volume: string): Promise<boolean> => {
+    const all = await runtime.containers.list();
+    return all.some(
+      ({ state, request }) =>
+        state !== 'exited' && request.mounts.some((mount) => mount.volume === volume),
+    );
+  };
+  return {
+    volumes,
+    findImage,
+    fill: (volume, path) =>
+      volumes.fill(
+        volume,
+        async () => volume.ownerTaskId === '' && (await isMounted(volume.name)),
+        (directory) => runtime.images.copyOut(image.name, path, directory, signal),
+      ),
+  };
+}
+
+export async function prepareMounts(input: MountInput, deps: MountDeps): Promise<MountRequest[]> {
+  const expanded = input.mounts.map((mount) => expandMount(mount, input.context));
+  const all = [...expanded, ...missingVolumes(expanded, input.imageVolumes)];
+  const demands = demandsOf(input, expanded);
+  return Promise.all(
+    all.map((mount) => prepareMount(mount, { ...input, demands: demands.get(mount.source) }, deps)),
+  );
+}
+
+interface OneMountInput extends MountInput {
+  readonly demands: VolumeDemands | undefined;
+}
+
+/** By the names of the volumes. The leader names them by their sources, which may be templates. */
+function demandsOf(
+  { mounts, localVolumes }: MountInput,
+  expanded: readonly Mount[],
+): ReadonlyMap<string, VolumeDemands> {
+  if (localVolumes === undefined) return new Map();
+  const namesOf = (sources: readonly string[]): ReadonlySet<string> => {
+    const wanted = new Set(sources);
+    const chosen = expanded.filter((_, index) =>
+      wanted.has(sourceKey(mounts[index]?.source ?? '')),
+    );
+    return new Set(chosen.map(({ source }) => source));
+  };
+  const [expected, unapproved] = [namesOf(localVolumes.expected), namesOf(localVolumes.unapproved)];
+  const named = expanded.filter(({ source }) => source !== '');
+  return new Map(
+    named.map(({ source }) => [
+      source,
+      { isExpected: expected.has(source), isUnapproved: unapproved.has(source) },
+    ]),
+  );
+}
+
+/** The image's volumes, except where the spec mounts something at the same path. */
+function missingVolumes(mounts: readonly Mount[], paths: readonly string[]): Mount[] {
+  const taken = new Set(mounts.map(({ target }) => posix.join('/', target, '/')));
+  return paths
+    .filter((path) => !taken.has(posix.join('/', path, '/')))
+    .map((path) => createMount({ type: MountType.VOLUME, target: posix.join('/', path) }));
+}
+
+function expandMount(mount: Mount, context: TemplateContext | undefined): Mount {
+  if (context === undefined) return mount;
+  const source = expandTemplate(mount.source, context);
+  return { ...mount, source, target: expandTemplate(mount.target, context) };
+}
+
+async function prepareMount(
+  mount: Mount,
+  input: OneMountInput,
+  deps: MountDeps,
+): Promise<MountRequest> {
+  const { target } = mount;
+  if (!isAbsolute(target)) throw invalid(mount, `mount target "${target}" is not absolute`);
+  if (posix.normalize(target) === '/') throw invalid(mount, rootTargetRefusal);
+  switch (mount.type) {
+    case MountType.BIND: {
+      const source = await prepareBindSource(mount, deps);
+      return { type: 'bind', source, target, options: bindOptions(mount) };
+    }
+    case MountType.TMPFS:
+      return { type: 'tmpfs', source: '', target, options: tmpfsOptions(mount) };
+    case MountType.VOLUME: {
+      const { source, volume } = await prepareVolume(mount, input, deps);
+      return { type: 'bind', source, target, options: bindOptions(mount), volume };
+    }
+    case MountType.IMAGE: {
+      const subpath = mount.imageOptions?.subpath ?? '';
+      requireInside(mount, subpath, 'image');
+      const { name } = await deps.findImage(mount.source);
+      return { type: 'image', source: name, target, options: ['rbind', 'rprivate', 'ro'], subpath };
+    }
+    case MountType.NPIPE:
+    case MountType.CLUSTER:
+      throw invalid(mount, 'this node cannot mount that type');
+  }
+}
+
+async function prepareBindSource(mount: Mount, { volumes }: MountDeps): Promise<string> {
+  if (!isAbsolute(mount.source)) {
+    throw invalid(mount, `bind source "${mount.source}" is not absolute`);
+  }
+  const source = await volumes.bindSource(mount.source);
+  if (await exists(source)) {
+    await requirePropagation(mount, source, volumes);
+    return source;
+  }
+  if (mount.bindOptions?.createmountpoint !== true || isSocketPath(mount.source)) {
+    throw invalid(mount, `bind source path does not exist: ${source}`);
+  }
+  await mkdir(source, { recursive: true, mode: 0o755 });
+  await requirePropagation(mount, source, volumes);
+  return source;
+}
+
+/** Without a shared mount on the node, the kernel would silently propagate nothing. */
+async function requirePropagation(
+  mount: Mount,
+  source: string,
+  volumes: LocalVolumes,
+): Promise<void> {
+  const needed = neededPropagation(mount);
+  if (needed === undefined) return;
+  const found = await volumes.mountContaining(source);
+  if (found === undefined || found.isShared || (needed === 'slave' && found.isSlave)) return;
+  const kind = needed === 'slave' ? 'shared or slave' : 'shared';
+  const reason = `path ${source} is mounted on ${found.point} but it is not a ${kind} mount`;
+  throw invalid(mount, `${reason}: run "mount --make-rshared ${found.point}" on the node`);
+}
+
+async function exists(path: string): Promise<boolean> {
+  try {
+    await stat(path);
+    return true;
+  } catch (error) {
+    const code = (error as NodeJS.ErrnoException).code;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return false;
+    throw error;
+  }
+}
+
+async function prepareVolume(
+  mount: Mount,
+  { taskId, context, demands }: OneMountInput,
+  { volumes, fill }: MountDeps,
+): Promise<{ readonly source: string; readonly volume: string }> {
+  const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
+  const driver = driverConfig?.name ?? '';
+  if (driver !== '' && driver !== 'local') {
+    throw invalid(mount, `the volume driver "${driver}" is not installed on this node`);
+  }
+  const isAnonymous = mount.source === '';
+  if (isAnonymous && subpath !== '') throw invalid(mount, anonymousSubpathRefusal);
+  requireInside(mount, subpath, 'volume');
+  const expanded = (values: Readonly<Record<string, string>>): Record<string, string> =>
+    Object.fromEntries(
+      Object.entries(values).map(([key, value]) => [
+        key,
+        context === undefined ? value : expandTemplate(value, context),
+      ]),
+    );
+  const request = {
+    name: isAnonymous ? anonymousVolumeName(taskId, mount.target) : mount.source,
+    labels: expanded(labels),
+    options: expanded(driverConfig?.options ?? {}),
+    ownerTaskId: isAnonymous ? taskId : '',
+  };
+  const volume = await volumes.provide(request, demands);
+  return volumes.use([volume.name], async () => {
+    // A subpath can only be mounted if the volume has content already.
+    if (!nocopy && subpath === '') await fill(volume, mount.target);
+    return { source: await subpathOf(volume, subpath), volume: volume.name };
+  });
+}
+
+/** Calls `start` once the file systems of the container's volumes are mounted. */
+export async function startWithVolumes<T>(
+  id: string,
+  { runtime, volumes }: { readonly runtime: Runtime; readonly volumes: LocalVolumes },
+  start: () => Promise<T>,
+): Promise<T> {
+  const info = await runtime.containers.inspect(id);
+  const mounted = (info?.request.mounts ?? []).flatMap(({ volume, source }) =>
+    volume === undefined ? [] : [{ volume, source }],
+  );
+  const names = mounted.map(({ volume }) => volume);
+  return volumes.use(names, async () => {
+    for (const { volume, source } of mounted)
+      await requireUnmoved(await volumes.find(volume), source);
+    return start();
+  });
+}
+
+/** Call after the removal of a container. Volumes that it lent with `--volumes-from` stay. */
+export function removeAnonymousVolumes(
+  ownerId: string,
+  { runtime, volumes }: { readonly runtime: Runtime; readonly volumes: LocalVolumes },
+): Promise<void> {
+  return volumes.removeOwnedBy(ownerId, async (name) => {
+    const all = await runtime.containers.list();
+    return all.some(({ request }) => request.mounts.some(({ volume }) => volume === name));
+  });
+}
+
+function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume'): void {
+  const refusal = subpathRefusal(subpath, where);
+  if (refusal !== undefined) throw invalid(mount, refusal);
+}
+
+/** Derived from the task, so that preparing it twice creates one volume. */
+function anonymousVolumeName(taskId: string, target: string): string {
+  return createHash('sha256').update(`${taskId} ${target}`).digest('hex');
+}
+
+const typeNames: Readonly<Record<MountType, string>> = {
+  [MountType.BIND]: 'bind',
+  [MountType.VOLUME]: 'volume',
+  [MountType.TMPFS]: 'tmpfs',
+  [MountType.NPIPE]: 'npipe',
+  [MountType.CLUSTER]: 'cluster',
+  [MountType.IMAGE]: 'image',
+};
+
+function invalid(mount: Mount, reason: string): ShoalError {
+  const text = `invalid mount config for type "${typeNames[mount.type]}": ${reason}`;
+  return new ShoalError('invalid_argument', text);
+}

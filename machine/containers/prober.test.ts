@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type ErrorCode, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import { instantClock } from '../runtime/testing/defaults.ts';
+import { type ProbeOutcome, probeUntilChange } from './prober.ts';
+
+const check = {
+  command: ['check'],
+  intervalMs: 10_000,
+  timeoutMs: 1_000,
+  retries: 3,
+  startPeriodMs: 0,
+  startIntervalMs: 5_000,
+};
+
+/** Probes a healthy container whose checks fail with `code`. */
+function probe(code: ErrorCode): Promise<ProbeOutcome> {
+  const deps = {
+    clock: instantClock,
+    limiter: new Limiter(1),
+    exec: async () => {
+      throw new ShoalError(code, 'no check was made');
+    },
+    onProbe: () => {},
+  };
+  return probeUntilChange(check, false, deps, new AbortController().signal);
+}
+
+test('prober: the runtime is away or does not answer → no result for the container', async () => {
+  for (const code of ['unavailable', 'deadline_exceeded'] as const) {
+    await assert.rejects(probe(code), { code });
+  }
+});
+
+test('prober: the check cannot be run in the container → unhealthy', async () => {
+  assert.equal((await probe('failed_precondition')).kind, 'unhealthy');
+});

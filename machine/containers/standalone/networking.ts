@@ -1,0 +1,330 @@
+/**
+ * The networks of standalone containers. A container has its networks before its process starts and
+ * keeps them while it is up. For each overlay network it has an attachment from the managers.
+ */
+
+import type { AssignedTask } from '#agent/worker/worker';
+import { type Clock, sleep, within } from '#lib/clock';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import { ignoreRejection } from '#lib/signal';
+import type { Network } from '#proto/gen/swarm';
+import { networkName } from '#proto/model/network';
+import { isActive, isTerminal } from '#proto/model/task-state';
+import type { Bridges } from '../../network/bridge/bridges.ts';
+import { settingsOf } from '../../network/bridge/options.ts';
+import type { ContainerNetworks } from '../../network/container-networks.ts';
+import {
+  parseResolvConf,
+  renderHostResolvConf,
+  renderResolvConf,
+} from '../../network/resolver/resolv-conf.ts';
+import type { Reach } from '../../network/types.ts';
+import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../defaults.ts';
+import { readNodeResolvConf, replaceOwnAddress, writeEtcFiles } from '../etc-files.ts';
+import { connectedPollMs, connectedWaitMs, leaveWaitMs } from './limits.ts';
+import { localNamesOf } from './local-names.ts';
+import { type BridgeStatus, bridgesOf, endpointRequestOf } from './on-bridges.ts';
+import type { Records } from './records.ts';
+import { isOnBridge, type StandaloneRecord, type WantedNetwork } from './types.ts';
+
+export interface AttachmentRequest extends WantedNetwork {
+  readonly containerId: string;
+  readonly containerName: string;
+}
+
+/** The networks that this node has at the moment: its own, and in a swarm those of the swarm. */
+export interface NodeNetworking {
+  /** Whether the node is in a swarm, so that containers can use the swarm's networks. */
+  readonly isMember: boolean;
+  readonly network: Pick<
+    ContainerNetworks,
+    'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'isConnected' | 'setReach'
+  > &
+    Partial<Pick<ContainerNetworks, 'onKernelChange'>>;
+  /** Resolves once the container is on the network. Rejects with the managers' reason. */
+  attach(requested: AttachmentRequest): Promise<void>;
+  /** Takes the id of the attachment's task. */
+  detach(attachmentId: string): Promise<void>;
+  tasks(): readonly AssignedTask[];
+  /** Aborts when the node loses its networks. */
+  readonly signal: AbortSignal;
+}
+
+export interface NetworkingDeps extends DefaultsDeps {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly bridges: Bridges;
+  readonly records: Pick<Records, 'get' | 'all'>;
+}
+
+/** The attachments of a container that have not ended yet. */
+export function attachmentsOf(
+  node: Pick<NodeNetworking, 'tasks'>,
+  id: string,
+): readonly AssignedTask[] {
+  return node
+    .tasks()
+    .filter(
+      ({ task, status }) => task.spec?.attachment?.containerId === id && !isTerminal(status.state),
+    );
+}
+
+function networkOf({ task }: AssignedTask): Network | undefined {
+  return task.networks[0]?.network;
+}
+
+/** Whether `target` can mean this network. A network that matches exactly takes precedence. */
+export function matchesTarget(network: Network | undefined, target: string): boolean {
+  return matchesExactly(network, target) || network?.id.startsWith(target) === true;
+}
+
+function matchesExactly(network: Network | undefined, target: string): boolean {
+  return network !== undefined && (network.id === target || networkName(network) === target);
+}
+
+/** An exact match goes first, because a name may be the beginning of another network's id. */
+function attachmentTo(
+  node: Pick<NodeNetworking, 'tasks'>,
+  id: string,
+  target: string,
+): AssignedTask | undefined {
+  const active = attachmentsOf(node, id).filter(({ task }) => isActive(task.desiredState));
+  return (
+    active.find((assigned) => matchesExactly(networkOf(assigned), target)) ??
+    active.find((assigned) => matchesTarget(networkOf(assigned), target))
+  );
+}
+
+/**
+ * Whether neither `bridge` nor a swarm network gives the container a way out. An unknown network
+ * counts as internal, because it may turn out to be.
+ */
+export function isInternalOnly(
+  record: StandaloneRecord,
+  node: Pick<NodeNetworking, 'tasks'>,
+): boolean {
+  const { networks } = record.place;
+  if (record.place.kind !== 'own' || isOnBridge(record.place)) return false;
+  return networks.every((wanted) => {
+    const attachment = attachmentTo(node, record.id, wanted.target);
+    return attachment === undefined || networkOf(attachment)?.spec?.internal === true;
+  });
+}
+
+/** The networks of the container for which there is no attachment yet. */
+export function missingNetworks(
+  record: StandaloneRecord,
+  node: Pick<NodeNetworking, 'tasks'>,
+): readonly WantedNetwork[] {
+  return record.place.networks.filter(
+    (wanted) => attachmentTo(node, record.id, wanted.target) === undefined,
+  );
+}
+
+export class Networking {
+  readonly #deps: NetworkingDeps;
+  /** Returns the directory of a container's /etc files. */
+  readonly #folderOf: (id: string) => string;
+
+  constructor(folderOf: (id: string) => string, deps: NetworkingDeps) {
+    this.#folderOf = folderOf;
+    this.#deps = deps;
+  }
+
+  /** Sets up all that must exist before the process starts. Idempotent, even after a failure. */
+  async bringUp(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    await this.#attach(record, node);
+    await this.#joinBridges(record, node);
+    for (const wanted of record.place.networks) await this.connect(record, wanted, node);
+    await node.network.setReach(record.id, this.#reachOf(record, node));
+    await this.#writeFiles(record, node);
+    await this.#publish(record, node);
+  }
+
+  /**
+   * Takes over the networks of a container that kept running without the daemon. The tasks of its
+   * attachments take over the attachments.
+   */
+  async adopt(record: StandaloneRecord, node: NodeNetworking, pid: number): Promise<void> {
+    await this.#attach(record, node);
+    node.network.started(record.id, pid);
+    await this.networksChanged(record, node);
+  }
+
+  /**
+   * Connects the container to a network. If there is an attachment from before a restart of the
+   * node, this waits until the node's agent has connected it.
+   */
+  async connect(
+    record: StandaloneRecord,
+    wanted: WantedNetwork,
+    node: NodeNetworking,
+  ): Promise<void> {
+    const { id, name } = record;
+    const attachment = attachmentTo(node, id, wanted.target);
+    if (attachment === undefined) {
+      await node.attach({ ...wanted, containerId: id, containerName: name });
+      return;
+    }
+    const networkId = networkOf(attachment)?.id ?? '';
+    const endMs = this.#deps.clock.monotonic() + connectedWaitMs;
+    while (!node.network.isConnected(id, networkId)) {
+      if (this.#deps.clock.monotonic() >= endMs) {
+        const why = reasonOf(attachmentTo(node, id, wanted.target) ?? attachment);
+        const message = `container ${name} waits for network ${wanted.target}: ${why}`;
+        throw new ShoalError('unavailable', message);
+      }
+      await sleep(this.#deps.clock, connectedPollMs, node.signal);
+    }
+  }
+
+  /**
+   * Disconnects a container, running or not, from a network. Returns a predicate for the names that
+   * its record may have for that network. Only a container that is up has attachments.
+   */
+  async disconnect(
+    { id }: StandaloneRecord,
+    target: string,
+    node: NodeNetworking | undefined,
+  ): Promise<(name: string) => boolean> {
+    const attachment = node && attachmentTo(node, id, target);
+    if (node === undefined || attachment === undefined) return (name) => name === target;
+    await node.detach(attachment.task.id);
+    return (name) => name === target || matchesTarget(networkOf(attachment), name);
+  }
+
+  /** Applies a change of the container's networks to its outgoing traffic, neighbours and ports. */
+  async networksChanged(record: StandaloneRecord, node: NodeNetworking | undefined): Promise<void> {
+    const { id, place, phase } = record;
+    await this.#leaveBridges(id, place.bridges ?? []);
+    if (place.kind !== 'own' || phase === 'down' || node?.network.find(id) === undefined) return;
+    await this.#joinBridges(record, node);
+    await node.network.setReach(id, this.#reachOf(record, node));
+    await this.#publish(record, node);
+  }
+
+  /** Points the hostname to the address that the container has after a change of its networks. */
+  async updateHosts(record: StandaloneRecord, node: NodeNetworking | undefined): Promise<void> {
+    if (record.place.kind !== 'own' || node?.network.find(record.id) === undefined) return;
+    const address = this.#ownAddress(record, node);
+    await replaceOwnAddress(this.#folderOf(record.id), { ...record.place, address });
+  }
+
+  /** Removes everything that the container has on the network. Idempotent. */
+  async takeDown(id: string, node: NodeNetworking | undefined): Promise<void> {
+    await this.#leaveBridges(id, []);
+    if (node === undefined) return;
+    const leaving = attachmentsOf(node, id).map(({ task }) =>
+      this.#releaseAttachment(task.id, node),
+    );
+    await Promise.all(leaving);
+    await node.network.detach(id);
+  }
+
+  /** Tells the managers at once, so that the address becomes free for others. */
+  async #releaseAttachment(attachmentId: string, node: NodeNetworking): Promise<void> {
+    const asked = ignoreRejection(node.detach(attachmentId));
+    try {
+      await within(this.#deps.clock, leaveWaitMs, asked);
+    } catch (error) {
+      // The container is down, so the attachment's task has ended or will end by itself.
+      if (!isShoalError(error)) throw error;
+      const fields = { attachment: attachmentId, err: explain(error) };
+      this.#deps.log.info('an attachment ends without notice to the managers', fields);
+    }
+  }
+
+  async #attach(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { kind, dns, defaultEndpoint } = record.place;
+    const { bridges, records } = this.#deps;
+    await node.network.attach(record.id, {
+      taskId: '',
+      kind,
+      networks: [],
+      ...this.#reachOf(record, node),
+      nameservers: dns.nameservers,
+      hardware: defaultEndpoint?.hardware,
+      localNames: (addressOf) => {
+        const now = records.get(record.id);
+        return now && localNamesOf(now, { bridges, addressOf, records: () => records.all() });
+      },
+    });
+  }
+
+  async #joinBridges(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { bridges } = this.#deps;
+    const { id, place } = record;
+    const gatewayAddress = node.network.find(id)?.address.v4 ?? '';
+    for (const wanted of place.bridges ?? []) {
+      await bridges.join(wanted.target, endpointRequestOf(record, wanted, gatewayAddress));
+    }
+    await bridges.containerSide.configureDefault(id, place.defaultEndpoint ?? {});
+  }
+
+  async #leaveBridges(id: string, kept: readonly WantedNetwork[]): Promise<void> {
+    const { bridges } = this.#deps;
+    for (const network of bridges.networksOf(id)) {
+      if (!kept.some(({ target }) => target === network.name)) await bridges.leave(network.id, id);
+    }
+  }
+
+  /** The container's first bridge network that is not internal. */
+  #openBridge(record: StandaloneRecord): BridgeStatus | undefined {
+    return bridgesOf(record, this.#deps.bridges).find(
+      ({ network }) => network?.isInternal === false,
+    );
+  }
+
+  #reachOf(record: StandaloneRecord, node: NodeNetworking): Reach {
+    const isInternal = isInternalOnly(record, node) && this.#openBridge(record) === undefined;
+    return { isInternal, isBridged: isOnBridge(record.place) };
+  }
+
+  /** As in Docker, a container that has only internal bridge networks, or none, publishes nothing. */
+  async #publish(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { id, name, place } = record;
+    const bridge = isOnBridge(place) ? undefined : this.#openBridge(record);
+    if (place.bridges !== undefined) {
+      const tcp = place.ports.filter(({ protocol }) => protocol === 'tcp');
+      const targets = [...new Set(tcp.map(({ targetPort }) => targetPort))];
+      await this.#deps.bridges.containerSide.setPortTarget(
+        id,
+        targets,
+        bridge?.endpoint?.addresses[0],
+      );
+    }
+    const hostIp = bridge?.network && settingsOf(bridge.network).hostIp;
+    const ports = place.ports.map((port) => (hostIp === undefined ? port : { hostIp, ...port }));
+    const isReachable = isOnBridge(place) || place.networks.length > 0 || bridge !== undefined;
+    await node.network.publish(id, name, isReachable ? ports : []);
+  }
+
+  /** The address of the container's hostname. */
+  #ownAddress(record: StandaloneRecord, node: NodeNetworking): string {
+    const attachment = node.network.find(record.id);
+    const bridge = this.#openBridge(record) ?? bridgesOf(record, this.#deps.bridges)[0];
+    const first = bridge?.endpoint ?? attachment?.networking.networks[0];
+    const address = isOnBridge(record.place) ? undefined : first?.addresses[0];
+    return address ?? attachment?.address.v4 ?? '';
+  }
+
+  async #writeFiles(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
+    const { id, place } = record;
+    const { defaults = builtInDefaults } = this.#deps;
+    const fromNode = parseResolvConf(await readNodeResolvConf());
+    const render = place.kind === 'own' ? renderResolvConf : renderHostResolvConf;
+    await writeEtcFiles(this.#folderOf(id), {
+      hostname: place.hostname,
+      ...(place.domainname ? { domainname: place.domainname } : {}),
+      address: this.#ownAddress(record, node),
+      hosts: place.hosts,
+      hostGatewayIps: defaults.hostGatewayIps,
+      resolvConf: render(dnsWithDefaults(place.dns, defaults), fromNode),
+    });
+  }
+}
+
+function reasonOf({ status }: AssignedTask): string {
+  return status.err === '' ? 'this node has not connected it yet' : status.err;
+}

@@ -1,0 +1,177 @@
+/**
+ * Standalone containers: the request for one, and the record that the node keeps besides the
+ * runtime's own, so that it manages the container again after a crash.
+ */
+
+import type { HealthConfig, Mount } from '#proto/gen/swarm';
+import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { InterfaceSettings } from '../../network/bridge/types.ts';
+import type { PortRequest } from '../../network/host-ports.ts';
+import type { ContainerDns } from '../../network/resolver/resolv-conf.ts';
+import type { NodeAccess } from '../../runtime/access.ts';
+import type { TerminalSize } from '../../runtime/process.ts';
+import type { MountRequest, ResourceRequest, Ulimit } from '../../runtime/types.ts';
+
+export interface RestartPolicy {
+  readonly name: 'no' | 'always' | 'unless-stopped' | 'on-failure';
+  /** For `on-failure`; zero means no limit. */
+  readonly retriesMax: number;
+}
+
+/** The name under which users know the node's own network. */
+export const defaultBridgeName = 'bridge';
+
+/** Another name for a container, which only the linking container knows. */
+export interface Link {
+  readonly name: string;
+  readonly alias: string;
+}
+
+/** Optional settings of the container on one network. */
+export interface EndpointSettings extends InterfaceSettings {
+  readonly links?: readonly Link[];
+  /** Orders the bridge networks: hostname and published ports lead to the highest. */
+  readonly priority?: number;
+}
+
+/** A network for the container. */
+export interface WantedNetwork extends EndpointSettings {
+  /** A name, an id, or the beginning of an id. */
+  readonly target: string;
+  readonly aliases: readonly string[];
+  /** Requested addresses; empty for any. */
+  readonly addresses: readonly string[];
+}
+
+/** The network settings, which each start needs. The runtime stores all other settings. */
+export interface NetworkSettings {
+  /** `host`: the node's own network. `none`: only a loopback device. */
+  readonly kind: 'own' | 'host' | 'none';
+  /** Networks of the swarm. In a request, also bridge networks. */
+  readonly networks: readonly WantedNetwork[];
+  /** Bridge networks of this node, by name. */
+  readonly bridges?: readonly WantedNetwork[];
+  /** The settings on the network `bridge`. */
+  readonly defaultEndpoint?: EndpointSettings;
+  /**
+   * Whether the container is on the node's own network, which users know as `bridge`. Absent in
+   * records of earlier versions: there, containers without other networks are on it.
+   */
+  readonly isOnBridge?: boolean;
+  readonly ports: readonly PortRequest[];
+  readonly hostname: string;
+  /** Absent or empty for none. */
+  readonly domainname?: string;
+  /** Lines `IP name` for /etc/hosts; the address may be `host-gateway`. */
+  readonly hosts: readonly string[];
+  readonly dns: ContainerDns;
+}
+
+/** Whether the container is on the node's own network, alone or besides others. */
+export function isOnBridge(place: Pick<NetworkSettings, 'kind' | 'networks' | 'isOnBridge'>) {
+  return place.isOnBridge ?? (place.kind === 'own' && place.networks.length === 0);
+}
+
+/** Whether the container is on networks of a swarm. */
+export function needsSwarm({ networks }: Pick<NetworkSettings, 'networks'>): boolean {
+  return networks.length > 0;
+}
+
+export interface StandaloneRequest {
+  /** Empty to have one generated. */
+  readonly name: string;
+  readonly image: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly env: readonly string[];
+  readonly workingDirectory: string;
+  readonly user: string;
+  readonly groups: readonly string[];
+  readonly hasTerminal: boolean;
+  /** Absent for the runtime's default. */
+  readonly terminalSize?: TerminalSize;
+  /** Whether the main process has an input for clients that attach. */
+  readonly hasInput: boolean;
+  readonly readOnlyRoot: boolean;
+  readonly init: boolean;
+  readonly stopSignal: string;
+  readonly stopGraceMs: number;
+  /** Undefined for the check of the image. */
+  readonly healthcheck: HealthConfig | undefined;
+  readonly mounts: readonly Mount[];
+  /** Mounts of other containers, with targets that `mounts` does not have. */
+  readonly borrowedMounts?: readonly MountRequest[];
+  readonly access?: NodeAccess;
+  readonly resources: ResourceRequest;
+  readonly ulimits: readonly Ulimit[];
+  readonly sysctls: Readonly<Record<string, string>>;
+  readonly capabilityAdd: readonly string[];
+  readonly capabilityDrop: readonly string[];
+  readonly noNewPrivileges: boolean;
+  readonly seccompProfile: string;
+  /** Absent for the node's default profile. */
+  readonly appArmorProfile?: string;
+  readonly oomScoreAdj: number;
+  readonly place: NetworkSettings;
+  readonly restart: RestartPolicy;
+  /** Remove the container and its anonymous volumes when it has ended. */
+  readonly autoRemove: boolean;
+  /** The size of /dev/shm; absent for the default. */
+  readonly shmBytes?: number;
+  readonly annotations?: Readonly<Record<string, string>>;
+  /** Size and number of the log files; absent for the node's default. */
+  readonly log?: LogSettings;
+  readonly shown?: ShownContainer;
+}
+
+/** The settings as API clients see them. The agent only stores them. */
+export interface ShownContainer {
+  readonly config: Readonly<Record<string, unknown>>;
+  readonly hostConfig: Readonly<Record<string, unknown>>;
+}
+
+export interface StandaloneRecord {
+  readonly id: string;
+  readonly name: string;
+  readonly place: NetworkSettings;
+  readonly restart: RestartPolicy;
+  readonly autoRemove: boolean;
+  readonly stopGraceMs: number;
+  /** `up`: it should run, or its policy will restart it. `stopping`: it is being stopped. */
+  readonly phase: 'down' | 'up' | 'stopping';
+  /**
+   * A user stopped it. Only a start by a user or, with the policy `always`, a start of the daemon
+   * brings it back.
+   */
+  readonly isStoppedByHand: boolean;
+  readonly hasStarted: boolean;
+  readonly removal: 'no' | 'yes' | 'with volumes';
+  /** How often the policy restarted it since a user started it. */
+  readonly restarts: number;
+  /** The pause before the last restart; zero before the first. */
+  readonly pauseMs: number;
+  /** Wall time of the next restart by the policy. */
+  readonly restartAtMs: number;
+  /** When the last recorded exit happened, as ISO 8601. */
+  readonly seenExit: string;
+  readonly exitCode: number;
+  /** Why the last start failed; empty if it did not. */
+  readonly error: string;
+  /** Absent in records of earlier versions. */
+  readonly shown?: ShownContainer;
+}
+
+/** The settings that can change while the container exists. */
+export interface ChangeableSettings
+  extends Pick<StandaloneRecord, 'restart' | 'autoRemove' | 'shown'> {
+  readonly resources: ResourceRequest;
+}
+
+/** The network of a container, for processes that the runtime does not start. */
+export interface LentNetwork {
+  /** Empty for the node's own namespace. */
+  readonly netnsPath: string;
+  /** The paths of /etc/hosts and the like on the node, by their path in a container. */
+  readonly files: Readonly<Record<string, string>>;
+}

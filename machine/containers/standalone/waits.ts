@@ -1,0 +1,51 @@
+/** Requests that wait for the end or the removal of a standalone container. */
+import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
+import type { WaitCondition } from '../containers.ts';
+
+interface Waiting {
+  readonly condition: WaitCondition;
+  readonly done: Deferred<number>;
+}
+
+export class Waits {
+  readonly #waiting = new Map<string, Set<Waiting>>();
+
+  /** Waits for what happens from now on. Resolves to the exit code. */
+  add(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number> {
+    const waiting = { condition, done: deferred<number>() };
+    const all = this.#waiting.get(id) ?? new Set();
+    this.#waiting.set(id, all.add(waiting));
+    // A client that has left does not handle the rejection.
+    ignoreRejection(waiting.done.promise);
+    return abortable(waiting.done.promise, signal).finally(() => this.#forget(id, waiting));
+  }
+
+  /**
+   * The container has ended. This ends all waits but those for its removal, even if a restart
+   * follows, as in Docker.
+   */
+  ended(id: string, code: number): void {
+    this.#settle(id, code, ({ condition }) => condition !== 'removed');
+  }
+
+  /** The container will not be restarted after all. */
+  notRestarted(id: string, code: number): void {
+    this.#settle(id, code, ({ condition }) => condition === 'not-running');
+  }
+
+  removed(id: string, code: number): void {
+    this.#settle(id, code, () => true);
+  }
+
+  #settle(id: string, code: number, isMeant: (waiting: Waiting) => boolean): void {
+    for (const waiting of [...(this.#waiting.get(id) ?? [])]) {
+      if (isMeant(waiting)) waiting.done.resolve(code);
+    }
+  }
+
+  #forget(id: string, waiting: Waiting): void {
+    const all = this.#waiting.get(id);
+    all?.delete(waiting);
+    if (all?.size === 0) this.#waiting.delete(id);
+  }
+}

@@ -1,0 +1,267 @@
+/** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
+import { isShoalError, ShoalError } from '#lib/errors';
+import { withHeadroom } from '#lib/memory/headroom';
+import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { ignoreRejection } from '#lib/signal';
+import {
+  createInfo,
+  WriteAction,
+  WriteContentRequest,
+  type WriteContentResponse,
+} from '#proto/gen/containerd/content';
+import { createFieldMask } from '#proto/gen/google';
+import { type Clients, callDeadlineMs } from '../containerd/connection.ts';
+import { BlobFiles, verified } from './blob-files.ts';
+import { documentBytesMax } from './registry-client/manifest.ts';
+
+/** Far below containerd's message limit of 16 MiB, and large enough for few calls. */
+const writeBytesMax = 256 * 1024;
+/** Enough to keep containerd busy. */
+const unansweredMax = 4;
+
+export interface BlobWrite {
+  /** Names the transfer, to resume it. A transfer can have only one writer at a time. */
+  readonly ref: string;
+  /** Zero if it is not known in advance. */
+  readonly size: number;
+  /** Empty if it is not known in advance; otherwise containerd verifies it. */
+  readonly digest: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Whether an existing blob of this size counts as whole, without reading it. */
+  readonly trustsSize?: boolean;
+}
+
+/** The content of a blob from `offset` on. */
+export interface BlobSource {
+  readonly offset: number;
+  readonly body: AsyncIterable<Uint8Array>;
+}
+
+export type OpenSource = (offset: number) => Promise<BlobSource>;
+
+/** A write call to containerd, which answers each request. */
+class WriteCall {
+  readonly #write: BlobWrite;
+  readonly #call: ReturnType<Clients['content']['write']>;
+  readonly #responses: AsyncIterator<WriteContentResponse>;
+  #unanswered = 0;
+
+  constructor(clients: Clients, write: BlobWrite, signal: AbortSignal) {
+    this.#write = write;
+    this.#call = clients.content.write({ signal });
+    this.#responses = this.#call.responses[Symbol.asyncIterator]();
+  }
+
+  /** Returns the response, after those of all earlier requests. */
+  async send(init: Partial<WriteContentRequest>): Promise<WriteContentResponse> {
+    await this.#flush();
+    await this.post(init);
+    return this.#receive();
+  }
+
+  /** Does not wait for the response, so that containerd hashes while the next data arrives. */
+  async post(init: Partial<WriteContentRequest>): Promise<void> {
+    const { ref, size, digest } = this.#write;
+    const request = WriteContentRequest.create({ ref, total: size, expected: digest, ...init });
+    if (this.#unanswered === unansweredMax) await this.#receive();
+    this.#unanswered++;
+    // If the call fails, the response has the reason.
+    ignoreRejection(this.#call.send(request));
+  }
+
+  /** Waits until containerd has stored what was posted. */
+  async #flush(): Promise<void> {
+    while (this.#unanswered > 0) await this.#receive();
+  }
+
+  async #receive(): Promise<WriteContentResponse> {
+    const { done, value } = await this.#responses.next();
+    if (done) throw new ShoalError('unavailable', `write of ${this.#write.ref} ended early`);
+    this.#unanswered--;
+    return value;
+  }
+
+  async end(): Promise<void> {
+    // A write that is resumed continues after this data. The caller has the first error already.
+    await Promise.allSettled([this.#flush()]);
+    this.#call.end();
+    await this.#responses.return?.();
+  }
+}
+
+/** Splits or joins chunks so that each request to containerd has about `writeBytesMax`. */
+async function* regroup(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let held: Uint8Array[] = [];
+  let size = 0;
+  for await (const piece of body) {
+    held.push(piece);
+    size += piece.length;
+    if (size < writeBytesMax) continue;
+    const joined = held.length === 1 ? piece : Buffer.concat(held);
+    for (let at = 0; at < joined.length; at += writeBytesMax) {
+      yield joined.subarray(at, at + writeBytesMax);
+    }
+    held = [];
+    size = 0;
+  }
+  if (size > 0) yield Buffer.concat(held);
+}
+
+async function* dataOf(
+  responses: AsyncIterable<{ readonly data: Uint8Array }>,
+): AsyncGenerator<Uint8Array> {
+  for await (const { data } of responses) yield data;
+}
+
+export class ContentStore {
+  readonly files: BlobFiles;
+  readonly #clients: Clients;
+
+  /** New blobs belong to the lease of `clients`, if it has one. */
+  constructor(clients: Clients) {
+    this.#clients = clients;
+    this.files = new BlobFiles(clients);
+  }
+
+  async has(digest: string): Promise<boolean> {
+    try {
+      await this.#clients.content.info({ digest }, { deadlineMs: callDeadlineMs });
+      return true;
+    } catch (error) {
+      if (isShoalError(error, 'not_found')) return false;
+      throw error;
+    }
+  }
+
+  /** Reads a manifest or configuration. Errors: not_found, data_loss (damaged, too large). */
+  async readDocument(digest: string): Promise<Buffer> {
+    const chunks: Uint8Array[] = [];
+    let size = 0;
+    const request = { digest, offset: 0, size: 0 };
+    const responses = this.#clients.content.read(request, { deadlineMs: callDeadlineMs });
+    for await (const data of verified(digest, dataOf(responses))) {
+      size += data.length;
+      if (size > documentBytesMax) {
+        throw new ShoalError('data_loss', `document ${digest} is larger than ${documentBytesMax}`);
+      }
+      chunks.push(data);
+    }
+    return Buffer.concat(chunks);
+  }
+
+  /** Adds or changes these labels and keeps all others. */
+  async addLabels(digest: string, labels: Readonly<Record<string, string>>): Promise<void> {
+    await this.#clients.content.update(
+      {
+        info: createInfo({ digest, labels }),
+        updateMask: createFieldMask({
+          paths: Object.keys(labels).map((name) => `labels.${name}`),
+        }),
+      },
+      { deadlineMs: callDeadlineMs },
+    );
+  }
+
+  async writeBytes(bytes: Uint8Array, write: BlobWrite, signal: AbortSignal): Promise<void> {
+    const source = async (offset: number): Promise<BlobSource> => ({
+      offset,
+      body: (async function* () {
+        yield bytes.subarray(offset);
+      })(),
+    });
+    await this.write(write, source, signal);
+  }
+
+  /**
+   * Stores a blob durably. Resolves to true if it already exists; then it is only added to the lease.
+   * Without an expected digest this is known only at the end and the blob is not added to the
+   * lease: write again with the digest. `onProgress` gets the number of bytes sent so far.
+   * An existing blob that is damaged is written again. Errors: data_loss if the size or the digest
+   * differs.
+   */
+  async write(
+    write: BlobWrite,
+    open: OpenSource,
+    signal: AbortSignal,
+    onProgress: (bytes: number) => void = () => {},
+  ): Promise<boolean> {
+    const { ref, digest, size, trustsSize } = write;
+    const existed = await this.#write(write, open, signal, onProgress);
+    if (!existed || digest === '') return existed;
+    if (!(await this.files.dropIfDamaged(digest, signal, trustsSize ? size : undefined)))
+      return true;
+    // containerd refuses a digest that it knows. Without one, it puts the file in place first.
+    await this.#write({ ...write, ref: `${ref}-repair`, digest: '' }, open, signal, onProgress);
+    if (await this.files.dropIfDamaged(digest, signal)) {
+      throw new ShoalError('data_loss', `blob ${digest} is damaged: wrong size or digest`);
+    }
+    await this.files.sync();
+    return false;
+  }
+
+  async #write(
+    write: BlobWrite,
+    open: OpenSource,
+    signal: AbortSignal,
+    onProgress: (bytes: number) => void,
+  ): Promise<boolean> {
+    const call = new WriteCall(this.#clients, write, signal);
+    try {
+      const status = await call.send({ action: WriteAction.STAT });
+      const end = await this.#transfer(call, write, status.offset, open, onProgress);
+      const { labels } = write;
+      await call.send({ action: WriteAction.COMMIT, total: end, offset: end, labels });
+      await this.files.sync();
+      return false;
+    } catch (error) {
+      if (isShoalError(error, 'already_exists')) return true;
+      if (isShoalError(error, 'failed_precondition')) {
+        await this.#discard(write.ref);
+        throw new ShoalError('data_loss', `blob ${write.digest} is damaged: wrong size or digest`, {
+          cause: error,
+        });
+      }
+      throw error;
+    } finally {
+      await call.end();
+    }
+  }
+
+  async #transfer(
+    call: WriteCall,
+    write: BlobWrite,
+    resumeAt: number,
+    open: OpenSource,
+    onProgress: (bytes: number) => void,
+  ): Promise<number> {
+    if (write.size > 0 && resumeAt === write.size) return resumeAt;
+    const source = await open(resumeAt);
+    let offset = source.offset;
+    // A write at offset 0 makes containerd drop the data of an earlier attempt.
+    for await (const data of withHeadroom(regroup(source.body))) {
+      if (write.size > 0 && offset + data.length > write.size) {
+        throw new ShoalError('failed_precondition', `more than ${write.size} bytes arrived`);
+      }
+      await call.post({ action: WriteAction.WRITE, offset, data });
+      countSpentBuffer(data);
+      offset += data.length;
+      onProgress(offset);
+    }
+    if (write.size > 0 && offset !== write.size) {
+      throw new ShoalError(
+        'unavailable',
+        `blob ${write.digest}: ${offset} of ${write.size} bytes arrived`,
+      );
+    }
+    return offset;
+  }
+
+  /** Deletes a damaged transfer, so that it is not resumed. */
+  async #discard(ref: string): Promise<void> {
+    try {
+      await this.#clients.content.abort({ ref }, { deadlineMs: callDeadlineMs });
+    } catch (error) {
+      if (!isShoalError(error, 'not_found')) throw error;
+    }
+  }
+}

@@ -1,0 +1,104 @@
+/** Loads an image archive: stores its files, unpacks its layers and creates its image records. */
+
+import type { ArchivedImage } from './archive-plan.ts';
+import { planForPlatforms } from './archive-platforms.ts';
+import { ContentStore } from './content-store.ts';
+import { type ImageStore, targetOf } from './image-store.ts';
+import { configLabels, manifestLabels } from './layers.ts';
+import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
+import { parseImageConfig } from './registry-client/image-config.ts';
+import {
+  type BlobDescriptor,
+  describeBlob,
+  mediaTypes,
+  renderManifest,
+} from './registry-client/manifest.ts';
+import type { Platform } from './registry-client/platform.ts';
+import { sha256Digest } from './registry-client/registry.ts';
+import { readArchive } from './transfer/archive-read.ts';
+import { type UnpackDeps, unpackLayers } from './unpack.ts';
+
+export interface LoadDeps extends LeaseDeps, UnpackDeps {
+  readonly store: ImageStore;
+}
+
+export interface ImportDeps extends LoadDeps {
+  readonly platform: Platform;
+}
+
+/** Unpacks the layers and creates the records of an image whose files are in the content store. */
+export async function loadImage(
+  image: ArchivedImage,
+  clients: LeasedClients,
+  deps: LoadDeps,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const content = new ContentStore(clients);
+  const { config, layers, manifestBytes, manifestDigest: digest, manifestType } = image;
+  const { diffIds } = parseImageConfig(image.configBytes, `configuration ${config.digest}`);
+  const whenStored = (): Promise<void> => Promise.resolve();
+  const input = { layers, diffIds, whenStored, checksFiles: true, signal };
+  const chainId = await unpackLayers(clients, deps, input);
+  if (chainId !== '') {
+    await content.addLabels(config.digest, configLabels(deps.snapshotter, chainId));
+  }
+  const labels = manifestLabels(config, layers);
+  const size = manifestBytes.length;
+  await content.writeBytes(manifestBytes, { ref: `shoal-${digest}`, size, digest, labels }, signal);
+  await content.addLabels(digest, labels);
+  // An image without a name is stored under its id, like Docker's untagged images.
+  const names = image.names.length > 0 ? image.names : [config.digest];
+  const target = targetOf(manifestType, digest, size);
+  for (const name of names) await deps.store.put(name, target, 'import');
+  return names;
+}
+
+export interface NewImage {
+  /** Empty for none. */
+  readonly name: string;
+  /** The configuration document. */
+  readonly config: object;
+  readonly layers: readonly BlobDescriptor[];
+}
+
+/** Makes an image of layers that are in the content store, and returns its id. */
+export async function createImage(
+  { name, config: document, layers }: NewImage,
+  clients: LeasedClients,
+  deps: LoadDeps,
+  signal: AbortSignal,
+): Promise<string> {
+  const configBytes = Buffer.from(JSON.stringify(document));
+  const digest = sha256Digest(configBytes);
+  const write = { ref: `shoal-${digest}`, size: configBytes.length, digest, labels: {} };
+  await new ContentStore(clients).writeBytes(configBytes, write, signal);
+  const config = describeBlob(mediaTypes.ociConfig, write);
+  const manifestBytes = renderManifest(config, layers);
+  const manifest = {
+    manifestBytes,
+    manifestType: mediaTypes.ociManifest,
+    manifestDigest: sha256Digest(manifestBytes),
+  };
+  const names = name === '' ? [] : [name];
+  await loadImage({ names, config, configBytes, layers, ...manifest }, clients, deps, signal);
+  return digest;
+}
+
+/** Returns the loaded names. Errors: invalid_argument (not an archive), data_loss (damaged). */
+export async function importArchive(
+  deps: ImportDeps,
+  archive: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+  wanted: readonly Platform[] = [],
+): Promise<readonly string[]> {
+  return withLease(deps, async (clients) => {
+    const importId = Buffer.from(deps.random.bytes(8)).toString('hex');
+    const content = new ContentStore(clients);
+    const files = await readArchive(archive, { content, importId }, signal);
+    const names: string[] = [];
+    for (const image of planForPlatforms(files, deps.platform, wanted)) {
+      names.push(...(await loadImage(image, clients, deps, signal)));
+    }
+    return names;
+  });
+}

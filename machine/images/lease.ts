@@ -1,0 +1,82 @@
+/**
+ * Leases protect new blobs and snapshots from containerd's garbage collector until an image refers
+ * to them.
+ */
+import type { Clock } from '#lib/clock';
+import { isShoalError } from '#lib/errors';
+import type { Random } from '#lib/random';
+import { type Clients, type Connection, callDeadlineMs } from '../containerd/connection.ts';
+
+/** Longer than any pull. After a crash, the lease and its unused content expire after this time. */
+const leaseMs = 24 * 3600 * 1000;
+
+const leaseIdPattern = /^shoal-[0-9a-f]{24}$/;
+
+export interface LeaseDeps {
+  readonly connection: Connection;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Clients whose new blobs and snapshots belong to a lease. */
+export interface LeasedClients extends Clients {
+  readonly leaseId: string;
+}
+
+/** Adds an existing blob, and all that it refers to, to a lease. */
+export type Hold = (digest: string) => Promise<unknown>;
+
+/** Runs `action` with clients whose new blobs and snapshots are protected until it ends. */
+export async function withLease<T>(
+  deps: LeaseDeps,
+  action: (clients: LeasedClients, hold: Hold) => Promise<T>,
+): Promise<T> {
+  const { leases } = deps.connection.clients;
+  const id = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`;
+  const expires = new Date(deps.clock.now() + leaseMs).toISOString();
+  await leases.create(
+    { id, labels: { 'containerd.io/gc.expire': expires } },
+    { deadlineMs: callDeadlineMs },
+  );
+  const hold: Hold = (digest) =>
+    leases.addResource(
+      { id, resource: { id: digest, type: 'content' } },
+      { deadlineMs: callDeadlineMs },
+    );
+  try {
+    return await action({ ...deps.connection.withLease(id), leaseId: id }, hold);
+  } finally {
+    await leases.delete({ id, sync: false }, { deadlineMs: callDeadlineMs });
+  }
+}
+
+/**
+ * The leases that an earlier run of the daemon has left. They let an interrupted pull continue, but
+ * they also keep its layers on the disk after the image is removed.
+ */
+export class AbandonedLeases {
+  readonly #leases: Clients['leases'];
+  #ids: readonly string[] = [];
+
+  constructor({ clients }: Connection) {
+    this.#leases = clients.leases;
+  }
+
+  /** Call this before the first `withLease`. */
+  async find(): Promise<void> {
+    const { leases } = await this.#leases.list({ filters: [] }, { deadlineMs: callDeadlineMs });
+    this.#ids = leases.map(({ id }) => id).filter((id) => leaseIdPattern.test(id));
+  }
+
+  /** Resolves when what only they have held is gone. */
+  async release(): Promise<void> {
+    for (const id of this.#ids) {
+      try {
+        await this.#leases.delete({ id, sync: true }, { deadlineMs: callDeadlineMs });
+      } catch (error) {
+        if (!isShoalError(error, 'not_found')) throw error;
+      }
+    }
+    this.#ids = [];
+  }
+}

@@ -1,0 +1,238 @@
+/**
+ * Pulls an image from its registry. Layers are downloaded in parallel, and unpacked in order while
+ * later ones are still downloading. The image record is created last, so an image is complete or
+ * absent.
+ */
+
+import { sleep } from '#lib/clock';
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { KeyedMutex } from '#lib/keyed-mutex';
+import { abortable, ignoreRejection } from '#lib/signal';
+import type { PullProgress } from '../runtime/types.ts';
+import { ContentStore } from './content-store.ts';
+import type { ImageOrigin, ImageStore } from './image-store.ts';
+import { targetOf } from './image-store.ts';
+import { configLabels, indexLabels, manifestLabels } from './layers.ts';
+import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
+import { parseImageConfig } from './registry-client/image-config.ts';
+import {
+  type BlobDescriptor,
+  type ManifestDocument,
+  parseManifest,
+} from './registry-client/manifest.ts';
+import { choosePlatform, type Platform, platformText, runsOn } from './registry-client/platform.ts';
+import { familiarName, type ImageReference, referenceName } from './registry-client/reference.ts';
+import type { FetchedManifest, ImageSource } from './registry-client/registry.ts';
+import { type UnpackDeps, unpackLayers } from './unpack.ts';
+
+/** Docker's default. More downloads would only share the same bandwidth. */
+const downloadsMax = 3;
+/** A broken transfer is resumed after a delay that doubles with each attempt. */
+const attemptsMax = 5;
+const retryFirstMs = 500;
+
+export interface PullDeps extends LeaseDeps, UnpackDeps {
+  readonly store: ImageStore;
+  readonly platform: Platform;
+  /** Locks each digest across all pulls, because containerd refuses a second writer of a blob. */
+  readonly transfers: KeyedMutex;
+}
+
+export interface PullInput {
+  readonly reference: ImageReference;
+  readonly repository: ImageSource;
+  /** `registry` by default. */
+  readonly origin?: ImageOrigin;
+  /** Undefined for the platform of this node. */
+  readonly platform: Platform | undefined;
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: PullProgress) => void;
+}
+
+/** The manifest to pull. `root` is the index that refers to it, or the manifest itself. */
+interface Resolved {
+  readonly root: FetchedManifest;
+  readonly manifest: FetchedManifest;
+  readonly config: BlobDescriptor;
+  readonly layers: readonly BlobDescriptor[];
+}
+
+const shortId = (digest: string): string => digest.slice(7, 19);
+
+export async function pullImage(deps: PullDeps, input: PullInput): Promise<void> {
+  const { reference } = input;
+  const name = referenceName(reference);
+  const resolved = await resolveManifest(deps, input);
+  await withLease(deps, async (clients) => {
+    await new Pull(deps, input, clients).run(resolved);
+    const { root } = resolved;
+    const target = targetOf(root.mediaType, root.digest, root.bytes.length);
+    await deps.store.put(name, target, input.origin ?? 'registry');
+  });
+}
+
+async function resolveManifest(deps: PullDeps, input: PullInput): Promise<Resolved> {
+  const { reference, repository, signal } = input;
+  const name = familiarName(referenceName(reference));
+  const root = await repository.manifest(reference.digest || reference.tag, signal);
+  const document = parseManifest(root.bytes, `manifest of ${name}`);
+  if (document.kind === 'manifest') return { root, manifest: root, ...document };
+  const chosen = chooseManifest(document, name, input.platform ?? deps.platform);
+  const manifest = await repository.manifest(chosen.digest, signal);
+  const inner = parseManifest(manifest.bytes, `manifest of ${name}`);
+  if (inner.kind === 'index') throw new ShoalError('data_loss', `${name}: an index in an index`);
+  // Record the index only for this node's platform; for another one, record the manifest itself.
+  const [preferred] = choosePlatform(document.manifests, deps.platform);
+  return { root: preferred?.digest === chosen.digest ? root : manifest, manifest, ...inner };
+}
+
+function chooseManifest(
+  { manifests }: Extract<ManifestDocument, { kind: 'index' }>,
+  name: string,
+  platform: Platform,
+): BlobDescriptor {
+  const [chosen] = choosePlatform(manifests, platform);
+  if (chosen !== undefined) return chosen;
+  const offered = manifests.flatMap((entry) =>
+    entry.platform ? [platformText(entry.platform)] : [],
+  );
+  const platforms = [...new Set(offered)].filter((text) => !text.startsWith('unknown/'));
+  const others = platforms.length === 0 ? '' : `, only for ${platforms.join(', ')}`;
+  const message = `${name} has no image for ${platformText(platform)}${others}`;
+  throw new ShoalError('not_found', message);
+}
+
+/** A pull under its lease. */
+class Pull {
+  readonly #deps: PullDeps;
+  readonly #input: PullInput;
+  readonly #clients: LeasedClients;
+  readonly #content: ContentStore;
+  /** Pulling an image again is the way to repair it. Other pulls trust the layers that they share. */
+  #checksFiles = false;
+
+  constructor(deps: PullDeps, input: PullInput, clients: LeasedClients) {
+    this.#deps = deps;
+    this.#input = input;
+    this.#clients = clients;
+    this.#content = new ContentStore(clients);
+  }
+
+  async run({ root, manifest, config, layers }: Resolved): Promise<void> {
+    const { signal } = this.#input;
+    this.#checksFiles = await this.#content.has(config.digest);
+    await this.#download(config, () => {});
+    const info = parseImageConfig(
+      await this.#content.readDocument(config.digest),
+      `configuration ${config.digest}`,
+    );
+    this.#checkPlatform(info.platform);
+    const chainId = await this.#pullLayers(layers, info.diffIds);
+    if (chainId !== '') {
+      await this.#content.addLabels(config.digest, configLabels(this.#deps.snapshotter, chainId));
+    }
+    await this.#writeDocument(manifest, manifestLabels(config, layers), signal);
+    if (root.digest !== manifest.digest) {
+      const { mediaType, digest, bytes } = manifest;
+      const size = bytes.length;
+      const chosen = { mediaType, digest, size, annotations: {}, platform: undefined };
+      await this.#writeDocument(root, indexLabels(chosen), signal);
+    }
+  }
+
+  /** Checks the platform in the configuration: an image without an index has it only there. */
+  #checkPlatform(offered: Platform): void {
+    const { platform, reference } = this.#input;
+    if (platform === undefined || runsOn(offered, platform)) return;
+    const name = familiarName(referenceName(reference));
+    const message = `${name} has no image for ${platformText(platform)}, only for ${platformText(offered)}`;
+    throw new ShoalError('not_found', message);
+  }
+
+  /** Downloads and unpacks the layers concurrently. The first failure ends both. */
+  async #pullLayers(
+    layers: readonly BlobDescriptor[],
+    diffIds: readonly string[],
+  ): Promise<string> {
+    const { signal } = this.#input;
+    const stored = new Map<string, Promise<void>>();
+    const waiting = [...new Map(layers.map((layer) => [layer.digest, layer])).values()];
+    const lanes: Promise<void>[] = Array.from({ length: downloadsMax }, () => Promise.resolve());
+    waiting.forEach((layer, index) => {
+      const lane = index % downloadsMax;
+      const done = (lanes[lane] ?? Promise.resolve()).then(() => this.#download(layer));
+      // `whenStored` and the final `Promise.all` report the failure.
+      ignoreRejection(done);
+      lanes[lane] = done;
+      stored.set(layer.digest, done);
+    });
+    const onLayer = (layer: BlobDescriptor): void =>
+      this.#input.onProgress({ id: shortId(layer.digest), status: 'Pull complete' });
+    const whenStored = async (layer: BlobDescriptor): Promise<void> => stored.get(layer.digest);
+    const input = { layers, diffIds, whenStored, onLayer, checksFiles: this.#checksFiles, signal };
+    const [chainId] = await Promise.all([
+      unpackLayers(this.#clients, this.#deps, input),
+      ...stored.values(),
+    ]);
+    return chainId;
+  }
+
+  async #writeDocument(
+    document: FetchedManifest,
+    labels: Readonly<Record<string, string>>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { digest, bytes } = document;
+    const write = { ref: `shoal-${digest}`, size: bytes.length, digest, labels };
+    await this.#withLock(digest, () => this.#content.writeBytes(bytes, write, signal));
+    // `writeBytes` does not set labels on an existing blob.
+    await this.#content.addLabels(digest, labels);
+  }
+
+  async #download(blob: BlobDescriptor, onProgress = this.#input.onProgress): Promise<void> {
+    const { clock } = this.#deps;
+    const { signal } = this.#input;
+    const id = shortId(blob.digest);
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const existed = await this.#withLock(blob.digest, () =>
+          this.#transfer(blob, id, onProgress),
+        );
+        onProgress({ id, status: existed ? 'Already exists' : 'Download complete' });
+        return;
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!isShoalError(error, 'unavailable') || attempt === attemptsMax) throw error;
+        onProgress({ id, status: `Retrying after: ${error.message}` });
+        await sleep(clock, retryFirstMs * 2 ** (attempt - 1), signal);
+      }
+    }
+  }
+
+  /**
+   * Locks the digest. Another pull may have stored the blob meanwhile, or a part to continue from.
+   */
+  #withLock<T>(digest: string, work: () => Promise<T>): Promise<T> {
+    const { signal } = this.#input;
+    const done = this.#deps.transfers.run(digest, async () => {
+      signal.throwIfAborted();
+      return work();
+    });
+    return abortable(ignoreRejection(done), signal);
+  }
+
+  #transfer(
+    blob: BlobDescriptor,
+    id: string,
+    onProgress: PullInput['onProgress'],
+  ): Promise<boolean> {
+    const { repository, signal } = this.#input;
+    const { digest, size } = blob;
+    return this.#content.write(
+      { ref: `shoal-${digest}`, size, digest, labels: {}, trustsSize: !this.#checksFiles },
+      (offset) => repository.blob(digest, offset, signal),
+      signal,
+      (current) => onProgress({ id, status: 'Downloading', current, total: size }),
+    );
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * Registry requests that do not pull an image: resolves a tag to its digest, and checks
+ * credentials.
+ */
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { Registries, RegistryAuth, RemoteImage } from '../../runtime/types.ts';
+import { type Authorization, accessDeniedError, authorize } from './authorization.ts';
+import { hubDomain, type RegistryEndpoint, resolveEndpoint } from './endpoint.ts';
+import { parseImageConfig } from './image-config.ts';
+import { parseManifest } from './manifest.ts';
+import { readMessage } from './message.ts';
+import { openRepository } from './mirrors.ts';
+import type { Platform } from './platform.ts';
+import { parseReference } from './reference.ts';
+import type { ImageSource } from './registry.ts';
+import type { RegistrySettings } from './settings.ts';
+import type { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
+import { HttpFailure } from './transport/failure.ts';
+import type { Fetch, HttpRequest, HttpResponse } from './transport/http.ts';
+
+/** Hosts that clients use for Docker Hub. */
+const hubPattern = /^(?:index\.|registry-1\.)?docker\.io$/;
+
+export type RegistryQueriesOptions = Pick<RegistrySettings, 'insecure' | 'mirrors'>;
+
+export interface RegistryQueriesDeps {
+  readonly fetch: Fetch;
+  readonly breaker: RegistryCircuitBreaker;
+}
+
+/** Converts a server such as `https://index.docker.io/v1/` to the domain in image names. */
+export function registryDomain(server: string): string {
+  const host = server.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
+  return host === '' || hubPattern.test(host) ? hubDomain : host;
+}
+
+export class RegistryQueries implements Registries {
+  readonly #options: RegistryQueriesOptions;
+  readonly #deps: RegistryQueriesDeps;
+
+  constructor(options: RegistryQueriesOptions, deps: RegistryQueriesDeps) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  async resolve(
+    text: string,
+    auth: RegistryAuth | undefined,
+    signal: AbortSignal,
+    isOptional = false,
+  ): Promise<RemoteImage> {
+    const reference = parseReference(text);
+    const fetch = isOptional ? this.#deps.breaker.createFetch() : this.#deps.fetch;
+    const repository = openRepository(reference, auth, this.#options, { fetch });
+    const fetched = await repository.manifest(reference.digest || reference.tag, signal);
+    const { mediaType, digest, bytes } = fetched;
+    const document = parseManifest(bytes, `manifest of ${text}`);
+    const platforms =
+      document.kind === 'index'
+        ? document.manifests.map(({ platform }) => platform)
+        : [await configPlatform(repository, document.config.digest, signal)];
+    return { mediaType, digest, sizeBytes: bytes.length, platforms: platforms.filter(isReal) };
+  }
+
+  async login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string> {
+    const domain = registryDomain(server);
+    const endpoint = resolveEndpoint(domain, this.#options.insecure);
+    try {
+      return await this.#login(endpoint, domain, auth, signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (isShoalError(error, 'unauthenticated'))
+        throw wrongCredentials(domain, error.details.reason);
+      if (!(error instanceof HttpFailure)) throw error;
+      throw new ShoalError('unavailable', `login to ${domain} failed: ${error.message}`, {
+        cause: error,
+      });
+    }
+  }
+
+  async #login(
+    endpoint: RegistryEndpoint,
+    subject: string,
+    auth: RegistryAuth,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const { request, response } = await this.#open(endpoint, signal);
+    response.cancel();
+    const { insecure, registry } = request;
+    // The registry needs no credentials.
+    if (response.status === 200) return '';
+    if (response.status !== 401) throw unexpectedStatus(subject, response.status);
+    const challengeHeader = response.headers['www-authenticate'] ?? '';
+    const input = {
+      challengeHeader,
+      auth,
+      scope: '',
+      subject,
+      insecure,
+      registry,
+      wantsIdentity: true,
+    };
+    const authorization = await authorize(input, this.#deps.fetch, signal);
+    await this.#verify(request, subject, authorization, signal);
+    return authorization.identityToken;
+  }
+
+  /**
+   * Checks that the registry accepts the authorization: the token server's answer does not prove
+   * that.
+   */
+  async #verify(
+    request: HttpRequest,
+    subject: string,
+    { header }: Authorization,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const headers = { authorization: header };
+    const response = await this.#deps.fetch({ ...request, headers }, signal);
+    const { status } = response;
+    if (status === 401 || status === 403) {
+      throw accessDeniedError(
+        { auth: undefined, subject },
+        { status, text: await readMessage(response) },
+      );
+    }
+    response.cancel();
+    if (status !== 200) throw unexpectedStatus(subject, status);
+  }
+
+  /** Falls back to plain HTTP for insecure registries. */
+  async #open(
+    { host, insecure, registry }: RegistryEndpoint,
+    signal: AbortSignal,
+  ): Promise<{ readonly request: HttpRequest; readonly response: HttpResponse }> {
+    const send = async (scheme: string) => {
+      const request = { url: `${scheme}://${host}/v2/`, headers: {}, insecure, registry };
+      return { request, response: await this.#deps.fetch(request, signal) };
+    };
+    try {
+      return await send('https');
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!insecure || !(error instanceof HttpFailure)) throw error;
+      return send('http');
+    }
+  }
+}
+
+async function configPlatform(
+  repository: ImageSource,
+  digest: string,
+  signal: AbortSignal,
+): Promise<Platform> {
+  const bytes = await repository.document(digest, signal);
+  return parseImageConfig(bytes, `configuration ${digest}`).platform;
+}
+
+/** Returns false for attestations, which have the platform `unknown`. */
+function isReal(platform: Platform | undefined): platform is Platform {
+  return platform !== undefined && platform.os !== 'unknown' && platform.os !== '';
+}
+
+function unexpectedStatus(subject: string, status: number): ShoalError {
+  return new ShoalError('unavailable', `registry ${subject} answered HTTP ${status} to a login`);
+}
+
+function wrongCredentials(subject: string, reason = ''): ShoalError {
+  const why = `login to ${subject} failed: unauthorized: incorrect username or password`;
+  return new ShoalError('unauthenticated', `${why}${reason && `; the registry says: ${reason}`}`);
+}

@@ -1,0 +1,196 @@
+/**
+ * Unpacks layers into snapshots. Each layer is applied on top of the previous one and committed
+ * under its chain id, so layers that images share are unpacked only once. Its files are on the disk
+ * before it is committed.
+ */
+
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import type { Random } from '#lib/random';
+import { createInfo } from '#proto/gen/containerd/snapshots';
+import { createDescriptor } from '#proto/gen/containerd/types';
+import { createFieldMask } from '#proto/gen/google';
+import { callDeadlineMs } from '../containerd/connection.ts';
+import { type LayerFiles, syncedBytesLabel, topDirectory } from './layer-files.ts';
+import { chainIds } from './layers.ts';
+import type { LeasedClients } from './lease.ts';
+import type { BlobDescriptor } from './registry-client/manifest.ts';
+
+export interface UnpackDeps {
+  readonly random: Random;
+  readonly snapshotter: string;
+  readonly layerFiles: LayerFiles;
+}
+
+export interface UnpackInput {
+  readonly layers: readonly BlobDescriptor[];
+  readonly diffIds: readonly string[];
+  /** Resolves once the layer's blob is in the content store. */
+  readonly whenStored: (layer: BlobDescriptor) => Promise<void>;
+  /** Called for each layer that had to be unpacked. */
+  readonly onLayer?: (layer: BlobDescriptor) => void;
+  /** Whether to measure the files of layers that were synced. The others are always checked. */
+  readonly checksFiles?: boolean;
+  /** Aborts the unpacking. */
+  readonly signal?: AbortSignal;
+}
+
+interface Step {
+  readonly layer: BlobDescriptor;
+  readonly parent: string;
+  readonly chainId: string;
+  readonly diffId: string;
+}
+
+const callOptions = { deadlineMs: callDeadlineMs };
+
+class Unpacker {
+  readonly #clients: LeasedClients;
+  readonly #deps: UnpackDeps;
+  readonly #input: UnpackInput;
+
+  constructor(clients: LeasedClients, deps: UnpackDeps, input: UnpackInput) {
+    this.#clients = clients;
+    this.#deps = deps;
+    this.#input = input;
+  }
+
+  /** Makes sure that the layer is unpacked and whole. Returns whether its files are new. */
+  async provide(step: Step): Promise<boolean> {
+    const labels = await this.#hold(step.chainId);
+    if (labels === undefined) {
+      await this.#create(step);
+      return true;
+    }
+    const syncedBytes = labels[syncedBytesLabel];
+    if (syncedBytes !== undefined && this.#input.checksFiles !== true) return false;
+    const directory = await this.#directoryOf(step.chainId);
+    const { layerFiles } = this.#deps;
+    if (syncedBytes !== undefined && (await layerFiles.hasSize(directory, syncedBytes))) {
+      return false;
+    }
+    return this.#repair(step, directory);
+  }
+
+  /**
+   * Returns the labels of a snapshot, or undefined if it does not exist. The lease keeps it even if
+   * the image that has it is removed meanwhile.
+   */
+  async #hold(key: string): Promise<Readonly<Record<string, string>> | undefined> {
+    const { snapshotter } = this.#deps;
+    const { leases, leaseId, snapshots } = this.#clients;
+    const resource = { id: key, type: `snapshots/${snapshotter}` };
+    await leases.addResource({ id: leaseId, resource }, callOptions);
+    try {
+      return (await snapshots.stat({ snapshotter, key }, callOptions)).info?.labels ?? {};
+    } catch (error) {
+      if (isShoalError(error, 'not_found')) return undefined;
+      throw error;
+    }
+  }
+
+  async #create(step: Step): Promise<void> {
+    const { snapshotter, layerFiles } = this.#deps;
+    const { key, directory } = await this.#extract(step);
+    try {
+      const labels = await layerFiles.sync(directory, this.#input.signal);
+      const request = { snapshotter, name: step.chainId, key, labels, parent: '' };
+      await this.#clients.snapshots.commit(request, callOptions);
+    } catch (error) {
+      await this.#remove(key);
+      // Another pull has committed the same layer meanwhile.
+      if (!isShoalError(error, 'already_exists')) throw error;
+    }
+  }
+
+  /** A snapshot with containers or other layers on it cannot be removed, so only its files change. */
+  async #repair(step: Step, directory: string): Promise<boolean> {
+    const { snapshotter, layerFiles } = this.#deps;
+    const { signal } = this.#input;
+    const fresh = await this.#extract(step);
+    try {
+      const layer = { digest: step.layer.digest, directory };
+      const wasDamaged = await layerFiles.repair(layer, fresh.directory, signal);
+      const labels = await layerFiles.sync(directory, signal);
+      const info = createInfo({ name: step.chainId, labels });
+      const updateMask = createFieldMask({ paths: [`labels.${syncedBytesLabel}`] });
+      await this.#clients.snapshots.update({ snapshotter, info, updateMask }, callOptions);
+      return wasDamaged;
+    } finally {
+      await this.#remove(fresh.key);
+    }
+  }
+
+  /** Unpacks the layer into a new snapshot, which the caller commits or removes. */
+  async #extract(step: Step): Promise<{ readonly key: string; readonly directory: string }> {
+    const { layer, parent, chainId, diffId } = step;
+    const { signal, whenStored } = this.#input;
+    await whenStored(layer);
+    const key = this.#newKey('extract', chainId);
+    const request = { snapshotter: this.#deps.snapshotter, key, parent, labels: {} };
+    const { mounts } = await this.#clients.snapshots.prepare(request, callOptions);
+    try {
+      const { mediaType, digest, size } = layer;
+      const diff = createDescriptor({ mediaType, digest, size });
+      const { applied } = await this.#clients.diff.apply(
+        // containerd 1.6 ignores `syncFs`.
+        { diff, mounts, payloads: {}, syncFs: false },
+        // No deadline: on a slow disk a layer of 10 GB takes an hour.
+        signal === undefined ? {} : { signal },
+      );
+      if (applied?.digest === diffId) return { key, directory: topDirectory(mounts) };
+      const message = `layer ${digest} unpacks to ${applied?.digest}, its image says ${diffId}`;
+      throw new ShoalError('data_loss', message);
+    } catch (error) {
+      await this.#remove(key);
+      throw error;
+    }
+  }
+
+  /** containerd tells the directory of a layer only in the mounts of a view. */
+  async #directoryOf(chainId: string): Promise<string> {
+    const key = this.#newKey('view', chainId);
+    const request = { snapshotter: this.#deps.snapshotter, key, parent: chainId, labels: {} };
+    try {
+      const { mounts } = await this.#clients.snapshots.view(request, callOptions);
+      await this.#remove(key);
+      return topDirectory(mounts);
+    } catch (error) {
+      // If the directory is gone, the error names it.
+      const missing = /failed to stat parent: stat (\/.+\/fs): no such file/.exec(explain(error));
+      if (missing?.[1] === undefined) throw error;
+      return missing[1];
+    }
+  }
+
+  #newKey(purpose: string, chainId: string): string {
+    return `${purpose}-${Buffer.from(this.#deps.random.bytes(6)).toString('hex')} ${chainId}`;
+  }
+
+  async #remove(key: string): Promise<void> {
+    await this.#clients.snapshots.remove({ snapshotter: this.#deps.snapshotter, key }, callOptions);
+  }
+}
+
+/** Returns the top chain id. Errors: data_loss if a layer does not match the configuration. */
+export async function unpackLayers(
+  clients: LeasedClients,
+  deps: UnpackDeps,
+  input: UnpackInput,
+): Promise<string> {
+  const { layers, diffIds } = input;
+  if (layers.length !== diffIds.length) {
+    throw new ShoalError(
+      'data_loss',
+      `the image has ${layers.length} layers but its configuration lists ${diffIds.length}`,
+    );
+  }
+  const unpacker = new Unpacker(clients, deps, input);
+  const chain = chainIds(diffIds);
+  let parent = '';
+  for (const [index, layer] of layers.entries()) {
+    const step = { layer, parent, chainId: chain[index] ?? '', diffId: diffIds[index] ?? '' };
+    if (await unpacker.provide(step)) input.onLayer?.(layer);
+    parent = step.chainId;
+  }
+  return parent;
+}

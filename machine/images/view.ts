@@ -1,0 +1,142 @@
+/**
+ * Gives read-only access to the unpacked file system of an image, through a temporary view snapshot
+ * and, if the image has several layers, a temporary mount.
+ */
+import { execFile } from 'node:child_process';
+import { mkdir, rmdir } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { promisify } from 'node:util';
+import { assert } from '#lib/assert';
+import type { Mount } from '#proto/gen/containerd/types';
+import { callDeadlineMs } from '../containerd/connection.ts';
+import { type LeaseDeps, withLease } from './lease.ts';
+
+const run = promisify(execFile);
+const mountWaitMsMax = 10_000;
+
+/** Returns the directory behind a single bind mount, which can be read without mounting. */
+function plainFolder(mounts: readonly Mount[]): string | undefined {
+  const [mount] = mounts;
+  if (mounts.length !== 1 || mount === undefined) return undefined;
+  if (mount.type === 'bind' || mount.options.includes('rbind')) return mount.source;
+  return undefined;
+}
+
+/**
+ * Makes the layer paths relative, because the options of a mount must fit into one page (4 KiB).
+ */
+export function shortenLowerdirs(options: readonly string[]): {
+  readonly folder: string;
+  readonly options: readonly string[];
+} {
+  const lower = options.find((option) => option.startsWith('lowerdir='));
+  const paths = lower?.slice('lowerdir='.length).split(':') ?? [];
+  // All paths are …/snapshots/<number>/fs, so they share the directory two levels up.
+  const folder = paths[0] === undefined ? '/' : dirname(dirname(paths[0]));
+  const short = paths.map((path) => relative(folder, path)).join(':');
+  return {
+    folder,
+    options: options.map((option) => (option === lower ? `lowerdir=${short}` : option)),
+  };
+}
+
+async function mountView(mount: Mount, target: string, more: readonly string[]): Promise<void> {
+  const { folder, options } = shortenLowerdirs(mount.options);
+  const limits = { cwd: folder, timeout: mountWaitMsMax };
+  const type = mount.type === 'bind' ? 'none' : mount.type;
+  const text = [...new Set([...options, ...more])].join(',');
+  await run('mount', ['-t', type, '-o', text, mount.source, target], limits);
+}
+
+export interface ImageViewsOptions {
+  readonly snapshotter: string;
+  /** A directory for the temporary mounts. */
+  readonly mountFolder: string;
+}
+
+export class ImageViews {
+  readonly #options: ImageViewsOptions;
+  readonly #deps: LeaseDeps;
+
+  constructor(options: ImageViewsOptions, deps: LeaseDeps) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /**
+   * Calls `read` with the root directory of the layers with this chain id. Returns undefined for an
+   * image without layers. Errors: not_found if the layers are not unpacked.
+   */
+  async withRoot<T>(chainId: string, read: (root: string) => Promise<T>): Promise<T | undefined> {
+    if (chainId === '') return undefined;
+    const { snapshotter } = this.#options;
+    return withLease(this.#deps, async ({ snapshots }) => {
+      const suffix = Buffer.from(this.#deps.random.bytes(6)).toString('hex');
+      const key = `view-${suffix} ${chainId}`;
+      const options = { deadlineMs: callDeadlineMs };
+      const { mounts } = await snapshots.view(
+        { snapshotter, key, parent: chainId, labels: {} },
+        options,
+      );
+      try {
+        const folder = plainFolder(mounts);
+        if (folder !== undefined) return await read(folder);
+        return await this.#withMounted(mounts, suffix, read);
+      } finally {
+        await snapshots.remove({ snapshotter, key }, options);
+      }
+    });
+  }
+
+  /** A directory where a view can be mounted; each key has its own. */
+  pointOf(key: string): string {
+    return join(this.#options.mountFolder, key);
+  }
+
+  /** Mounts a view at `point` during `work`, so that containers can be given its files. */
+  async whileMounted<T>(
+    mounts: readonly Mount[],
+    point: string,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const [mount] = mounts;
+    assert(mount !== undefined, 'a view has a mount');
+    await this.unmountLeftover(point);
+    await mkdir(point, { recursive: true, mode: 0o700 });
+    await mountView(mount, point, ['ro']);
+    try {
+      return await work();
+    } finally {
+      await run('umount', [point], { timeout: mountWaitMsMax });
+      await rmdir(point);
+    }
+  }
+
+  /** Unmounts what a crash during `whileMounted` has left. */
+  async unmountLeftover(point: string): Promise<void> {
+    const isMounted = await run('mountpoint', ['-q', point], { timeout: mountWaitMsMax }).then(
+      () => true,
+      () => false,
+    );
+    if (isMounted) await run('umount', [point], { timeout: mountWaitMsMax });
+    await rmdir(point).catch(() => {});
+  }
+
+  async #withMounted<T>(
+    mounts: readonly Mount[],
+    suffix: string,
+    read: (root: string) => Promise<T>,
+  ): Promise<T | undefined> {
+    const [mount] = mounts;
+    if (mount === undefined) return undefined;
+    const target = join(this.#options.mountFolder, suffix);
+    await mkdir(target, { recursive: true, mode: 0o700 });
+    await mountView(mount, target, ['ro', 'nosuid', 'nodev', 'noexec']);
+    try {
+      return await read(target);
+    } finally {
+      await run('umount', [target], { timeout: mountWaitMsMax });
+      await rmdir(target);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+/** Looks up what log drivers tell about a container. */
+import type { LogOrigin } from '#proto/model/logging/log-origin';
+import { type Connection, callDeadlineMs } from '../../containerd/connection.ts';
+import { imageLabel, parseRecord } from '../../containerd/containers/record.ts';
+import { unlessMissing } from '../../containerd/containers/record-store.ts';
+import { textOf } from '../../containerd/values.ts';
+
+interface SpecWithEnvironment {
+  readonly process?: { readonly env?: readonly string[] };
+}
+
+/** With the variables of the image. Returns undefined if there is no such container. */
+export async function findLogOrigin(
+  id: string,
+  { clients }: Connection,
+  hostname: string,
+): Promise<LogOrigin | undefined> {
+  const found = await unlessMissing(clients.containers.get({ id }, { deadlineMs: callDeadlineMs }));
+  const container = found?.container;
+  const record = container && parseRecord(container);
+  if (container === undefined || record === undefined) return undefined;
+  const { request, commandLine, createdAt } = record;
+  const spec = JSON.parse(textOf(container.spec) || '{}') as SpecWithEnvironment;
+  const env = (spec.process?.env ?? []).map((entry): [string, string] => {
+    const [, name = '', value = ''] = /^([^=]*)=?(.*)$/s.exec(entry) ?? [];
+    return [name, value];
+  });
+  return {
+    containerId: id,
+    name: request.name,
+    imageId: container.labels[imageLabel] ?? '',
+    imageName: request.imageText ?? request.image,
+    command: commandLine,
+    createdAt,
+    env: Object.fromEntries(env),
+    labels: request.labels,
+    hostname,
+  };
+}

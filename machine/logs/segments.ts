@@ -1,0 +1,212 @@
+/**
+ * Writes the rotated log of a container, of which it keeps the newest files. A single writer appends
+ * batches of frames. After a crash it truncates an incomplete frame at the end.
+ */
+import { type FileHandle, open } from 'node:fs/promises';
+import { assert } from '#lib/assert';
+import { makeDirectory } from '#lib/disk/durable-file';
+import { diskProblemOf, withPath } from '#lib/disk/problem';
+import {
+  type FrameKind,
+  type FrameStream,
+  frameHeadBytes,
+  readFrameHead,
+  writeFrameHead,
+} from './frame.ts';
+import type { LogLimits } from './limits.ts';
+import {
+  compressSegment,
+  isCompressed,
+  listSegments,
+  openSegment,
+  removeSegment,
+  segmentPath,
+} from './segment-files.ts';
+
+/** Bytes per read while looking for the last frame. */
+const scanBytes = 256 * 1024;
+
+export type RawPositions = Readonly<Record<FrameStream, number>>;
+
+interface Scan {
+  /** The offset after the last complete frame. */
+  readonly end: number;
+  readonly positions: Partial<Record<FrameStream, number>>;
+}
+
+const emptyScan: Scan = { end: 0, positions: {} };
+
+function streamOf(kind: FrameKind): FrameStream {
+  return kind === 'stdout' || kind === 'stdout-mark' ? 'stdout' : 'stderr';
+}
+
+/** Reads the frame heads of a file up to the first incomplete frame. */
+async function scanSegment(folder: string, segment: number): Promise<Scan> {
+  const handle = await openSegment(folder, segment);
+  if (handle === undefined) return emptyScan;
+  try {
+    const { size } = await handle.stat();
+    const positions: Partial<Record<FrameStream, number>> = {};
+    const block = Buffer.alloc(Math.min(size, scanBytes));
+    let end = 0;
+    for (let more = size > 0; more; ) {
+      const { bytesRead } = await handle.read(block, 0, block.length, end);
+      const known = block.subarray(0, bytesRead);
+      let at = 0;
+      for (;;) {
+        const head = readFrameHead(known, at);
+        if (head === undefined) break;
+        const next = at + frameHeadBytes + head.length;
+        if (end + next > size) break;
+        positions[streamOf(head.kind)] = head.rawEnd;
+        at = next;
+        if (at > bytesRead) break;
+      }
+      end += at;
+      more = at > 0 && end < size;
+    }
+    return { end, positions };
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Renders the start of a file, which stores both positions even if a stream gets no line. */
+function renderMarks(positions: RawPositions): Buffer {
+  const marks = Buffer.alloc(2 * frameHeadBytes);
+  const common = { length: 0, timeMs: 0, timeNs: 0 };
+  writeFrameHead(marks, 0, { kind: 'stdout-mark', rawEnd: positions.stdout, ...common });
+  const second = { kind: 'stderr-mark' as const, rawEnd: positions.stderr, ...common };
+  writeFrameHead(marks, frameHeadBytes, second);
+  return marks;
+}
+
+/** Takes missing positions from older files: after a crash the newest file may have no marks. */
+async function completePositions(
+  folder: string,
+  older: readonly number[],
+  newest: Scan['positions'],
+): Promise<RawPositions> {
+  let positions = newest;
+  for (const number of older) {
+    if (positions.stdout !== undefined && positions.stderr !== undefined) break;
+    positions = { ...(await scanSegment(folder, number)).positions, ...positions };
+  }
+  return { stdout: 0, stderr: 0, ...positions };
+}
+
+export class SegmentWriter {
+  readonly folder: string;
+  readonly #limits: LogLimits;
+  #number: number;
+  #size: number;
+  #positions: RawPositions;
+  /** Undefined while the file cannot be opened. Each append then tries again. */
+  #handle: FileHandle | undefined;
+  /** The files that are being compressed, one after the other. */
+  #compressing = Promise.resolve();
+  readonly #closing = new AbortController();
+
+  private constructor(
+    folder: string,
+    limits: LogLimits,
+    number: number,
+    found: { readonly size: number; readonly positions: RawPositions },
+  ) {
+    this.folder = folder;
+    this.#limits = limits;
+    this.#number = number;
+    this.#size = found.size;
+    this.#positions = found.positions;
+  }
+
+  /** Opens the newest file, or creates the first one. Succeeds on a disk that takes no writes. */
+  static async open(folder: string, limits: LogLimits): Promise<SegmentWriter> {
+    const existing = [...(await listSegments(folder))].reverse();
+    const [newest = 1] = existing;
+    // After a power failure, the file that followed a compressed one may be missing.
+    const isClosed = existing.length > 0 && (await isCompressed(folder, newest));
+    const number = isClosed ? newest + 1 : newest;
+    const older = existing.filter((other) => other < number);
+    const scan = existing.includes(number) ? await scanSegment(folder, number) : emptyScan;
+    const positions = await completePositions(folder, older, scan.positions);
+    const writer = new SegmentWriter(folder, limits, number, { size: scan.end, positions });
+    await writer.#file().catch((error: unknown) => {
+      if (diskProblemOf(error) === undefined) throw error;
+    });
+    return writer;
+  }
+
+  /** The position up to which each raw file has been copied. */
+  get positions(): RawPositions {
+    return this.#positions;
+  }
+
+  /** Appends complete frames of one stream. `rawEnd` is the position of the last one. */
+  async append(stream: FrameStream, frames: Uint8Array, rawEnd: number): Promise<void> {
+    assert(rawEnd >= this.#positions[stream], 'the raw position never decreases');
+    if (this.#size + frames.length > this.#limits.segmentBytesMax && this.#size > 0) {
+      await this.#rotate();
+    }
+    if (this.#size === 0) await this.#write(renderMarks(this.#positions));
+    await this.#write(frames);
+    this.#positions = { ...this.#positions, [stream]: rawEnd };
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#compressing;
+    await this.#closeFile();
+  }
+
+  /** Opens the current file and cuts off an incomplete frame at its end. */
+  async #file(): Promise<FileHandle> {
+    if (this.#handle !== undefined) return this.#handle;
+    await makeDirectory(this.folder, 0o700);
+    const handle = await open(segmentPath(this.folder, this.#number), 'a', 0o600);
+    try {
+      await handle.truncate(this.#size);
+    } catch (error) {
+      await handle.close();
+      throw error;
+    }
+    this.#handle = handle;
+    return handle;
+  }
+
+  async #closeFile(): Promise<void> {
+    const handle = this.#handle;
+    this.#handle = undefined;
+    await handle?.close();
+  }
+
+  async #write(bytes: Uint8Array): Promise<void> {
+    const handle = await this.#file();
+    try {
+      await handle.appendFile(bytes);
+    } catch (error) {
+      // A part may have been written: remove it, or later frames would be unreadable. If that fails,
+      // too, opening the file again does it.
+      await handle.truncate(this.#size).catch(() => this.#closeFile());
+      throw withPath(error, segmentPath(this.folder, this.#number));
+    }
+    this.#size += bytes.length;
+  }
+
+  async #rotate(): Promise<void> {
+    await this.#closeFile();
+    this.#number++;
+    this.#size = 0;
+    await this.#file();
+    const numbers = await listSegments(this.folder);
+    const complete = this.#number - 1;
+    if (this.#limits.isCompressed === true) {
+      const compress = () => compressSegment(this.folder, complete, this.#closing.signal);
+      // If it fails, the file stays as it is.
+      this.#compressing = this.#compressing.then(compress).catch(() => undefined);
+    }
+    for (const number of numbers.slice(0, -this.#limits.segmentsMax)) {
+      await removeSegment(this.folder, number);
+    }
+  }
+}

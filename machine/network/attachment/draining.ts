@@ -1,0 +1,55 @@
+/** Waits until no node sends new connections to a container that is to stop. */
+
+import type { NodeTables } from '#agent/tables/tables';
+import type { Clock } from '#lib/clock';
+import type { NetworkTable } from '#proto/gen/shoal';
+import { EndpointState } from '#proto/gen/shoal';
+
+/**
+ * Other nodes apply a change within tenths of a second; a change of the leader takes a second or
+ * two. The leader itself waits no longer than this for a node that hangs
+ * (manager/network-tables/limits.ts).
+ */
+const drainMs = 10_000;
+
+export interface DrainDeps {
+  readonly clock: Clock;
+  readonly tables: Pick<NodeTables, 'tables' | 'onChange' | 'isDrained'>;
+}
+
+/**
+ * Resolves when no node sends new connections to the task any more: at once if none did, and after
+ * `drainMs` in any case. During a change of the leader it keeps waiting, because other nodes may
+ * not know yet.
+ */
+export function waitForDrain(
+  { tables, clock }: DrainDeps,
+  taskId: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const isOver = (): boolean => signal.aborted || tables.isDrained(taskId);
+  if (isOver() || !isServing(tables.tables(), taskId)) return Promise.resolve();
+  return new Promise((resolve) => {
+    const done = (): void => {
+      timer.cancel();
+      endWatch();
+      signal.removeEventListener('abort', done);
+      resolve();
+    };
+    const timer = clock.schedule(drainMs, done);
+    const endWatch = tables.onChange(() => {
+      if (isOver()) done();
+    });
+    signal.addEventListener('abort', done, { once: true });
+  });
+}
+
+/** Whether nodes may send connections to the task, as a backend of an address or a port. */
+function isServing(tables: readonly NetworkTable[], taskId: string): boolean {
+  return tables.some(({ endpoints, services }) => {
+    const endpoint = endpoints.find((each) => each.taskId === taskId);
+    if (endpoint === undefined || endpoint.state === EndpointState.ENDPOINT_STARTING) return false;
+    const service = services.find(({ serviceId }) => serviceId === endpoint.serviceId);
+    return service !== undefined && service.virtualIps.length + service.ports.length > 0;
+  });
+}

@@ -1,0 +1,198 @@
+/**
+ * Computes what the kernel needs for a bridge network: a namespace with a Linux bridge, whose ports
+ * lead to the containers and to the node, and the other ends of these links. Pure.
+ */
+import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import * as names from '../names.ts';
+import type { Part } from '../sandbox/desired.ts';
+import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
+import { canonicalIp, type LinkState } from '../sandbox/state.ts';
+import type { NetworkStep, ObservedNamespace } from '../types.ts';
+import { withPrefixes } from './endpoints.ts';
+import { requestedSysctls, settingsOf } from './options.ts';
+import type { BridgeEndpoint, BridgeNetwork, InterfaceSettings } from './types.ts';
+
+const bridgeLink = 'switch';
+const nodeLink = 'node';
+
+export function isBridgeDevice(name: string): boolean {
+  return name === bridgeLink || name === nodeLink || names.shortIdOfLink(name) !== undefined;
+}
+
+export function bridgePart(network: BridgeNetwork, namespacePrefix: string): Part {
+  const { mtuBytes: mtu, nodeDevice, isIsolating } = settingsOf(network);
+  const port = { mtu, isUp: true, master: bridgeLink };
+  const links = new Map<string, LinkState>([
+    [bridgeLink, { mtu, isUp: true, isBridge: true }],
+    [nodeLink, { ...port, nodeDevice }],
+  ]);
+  for (const { containerId, device, hardware } of network.endpoints) {
+    const namespace = names.containerNamespace(namespacePrefix, containerId);
+    const veth = { namespace, device, hardware };
+    links.set(names.linkName(containerId), { ...port, veth, isIsolated: isIsolating });
+  }
+  const namespace = names.bridgeNamespace(namespacePrefix, network.id);
+  const steps: NetworkStep[] = [
+    // The namespace only switches frames.
+    { kind: 'sysctl', namespace, settings: { 'net.ipv4.ip_forward': '0' } },
+    { kind: 'ip', namespace, lines: ['link set lo up'] },
+  ];
+  return { namespace, creation: { steps }, links, ownsAll: true };
+}
+
+function addressLine(address: string, device: string): string {
+  return `address replace ${address} dev ${device} ${address.includes(':') ? 'nodad' : 'brd +'}`;
+}
+
+/** The group comes first: the node's rules know the link by it. All lines can be repeated. */
+export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
+  const { nodeDevice } = settingsOf(network);
+  const group = network.isInternal ? names.internalBridgeGroup : names.bridgeGroup;
+  const gateways = network.pools.map(({ gateway }) => gateway);
+  const lines = [
+    `link set dev ${nodeDevice} group ${group} up`,
+    ...withPrefixes(network, gateways).map((address) => addressLine(address, nodeDevice)),
+  ];
+  return [{ kind: 'ip', namespace: undefined, lines }];
+}
+
+/** What the node's end of the network lacks, and the steps that restore it. */
+export function planNodeRepair(
+  network: BridgeNetwork,
+  node: ObservedNamespace,
+): { readonly faults: string[]; readonly steps: NetworkStep[] } {
+  const { nodeDevice } = settingsOf(network);
+  const addresses = [...node.addresses].map((text) => text.split('/')[0]);
+  const unrouted = network.pools.filter(({ subnet }) => {
+    const [start = '', length] = subnet.split('/');
+    return !node.routes.some(
+      ({ destination }) => destination === `${canonicalIp(start)}/${length}`,
+    );
+  });
+  const faults = [
+    ...(node.links.get(nodeDevice)?.isUp === true ? [] : [`link ${nodeDevice} is down`]),
+    ...network.pools
+      .map(({ gateway }) => `${nodeDevice} ${canonicalIp(gateway)}`)
+      .flatMap((text) => (addresses.includes(text) ? [] : `missing address ${text}`)),
+    ...unrouted.map(({ subnet }) => `missing route ${subnet} dev ${nodeDevice}`),
+  ];
+  const lines = unrouted.map(({ subnet }) => `route replace ${subnet} dev ${nodeDevice}`);
+  const routes: NetworkStep[] =
+    lines.length === 0 ? [] : [{ kind: 'ip', namespace: undefined, lines }];
+  return { faults, steps: faults.length === 0 ? [] : [...planNodeSide(network), ...routes] };
+}
+
+/** Priorities beyond this are ranked as equal, so that a metric fits into 32 bits. */
+const priorityMax = 2 ** 14;
+const positionsMax = 2 ** 14;
+const internalMetric = 2 ** 30;
+
+/**
+ * Ranks a network among those of its container, lowest first: open before internal, then by
+ * priority, then by the number of the interface. An interface without a number is ranked by the id
+ * of its network. Each network has routes of its own, so the next takes over when one is disconnected.
+ */
+function metricOf({ id, isInternal }: BridgeNetwork, { device, priority = 0 }: BridgeEndpoint) {
+  const rank = priorityMax - Math.max(-priorityMax, Math.min(priority, priorityMax));
+  const number = /^eth(\d{1,3})$/.exec(device)?.[1];
+  const position = number ? Number(number) : positionsMax / 2 + Number.parseInt(id.slice(0, 3), 16);
+  return (isInternal ? internalMetric : 0) + rank * positionsMax + position;
+}
+
+/**
+ * Sends multicasts and 255.255.255.255 of programs that name no interface to the network. They would
+ * otherwise follow the default route to the gateway network, where no neighbour listens.
+ */
+function multicastRoutes(network: BridgeNetwork, endpoint: BridgeEndpoint): string[] {
+  const target = `dev ${endpoint.device} metric ${metricOf(network, endpoint)}`;
+  // For IPv6 the kernel has a route to ff00::/8 on every interface, so only longer prefixes win.
+  const groups6 = ['ff00::/9', 'ff80::/9'].map((block) => `multicast ${block} table local`);
+  const groups = ['224.0.0.0/4', '255.255.255.255', ...(network.pools.length > 1 ? groups6 : [])];
+  return groups.map((group) => `route replace ${group} ${target}`);
+}
+
+/** The default route stays on the gateway network. All steps can be repeated. */
+export function planContainerSide(
+  network: BridgeNetwork,
+  endpoint: BridgeEndpoint,
+  namespace: string,
+): NetworkStep[] {
+  const { device, addresses } = endpoint;
+  const lines = [
+    ...withPrefixes(network, addresses).map((address) => addressLine(address, device)),
+    `link set dev ${device} up`,
+    ...multicastRoutes(network, endpoint),
+  ];
+  return [
+    // Neighbours may remember the MAC address of the previous owner of the IP address.
+    { kind: 'sysctl', namespace, settings: { [`net.ipv4.conf.${device}.arp_notify`]: '1' } },
+    { kind: 'ip', namespace, lines },
+    ...planInterface(endpoint, namespace, device),
+  ];
+}
+
+/** Plans the link-local addresses and kernel settings that the user asked for. */
+export function planInterface(
+  wanted: InterfaceSettings,
+  namespace: string,
+  device: string,
+): NetworkStep[] {
+  const settings = requestedSysctls(wanted, device);
+  const lines = (wanted.linkLocalAddresses ?? []).map(
+    (address) =>
+      `${addressLine(`${address}/${address.includes(':') ? 64 : 16}`, device)} scope link`,
+  );
+  const steps: NetworkStep[] = [];
+  if (lines.length > 0) {
+    // The resolver's address is link-local, too, and must keep its route.
+    const via = `via ${names.gatewayAddress} dev ${names.containerInterface}`;
+    lines.push(`route replace ${names.hostAddress} ${via}`);
+    steps.push({ kind: 'ip', namespace, lines });
+  }
+  if (Object.keys(settings).length > 0) steps.push({ kind: 'sysctl', namespace, settings });
+  return steps;
+}
+
+/**
+ * Published ports arrive at the container's address on the gateway network, but many servers listen
+ * only on the address of their hostname. This passes the connections on to `address`, if there is
+ * one. UDP is left alone: a socket that is bound to no address would answer from the wrong one.
+ */
+export function planPortTarget(
+  namespace: string,
+  tcpPorts: readonly number[],
+  address: string | undefined,
+): NetworkStep[] {
+  const match = `iifname "${names.containerInterface}" tcp dport { ${tcpPorts.join(', ')} }`;
+  const rules = [
+    'type nat hook prerouting priority dstnat; policy accept;',
+    ...(address === undefined ? [] : [`${match} dnat to ${address}`]),
+  ];
+  const hooks = new Map([['prerouting', rules]]);
+  const table = { family: 'ip', name: 'published', maps: new Map(), targets: new Map(), hooks };
+  return [{ kind: 'nft', namespace, text: renderTable(table) }];
+}
+
+/**
+ * Clustered programs often announce the address of `eth0`, which is on the gateway network. This
+ * table of the gateway sandbox marks packets between containers that share a network, so they pass.
+ */
+export function neighboursTable(networks: readonly BridgeNetwork[]): NftTable {
+  const maps = new Map<string, NftMap>();
+  const rules = ['type filter hook forward priority filter - 1; policy accept;'];
+  for (const network of networks) {
+    if (network.endpoints.length < 2 || settingsOf(network).isIsolating) continue;
+    const v4 = network.endpoints.map(({ gatewayAddress }) => gatewayAddress);
+    for (const [family, type, addresses] of [
+      ['ip', 'ipv4_addr', v4],
+      ['ip6', 'ipv6_addr', v4.map(gatewayAddress6Of)],
+    ] as const) {
+      const set = `${family}_${names.shortId(network.id)}`;
+      maps.set(set, { kind: 'set', type, elements: new Map(addresses.map((each) => [each, ''])) });
+      const match = `ct state new ${family} saddr @${set} ${family} daddr @${set}`;
+      rules.push(`${match} meta mark set ${names.neighbourMark}`);
+    }
+  }
+  const hooks = new Map([['forward', rules]]);
+  return { family: 'inet', name: 'neighbours', maps, targets: new Map(), hooks };
+}

@@ -1,0 +1,492 @@
+/**
+ * Connects this node's containers to their networks: the gateway network, overlays and the node's
+ * LANs. Applies the managers' tables, repairs what breaks and reports the result.
+ */
+
+import type { NetworkReport } from '#agent/tables/tables';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
+import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
+import { waitForDrain } from './attachment/draining.ts';
+import type {
+  ContainerNetworksDeps,
+  ContainerNetworksOptions,
+} from './attachment/networks-deps.ts';
+import { TablePace } from './attachment/table-pace.ts';
+import { bareAttachment, type TaskAttachment } from './attachment/task-attachment.ts';
+import { NetworkExecutor } from './executor.ts';
+import type { PortRequest } from './host-ports.ts';
+import type { LanLink } from './lan/desired.ts';
+import { ContainerLans } from './lan/lans.ts';
+import { NodeMesh } from './mesh/mesh.ts';
+import { NodeProbes } from './mesh/node-probes.ts';
+import { connectedInterface, containerNamespace, shortId, shortIdOfNamespace } from './names.ts';
+import { type Attachment, NodeNetwork } from './network.ts';
+import type { ContainerLink } from './overlay/overlays.ts';
+import { Overlays } from './overlay/overlays.ts';
+import type { ResolverNetworks } from './resolver/node-resolver.ts';
+import { IsolatedNamespaces } from './sandbox/isolated.ts';
+import { describeVerification } from './sandbox/reconciler.ts';
+import type { AddressPair, PublishedPort, Reach } from './types.ts';
+import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
+import { type Findings, Verifier } from './verify/verifier.ts';
+import { NodeWireguard } from './wireguard/wireguard.ts';
+
+/** The loop also wakes on changes; only processes that use published ports need this period. */
+const reconcilePeriodMs = 30_000;
+
+export class ContainerNetworks {
+  readonly #options: ContainerNetworksOptions;
+  readonly #deps: ContainerNetworksDeps;
+  readonly #gateway: NodeNetwork;
+  readonly #wireguard: NodeWireguard;
+  readonly #overlays: Overlays;
+  readonly #lans: ContainerLans;
+  readonly #mesh: NodeMesh;
+  readonly #isolated: IsolatedNamespaces;
+  readonly #probes: NodeProbes;
+  readonly #reconcileLoop: ReconcileLoop;
+  readonly #pace: TablePace;
+  readonly #verifier: Verifier;
+  readonly #changeMonitor: ChangeMonitor;
+  /** By short container id. */
+  readonly #networking = new Map<string, ContainerNetworking>();
+  /** By short container id: networks that were connected after the container got its own. */
+  readonly #connections = new Map<string, readonly ContainerNetwork[]>();
+  #updateResolver: () => Promise<void> = async () => undefined;
+  #stopWatching: () => void = () => undefined;
+  #afterCheck: () => void = () => undefined;
+
+  constructor(options: ContainerNetworksOptions, deps: ContainerNetworksDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
+    const executor = new NetworkExecutor(options, { ...deps, beginWrite });
+    const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
+    const shared = { ...deps, executor, silentNodes };
+    this.#changeMonitor = new ChangeMonitor(options, {
+      ...deps,
+      isInUse: (namespace) => this.#isInUse(namespace),
+      check: () => this.#verifier.check().finally(() => this.#afterCheck()),
+    });
+    this.#gateway = new NodeNetwork(options, {
+      ...deps,
+      beginWrite,
+      announced: () => this.#mesh.ownAddresses(),
+      checkPeriodMs: () => this.#changeMonitor.periodMs,
+      onRepaired: () => this.#verifier.wake(),
+    });
+    this.#wireguard = new NodeWireguard(options.nodeId, options.encryption, shared);
+    this.#overlays = new Overlays(options, { ...shared, wireguard: this.#wireguard });
+    this.#lans = new ContainerLans(options, {
+      ...deps,
+      executor,
+      nodeName: () => this.#nodeName(),
+    });
+    this.#mesh = new NodeMesh(options, { ...shared, network: this.#gateway });
+    this.#isolated = new IsolatedNamespaces(options, executor);
+    this.#probes = new NodeProbes(options.nodeId, {
+      ...deps,
+      onSilentChange: () => this.#silentNodesChanged(),
+      onPathsChange: () => deps.tables.reportChanged(),
+    });
+    this.#pace = new TablePace(deps.clock);
+    const round = (signal: AbortSignal): Promise<number> => this.#reconcile(signal);
+    this.#reconcileLoop = new ReconcileLoop({ ...deps, round });
+    this.#verifier = new Verifier(
+      {
+        overlays: () => this.#overlays.verify(),
+        lans: () => this.#lans.verify(),
+        encryption: () => this.#wireguard.verify(),
+        gatewayId: () => this.#mesh.table?.networkId,
+        warnings: () => [...this.#mesh.warnings, ...this.#probes.pathWarnings],
+        overlayWarnings: (table) => this.#probes.pathWarningsOf(table),
+        measurePaths: () => this.#probes.measurePaths(),
+        gateway: async (checkNow) => [
+          ...(await this.#gateway.findings(checkNow)),
+          describeVerification(await this.#mesh.reconciler.verify()),
+        ],
+      },
+      {
+        ...deps,
+        checkPeriodMs: () =>
+          this.#wireguard.needsFrequentChecks ? checkPeriodMs : this.#changeMonitor.periodMs,
+      },
+    );
+  }
+
+  /** Finds what an earlier run left in the kernel, then applies every change of the tables. */
+  async start(): Promise<void> {
+    await this.#gateway.recover();
+    await this.#isolated.start();
+    this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
+    // The mesh goes first, or the node's rules would omit the published ports for a moment.
+    await this.#tryEach('networks of an earlier run could not be updated yet', [
+      () => this.#mesh.reconciler.change(),
+      () => this.#wireguard.change(),
+      () => this.#overlays.start(),
+    ]);
+    this.#gateway.start();
+    this.#probes.setTables(this.#deps.tables.tables());
+    this.#probes.start();
+    this.#wireguard.start();
+    this.#reconcileLoop.start();
+    this.#verifier.start();
+    this.#changeMonitor.start();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopWatching();
+    this.#changeMonitor.stop();
+    this.#probes.stop();
+    await Promise.all([this.#reconcileLoop.stop(), this.#verifier.stop()]);
+    await this.#wireguard.stop();
+    await this.#gateway.stop();
+  }
+
+  /** The gateway network of this node. */
+  get gateway(): NodeNetwork {
+    return this.#gateway;
+  }
+
+  /** Problems that need a person, for example a published port that is in use. */
+  get warnings(): readonly string[] {
+    return [...this.#mesh.warnings, ...this.#probes.warnings(this.#mesh.table)];
+  }
+
+  /**
+   * Connects the container to its networks. Idempotent. Throws `unavailable` while data from the
+   * managers is missing, `failed_precondition` when this node cannot run such a container.
+   */
+  async attach(containerId: string, networking: ContainerNetworking): Promise<TaskAttachment> {
+    const attachment = await this.#attach(containerId, networking);
+    this.#networking.set(shortId(containerId), networking);
+    await this.#attachmentsChanged();
+    return { ...attachment, networking: this.#withConnections(containerId, networking) };
+  }
+
+  /**
+   * Connects a running container to one more network. Idempotent. Throws `unavailable` while the
+   * container is not attached yet, `failed_precondition` when it uses network `host` or `none`.
+   */
+  async connect(containerId: string, network: ContainerNetwork): Promise<void> {
+    const { networkId } = network;
+    const networking = this.#networking.get(shortId(containerId));
+    if (networking === undefined) {
+      const message = `container ${shortId(containerId)} is not attached to its networks yet`;
+      throw new ShoalError('unavailable', message);
+    }
+    if (networking.kind !== 'own') {
+      const { kind } = networking;
+      const message = `container ${shortId(containerId)} uses network ${kind} and cannot join others`;
+      throw new ShoalError('failed_precondition', message);
+    }
+    if (this.isConnected(containerId, networkId)) return;
+    const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
+    const device = connectedInterface(networkId);
+    // A failure leaves the interface: it may be from an earlier run and in use.
+    await this.#overlays.attach({ ...network, containerId, namespace, device });
+    const others = this.#connections.get(shortId(containerId)) ?? [];
+    this.#connections.set(shortId(containerId), [...others, network]);
+    await this.#overlays.linkSettled({ containerId, networkId });
+    await this.#attachmentsChanged();
+  }
+
+  /** Disconnects the container from the network. Idempotent. */
+  async disconnect(containerId: string, networkId: string): Promise<void> {
+    const id = shortId(containerId);
+    await this.#overlays.disconnect({ containerId, networkId });
+    const others = (this.#connections.get(id) ?? []).filter(
+      (network) => network.networkId !== networkId,
+    );
+    if (others.length === 0) this.#connections.delete(id);
+    else this.#connections.set(id, others);
+    await this.#overlays.linkSettled({ containerId, networkId });
+    await this.#attachmentsChanged();
+  }
+
+  #attachmentsChanged(): Promise<void> {
+    this.#deps.tables.reportChanged();
+    return this.#updateResolver();
+  }
+
+  get forResolver(): ResolverNetworks {
+    return {
+      sockets: this.#gateway.resolverSockets,
+      attachments: () => this.#gateway.attachments().map((a) => this.find(a.containerId) ?? a),
+      onChange: (listener) => {
+        this.#updateResolver = listener;
+      },
+    };
+  }
+
+  isConnected(containerId: string, networkId: string): boolean {
+    const connections = this.#connections.get(shortId(containerId)) ?? [];
+    return connections.some((network) => network.networkId === networkId);
+  }
+
+  /** Call when the networks of a standalone container have changed. Idempotent. */
+  async setReach(containerId: string, reach: Reach): Promise<void> {
+    const networking = this.#networking.get(shortId(containerId));
+    if (networking?.kind !== 'own') return;
+    await this.#gateway.setReach(containerId, reach);
+    this.#networking.set(shortId(containerId), { ...networking, ...reach });
+    await this.#updateResolver();
+  }
+
+  publish(
+    containerId: string,
+    name: string,
+    ports: readonly PortRequest[],
+  ): Promise<readonly PublishedPort[]> {
+    const networking = this.#networking.get(shortId(containerId));
+    // With `host` the container's ports are the node's already; with `none` nothing reaches them.
+    if (networking !== undefined && networking.kind !== 'own') return Promise.resolve([]);
+    return this.#gateway.publish(containerId, name, ports);
+  }
+
+  started(containerId: string, pid: number): void {
+    this.#gateway.started(containerId, pid);
+  }
+
+  /** Disconnects the container from all networks. Idempotent. */
+  async detach(containerId: string): Promise<void> {
+    const networking = this.#networking.get(shortId(containerId));
+    await this.#overlays.detach(containerId);
+    // For a container of an earlier run, only the kernel knows whether it has links on a LAN.
+    const mayBeOnLan = networking ? isOnLan(networking) : this.#gateway.has(containerId);
+    if (mayBeOnLan) await this.#lans.detach(containerId);
+    await this.#gateway.detach(containerId);
+    await this.#isolated.detach(containerId);
+    if (networking !== undefined) this.#deps.tables.forgetDrained(networking.taskId);
+    this.#networking.delete(shortId(containerId));
+    this.#connections.delete(shortId(containerId));
+    await this.#attachmentsChanged();
+  }
+
+  #withConnections(containerId: string, networking: ContainerNetworking): ContainerNetworking {
+    const connections = this.#connections.get(shortId(containerId)) ?? [];
+    return connections.length === 0
+      ? networking
+      : { ...networking, networks: [...networking.networks, ...connections] };
+  }
+
+  find(containerId: string): TaskAttachment | undefined {
+    const own = this.#networking.get(shortId(containerId));
+    if (own === undefined) return undefined;
+    const networking = this.#withConnections(containerId, own);
+    const { kind } = networking;
+    if (kind !== 'own') return { ...bareAttachment(containerId, kind, ''), networking };
+    const attachment = this.#gateway.find(containerId);
+    return attachment === undefined ? undefined : { ...attachment, networking };
+  }
+
+  has(containerId: string): boolean {
+    return (
+      this.#networking.has(shortId(containerId)) ||
+      this.#gateway.has(containerId) ||
+      this.#overlays.has(containerId) ||
+      this.#isolated.has(containerId)
+    );
+  }
+
+  attachments(): readonly TaskAttachment[] {
+    return this.#gateway.attachments().flatMap((attachment) => {
+      const networking = this.#networking.get(shortId(attachment.containerId));
+      return networking === undefined ? [] : [{ ...attachment, networking }];
+    });
+  }
+
+  /**
+   * Removes the leftovers of an earlier run, except for these containers. `links` are networks that
+   * they were connected to beside those of their tasks.
+   */
+  async retain(
+    containerIds: Iterable<string>,
+    links: readonly ContainerLink[] = [],
+  ): Promise<void> {
+    const kept = [...containerIds];
+    await this.#overlays.retain(kept, links);
+    await this.#wireguard.retain();
+    await this.#lans.retain(kept);
+    await this.#gateway.retain(kept);
+    await this.#isolated.retain(kept);
+  }
+
+  /**
+   * The node leaves its cluster: removes all networks, but keeps `kept` on the gateway network. A
+   * step that fails is logged, so that a broken network cannot keep the node in the cluster.
+   */
+  async clear(kept: ReadonlySet<string> = new Set()): Promise<void> {
+    const staying = new Set([...kept].map(shortId));
+    const attached = this.#gateway.attachments().map(({ containerId }) => shortId(containerId));
+    const leaving = [...new Set([...this.#networking.keys(), ...attached])];
+    this.#connections.clear();
+    await this.#tryEach('a network of the swarm could not be removed', [
+      () => this.#overlays.clear(),
+      ...leaving.filter((id) => !staying.has(id)).map((id) => () => this.detach(id)),
+      () => this.#lans.retain([]),
+      () => this.#isolated.retain(kept),
+      () => this.#wireguard.clear(),
+      () => this.#mesh.clear(),
+      () => this.#gateway.clear(),
+    ]);
+  }
+
+  async #tryEach(warning: string, steps: readonly (() => Promise<void>)[]): Promise<void> {
+    for (const step of steps) {
+      try {
+        await step();
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        this.#deps.log.warn(warning, { err: explain(error) });
+      }
+    }
+  }
+
+  /** Resolves when no node sends new connections to the task any more, or after a time limit. */
+  waitForDrain(taskId: string, signal: AbortSignal): Promise<void> {
+    return waitForDrain(this.#deps, taskId, signal);
+  }
+
+  /** What the managers need to know about this node's networks. */
+  report(): NetworkReport {
+    const gateway = this.#mesh.applied;
+    const applied = new Map(this.#overlays.applied());
+    if (gateway !== undefined) applied.set(gateway.networkId, gateway.version);
+    return {
+      applied,
+      gatewayAddresses: new Map(
+        this.attachments()
+          .filter(({ networking }) => networking.taskId !== '')
+          .map(({ networking, address }) => [networking.taskId, address.v4]),
+      ),
+      silentNodes: [...this.#probes.silent].sort(),
+      verifications: this.#verifier.findings,
+    };
+  }
+
+  /** Compares all networks with the kernel and repairs them. Resolves to faults by network id. */
+  verify(): Promise<Findings> {
+    return this.#verifier.verify();
+  }
+
+  /** Sets a function to call after changes by other programs, which may concern other networks. */
+  onKernelChange(listener: () => void): void {
+    this.#afterCheck = listener;
+  }
+
+  #isInUse(namespace: string): boolean {
+    const id = shortIdOfNamespace(this.#options.namespacePrefix, namespace);
+    return id === undefined ? this.#overlays.hasContainersIn(namespace) : this.#gateway.has(id);
+  }
+
+  verifyForManager(): Promise<Findings> {
+    return this.#verifier.request();
+  }
+
+  async #attach(containerId: string, networking: ContainerNetworking): Promise<Attachment> {
+    switch (networking.kind) {
+      case 'host':
+        await this.#overlays.joined(containerId);
+        return bareAttachment(containerId, networking.kind, '');
+      case 'none': {
+        const netnsPath = await this.#isolated.attach(containerId);
+        await this.#overlays.joined(containerId);
+        return bareAttachment(containerId, networking.kind, netnsPath);
+      }
+      case 'own': {
+        const { isInternal, isBridged = false, hardware, taskId } = networking;
+        const source = taskId === '' ? 'local' : 'cluster';
+        const attachment = await this.#gateway.attach(
+          containerId,
+          { isInternal, isBridged, hardware },
+          source,
+          this.#mesh.addressOf(taskId),
+        );
+        await this.#attachNetworks(containerId, networking, attachment.address);
+        await this.#overlays.joined(containerId);
+        return attachment;
+      }
+    }
+  }
+
+  async #attachNetworks(
+    containerId: string,
+    { networks }: ContainerNetworking,
+    address: AddressPair,
+  ): Promise<void> {
+    const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
+    const links: LanLink[] = [];
+    for (const [index, network] of networks.entries()) {
+      const device = interfaceNameAt(index);
+      if (network.lan === undefined) {
+        await this.#overlays.attach({ ...network, containerId, namespace, device });
+      } else {
+        const { networkId, networkName, lan } = network;
+        links.push({ ...lan, networkId, networkName, device });
+      }
+    }
+    if (links.length > 0) await this.#lans.attach({ containerId, namespace, address, links });
+  }
+
+  /** The node's hostname; its id until the managers have sent the hostname. */
+  #nodeName(): string {
+    const { nodeId } = this.#options;
+    const own = this.#mesh.table?.nodes.find((node) => node.nodeId === nodeId);
+    return own?.hostname || nodeId;
+  }
+
+  #tablesChanged(networkIds: readonly string[]): void {
+    if (networkIds.length === 0) return;
+    this.#overlays.changed(networkIds);
+    for (const id of networkIds) this.#pace.changed(id, this.#deps.tables.table(id));
+    const gateway = this.#mesh.table;
+    if (gateway !== undefined && networkIds.includes(gateway.networkId))
+      this.#mesh.reconciler.isDirty = true;
+    this.#probes.setTables(this.#deps.tables.tables());
+    this.#reconcileLoop.wake();
+  }
+
+  #silentNodesChanged(): void {
+    const nodes = [...this.#probes.silent];
+    if (nodes.length === 0) this.#deps.log.info('all nodes answer through the tunnel again');
+    else this.#deps.log.warn('nodes that do not answer through the tunnel', { nodes });
+    this.#overlays.changed('all');
+    this.#mesh.reconciler.isDirty = true;
+    this.#pace.hurry();
+    this.#reconcileLoop.wake();
+    this.#deps.tables.reportChanged();
+  }
+
+  async #reconcile(signal: AbortSignal): Promise<number> {
+    try {
+      await this.#pace.run(() => this.#writeChanges(), signal);
+    } finally {
+      this.#deps.tables.reportChanged();
+    }
+    return this.#deps.clock.now() + reconcilePeriodMs;
+  }
+
+  async #writeChanges(): Promise<void> {
+    const isMeshDue = this.#mesh.reconciler.isDirty || (await this.#mesh.hasOtherListeners());
+    // Wait for both even if one fails.
+    const work = [
+      this.#reconcileOverlays(),
+      ...(isMeshDue ? [this.#mesh.reconciler.change()] : []),
+    ];
+    await Promise.allSettled(work);
+    await Promise.all(work);
+  }
+
+  /** Set up WireGuard before the encrypted tunnels that use it, and remove it after them. */
+  async #reconcileOverlays(): Promise<void> {
+    const isNeeded = this.#wireguard.isNeeded;
+    const before = isNeeded ? this.#wireguard.change() : Promise.resolve();
+    // If WireGuard fails, unencrypted networks still work, and encrypted ones send nothing.
+    await Promise.allSettled([before]);
+    await this.#overlays.applyChanges();
+    await (isNeeded ? before : this.#wireguard.change());
+  }
+}

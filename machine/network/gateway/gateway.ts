@@ -1,0 +1,235 @@
+/**
+ * The gateway network in the kernel: one reconciler for the sandbox and the node's side, and a
+ * short-lived one for each container that attaches or needs repair, so that they fail separately.
+ */
+import { explain } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { Differences } from '#proto/model/mesh/verification';
+import type { DefaultsDeps } from '../../containers/defaults.ts';
+import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
+import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
+import { listNamespaces } from '../observe.ts';
+import { KernelReader } from '../sandbox/kernel-reader.ts';
+import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
+import type { Known } from '../sandbox/write.ts';
+import type { AddressPair, DesiredGateway, Endpoint } from '../types.ts';
+import { gatewayParts, gatewayRemoval, ownership } from './desired.ts';
+import {
+  assumedEndpoint,
+  type EndpointSettings,
+  endpointParts,
+  endpointRemoval,
+  planDetach,
+} from './endpoint.ts';
+import { renderQueryLimit } from './rules.ts';
+
+/** Containers whose own namespace is checked per round. Each check takes two milliseconds. */
+const containersPerRound = 16;
+
+export interface GatewayOptions extends EndpointSettings {
+  /** Whether the node's kernel supports IPv6 (see the probe). */
+  readonly hasIpv6: boolean;
+  /** Where `ip netns` keeps its names: `/run/netns`. */
+  readonly netnsDirectory: string;
+}
+
+export interface GatewayDeps extends ExecutorDeps, DefaultsDeps {
+  readonly log: Logger;
+  /** The desired state at this moment. */
+  desired(): DesiredGateway;
+  /** Runs work on a container, by its short id, while no attach or detach of it runs. */
+  exclusive<T>(id: string, work: () => Promise<T>): Promise<T>;
+  /** Called when the sandbox was removed. Sockets that are open in it must be closed. */
+  onSandboxRemoved(): Promise<void>;
+}
+
+export class Gateway {
+  readonly #options: GatewayOptions;
+  readonly #deps: GatewayDeps;
+  readonly #kernel: KernelDeps;
+  /** Deleting a link waits in the kernel, which must not delay new containers. */
+  readonly #remover: NetworkExecutor;
+  readonly #reconciler: Reconciler;
+  #sandboxReady: Promise<void> | undefined;
+  #nextContainer = 0;
+
+  constructor(options: GatewayOptions, deps: GatewayDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#kernel = { run: deps.run, executor: new NetworkExecutor(options, deps) };
+    this.#remover = new NetworkExecutor(options, deps);
+    this.#reconciler = new Reconciler(
+      {
+        ...this.#reconcilerOptions('sandbox'),
+        desired: () => gatewayParts(deps.desired(), options, deps.onSandboxRemoved),
+        written: async ({ replaced }) => {
+          if (replaced.some(({ namespace }) => namespace !== undefined)) await this.#limitQueries();
+        },
+      },
+      this.#kernel,
+    );
+  }
+
+  /** Writes what has changed in the sandbox and on the node: routes, published ports, rules. */
+  change(): Promise<void> {
+    return this.#reconciler.change();
+  }
+
+  /** Call when the address blocks have changed: the next `ensureSandbox` writes their routes. */
+  invalidateSandbox(): void {
+    this.#sandboxReady = undefined;
+  }
+
+  /** Prepares node and sandbox for endpoints. Returns at once if that was done before. */
+  async ensureSandbox(): Promise<void> {
+    this.#sandboxReady ??= this.change();
+    try {
+      await this.#sandboxReady;
+    } catch (error) {
+      this.#sandboxReady = undefined;
+      throw error;
+    }
+  }
+
+  /** `isLeftover` says that an earlier run has made the endpoint. */
+  async attach(endpoint: Endpoint, isLeftover: boolean): Promise<void> {
+    await this.ensureSandbox();
+    await this.#write(endpoint, assumedEndpoint(endpoint, this.#options, isLeftover));
+  }
+
+  /** Removes a complete endpoint, and the conntrack entries of `address`. */
+  detach(id: string, address: AddressPair | undefined): Promise<void> {
+    return this.#remover.submit(id, planDetach(id, address, this.#options));
+  }
+
+  /** Removes whatever exists of an endpoint. */
+  removePartial(id: string): Promise<void> {
+    const removal = endpointRemoval(id, this.#options);
+    return removeOnce(this.#reconcilerOptions(id), this.#kernel, removal);
+  }
+
+  /** Compares everything with the kernel once. Throws if the sandbox cannot be written. */
+  async round(): Promise<Differences> {
+    const { failure, ...faults } = await this.#reconciler.verify();
+    if (failure !== undefined) throw failure;
+    // List the endpoints before reading the kernel, so that later ones do not look broken.
+    const { endpoints } = this.#deps.desired();
+    const reader = new KernelReader({ ...this.#options, ownership }, this.#deps.run);
+    const { netnsDirectory, namespacePrefix } = this.#options;
+    const namespaces = await listNamespaces(netnsDirectory, namespacePrefix);
+    const broken = await this.#findBroken(endpoints, namespaces, reader);
+    const leftovers = await this.#findLeftovers(endpoints, namespaces, reader);
+    const remaining = faults.remaining.map(({ text }) => text);
+    const repairs = await Promise.all([
+      ...broken.map((endpoint) => this.#repair(endpoint, remaining)),
+      ...leftovers.map((id) => this.#removeLeftover(id)),
+    ]);
+    const repaired = [...faults.repaired.map(({ text }) => text), ...repairs.flat()];
+    if (repaired.length > 0) this.#deps.log.warn('gateway network repaired', { repaired });
+    return { repaired, remaining };
+  }
+
+  /** Removes the sandbox and the node's rules. Nothing else must be called meanwhile. */
+  async remove(): Promise<void> {
+    this.invalidateSandbox();
+    await this.#reconciler.settled();
+    this.#reconciler.doubt();
+    this.#reconciler.isDirty = true;
+    const removal = gatewayRemoval(this.#options);
+    await removeOnce(this.#reconcilerOptions('sandbox'), this.#kernel, removal);
+    await this.#deps.onSandboxRemoved();
+  }
+
+  #reconcilerOptions(name: string) {
+    return { name, netnsDirectory: this.#options.netnsDirectory, ownership };
+  }
+
+  /**
+   * Links get the tunnel's MTU, so that containers send no packet that is too large for it, or the
+   * operator's if that is smaller.
+   */
+  #write(endpoint: Endpoint, assumed?: Known): Promise<void> {
+    const fitting = this.#deps.desired().mesh?.mtuBytes ?? this.#options.mtuBytes;
+    const mtuBytes = Math.min(fitting, this.#deps.defaults?.mtuBytes ?? fitting);
+    const parts = endpointParts(endpoint, { ...this.#options, mtuBytes }, assumed !== undefined);
+    const options = this.#reconcilerOptions(shortId(endpoint.containerId));
+    return new Reconciler({ ...options, desired: () => parts, assumed }, this.#kernel).change();
+  }
+
+  /** Only logs a failure: names must be resolved even if nftables lacks its module for limits. */
+  async #limitQueries(): Promise<void> {
+    try {
+      const namespace = sandboxName(this.#options.namespacePrefix);
+      const step = { kind: 'nft', namespace, text: renderQueryLimit() } as const;
+      await this.#kernel.executor.submit('sandbox', [step]);
+    } catch (error) {
+      const err = explain(error);
+      this.#deps.log.warn('DNS queries of containers are not limited', { err });
+    }
+  }
+
+  async #findBroken(
+    endpoints: readonly Endpoint[],
+    namespaces: ReadonlySet<string>,
+    reader: KernelReader,
+  ): Promise<Endpoint[]> {
+    const start = this.#nextContainer < endpoints.length ? this.#nextContainer : 0;
+    this.#nextContainer = start + containersPerRound;
+    const broken: Endpoint[] = [];
+    for (const [index, endpoint] of endpoints.entries()) {
+      const [outside, inside] = endpointParts(endpoint, this.#options, false);
+      const isInTurn = index >= start && index < start + containersPerRound;
+      const isChosen = isInTurn || !namespaces.has(inside.namespace ?? '');
+      const faults = [
+        ...(await reader.faults(outside)),
+        ...(isChosen ? await reader.faults(inside) : []),
+      ];
+      if (faults.length > 0) broken.push(endpoint);
+    }
+    return broken;
+  }
+
+  /** Returns the short ids of links and namespaces that belong to none of the endpoints. */
+  async #findLeftovers(
+    endpoints: readonly Endpoint[],
+    namespaces: ReadonlySet<string>,
+    reader: KernelReader,
+  ): Promise<string[]> {
+    const { namespacePrefix: prefix } = this.#options;
+    const links = (await reader.state(sandboxName(prefix)))?.links.keys() ?? [];
+    const ids = new Set([
+      ...[...links].flatMap((name) => shortIdOfLink(name) ?? []),
+      ...[...namespaces].flatMap((name) => shortIdOfNamespace(prefix, name) ?? []),
+    ]);
+    for (const { containerId } of endpoints) ids.delete(shortId(containerId));
+    return [...ids];
+  }
+
+  /** Adds a failure to `remaining`. */
+  #repair(endpoint: Endpoint, remaining: string[]): Promise<string[]> {
+    const id = shortId(endpoint.containerId);
+    return this.#deps.exclusive(id, async () => {
+      // Skip endpoints that changed while we read the kernel: what we saw of them is stale.
+      if (!this.#deps.desired().endpoints.includes(endpoint)) return [];
+      try {
+        await this.#write(endpoint);
+        return [`endpoint ${id}`];
+      } catch (error) {
+        const fields = { container: endpoint.containerId, err: explain(error) };
+        this.#deps.log.error('an endpoint could not be repaired', fields);
+        remaining.push(`endpoint ${id}: ${fields.err}`);
+        return [];
+      }
+    });
+  }
+
+  #removeLeftover(id: string): Promise<string[]> {
+    return this.#deps.exclusive(id, async () => {
+      // The container may have been attaching while we read the kernel.
+      const { endpoints } = this.#deps.desired();
+      if (endpoints.some(({ containerId }) => shortId(containerId) === id)) return [];
+      await this.detach(id, undefined);
+      return [`leftover ${id}`];
+    });
+  }
+}

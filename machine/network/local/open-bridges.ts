@@ -1,0 +1,63 @@
+/** Connects the node's bridge networks to its disk and its kernel. */
+import { join } from 'node:path';
+import { must } from '#lib/assert';
+import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
+import { reportDamage } from '../../conditions/damaged-file.ts';
+import type { NodeConditions } from '../../conditions/node-conditions.ts';
+import { builtInDefaults } from '../../containers/defaults.ts';
+import { Bridges, type BridgesDeps } from '../bridge/bridges.ts';
+import { BridgeSandboxes, type SandboxesOptions } from '../bridge/sandboxes.ts';
+import type { BridgeNetwork } from '../bridge/types.ts';
+import { NetworkExecutor } from '../executor.ts';
+import { observeNamespace } from '../observe.ts';
+import {
+  ensureLocalBlock,
+  nameservers,
+  type SavedBlockDeps,
+  savedLocalBlock,
+} from './saved-block.ts';
+
+const format: RecordFormat<BridgeNetwork> = {
+  kind: 'network',
+  version: 1,
+  isComplete: ({ name, pools, endpoints, labels, options }) =>
+    typeof name === 'string' &&
+    [pools, endpoints].every(Array.isArray) &&
+    [labels, options].every((map) => map instanceof Object),
+};
+
+const damagedAdvice =
+  'running containers stay on its network, but others cannot join it; restore the file, or ' +
+  'remove it and create the network again, and restart shoald';
+
+/** Loads the networks of an earlier run and starts to restore them. */
+export async function openBridges(
+  options: SandboxesOptions & { readonly dataRoot: string },
+  deps: SavedBlockDeps &
+    Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & { readonly conditions?: NodeConditions },
+): Promise<Bridges> {
+  const { dataRoot } = options;
+  const { runCommand: run, log } = deps;
+  const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, log);
+  for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
+  const { addressing, dns } = deps.defaults ?? builtInDefaults;
+  const executor = new NetworkExecutor(options, { ...deps, run });
+  const bridges = new Bridges({
+    ...deps,
+    records,
+    sandboxes: new BridgeSandboxes(options, {
+      run,
+      executor,
+      networks: () => records.all(),
+      unreadable: () => [...records.damaged.keys()],
+    }),
+    readNode: async () => ({
+      host: must(await observeNamespace(run, undefined), "the node's own namespace exists"),
+      localBlock: (await savedLocalBlock(dataRoot)) ?? (await ensureLocalBlock(dataRoot, deps)),
+      needed: [...nameservers(deps), ...dns.nameservers],
+      addressing,
+    }),
+  });
+  bridges.start();
+  return bridges;
+}

@@ -1,0 +1,201 @@
+/**
+ * Applies the newest table of the gateway network to the node's own namespace and the gateway
+ * sandbox. A published port on which a process of the node listens is left to that process.
+ */
+import { isIPv6 } from 'node:net';
+import type { Clock } from '#lib/clock';
+import { ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { NetworkTable, TableNode } from '#proto/gen/shoal';
+import { keyOf, listenersOn } from '../host-ports.ts';
+import type { HostListener, ReadProcNet } from '../listeners.ts';
+import { listListeners } from '../listeners.ts';
+import { sandboxName } from '../names.ts';
+import type { NodeNetwork } from '../network.ts';
+import { ownNode } from '../overlay/desired.ts';
+import { backendsOf } from '../overlay/overlay.ts';
+import { type Desired, wholePart } from '../sandbox/desired.ts';
+import type { Ownership } from '../sandbox/observe.ts';
+import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
+import type { NetworkTablesView } from '../table-source.ts';
+import type { MeshPort } from '../types.ts';
+import type { MeshOptions } from './desired.ts';
+import { desiredMesh, meshPorts, meshTable } from './desired.ts';
+
+/** Listing the node's sockets costs more than a change of an overlay, so not each change does it. */
+const listenersPeriodMs = 10_000;
+
+/** The other links of the sandbox belong to the gateway network, which works without a tunnel. */
+const ownership: Ownership = { ownsDevice: (name) => /^vx\d+$/.test(name), ownsLoopback: false };
+
+export interface NodeMeshOptions extends MeshOptions {
+  readonly nodeId: string;
+  readonly namespacePrefix: string;
+  readonly netnsDirectory: string;
+  readonly hasConntrack: boolean;
+}
+
+export interface NodeMeshDeps extends KernelDeps {
+  readonly network: Pick<NodeNetwork, 'setMesh' | 'setBlock'>;
+  readonly tables: NetworkTablesView;
+  readonly readProcNet: ReadProcNet;
+  readonly clock: Clock;
+  readonly log: Logger;
+  silentNodes(): ReadonlySet<string>;
+}
+
+export class NodeMesh {
+  readonly #options: NodeMeshOptions;
+  readonly #deps: NodeMeshDeps;
+  readonly reconciler: Reconciler;
+  #portsInUse: readonly string[] = [];
+  #unreachable: readonly string[] = [];
+  #nextLookMs = 0;
+  /** The table of the running write. */
+  #writing: NetworkTable | undefined;
+  /** The table that the kernel has. */
+  applied: NetworkTable | undefined;
+
+  constructor(options: NodeMeshOptions, deps: NodeMeshDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.reconciler = new Reconciler(
+      {
+        ...options,
+        name: 'mesh',
+        ownership,
+        desired: () => this.#desired(),
+        written: () => {
+          this.applied = this.#writing ?? this.applied;
+        },
+      },
+      deps,
+    );
+  }
+
+  /** Published ports that this node cannot answer and nodes that it cannot reach. */
+  get warnings(): readonly string[] {
+    return [...this.#portsInUse, ...this.#unreachable];
+  }
+
+  /** The table of the gateway network; undefined until a manager has sent it. */
+  get table(): NetworkTable | undefined {
+    return this.#deps.tables.tables().find(({ gateway }) => gateway);
+  }
+
+  /** The address that the table has for a task, if its service publishes ports. */
+  addressOf(taskId: string): string | undefined {
+    return this.table?.endpoints.find((endpoint) => endpoint.taskId === taskId)?.addresses[0];
+  }
+
+  /** The addresses that the table has for tasks of this node. */
+  ownAddresses(): readonly string[] {
+    const endpoints = this.table?.endpoints ?? [];
+    return endpoints.flatMap(({ nodeId, addresses }) =>
+      nodeId === this.#options.nodeId ? addresses : [],
+    );
+  }
+
+  /**
+   * Whether processes of the node began or ceased to use published ports since the last change.
+   * False for a while after each look.
+   */
+  async hasOtherListeners(): Promise<boolean> {
+    const { table } = this;
+    if (table === undefined || meshPorts(table).length === 0) return false;
+    const nowMs = this.#deps.clock.monotonic();
+    if (nowMs < this.#nextLookMs) return false;
+    this.#nextLookMs = nowMs + listenersPeriodMs;
+    const { taken } = splitPorts(table, await listListeners(this.#deps.readProcNet));
+    return taken.join('\n') !== this.#portsInUse.join('\n');
+  }
+
+  /** The node leaves its cluster: removes the tunnel and the published ports from the sandbox. */
+  async clear(): Promise<void> {
+    await this.reconciler.settled();
+    if (this.applied === undefined) return;
+    this.reconciler.doubt();
+    const families = this.#options.hasEgressHook ? ['ip', 'ip6', 'netdev'] : ['ip', 'ip6'];
+    await removeOnce({ ...this.#options, name: 'mesh', ownership }, this.#deps, [
+      {
+        namespace: sandboxName(this.#options.namespacePrefix),
+        removesLink: () => true,
+        removesRules: true,
+        removesTables: families.map((family) => ({ family, name: meshTable })),
+      },
+    ]);
+    this.applied = undefined;
+  }
+
+  /** Updates the gateway network from the table first, because that creates the sandbox. */
+  async #desired(): Promise<Desired> {
+    const { table } = this;
+    this.#writing = table;
+    if (table === undefined) return [];
+    const own = ownNode(table, this.#options.nodeId);
+    if (own === undefined) {
+      throw new ShoalError(
+        'unavailable',
+        `node ${this.#options.nodeId} is not in the table of the gateway network yet`,
+      );
+    }
+    const { network } = this.#deps;
+    this.#unreachable = unreachableNodes(table, own);
+    if (own.gatewaySubnet !== '') network.setBlock(own.gatewaySubnet);
+    // To list sockets, the kernel walks a table that all namespaces share.
+    const hasPorts = table.services.some(({ ports }) => ports.length > 0);
+    const listeners = hasPorts ? await listListeners(this.#deps.readProcNet) : [];
+    await network.setMesh({
+      nodeAddress: own.address,
+      subnets: table.subnets.filter((subnet) => !subnet.includes(':')),
+      ports: this.#freePorts(table, listeners),
+      peers: [...new Set(table.nodes.map(({ address }) => address))].filter(
+        (address) => address !== '',
+      ),
+      tunnelPort: table.tunnelPort || this.#options.tunnelPort,
+      mtuBytes: table.mtu,
+    });
+    const silentNodes = this.#deps.silentNodes();
+    const sandbox = desiredMesh(table, own, silentNodes, this.#options);
+    const part = wholePart(sandboxName(this.#options.namespacePrefix), sandbox);
+    if (!this.#options.hasConntrack) return [part];
+    return [{ ...part, backends: backendsOf(table, silentNodes) }];
+  }
+
+  /** Leaves used ports to their processes. Taking the port of sshd would lock people out. */
+  #freePorts(table: NetworkTable, listeners: readonly HostListener[]): readonly MeshPort[] {
+    const { free, taken } = splitPorts(table, listeners);
+    for (const warning of taken) {
+      if (!this.#portsInUse.includes(warning)) this.#deps.log.warn(warning);
+    }
+    this.#portsInUse = taken;
+    return free;
+  }
+}
+
+/** The published ports that this node can answer, and warnings for those that a process uses. */
+function splitPorts(table: NetworkTable, listeners: readonly HostListener[]) {
+  const taken: string[] = [];
+  const free = meshPorts(table).filter(({ port, protocol, hostIp }) => {
+    const busy = listenersOn(listeners, hostIp === '' ? undefined : hostIp);
+    const listener = busy.get(keyOf(protocol, port));
+    if (listener === undefined) return true;
+    taken.push(
+      `Published port ${port}/${protocol} is not answered on this node: a process of the node ` +
+        `listens on ${listener.address}; other nodes answer it`,
+    );
+    return false;
+  });
+  return { free, taken };
+}
+
+/** Describes the nodes that no tunnel from this node can reach. */
+function unreachableNodes(table: NetworkTable, own: TableNode): string[] {
+  return table.nodes
+    .filter(({ address }) => address !== '' && isIPv6(address) !== isIPv6(own.address))
+    .map(
+      ({ hostname, address }) =>
+        `Containers here do not reach those of node ${hostname}: its address ${address} and ` +
+        `this node's ${own.address} are of different families; join with another --data-path-addr`,
+    );
+}

@@ -1,0 +1,76 @@
+/**
+ * Creates and stores the node's key for encrypted networks. The private key never leaves the node;
+ * managers and other nodes get the public key. If the file is removed, the next start creates a new
+ * key.
+ */
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+} from 'node:crypto';
+import { join } from 'node:path';
+import { assert } from '#lib/assert';
+import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { explain } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import { isWireguardKey } from '#proto/model/wireguard';
+
+/** The bytes before the 32 bytes of a private X25519 key in its DER form (RFC 8410). */
+const derPrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');
+
+/** The private key is not a public property, so that no log or error can print it by accident. */
+export class WireguardKey {
+  readonly publicKey: string;
+  readonly #privateKey: string;
+
+  private constructor(key: KeyObject) {
+    this.#privateKey = halfOf(key, 'd');
+    this.publicKey = halfOf(createPublicKey(key), 'x');
+  }
+
+  static generate(): WireguardKey {
+    return new WireguardKey(generateKeyPairSync('x25519').privateKey);
+  }
+
+  /** Parses the text that `reveal` returns; undefined when it is not a key. */
+  static parse(text: string): WireguardKey | undefined {
+    if (!isWireguardKey(text)) return undefined;
+    const der = Buffer.concat([derPrefix, Buffer.from(text, 'base64')]);
+    return new WireguardKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }));
+  }
+
+  /** The private key, to configure WireGuard and to save it. */
+  reveal(): string {
+    return this.#privateKey;
+  }
+}
+
+export function keyPath(dataRoot: string): string {
+  return join(dataRoot, 'network', 'wireguard.key');
+}
+
+/** Loads the saved key, or creates a new one if there is none or it is damaged. */
+export async function loadKey(path: string, log: Logger): Promise<WireguardKey> {
+  const text = (await readIfExists(path))?.toString().trim();
+  const known = text === undefined ? undefined : WireguardKey.parse(text);
+  if (known !== undefined) return known;
+  if (text !== undefined) {
+    log.warn('the key for encrypted networks is damaged; creating a new one', { path });
+  }
+  const made = WireguardKey.generate();
+  await writeDurable(path, `${made.reveal()}\n`).catch((error: unknown) => {
+    log.warn('the key for encrypted networks was not saved; the next start creates another', {
+      err: explain(error),
+    });
+  });
+  log.info('created a key for encrypted networks', { publicKey: made.publicKey });
+  return made;
+}
+
+/** WireGuard uses base64 for keys, JSON Web Keys use base64url. */
+function halfOf(key: KeyObject, half: 'd' | 'x'): string {
+  const text = key.export({ format: 'jwk' })[half];
+  assert(text !== undefined, 'an X25519 key has both halves');
+  return Buffer.from(text, 'base64url').toString('base64');
+}

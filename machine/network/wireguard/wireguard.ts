@@ -1,0 +1,316 @@
+/**
+ * Manages the node's part of the WireGuard mesh, which carries the tunnels of encrypted networks.
+ * It exists while a table names an encrypted network for this node, and is repaired when it breaks.
+ */
+import type { Clock } from '#lib/clock';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { NetworkTable } from '#proto/gen/shoal';
+import type { RunCommand, StartDetached } from '../command.ts';
+import type { NetworkExecutor } from '../executor.ts';
+import type { OpenProbe } from '../mesh/prober.ts';
+import { ownNode } from '../overlay/desired.ts';
+import type { Desired, Device } from '../sandbox/desired.ts';
+import { observeNodeLink } from '../sandbox/observe.ts';
+import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
+import type { NetworkTablesView } from '../table-source.ts';
+import type { NetworkStep } from '../types.ts';
+import {
+  type DesiredWireguard,
+  desiredWireguard,
+  renderConfig,
+  type WireguardPeer,
+  wireguardPart,
+  wireguardRules,
+} from './desired.ts';
+import type { WireguardKey } from './key.ts';
+import { wireguardNumberMax, wireguardTable } from './numbers.ts';
+import type { WireguardMode } from './probe.ts';
+import { WireguardProgram } from './program.ts';
+import { describeDevice, newPeers, observeDevice } from './state.ts';
+
+/** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
+const programPeriodMs = 2_000;
+/** Without an encrypted network there is nothing to check; the first one wakes the loop. */
+const idlePeriodMs = 60_000;
+/** Public keys to remember: more than there can be peers. The oldest are forgotten first. */
+const holdersMax = 2 * wireguardNumberMax;
+/** A handshake needs one datagram, which leaves at once. Its socket is closed after this time. */
+const handshakeMs = 1_000;
+/**
+ * Two nodes that begin a handshake with each other at the same moment both fail, and WireGuard tries
+ * again only after 5 s. So the node with the higher address leaves the first try to the other one.
+ * Its own try is needed all the same: the first one is lost if this node was not configured yet.
+ */
+const secondHandshakeDelayMs = 500;
+
+export interface WireguardOptions {
+  readonly mode: WireguardMode;
+  /** Undefined when the node cannot encrypt. */
+  readonly key: WireguardKey | undefined;
+  readonly link: string;
+  /** MTU of the link that carries the tunnels. */
+  readonly underlayMtuBytes: number;
+  /** Holds the pid of `wireguard-go`, where the kernel cannot encrypt. */
+  readonly pidFile: string;
+}
+
+export interface NodeWireguardDeps {
+  readonly run: RunCommand;
+  readonly startDetached: StartDetached;
+  readonly executor: NetworkExecutor;
+  readonly tables: NetworkTablesView;
+  readonly openProbe: OpenProbe;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+}
+
+export class NodeWireguard {
+  readonly #options: WireguardOptions;
+  readonly #nodeId: string;
+  readonly #deps: NodeWireguardDeps;
+  readonly #program: WireguardProgram;
+  readonly #reconciler: Reconciler;
+  readonly #watchLoop: ReconcileLoop;
+  /** The desired state of the running write. */
+  #writing: DesiredWireguard | undefined;
+  /** Peers that need a handshake once their routes exist. */
+  readonly #newPeers: WireguardPeer[] = [];
+  #isUp = false;
+  /** From a public key to its first holder's mesh address; undefined until read from the kernel. */
+  #holders: Map<string, string> | undefined;
+  /**
+   * Whether an unneeded interface may be removed. Not before `retain`: containers of an earlier run
+   * may need it although their tables were lost.
+   */
+  #mayRemove = false;
+  #isCleared = false;
+  #isWatching = false;
+
+  constructor(nodeId: string, options: WireguardOptions, deps: NodeWireguardDeps) {
+    this.#nodeId = nodeId;
+    this.#options = options;
+    this.#deps = deps;
+    this.#program = new WireguardProgram(options, deps);
+    const ownsDevice = (name: string): boolean => name === options.link;
+    this.#reconciler = new Reconciler(
+      {
+        name: 'wireguard',
+        netnsDirectory: undefined,
+        ownership: { ownsDevice, ownsLoopback: false, rules: 'none' },
+        desired: () => this.#items(),
+        written: () => this.#written(),
+      },
+      deps,
+    );
+    this.#watchLoop = new ReconcileLoop({ ...deps, round: () => this.#watchRound() });
+  }
+
+  /** Starts to monitor `wireguard-go`, where it is used. */
+  start(): void {
+    if (this.#options.mode.kind === 'program') this.#watchLoop.start();
+  }
+
+  async stop(): Promise<void> {
+    if (this.#options.mode.kind === 'program') await this.#watchLoop.stop();
+    await this.#reconciler.settled();
+  }
+
+  /** Whether the node is on an encrypted network. */
+  get isNeeded(): boolean {
+    return this.#desired() !== undefined;
+  }
+
+  /** Whether only frequent checks can detect a fault: nothing reports that `wireguard-go` hangs. */
+  get needsFrequentChecks(): boolean {
+    return this.#options.mode.kind === 'program' && this.isNeeded;
+  }
+
+  /** From now on, the interface is removed when no network needs it. */
+  async retain(): Promise<void> {
+    this.#mayRemove = true;
+    await this.change();
+  }
+
+  /** Removes the interface because the node leaves its cluster. */
+  async clear(): Promise<void> {
+    this.#isCleared = true;
+    await this.change().finally(() => {
+      this.#isCleared = false;
+    });
+  }
+
+  /** Resolves when the mesh can carry the network. Throws `failed_precondition` if it never can. */
+  async ready(table: NetworkTable): Promise<void> {
+    const { mode } = this.#options;
+    const { number } = ownNode(table, this.#nodeId) ?? { number: 0 };
+    const reason =
+      mode.kind === 'none'
+        ? `has no WireGuard: ${mode.reason}`
+        : `has number ${number}, and only ${wireguardNumberMax} nodes can encrypt`;
+    if (mode.kind === 'none' || number > wireguardNumberMax) {
+      throw new ShoalError(
+        'failed_precondition',
+        `network ${table.name} is encrypted, and node ${this.#nodeId} ${reason}; nothing of ` +
+          'it is sent in the clear: use another node, or a network without encryption',
+      );
+    }
+    await this.change();
+  }
+
+  /** Resolves when the node has the desired state of this moment or a later one. */
+  change(): Promise<void> {
+    return this.#reconciler.change();
+  }
+
+  /** Compares with the kernel and repairs it. Resolves to what was wrong; empty if nothing was. */
+  async verify(): Promise<string> {
+    return describeVerification(await this.#reconciler.verify());
+  }
+
+  #desired(): DesiredWireguard | undefined {
+    const { key, underlayMtuBytes } = this.#options;
+    if (key === undefined) return undefined;
+    const keys = { own: key.publicKey, holders: this.#holders ?? new Map() };
+    return desiredWireguard(this.#deps.tables.tables(), this.#nodeId, underlayMtuBytes, keys);
+  }
+
+  /** Reads the key holders from the interface, which outlives the agent. */
+  async #loadHolders(): Promise<void> {
+    if (this.#holders !== undefined || !this.isNeeded) return;
+    const device = await observeDevice(this.#deps.run, this.#options.link);
+    const peers = [...(device?.peers ?? [])];
+    this.#holders = new Map(peers.map(([key, { allowed }]) => [key, allowed.replace('/32', '')]));
+  }
+
+  #recordHolders({ peers }: DesiredWireguard): void {
+    const holders = this.#holders ?? new Map<string, string>();
+    for (const { publicKey, address } of peers) {
+      if (!holders.has(publicKey)) holders.set(publicKey, address);
+    }
+    for (const key of holders.keys()) {
+      if (holders.size <= holdersMax) break;
+      holders.delete(key);
+    }
+  }
+
+  /** The rules come first and go last, so that nothing is ever sent without encryption. */
+  async #items(): Promise<Desired> {
+    await this.#loadHolders();
+    const { link } = this.#options;
+    const desired = this.#isCleared ? undefined : this.#desired();
+    this.#writing = desired;
+    if (desired !== undefined) {
+      const rules = { namespace: undefined, tables: [wireguardRules(link)] };
+      return [rules, this.#device(desired), wireguardPart(desired, link)];
+    }
+    if (!this.#mayRemove && !this.#isCleared) return [];
+    const removesTables = [{ family: 'inet', name: wireguardTable }];
+    return [
+      { key: 'stopped', faults: async () => [], apply: () => this.#program.stop() },
+      { namespace: undefined, removesLink: () => true, removesTables },
+    ];
+  }
+
+  #device(desired: DesiredWireguard): Device {
+    const { link, key } = this.#options;
+    const { run } = this.#deps;
+    const publicKey = key?.publicKey ?? '';
+    return {
+      key: JSON.stringify(desired),
+      faults: async () => {
+        const device = await observeDevice(run, link);
+        if (device !== undefined) return describeDevice(device, desired, publicKey, link);
+        const exists = (await observeNodeLink(run, link)).links.has(link);
+        return exists ? [`no program answers for WireGuard interface ${link}`] : [];
+      },
+      apply: async () => {
+        const found = await observeDevice(run, link);
+        const device = found !== undefined && (await this.#isOurs()) ? found : undefined;
+        if (device === undefined) await this.#makeLink();
+        await this.#configure(desired);
+        this.#newPeers.push(...newPeers(device, desired, publicKey));
+      },
+    };
+  }
+
+  #written(): void {
+    const desired = this.#writing;
+    const peers = this.#newPeers.splice(0);
+    this.#isUp = desired !== undefined;
+    if (desired === undefined) return;
+    this.#recordHolders(desired);
+    if (!this.#isWatching) this.#watchLoop.wake();
+    this.#startHandshakes(peers, desired.address);
+  }
+
+  /** Whether this agent can manage the process behind the interface. An unknown one is replaced. */
+  async #isOurs(): Promise<boolean> {
+    return this.#options.mode.kind !== 'program' || (await this.#program.isRunning());
+  }
+
+  async #makeLink(): Promise<void> {
+    const { link, mode } = this.#options;
+    await this.#program.stop();
+    await this.#submit(deletion(link));
+    if (mode.kind === 'program') await this.#program.start();
+    else {
+      const lines = [`link add ${link} type wireguard`];
+      await this.#submit({ kind: 'ip', namespace: undefined, lines });
+    }
+  }
+
+  /** `wg` reads only files. The shell makes one of its input, so no argument contains the key. */
+  async #configure(desired: DesiredWireguard): Promise<void> {
+    const { link, key } = this.#options;
+    const script = `cat | wg syncconf ${link} /dev/stdin`;
+    const text = renderConfig(desired, key?.reveal() ?? '');
+    const { code, stderr } = await this.#deps.run('sh', ['-c', script], text);
+    if (code === 0) return;
+    const reason = stderr.trim().split('\n')[0] || `exit code ${code}`;
+    throw new ShoalError('internal', `WireGuard refuses its configuration: ${reason}`);
+  }
+
+  /** Sends a datagram to each peer, which makes WireGuard negotiate session keys. */
+  #startHandshakes(peers: readonly WireguardPeer[], ownAddress: string): void {
+    const { clock } = this.#deps;
+    for (const { address } of peers) {
+      if (ownAddress < address) this.#startHandshake(address);
+      else clock.schedule(secondHandshakeDelayMs, () => this.#startHandshake(address));
+    }
+  }
+
+  #startHandshake(address: string): void {
+    if (!this.#isUp) return;
+    const probe = this.#deps.openProbe(address, () => undefined);
+    probe.ask();
+    this.#deps.clock.schedule(handshakeMs, () => probe.close());
+  }
+
+  #submit(step: NetworkStep): Promise<void> {
+    return this.#deps.executor.submit('wireguard', [step]);
+  }
+
+  async #watchRound(): Promise<number> {
+    if (this.#isUp && !(await this.#program.isRunning())) {
+      this.#deps.log.warn('wireguard-go has ended; starting it again');
+      this.#isUp = false;
+      this.#reconciler.doubt();
+      try {
+        await this.change();
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        this.#deps.log.error('encrypted networks do not work', { err: explain(error) });
+      }
+    }
+    this.#isWatching = this.#isUp;
+    return this.#deps.clock.now() + (this.#isWatching ? programPeriodMs : idlePeriodMs);
+  }
+}
+
+function deletion(link: string): NetworkStep {
+  return { kind: 'ip', namespace: undefined, lines: [`link delete ${link}`] };
+}

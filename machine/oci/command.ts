@@ -1,0 +1,66 @@
+/**
+ * Merges a request with the defaults of the image by Docker's rules: command line, environment,
+ * working directory and stop signal.
+ */
+import { ShoalError } from '#lib/errors';
+import { clearsEntrypoint } from '#proto/model/entrypoint';
+import type { ContainerRequest } from '../runtime/types.ts';
+
+/** The defaults for containers in an image's configuration. */
+export interface ImageDefaults {
+  readonly entrypoint: readonly string[];
+  readonly cmd: readonly string[];
+  readonly env: readonly string[];
+  readonly workingDirectory: string;
+  readonly user: string;
+  readonly stopSignal: string;
+}
+
+const pathDefault = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const stopSignalDefault = 'SIGTERM';
+
+/** Errors: invalid_argument if neither the request nor the image has a command. */
+export function mergeCommandLine(request: ContainerRequest, image: ImageDefaults): string[] {
+  // A new entrypoint also drops the image's cmd, which belongs to the old entrypoint.
+  const overridden = request.command.length > 0;
+  const own = clearsEntrypoint(request.command) ? [] : request.command;
+  const entrypoint = overridden ? own : image.entrypoint;
+  const inherited = overridden ? [] : image.cmd;
+  const line = [...entrypoint, ...(request.args.length > 0 ? request.args : inherited)];
+  if (line.length === 0) {
+    const reason = overridden
+      ? "an empty entrypoint also removes the image's command: give a command"
+      : `image ${request.image} has no command and none was given`;
+    throw new ShoalError('invalid_argument', `container ${request.name}: ${reason}`);
+  }
+  return line;
+}
+
+/**
+ * Later entries take precedence; a bare `KEY` unsets. Variables keep the order of their first
+ * entry.
+ */
+export function mergeEnvironment(request: ContainerRequest, image: ImageDefaults): string[] {
+  const merged = new Map<string, string>();
+  const base = [
+    pathDefault,
+    ...(request.hostname === '' ? [] : [`HOSTNAME=${request.hostname}`]),
+    ...(request.tty ? ['TERM=xterm'] : []),
+  ];
+  for (const entry of [...base, ...image.env, ...request.env]) {
+    const equals = entry.indexOf('=');
+    if (equals === 0) continue;
+    if (equals < 0) merged.delete(entry);
+    else merged.set(entry.slice(0, equals), entry);
+  }
+  return [...merged.values()];
+}
+
+export function mergeWorkingDirectory(request: ContainerRequest, image: ImageDefaults): string {
+  const chosen = request.workingDirectory || image.workingDirectory || '/';
+  return chosen.startsWith('/') ? chosen : `/${chosen}`;
+}
+
+export function mergeStopSignal(requested: string, image: ImageDefaults): string {
+  return requested || image.stopSignal || stopSignalDefault;
+}

@@ -1,0 +1,38 @@
+/** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
+import { explain, ShoalError } from '#lib/errors';
+import { createContainer } from '#proto/gen/containerd/containers';
+import { type Connection, callDeadlineMs } from '../containerd/connection.ts';
+import type { RecordStore } from '../containerd/containers/record-store.ts';
+import { jsonAny, textOf, typeUrls } from '../containerd/values.ts';
+import type { ContainerRequest } from '../runtime/types.ts';
+import type { OciSpec } from './oci.ts';
+import { type RunSpecDeps, resolveRunSpec } from './run-spec.ts';
+import { specJson } from './spec.ts';
+
+/** Each run starts from this spec, so that nothing of an earlier run's devices remains. */
+const baseExtension = 'shoal.base-spec';
+const callOptions = { deadlineMs: callDeadlineMs };
+
+/** Errors: failed_precondition, and those of containerd. */
+export async function storeRunSpec(
+  request: ContainerRequest,
+  deps: RunSpecDeps & { readonly connection: Connection; readonly records: RecordStore },
+): Promise<void> {
+  const { id, name } = request;
+  const { containers } = deps.connection.clients;
+  const { container: stored } = await containers.get({ id }, callOptions);
+  const base = textOf(stored?.extensions[baseExtension] ?? stored?.spec);
+  let spec: OciSpec;
+  try {
+    spec = await resolveRunSpec(JSON.parse(base) as OciSpec, request, deps);
+  } catch (error) {
+    const message = `container ${name} cannot be started: ${explain(error)}`;
+    throw new ShoalError('failed_precondition', message);
+  }
+  const container = createContainer({
+    id,
+    spec: jsonAny(typeUrls.spec, specJson(spec)),
+    extensions: { [baseExtension]: jsonAny(typeUrls.spec, base) },
+  });
+  await deps.records.update(container, ['spec', `extensions.${baseExtension}`]);
+}

@@ -1,0 +1,16 @@
+/** A clock and an image configuration for tests. */
+import type { Clock } from '#lib/clock';
+import { emptyImageConfig, type ImageConfig } from '../../images/registry-client/image-config.ts';
+
+/** Like the configuration of busybox, which has only a command. */
+export const plainImageConfig: ImageConfig = { ...emptyImageConfig, cmd: ['sh'] };
+
+/** Its time never changes, and timers fire in the next turn of the event loop. */
+export const instantClock: Clock = {
+  now: () => Date.UTC(2026, 0, 1),
+  monotonic: () => 0,
+  schedule: (_delayMs, callback) => {
+    const handle = setImmediate(callback);
+    return { cancel: () => clearImmediate(handle) };
+  },
+};

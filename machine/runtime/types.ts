@@ -1,0 +1,481 @@
+/**
+ * The interface of a container runtime. The caller resolves every path, id and number of a request;
+ * the runtime only merges in the defaults of the image.
+ */
+import type { FileHandle } from 'node:fs/promises';
+import type { Driver } from '#proto/gen/swarm';
+import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { ImageContent } from '../images/content/types.ts';
+import type { ImageConfig } from '../images/registry-client/image-config.ts';
+import type { ImageSource } from '../images/registry-client/registry.ts';
+import type { NodeAccess } from './access.ts';
+import type { RuntimeEvent } from './events.ts';
+import type { LogLine, LogQuery } from './log-query.ts';
+import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
+
+export interface RegistryAuth {
+  readonly username: string;
+  readonly password: string;
+  readonly identityToken?: string;
+  /** A bearer token for the registry. It replaces all other credentials. */
+  readonly registryToken?: string;
+}
+
+/** The health check of a container. Zero means "not set" in every field. */
+export interface Healthcheck {
+  /** In Docker's form: `CMD` and arguments, `CMD-SHELL` and a command line, `NONE`, or empty. */
+  readonly test: readonly string[];
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  readonly startPeriodMs: number;
+  readonly startIntervalMs: number;
+  readonly retries: number;
+}
+
+type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
+
+/** An image on this node. */
+export interface ImageInfo {
+  /** The name in full form, e.g. `docker.io/library/busybox:latest`. */
+  readonly name: string;
+  /**
+   * Digest of the index or manifest, as in `RepoDigests`. Empty for an imported image, because no
+   * registry has that digest.
+   */
+  readonly digest: string;
+  /** Like `digest`, but an imported image has one, too. Services are pinned to it. */
+  readonly targetDigest?: string;
+  /** Digest of the image configuration: Docker's image id. */
+  readonly configDigest: string;
+  readonly sizeBytes: number;
+  readonly createdAt: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly architecture: string;
+  readonly os: string;
+  readonly healthcheck: Healthcheck | undefined;
+  /** Paths that get a new volume unless the request has a mount there. */
+  readonly volumes: readonly string[];
+  /** The complete configuration of the image. */
+  readonly config: ImageConfig;
+  /** The disk usage of each layer in `config.diffIds`; empty if it is not known. */
+  readonly layerBytes: readonly number[];
+  /** The configuration and the layer archives, which the node keeps besides the unpacked files. */
+  readonly blobs?: readonly StoredBlob[];
+  /** The manifest that names them. For an index, the one that this node uses. */
+  readonly manifest?: StoredBlob;
+}
+
+export interface MountRequest {
+  readonly type: 'bind' | 'tmpfs' | 'image';
+  /** A path on the node, or the reference of a local image. Not used for tmpfs. */
+  readonly source: string;
+  readonly target: string;
+  /** As in mount(8): `ro`, `rprivate`, `size=65536k`, `mode=1777` … */
+  readonly options: readonly string[];
+  /** The directory of the image to mount; empty or absent for all its files. */
+  readonly subpath?: string;
+  /** The name of the local volume at `source`. Only for display. */
+  readonly volume?: string;
+  /** Set for mounts that the agent adds itself. */
+  readonly isInternal?: true;
+}
+
+export interface Ulimit {
+  /** Docker's lower-case name: `nofile`, `nproc` … */
+  readonly name: string;
+  readonly soft: number;
+  readonly hard: number;
+}
+
+/** A limit for one block device: a weight, or bytes or operations per second. */
+export interface DiskLimit {
+  readonly path: string;
+  readonly kind: 'weight' | 'readBytes' | 'writeBytes' | 'reads' | 'writes';
+  readonly value: number;
+}
+
+/** Zero means "no limit" unless a field says otherwise. */
+export interface ResourceRequest {
+  readonly nanoCpus: number;
+  readonly memoryBytes: number;
+  /** Memory plus swap: -1 for unlimited, 0 for the default (twice the memory). */
+  readonly memorySwapBytes: number;
+  readonly pids: number;
+  /** The weight relative to other containers when the processors are busy. */
+  readonly cpuShares?: number;
+  /** The processors that the container may use, such as `0-2,4`; empty or absent for all. */
+  readonly cpusetCpus?: string;
+  /** Memory that the kernel tries to leave to the container when memory is short. */
+  readonly memoryReservationBytes?: number;
+  /** The NUMA nodes whose memory the container may use, in the form of `cpusetCpus`. */
+  readonly cpusetMems?: string;
+  /** From 0, which avoids swapping, to 100; absent for the node's value. */
+  readonly swappiness?: number;
+  readonly isOomKillDisabled?: boolean;
+  /** Real-time processes may run for `realtimeRuntimeUs` in each period. */
+  readonly realtimePeriodUs?: number;
+  readonly realtimeRuntimeUs?: number;
+  /** The weight relative to other containers when disks are busy: 10 to 1,000. */
+  readonly ioWeight?: number;
+  readonly disks?: readonly DiskLimit[];
+}
+
+export interface ContainerRequest extends NodeAccess {
+  readonly id: string;
+  /** The name for display: `web.1.<task id>`. */
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The reference of a local image. */
+  readonly image: string;
+  /** The image name that the user gave. Only for display. */
+  readonly imageText?: string;
+  /** Only stored: the caller runs the health checks, through `exec`. */
+  readonly healthcheck?: Healthcheck;
+  /** Overrides the image's entrypoint; empty keeps it. */
+  readonly command: readonly string[];
+  /** Overrides the image's cmd; empty keeps it unless `command` is given. */
+  readonly args: readonly string[];
+  /** `KEY=value`. A bare `KEY` removes the image's variable. */
+  readonly env: readonly string[];
+  readonly workingDirectory: string;
+  /** `uid[:gid]` or `name[:group]`, resolved with the image's /etc/passwd and /etc/group. */
+  readonly user: string;
+  readonly groups: readonly string[];
+  readonly hostname: string;
+  /** For the runtime and its hooks. */
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly tty: boolean;
+  /** The size of the terminal at first; absent for the runtime's default. */
+  readonly terminalSize?: TerminalSize;
+  readonly openStdin: boolean;
+  readonly readOnlyRoot: boolean;
+  /** Whether to run the command under a small init, which reaps zombies. */
+  readonly init: boolean;
+  readonly stopSignal: string;
+  /** Only stored: the default grace period for callers that stop the container. */
+  readonly stopGraceMs?: number;
+  readonly mounts: readonly MountRequest[];
+  readonly resources: ResourceRequest;
+  readonly ulimits: readonly Ulimit[];
+  readonly sysctls: Readonly<Record<string, string>>;
+  readonly capabilityAdd: readonly string[];
+  readonly capabilityDrop: readonly string[];
+  readonly noNewPrivileges: boolean;
+  /** `default`, `unconfined`, or the JSON of a profile. */
+  readonly seccompProfile: string;
+  /** `unconfined` or the name of a loaded profile; empty for the default profile. */
+  readonly appArmorProfile?: string;
+  readonly oomScoreAdj: number;
+  /** A network namespace that the caller created; empty for host networking. */
+  readonly netnsPath: string;
+  /** Undefined for the node's default log settings. */
+  readonly log?: LogSettings;
+  /** The driver and the options that `log` was made from. Only for display. */
+  readonly logConfig?: Driver;
+  /** Whether the container can start again after its exit. It keeps its files and its log. */
+  readonly isRestartable?: true;
+}
+
+export interface ExitStatus {
+  readonly code: number;
+  /**
+   * Set if the exit code is not known, as after a power failure. `code` is then 255, as in Docker.
+   */
+  readonly isUnknown?: true;
+  /** Set if the container was killed because its shim had died. */
+  readonly isShimLost?: true;
+  /** ISO 8601. */
+  readonly exitedAt: string;
+  readonly oomKilled: boolean;
+}
+
+export type ContainerState = 'created' | 'running' | 'paused' | 'exited';
+
+export interface ContainerInfo {
+  readonly id: string;
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly image: string;
+  /** The id that `image` had when the container was created. */
+  readonly imageId?: string | undefined;
+  readonly state: ContainerState;
+  readonly pid: number;
+  readonly createdAt: string;
+  readonly startedAt: string | undefined;
+  readonly exit: ExitStatus | undefined;
+  readonly request: ContainerRequest;
+  /** The command line, with the image's defaults merged in. */
+  readonly commandLine: readonly string[];
+}
+
+export interface ExecResult {
+  readonly code: number;
+  /** Standard output and error in the order of writing, at most 4 KiB. */
+  readonly output: string;
+}
+
+export type { LogLine, LogQuery, RuntimeEvent };
+
+/** An image in a registry. */
+export interface RemoteImage {
+  readonly mediaType: string;
+  /** The digest of the index or manifest. */
+  readonly digest: string;
+  readonly sizeBytes: number;
+  readonly platforms: readonly { readonly architecture: string; readonly os: string }[];
+}
+
+/** Registry requests that do not pull an image. */
+export interface Registries {
+  /**
+   * Resolves a full name. `isOptional` is for callers that do not need the result: it uses a short
+   * timeout. Errors: not_found, unauthenticated, unavailable.
+   */
+  resolve(
+    reference: string,
+    auth: RegistryAuth | undefined,
+    signal: AbortSignal,
+    isOptional?: boolean,
+  ): Promise<RemoteImage>;
+  /**
+   * Checks credentials. Returns an identity token, which replaces the password in later logins, or
+   * ''. Errors: unauthenticated, unavailable.
+   */
+  login(server: string, auth: RegistryAuth, signal: AbortSignal): Promise<string>;
+}
+
+export interface PullProgress {
+  readonly id: string;
+  readonly status: string;
+  readonly current?: number;
+  readonly total?: number;
+}
+
+export interface PullOptions {
+  /** `os/architecture[/variant]`; by default the platform of this node. */
+  readonly platform?: string;
+  /**
+   * For an image that is already on this node: the pull does nothing if the tag has not changed,
+   * and uses a short timeout.
+   */
+  readonly isRefresh?: boolean;
+  /** Replaces the registry. `isImported` says that no registry is known to have the image. */
+  readonly from?: { readonly source: ImageSource; readonly isImported: boolean };
+}
+
+export interface Images {
+  /** Finds a local image by name, digest or id prefix. Never contacts a registry. */
+  find(reference: string): Promise<ImageInfo | undefined>;
+  list(): Promise<readonly ImageInfo[]>;
+  /** The images that `find` and `list` have left out. `remove` takes their names. */
+  damaged(): readonly DamagedImage[];
+  /**
+   * Pulls the image from its registry. Errors: not_found, unauthenticated, unavailable,
+   * invalid_argument (malformed reference or platform).
+   */
+  pull(
+    reference: string,
+    auth: RegistryAuth | undefined,
+    signal: AbortSignal,
+    onProgress?: (progress: PullProgress) => void,
+    options?: PullOptions,
+  ): Promise<ImageInfo>;
+  /**
+   * Loads a tar of `docker save` or an OCI layout, plain or gzipped. Returns the loaded names. With
+   * `platforms`, each image must be for one of them, or nothing is loaded (not_found).
+   */
+  importArchive(
+    archive: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+    platforms?: readonly string[],
+  ): Promise<readonly string[]>;
+  /**
+   * Copies the content of the image's directory `path` into the empty directory `target`, with
+   * owners, modes and attributes, also those of the directory itself. `target` must not be in use.
+   * Symbolic links are copied as links and never followed out of the image. Returns false if the
+   * image has no such directory. Errors: not_found (image), unavailable (disk full, timeout).
+   */
+  copyOut(reference: string, path: string, target: string, signal: AbortSignal): Promise<boolean>;
+  /**
+   * Gives an image another name, in full form. An image that had the name stays without it. Errors:
+   * not_found.
+   */
+  tag(reference: string, name: string): Promise<void>;
+  /**
+   * Removes a name or, for an id, all names. The image goes with its last name, unless `keepsImage`.
+   * Errors: not_found.
+   */
+  remove(reference: string, keepsImage?: boolean): Promise<RemovedImage>;
+}
+
+/** An image whose manifest or configuration cannot be read. */
+export interface DamagedImage {
+  readonly name: string;
+  readonly reason: string;
+}
+
+export interface RemovedImage {
+  readonly untagged: readonly string[];
+  readonly deleted: readonly string[];
+}
+
+export interface Containers {
+  /**
+   * Creates the container, its snapshot and its log files, but does not start it. Idempotent by id.
+   */
+  create(request: ContainerRequest): Promise<void>;
+  /**
+   * Starts the container, which is possible only once unless it is restartable or its exit is
+   * unknown. It then keeps its files and its log. Errors: failed_precondition with the runtime's
+   * message (no such command, missing mount).
+   */
+  start(id: string): Promise<{ pid: number }>;
+  /** Resolves with the exit of the container, immediately if it has already exited. */
+  wait(id: string, signal: AbortSignal): Promise<ExitStatus>;
+  /**
+   * Sends the stop signal and, after `graceMs`, SIGKILL; `kill` sends only that. Resolves when the
+   * container has exited.
+   */
+  stop(id: string, graceMs: number, how?: 'kill'): Promise<ExitStatus>;
+  kill(id: string, signal: string): Promise<void>;
+  /**
+   * Kills the container if it runs and deletes all its data, but not its image. Its log can be read
+   * for another `keptLogMs`, 0 by default. Idempotent.
+   */
+  remove(id: string, keptLogMs?: number): Promise<void>;
+  inspect(id: string): Promise<ContainerInfo | undefined>;
+  list(): Promise<readonly ContainerInfo[]>;
+  /**
+   * Returns the disk usage of the container's own files, without its image; 0 if it does not exist.
+   */
+  writtenBytes(id: string, signal: AbortSignal): Promise<number>;
+  /** Yields the lines in batches. */
+  logs(id: string, query: LogQuery, signal: AbortSignal): AsyncIterable<readonly LogLine[]>;
+  /**
+   * The tag, labels and variables that the container's log options add to each line; empty if the
+   * container does not exist.
+   */
+  logAttributes(id: string): Promise<Readonly<Record<string, string>>>;
+  /** Runs a command in the container. It is killed after `timeoutMs` (code 137). */
+  exec(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult>;
+  /**
+   * Starts another process in a running container. Errors: not_found; failed_precondition if the
+   * container does not run, or with the runtime's message if the command cannot be started;
+   * invalid_argument for an unknown user.
+   */
+  startProcess(id: string, request: ProcessRequest): Promise<ContainerProcess>;
+  /**
+   * Returns the streams of the container's main process, with output from now on. If the container
+   * does not run, they are those of its next run. The output ends with the run.
+   */
+  attach(id: string, options?: AttachOptions): Promise<ProcessStreams>;
+  /** Sets the size of the main process's terminal. Errors: not_found, failed_precondition. */
+  resize(id: string, size: TerminalSize): Promise<void>;
+  /** Freezes all processes of the container. Errors: not_found, failed_precondition. */
+  pause(id: string): Promise<void>;
+  resume(id: string): Promise<void>;
+  /** The ids of all processes of a running container, as the node sees them. */
+  processIds(id: string): Promise<readonly number[]>;
+  /** Changes the name for display. Errors: not_found. */
+  rename(id: string, name: string): Promise<void>;
+  /**
+   * Replaces the limits, also those of a running container. They survive restarts. Errors:
+   * not_found, invalid_argument; failed_precondition with the runtime's message.
+   */
+  update(id: string, resources: ResourceRequest): Promise<void>;
+  /** Where the kernel counts and limits what the container uses. Errors: not_found. */
+  cgroup(id: string): Promise<ContainerCgroup>;
+  /**
+   * Opens the files of a container, whether it runs or not. Close them soon: a stopped container
+   * waits for that before it starts. `own` are its own files only, without mounts. Errors: not_found,
+   * unavailable.
+   */
+  openRoot(id: string, scope?: 'all' | 'own'): Promise<ContainerRoot>;
+  /** Compares the container's own files with those of its image. Errors: not_found, unavailable. */
+  changes(id: string, signal: AbortSignal): Promise<readonly FileChange[]>;
+  /**
+   * Makes an image of the container's own files and returns its id. Errors: not_found;
+   * failed_precondition if the container's own image was removed.
+   */
+  commit(id: string, request: CommitRequest, signal: AbortSignal): Promise<string>;
+}
+
+export interface CommitRequest {
+  /** The full name of the new image; empty for none. */
+  readonly name: string;
+  readonly author: string;
+  readonly comment: string;
+  /** For the history of the image. */
+  readonly createdBy: string;
+  /** The defaults for containers, in the form of the image's configuration. */
+  readonly config: Readonly<Record<string, unknown>>;
+}
+
+export interface FileChange {
+  readonly path: string;
+  readonly kind: 'changed' | 'added' | 'deleted';
+}
+
+/**
+ * The files of a container with its volumes and bind mounts, but without tmpfs and the kernel's file
+ * systems. Its processes may change them at any time: find files with `walk`.
+ */
+export interface ContainerRoot {
+  /** The root directory, opened for paths only. */
+  readonly directory: FileHandle;
+  /**
+   * The paths where the container has mounts. Removing one of these would unmount it in the
+   * container.
+   */
+  readonly mountPaths: readonly string[];
+  close(): Promise<void>;
+}
+
+export interface ContainerCgroup {
+  readonly version: 1 | 2;
+  /**
+   * The directory for a controller such as `memory`; undefined if the kernel does not have it. With
+   * version 2, all controllers have the same.
+   */
+  directoryOf(controller: string): string | undefined;
+}
+
+export interface AttachOptions {
+  /** Whether the output begins with the container's log. */
+  readonly withLog?: boolean;
+}
+
+/** Features for containers that depend on the node's kernel. */
+export interface RuntimeFeatures {
+  readonly cgroupVersion: 1 | 2;
+  /** The available cgroup controllers: `memory`, `cpu`, `pids` and so on. */
+  readonly controllers: ReadonlySet<string>;
+  readonly hasSwapLimit: boolean;
+  readonly hasIoWeight: boolean;
+  readonly hasSeccomp: boolean;
+  readonly hasAppArmor: boolean;
+  /** Problems that the operator should know of. */
+  readonly warnings: readonly string[];
+}
+
+export interface Runtime {
+  readonly features: RuntimeFeatures;
+  readonly images: Images;
+  readonly content: ImageContent;
+  readonly containers: Containers;
+  /**
+   * Events may be lost before a 'reconnected': then list and reconcile. Returns a function to stop.
+   */
+  watch(listener: (event: RuntimeEvent) => void): () => void;
+  /** Passes an event that only the caller knows to the watchers. */
+  emit(event: RuntimeEvent): void;
+  /**
+   * Returns the events since the runtime was opened, and stops keeping them. They include the exits
+   * of containers that ended while the daemon was down.
+   */
+  takeEarlyEvents?(): readonly RuntimeEvent[];
+  /** The names of the devices in the node's CDI specs. */
+  devices(): Promise<readonly string[]>;
+  /** Version strings of containerd and runc for `docker info`. */
+  versions(): Promise<{ containerd: string; runc: string }>;
+}

@@ -1,0 +1,80 @@
+/**
+ * Gives an empty file system its first content. Other nodes may use the same share, so nothing is
+ * ever overwritten, and only what this node has copied is removed.
+ */
+import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { syncDirectory } from '#lib/disk/durable-file';
+import { syncFileSystem } from '#lib/files/sync';
+import { hasEntries } from './records.ts';
+import { removeTrees } from './remove-tree.ts';
+
+const stagingPrefix = '.shoal-new-';
+
+export interface Places {
+  /** Where the file system is mounted. */
+  readonly mountpoint: string;
+  /** A directory on the disk of this node, which notes the name of an unfinished copy. */
+  readonly notes: string;
+}
+
+/**
+ * `gather` writes the content into an empty directory and returns whether there was any. It is
+ * copied beside the other files first, so that a failed copy leaves nothing.
+ */
+export async function fillInPlace(
+  places: Places,
+  isUsed: () => Promise<boolean>,
+  gather: (directory: string) => Promise<boolean>,
+): Promise<void> {
+  const { mountpoint, notes } = places;
+  await removeUnfinished(places);
+  if ((await readdir(mountpoint)).length > 0 || (await isUsed())) return;
+  await mkdir(notes, { recursive: true, mode: 0o755 });
+  const name = basename(await mkdtemp(join(notes, stagingPrefix)));
+  const staging = join(mountpoint, name);
+  try {
+    for (const directory of [notes, dirname(notes)]) await syncDirectory(directory);
+    await mkdir(staging, { mode: 0o755 });
+    if (!(await gather(staging))) return;
+    await syncFilling(staging);
+    // Gathering takes time: a container, here or on another node, may have written in the meantime.
+    if ((await readdir(mountpoint)).length > 1 || (await isUsed())) return;
+    const { uid, gid, mode } = await stat(staging);
+    await chown(mountpoint, uid, gid);
+    await chmod(mountpoint, mode & 0o7777);
+    // Names need not be valid UTF-8.
+    for (const entry of await readdir(staging, { encoding: 'buffer' })) {
+      await rename(pathOf(staging, entry), pathOf(mountpoint, entry));
+    }
+    await syncDirectory(mountpoint);
+  } finally {
+    await removeUnfinished(places);
+  }
+}
+
+/**
+ * Makes the first content of a volume durable before it gets its place, so that a power cut leaves
+ * no empty files. Most images have an empty directory there, which needs no sync of the whole disk.
+ */
+export async function syncFilling(staging: string): Promise<void> {
+  if (await hasEntries(staging)) await syncFileSystem(staging, "the volume's first content");
+  else await syncDirectory(staging);
+}
+
+function pathOf(directory: string, name: Buffer): Buffer {
+  return Buffer.concat([Buffer.from(`${directory}/`), name]);
+}
+
+async function removeUnfinished({ mountpoint, notes }: Places): Promise<void> {
+  let names: readonly string[];
+  try {
+    names = await readdir(notes);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+    throw error;
+  }
+  const ours = names.filter((name) => name.startsWith(stagingPrefix));
+  if (ours.length > 0) await removeTrees(ours.map((name) => join(mountpoint, name)));
+  await removeTrees([notes]);
+}

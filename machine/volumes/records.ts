@@ -1,0 +1,210 @@
+/**
+ * Reads and writes the records of volumes: a small JSON file beside the data of each. A record that
+ * cannot be read makes its own volume damaged, and has no effect on the others.
+ */
+import { mkdir, opendir, readdir, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { readIfExists, syncDirectory, writeDurable } from '#lib/disk/durable-file';
+import { explain } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import { printable } from '#lib/text/printable';
+import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+
+type Texts = Readonly<Record<string, string>>;
+
+export interface VolumeRecord {
+  readonly labels: Texts;
+  readonly options: Texts;
+  /** ISO 8601. */
+  readonly createdAt: string;
+  /** The task that the volume is removed with; empty for a named volume. */
+  readonly ownerTaskId: string;
+}
+
+export interface Volume extends VolumeRecord {
+  readonly name: string;
+  readonly driver: 'local';
+  /** The path of the data on the node. */
+  readonly mountpoint: string;
+  /** Set if the record cannot be read: a sentence with the file and the remedy. */
+  readonly damage?: string;
+}
+
+const recordFile = 'volume.json';
+export const dataDirectory = '_data';
+/** Marks the volumes that a container got without naming them, as in Docker. */
+export const anonymousLabel = 'com.docker.volume.anonymous';
+/** The characters and lengths that Docker accepts; path separators are not among them. */
+export const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
+
+const blank: VolumeRecord = { labels: {}, options: {}, createdAt: '', ownerTaskId: '' };
+/** These errors are about the process, and say nothing about the file. */
+const shortageCodes: ReadonlySet<string | undefined> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
+/** Limits the open files while all records are read. */
+const parallelReadsMax = 64;
+/** A condition is part of the node's description, which must stay small. */
+const listedNamesLengthMax = 200;
+
+export interface VolumeRecordsDeps {
+  readonly log: Logger;
+  isMounted(path: string): Promise<boolean>;
+  /** Called when a record turns out to be damaged, or whole again. */
+  onChange(): void;
+}
+
+export class VolumeRecords {
+  readonly #directory: string;
+  readonly #deps: VolumeRecordsDeps;
+  /** The damage of each volume when its record was last read, by name. */
+  readonly #damages = new Map<string, string>();
+
+  constructor(directory: string, deps: VolumeRecordsDeps) {
+    this.#directory = directory;
+    this.#deps = deps;
+  }
+
+  /** Names the volumes that were damaged when they were last read; undefined if there are none. */
+  get condition(): NodeCondition | undefined {
+    const names = [...this.#damages.keys()].sort();
+    const [first, ...others] = names;
+    if (first === undefined) return undefined;
+    const listed = (some: readonly string[]): string =>
+      printable(some.join(', '), listedNamesLengthMax);
+    const more = others.length === 0 ? '' : `. Also damaged: ${listed(others)}`;
+    return createNodeCondition({
+      type: 'volume-damaged',
+      summary: `damaged ${others.length === 0 ? 'volume' : 'volumes'}: ${listed(names)}`,
+      message: `${this.#damages.get(first)}${more}`,
+    });
+  }
+
+  async list(): Promise<readonly Volume[]> {
+    const names = await namesIn(this.#directory);
+    const present = new Set(names);
+    for (const name of this.#damages.keys()) if (!present.has(name)) this.forget(name);
+    const volumes: (Volume | undefined)[] = [];
+    for (let at = 0; at < names.length; at += parallelReadsMax) {
+      const part = names.slice(at, at + parallelReadsMax);
+      volumes.push(...(await Promise.all(part.map((name) => this.find(name)))));
+    }
+    return volumes.filter((volume) => volume !== undefined);
+  }
+
+  async find(name: string): Promise<Volume | undefined> {
+    if (!namePattern.test(name)) return undefined;
+    const path = join(this.#directory, name, recordFile);
+    const mountpoint = join(this.#directory, name, dataDirectory);
+    const found = await this.#read(path, mountpoint);
+    const place = { name, driver: 'local', mountpoint } as const;
+    if (typeof found === 'string') {
+      const damage =
+        `volume ${name} is damaged: ${path} ${found}. Its files are untouched. Repair it with ` +
+        `"docker volume create ${name}" on its node, with the options and labels that it had`;
+      this.#note(name, damage);
+      return { ...blank, ...place, damage };
+    }
+    this.#note(name, undefined);
+    if (found === undefined) return undefined;
+    const labels = { ...found.labels, ...(found.ownerTaskId ? { [anonymousLabel]: '' } : {}) };
+    return { ...found, ...place, labels };
+  }
+
+  /** Returns the record, or what is wrong with its file; undefined if there is no volume. */
+  async #read(path: string, mountpoint: string): Promise<VolumeRecord | string | undefined> {
+    try {
+      const bytes = await readIfExists(path);
+      if (bytes !== undefined) return parseRecord(bytes.toString());
+      // An interrupted creation leaves an empty directory without a record.
+      const hasData = (await this.#deps.isMounted(mountpoint)) || (await hasEntries(mountpoint));
+      return hasData ? 'is missing' : undefined;
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === 'ENOTDIR') return undefined;
+      if (shortageCodes.has(code)) throw error;
+      return `cannot be read (${code ?? printable(explain(error))})`;
+    }
+  }
+
+  /** Call after the removal of a volume. */
+  forget(name: string): void {
+    this.#note(name, undefined);
+  }
+
+  #note(name: string, damage: string | undefined): void {
+    if (this.#damages.get(name) === damage) return;
+    if (damage === undefined) {
+      this.#damages.delete(name);
+    } else {
+      this.#damages.set(name, damage);
+      this.#deps.log.warn('a volume is damaged', { volume: name, reason: damage });
+    }
+    this.#deps.onChange();
+  }
+
+  /** Durably creates the directory for a volume's data, unless it exists. */
+  async makeDirectory(name: string): Promise<void> {
+    const data = join(this.#directory, name, dataDirectory);
+    const first = await mkdir(data, { recursive: true, mode: 0o755 });
+    if (first === undefined) return;
+    for (let made = data; made.length >= first.length; made = dirname(made)) {
+      await syncDirectory(dirname(made));
+    }
+  }
+
+  /** Durably writes the record. A damaged one is kept beside it, because it may show the options. */
+  async write(name: string, record: VolumeRecord): Promise<void> {
+    const path = join(this.#directory, name, recordFile);
+    if (this.#damages.has(name)) await rename(path, `${path}.damaged`).catch(ignoreMissing);
+    await writeDurable(path, JSON.stringify(record));
+    // The directory may be from a creation that was interrupted before it was durable.
+    await syncDirectory(this.#directory);
+  }
+}
+
+/** Returns the record, or what is wrong with the text. Never quotes it: it may have a password. */
+function parseRecord(text: string): VolumeRecord | string {
+  if (text === '') return 'is empty';
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return 'is not valid JSON';
+    throw error;
+  }
+  if (!isObject(value)) return 'is not the record of a volume';
+  const [labels, options] = [value.labels ?? {}, value.options ?? {}];
+  const times = { createdAt: value.createdAt ?? '', ownerTaskId: value.ownerTaskId ?? '' };
+  if (!isTexts(labels) || !isTexts(options) || !isTexts(times)) {
+    return 'has a field of the wrong type';
+  }
+  return { ...blank, ...(times as Texts), labels, options };
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isTexts(value: unknown): value is Texts {
+  return isObject(value) && Object.values(value).every((field) => typeof field === 'string');
+}
+
+export function ignoreMissing(error: unknown): undefined {
+  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+  throw error;
+}
+
+/** Sorted; none if the directory does not exist. */
+export async function namesIn(directory: string): Promise<string[]> {
+  return ((await readdir(directory).catch(ignoreMissing)) ?? []).sort();
+}
+
+/** False if the directory does not exist. */
+export async function hasEntries(directory: string): Promise<boolean> {
+  const entries = await opendir(directory).catch(ignoreMissing);
+  if (entries === undefined) return false;
+  try {
+    return (await entries.read()) !== null;
+  } finally {
+    await entries.close();
+  }
+}

@@ -1,0 +1,57 @@
+/** Unmounts the file systems of volumes when the last container that needs them has ended. */
+import type { Clock } from '#lib/clock';
+import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { Runtime } from '../runtime/types.ts';
+import type { LocalVolumes } from './volumes.ts';
+
+/** Containers that never ran leave no event behind, and a busy file system is tried again. */
+const periodMs = 60_000;
+
+export interface VolumeUnmounterDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly runtime: Runtime;
+  readonly volumes: LocalVolumes;
+}
+
+export class VolumeUnmounter {
+  readonly #deps: VolumeUnmounterDeps;
+  readonly #loop: ReconcileLoop;
+  readonly #endWatch: () => void;
+
+  private constructor(deps: VolumeUnmounterDeps) {
+    this.#deps = deps;
+    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
+    this.#endWatch = deps.runtime.watch(({ kind }) => {
+      if (kind === 'exit' || kind === 'reconnected') this.#loop.wake();
+    });
+  }
+
+  static start(deps: VolumeUnmounterDeps): VolumeUnmounter {
+    const unmounter = new VolumeUnmounter(deps);
+    unmounter.#loop.start();
+    return unmounter;
+  }
+
+  async stop(): Promise<void> {
+    this.#endWatch();
+    await this.#loop.stop();
+  }
+
+  async #round(): Promise<number> {
+    const { clock, log, runtime, volumes } = this.#deps;
+    const readUsed = async (): Promise<ReadonlySet<string>> => {
+      const alive = (await runtime.containers.list()).filter(({ state }) => state !== 'exited');
+      return new Set(
+        alive.flatMap(({ request }) => request.mounts.flatMap(({ volume }) => volume ?? [])),
+      );
+    };
+    for (const failure of await volumes.unmountUnused(readUsed)) {
+      log.warn('a volume stays mounted', { reason: failure.message });
+    }
+    return clock.now() + periodMs;
+  }
+}

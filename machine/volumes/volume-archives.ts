@@ -1,0 +1,114 @@
+/** Saves volumes of this node as tar archives and restores them. */
+import { readdir } from 'node:fs/promises';
+import { ShoalError } from '#lib/errors';
+import type { Task } from '#proto/gen/swarm';
+import type { Runtime } from '../runtime/types.ts';
+import { workspacePrefix } from './archive/replacement.ts';
+import { noteSockets, removeDevices } from './archive/special-files.ts';
+import { pack, unpack } from './archive/tar.ts';
+import { containersWith, usersOf } from './volume-users.ts';
+import type { LocalVolumes } from './volumes.ts';
+
+/** A part of the archive or, before and after the archive, something to tell the user. */
+export interface ArchivePart {
+  readonly data: Uint8Array;
+  readonly note: string;
+}
+
+const nothing = new Uint8Array(0);
+
+export interface RestoreRequest {
+  readonly name: string;
+  /** Replaces the content of a volume that is in use or not empty. */
+  readonly force: boolean;
+}
+
+export interface VolumeArchivesDeps {
+  readonly volumes: LocalVolumes;
+  readonly runtime: { readonly containers: Pick<Runtime['containers'], 'list'> };
+  /** The tasks of this node. */
+  tasks(): readonly Task[];
+  /** Makes everything on the directory's file system durable. `what` is for errors. */
+  sync(directory: string, what: string): Promise<void>;
+}
+
+export class VolumeArchives {
+  readonly #deps: VolumeArchivesDeps;
+
+  constructor(deps: VolumeArchivesDeps) {
+    this.#deps = deps;
+  }
+
+  async *backup(name: string, signal: AbortSignal): AsyncIterable<ArchivePart> {
+    const { volumes } = this.#deps;
+    const { mountpoint } = await volumes.inspect(name);
+    const release = await volumes.hold([name]);
+    try {
+      const users = await this.#usersOf(name);
+      if (users.length > 0) {
+        const advice = 'stop its containers first if files must not change during the backup';
+        const note = `volume is in use - [${users.join(', ')}]: ${advice}`;
+        yield { data: nothing, note };
+      }
+      for (const note of await noteSockets(mountpoint, signal)) yield { data: nothing, note };
+      const archive = pack(mountpoint, [`${workspacePrefix}*`], signal);
+      let next = await archive.next();
+      try {
+        for (; next.done !== true; next = await archive.next())
+          yield { data: next.value, note: '' };
+      } finally {
+        await archive.return([]);
+      }
+      for (const note of next.value) yield { data: nothing, note };
+    } finally {
+      release();
+    }
+  }
+
+  /**
+   * Creates the volume if there is none. After a failure, a volume that existed has its former
+   * content, and one that did not exist is gone. Returns what to tell the user.
+   */
+  async restore(
+    { name, force }: RestoreRequest,
+    archive: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    const { volumes, runtime, sync } = this.#deps;
+    let notes: readonly string[] = [];
+    await volumes.replace(name, {
+      check: async ({ mountpoint }) => {
+        signal.throwIfAborted();
+        if (!force) await this.#refuseOverwriting(name, mountpoint);
+      },
+      write: async (directory) => {
+        notes = await unpack(archive, directory, signal);
+        notes = [...notes, ...(await removeDevices(directory, signal))];
+        await sync(directory, 'the restored files');
+      },
+      isUsed: async () => containersWith(await runtime.containers.list(), name).length > 0,
+    });
+    return notes;
+  }
+
+  async #refuseOverwriting(name: string, mountpoint: string): Promise<void> {
+    const users = await this.#usersOf(name);
+    if (users.length > 0) {
+      const reason = `volume is in use - [${users.join(', ')}]`;
+      const advice = 'stop its containers, or use --force to replace the files under them';
+      throw new ShoalError('already_exists', `restore ${name}: ${reason}: ${advice}`);
+    }
+    const content = (await readdir(mountpoint)).filter((each) => !each.startsWith(workspacePrefix));
+    if (content.length === 0) return;
+    const message = `restore ${name}: volume is not empty: use --force to replace its content`;
+    throw new ShoalError('already_exists', message);
+  }
+
+  /** Containers that have ended do not count: they see the restored files if they start again. */
+  async #usersOf(name: string): Promise<readonly string[]> {
+    const { runtime, tasks } = this.#deps;
+    const containers = await runtime.containers.list();
+    const ended = new Set(containers.filter(({ state }) => state === 'exited').map(({ id }) => id));
+    return usersOf(name, containers, tasks()).filter((id) => !ended.has(id));
+  }
+}

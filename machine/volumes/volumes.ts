@@ -1,0 +1,498 @@
+/**
+ * The local volumes of this node: a directory each, with the data and a small metadata file. The
+ * directories are authoritative; nothing is cached.
+ */
+import { mkdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '#lib/clock';
+import { syncDirectory } from '#lib/disk/durable-file';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { treeBytes } from '#lib/files/tree-bytes';
+import { KeyedMutex } from '#lib/keyed-mutex';
+import { type Logger, nullLogger } from '#lib/log';
+import {
+  hasFileSystem,
+  haveSameOptions,
+  type VolumeOptions,
+  volumeOptionsProblem,
+} from '#proto/model/validate/volume-options';
+import type { NodeConditions } from '../conditions/node-conditions.ts';
+import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
+import type { ContainingMount } from './file-system.ts';
+import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
+import { fillInPlace, syncFilling } from './fill-in-place.ts';
+import { dockerVolumes, resolveNodePath } from './node-paths.ts';
+import {
+  anonymousLabel,
+  dataDirectory,
+  hasEntries,
+  ignoreMissing,
+  namePattern,
+  type Volume,
+  VolumeRecords,
+} from './records.ts';
+import { type Removal, Removals } from './removals.ts';
+import { removeTrees } from './remove-tree.ts';
+
+export { anonymousLabel, type Removal, type Volume };
+
+/** Gets the action and the name if a volume was created or removed. */
+export type VolumeWatcher = (change?: { action: 'create' | 'destroy'; name: string }) => void;
+
+export interface VolumeRequest {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly options: Readonly<Record<string, string>>;
+  readonly ownerTaskId: string;
+}
+
+/** What the leader demands of the volume of a task. */
+export interface VolumeDemands {
+  /** The volume has the data of the task's replica, so it must exist. */
+  readonly isExpected: boolean;
+  /** No admin has approved the mount, so the volume must not have driver options. */
+  readonly isUnapproved: boolean;
+}
+
+/** The steps of replacing the content of a volume. */
+export interface Replacing {
+  /** Throws if the volume must stay as it is. Called before `write`, and before the exchange. */
+  check(volume: Volume): Promise<void>;
+  /** Durably writes the new content into an empty directory. */
+  write(directory: string): Promise<void>;
+  /** Whether a container has the volume. */
+  isUsed(): Promise<boolean>;
+}
+
+export interface LocalVolumesDeps extends FileSystemsDeps {
+  readonly clock: Clock;
+  readonly log?: Logger;
+  readonly conditions?: Pick<NodeConditions, 'set'>;
+}
+
+export interface LocalVolumesOptions {
+  /** The agent's directory for volumes. */
+  readonly directory: string;
+  /** The socket of this node's API, for containers that mount Docker's socket. */
+  readonly apiSocket?: string;
+}
+
+/** The first content of a volume is collected here, where no container can see it. */
+const stagingDirectory = '_data.new';
+/** Notes about unfinished replacements of the content, and their files. */
+const replacementDirectory = '_restore';
+
+export class LocalVolumes {
+  readonly #directory: string;
+  readonly #apiSocket: string;
+  readonly #clock: Clock;
+  readonly #log: Logger;
+  readonly #records: VolumeRecords;
+  readonly #removals: Removals;
+  /** Serializes creating and removing a volume, by name. */
+  readonly #mutex = new KeyedMutex();
+  readonly #fileSystems: FileSystems;
+  /** How many callers of `use` need a volume now, by name. */
+  readonly #users = new Map<string, number>();
+  /** The last `fill` of each volume, by name. */
+  readonly #fillings = new Map<string, Promise<void>>();
+  readonly #watchers = new Set<VolumeWatcher>();
+  /** The volumes whose content is being replaced, by name. */
+  readonly #replaced = new Set<string>();
+
+  constructor(options: LocalVolumesOptions, deps: LocalVolumesDeps) {
+    this.#directory = options.directory;
+    this.#apiSocket = options.apiSocket ?? '';
+    this.#clock = deps.clock;
+    this.#fileSystems = new FileSystems(options.directory, deps);
+    this.#log = deps.log ?? nullLogger;
+    this.#removals = new Removals(options.directory, deps.clock);
+    this.#records = new VolumeRecords(options.directory, {
+      log: this.#log,
+      isMounted: (path) => this.#fileSystems.isMounted(path),
+      onChange: () => {
+        deps.conditions?.set('volumes', this.#records.condition);
+        this.#changed();
+      },
+    });
+  }
+
+  /** Calls `listener` after a volume was created, removed or found damaged, until the result is called. */
+  watch(listener: VolumeWatcher): () => void {
+    this.#watchers.add(listener);
+    return () => this.#watchers.delete(listener);
+  }
+
+  #changed(change?: Parameters<VolumeWatcher>[0]): void {
+    for (const listener of this.#watchers) listener(change);
+  }
+
+  /** Where a bind mount of `source` leads; creates the directory of volumes if it is that. */
+  async bindSource(source: string): Promise<string> {
+    const own = { apiSocket: this.#apiSocket, volumes: this.#directory };
+    const hasDockerVolumes = await hasEntries(dockerVolumes);
+    const path = resolveNodePath(source, { ...own, hasDockerVolumes });
+    if (path === own.volumes) await mkdir(path, { recursive: true });
+    return path;
+  }
+
+  /** The mount of the node that has `path`. */
+  mountContaining(path: string): Promise<ContainingMount | undefined> {
+    return this.#fileSystems.mountContaining(path);
+  }
+
+  list(): Promise<readonly Volume[]> {
+    return this.#records.list();
+  }
+
+  find(name: string): Promise<Volume | undefined> {
+    return this.#records.find(name);
+  }
+
+  /** The named volumes that users have removed, newest first. */
+  removals(): Promise<readonly Removal[]> {
+    return this.#removals.list();
+  }
+
+  /** Throws `not_found` with Docker's text. */
+  async inspect(name: string): Promise<Volume> {
+    const volume = await this.find(name);
+    if (volume === undefined) throw new ShoalError('not_found', `get ${name}: no such volume`);
+    return volume;
+  }
+
+  /**
+   * Returns the volume of that name. Creates it if there is none, and gives a damaged one a new
+   * record. Throws `already_exists` if there is one with other options.
+   */
+  async create(request: VolumeRequest): Promise<Volume> {
+    // Replicas of one service create their volume at the same time.
+    return this.#mutex.run(request.name, () => this.#create(request));
+  }
+
+  /**
+   * Like `create`, for a container that is to mount the volume. A damaged record stays, because a
+   * mount need not name the options of its volume. Throws if the volume does not meet the `demands`.
+   */
+  async provide(request: VolumeRequest, demands?: VolumeDemands): Promise<Volume> {
+    const { name } = request;
+    return this.#mutex.run(name, async () => {
+      if (demands !== undefined && this.#replaced.has(name)) {
+        throw new ShoalError('unavailable', `volume ${name} is being restored`);
+      }
+      const present = await this.find(name);
+      if (demands?.isExpected === true) await this.#requireData(name, present);
+      if (present?.damage !== undefined) {
+        const isPlain = !hasFileSystem(request.options) && (await this.#hasOwnFiles(present));
+        if (isPlain) return present;
+        throw new ShoalError('failed_precondition', present.damage);
+      }
+      if (demands?.isUnapproved === true) refuseOptions(present ?? request);
+      return this.#create(request);
+    });
+  }
+
+  /** Throws unless the volume exists, with the directory for its data. */
+  async #requireData(name: string, present: Volume | undefined): Promise<void> {
+    if (present !== undefined) {
+      if (hasFileSystem(present.options)) return;
+      if ((await stat(present.mountpoint).catch(ignoreMissing)) !== undefined) return;
+    } else if (namePattern.test(name) && (await this.#removals.has(name))) {
+      // The newest removals are always reported. The leader then stops expecting the volume.
+      await this.#noteRemoval(name);
+      this.#changed();
+      throw new ShoalError('unavailable', `volume ${name} was removed: waiting for the leader`);
+    }
+    throw new ShoalError(
+      'failed_precondition',
+      `volume ${name} had the data of this replica, but ${join(this.#directory, name, dataDirectory)} is missing: ` +
+        `put it back, or run "docker volume create ${name}" on the node to start with an empty volume`,
+    );
+  }
+
+  /** Files in the volume's own directory show that it has no file system, even without a record. */
+  async #hasOwnFiles({ mountpoint }: Volume): Promise<boolean> {
+    return !(await this.#fileSystems.isMounted(mountpoint)) && (await hasEntries(mountpoint));
+  }
+
+  async #create(request: VolumeRequest): Promise<Volume> {
+    const { name, options } = request;
+    if (!namePattern.test(name)) {
+      throw new ShoalError(
+        'invalid_argument',
+        `create ${name}: "${name}" includes invalid characters for a local volume name, only ` +
+          '"[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed, at most 255 of them. If you intended to pass ' +
+          'a host directory, use absolute path',
+      );
+    }
+    const problem = volumeOptionsProblem(options);
+    if (problem !== undefined) {
+      throw new ShoalError('invalid_argument', `create ${name}: ${problem}`);
+    }
+    const present = await this.find(name);
+    const isWhole = present !== undefined && present.damage === undefined;
+    if (isWhole) refuseOtherOptions(present, options);
+    else if (present !== undefined) await this.#refuseWrongRepair(present, options);
+    // Create the data directory first, because an interrupted removal leaves only the record.
+    await this.#records.makeDirectory(name);
+    if (isWhole) return present;
+    const { labels, ownerTaskId } = request;
+    // A repair sets no time: the managers would take the volume for a new one.
+    const createdAt = present !== undefined ? '' : new Date(this.#clock.now()).toISOString();
+    await this.#records.write(name, { labels, options, createdAt, ownerTaskId });
+    await this.#removals.forget(name);
+    this.#changed(present === undefined ? { action: 'create', name } : undefined);
+    return this.inspect(name);
+  }
+
+  /** Refuses options that contradict what the damaged volume's directory shows. */
+  async #refuseWrongRepair(volume: Volume, options: VolumeOptions): Promise<void> {
+    const refusal = (reason: string): ShoalError =>
+      new ShoalError('already_exists', `create ${volume.name}: the damaged volume ${reason}`);
+    if (hasFileSystem(options)) {
+      if (await this.#hasOwnFiles(volume)) throw refusal('has files that these options would hide');
+    } else if (await this.#fileSystems.isMounted(volume.mountpoint)) {
+      throw refusal('has a file system mounted: repeat the options that it had');
+    }
+  }
+
+  /**
+   * Gives an empty volume its first content. `gather` writes it into an empty directory and returns
+   * whether there was any. After a crash, the volume has all of it or nothing. A volume that has
+   * content stays as it is, and so does one that `isUsed`, because its directory is replaced. A
+   * volume with a file system of its own must be mounted, see `fillInPlace`.
+   */
+  async fill(
+    volume: Volume,
+    isUsed: () => Promise<boolean>,
+    gather: (directory: string) => Promise<boolean>,
+  ): Promise<void> {
+    const { name } = volume;
+    const work = (): Promise<void> => this.#fill(volume, isUsed, gather);
+    // Each caller checks the volume itself, so the result of the previous one does not matter.
+    const mine = (this.#fillings.get(name) ?? Promise.resolve()).then(work, work);
+    this.#fillings.set(name, mine);
+    try {
+      await mine;
+    } finally {
+      if (this.#fillings.get(name) === mine) this.#fillings.delete(name);
+    }
+  }
+
+  async #fill(
+    { name, mountpoint, options }: Volume,
+    isUsed: () => Promise<boolean>,
+    gather: (directory: string) => Promise<boolean>,
+  ): Promise<void> {
+    const isTaken = async (): Promise<boolean> =>
+      (await hasEntries(mountpoint)) || (await isUsed());
+    const staging = join(this.#directory, name, stagingDirectory);
+    if (hasFileSystem(options)) {
+      return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
+    }
+    if (await isTaken()) return;
+    await removeTrees([staging]);
+    await mkdir(staging, { mode: 0o755 });
+    try {
+      if (!(await gather(staging))) return;
+      await syncFilling(staging);
+      // Gathering takes time: a container may have mounted the directory in the meantime.
+      if (await isTaken()) return;
+      await rename(staging, mountpoint);
+      await syncDirectory(join(this.#directory, name));
+    } finally {
+      await removeTrees([staging]);
+    }
+  }
+
+  /** Bytes of the volume's files. This reads the whole directory tree. */
+  bytes({ mountpoint }: Volume): Promise<number> {
+    return treeBytes(mountpoint);
+  }
+
+  /**
+   * Removes the volume and its data. `usedBy` names the containers that mount it. Throws
+   * `not_found`, or `already_exists` with Docker's text if there are any.
+   */
+  async remove(name: string, usedBy: readonly string[]): Promise<void> {
+    return this.#mutex.run(name, async () => {
+      const { ownerTaskId } = await this.inspect(name);
+      const isNeeded = (this.#users.get(name) ?? 0) > 0;
+      if (usedBy.length > 0 || isNeeded) {
+        const users = usedBy.length > 0 ? usedBy.join(', ') : 'a container that is being created';
+        throw new ShoalError('already_exists', `remove ${name}: volume is in use - [${users}]`);
+      }
+      await this.#delete(name, ownerTaskId === '');
+    });
+  }
+
+  /** `isNoted`: the managers are told that a user has given the data up. */
+  async #delete(name: string, isNoted: boolean): Promise<void> {
+    const folder = join(this.#directory, name);
+    // What is mounted here is not data of this volume alone, and must not be deleted.
+    await this.#fileSystems.unmount(folder);
+    // The record goes last, so that after a failure the volume still exists and can be removed
+    // again.
+    const contents = [dataDirectory, stagingDirectory, replacementDirectory];
+    await removeTrees(contents.map((name) => join(folder, name)));
+    if (isNoted) await this.#noteRemoval(name);
+    await rm(folder, { recursive: true, force: true });
+    await syncDirectory(this.#directory);
+    this.#records.forget(name);
+    this.#changed({ action: 'destroy', name });
+  }
+
+  /** A full disk must not prevent a removal. The note then lasts until the daemon ends. */
+  #noteRemoval(name: string): Promise<void> {
+    return this.#removals.add(name).catch((error: unknown) => {
+      this.#log.warn('the removal of a volume is not saved', { volume: name, err: explain(error) });
+    });
+  }
+
+  /**
+   * Mounts the file systems of these volumes and keeps them mounted during `work`. They stay mounted
+   * until `unmountUnused`.
+   */
+  async use<T>(names: readonly string[], work: () => Promise<T>): Promise<T> {
+    const release = await this.hold(names);
+    try {
+      return await work();
+    } finally {
+      release();
+    }
+  }
+
+  /** Like `use`, until the result is called. */
+  async hold(names: readonly string[]): Promise<() => void> {
+    const change = (by: number): void => {
+      for (const name of names) this.#users.set(name, (this.#users.get(name) ?? 0) + by);
+    };
+    change(1);
+    try {
+      for (const name of names) await this.#mutex.run(name, () => this.#mount(name));
+    } catch (error) {
+      change(-1);
+      throw error;
+    }
+    return () => change(-1);
+  }
+
+  async #mount(name: string): Promise<void> {
+    const volume = await this.find(name);
+    if (volume === undefined) return;
+    if (volume.damage !== undefined) {
+      if (await this.#fileSystems.isMounted(volume.mountpoint)) return;
+      // An empty directory may be the place of a share, whose options are lost.
+      const hasFiles = await hasEntries(volume.mountpoint);
+      if (!hasFiles) throw new ShoalError('failed_precondition', volume.damage);
+    }
+    await this.#fileSystems.mount(volume.options, volume.mountpoint);
+    if (!this.#replaced.has(name)) await finishReplacements(this.#placeOf(volume));
+  }
+
+  #placeOf({ name, mountpoint, options }: Volume): ReplaceablePlace {
+    const notes = join(this.#directory, name, replacementDirectory);
+    return { mountpoint, notes, isMounted: hasFileSystem(options) };
+  }
+
+  /**
+   * Durably replaces the content of a volume, and creates the volume if there is none. After a
+   * failure, a volume that existed has its former content, and one that did not exist is gone.
+   */
+  async replace(name: string, steps: Replacing): Promise<void> {
+    if (this.#replaced.has(name)) {
+      throw new ShoalError('already_exists', `volume ${name} is already being restored`);
+    }
+    this.#replaced.add(name);
+    let isNew = false;
+    try {
+      isNew = (await this.find(name)) === undefined;
+      const volume = await this.provide({ name, labels: {}, options: {}, ownerTaskId: '' });
+      await this.use([name], () => this.#replace(volume, steps));
+    } catch (error) {
+      if (isNew) await this.#discard(name, steps);
+      throw error;
+    } finally {
+      this.#replaced.delete(name);
+    }
+  }
+
+  /** Removes the volume that a failed restore has created, unless a container has taken it. */
+  async #discard(name: string, { isUsed }: Replacing): Promise<void> {
+    try {
+      await this.#mutex.run(name, async () => {
+        if ((await this.find(name)) === undefined || (this.#users.get(name) ?? 0) > 0) return;
+        if (!(await isUsed())) await this.#delete(name, false);
+      });
+    } catch (error) {
+      this.#log.warn('a failed restore leaves its volume', { volume: name, err: explain(error) });
+    }
+  }
+
+  async #replace(volume: Volume, { check, write }: Replacing): Promise<void> {
+    await check(volume);
+    const replacement = await Replacement.begin(this.#placeOf(volume));
+    try {
+      await write(replacement.directory);
+      // Containers that are being started wait for the mutex.
+      await this.#mutex.run(volume.name, async () => {
+        await check(volume);
+        await replacement.commit();
+      });
+    } finally {
+      await replacement.end();
+    }
+  }
+
+  /**
+   * Unmounts the file systems of the volumes that are not in use. `readUsed` returns the names of
+   * the volumes that containers need. Returns the reasons for what could not be unmounted.
+   */
+  async unmountUnused(
+    readUsed: () => Promise<ReadonlySet<string>>,
+  ): Promise<readonly ShoalError[]> {
+    const failures: ShoalError[] = [];
+    const points = new Set(await this.#fileSystems.mountPoints(this.#directory));
+    if (points.size === 0) return failures;
+    for (const { name, mountpoint, options } of await this.list()) {
+      if (!hasFileSystem(options) || !points.has(mountpoint)) continue;
+      try {
+        await this.#mutex.run(name, async () => {
+          // A container that is being started is a user here until it is one for `readUsed`.
+          if ((this.#users.get(name) ?? 0) > 0 || (await readUsed()).has(name)) return;
+          await this.#fileSystems.unmount(mountpoint);
+        });
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        failures.push(error);
+      }
+    }
+    return failures;
+  }
+
+  /** Removes the anonymous volumes of a task, except those that `isUsed` by other containers. */
+  async removeOwnedBy(taskId: string, isUsed?: (name: string) => Promise<boolean>): Promise<void> {
+    for (const { name, ownerTaskId } of await this.list()) {
+      if (ownerTaskId === taskId && !(await isUsed?.(name))) await this.remove(name, []);
+    }
+  }
+}
+
+function refuseOptions({ name, options }: Pick<Volume, 'name' | 'options'>): void {
+  if (Object.keys(options).length === 0) return;
+  throw new ShoalError(
+    'permission_denied',
+    `volume ${name} has driver options on this node, and no admin has approved its mount: ask an ` +
+      `admin to add the mount, or to share the volume (--share-add volume:${name}) before you deploy again`,
+  );
+}
+
+/** A request without options takes the volume as it is. */
+function refuseOtherOptions({ name, options }: Volume, wanted: VolumeOptions): void {
+  if (Object.keys(wanted).length === 0 || haveSameOptions(options, wanted)) return;
+  throw new ShoalError(
+    'already_exists',
+    `create ${name}: volume name must be unique: volume ${name} exists with other options, which ` +
+      'cannot change: remove it first or choose another name',
+  );
+}

@@ -1,0 +1,35 @@
+/**
+ * Most of a task is a copy of its service's spec and networks. Tasks that the leader creates share
+ * these objects; this lets decoded tasks share them too, which saves most of their memory.
+ */
+import { type Network, NetworkAttachment, type Service, Task } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
+import type { Tables } from './state.ts';
+
+function shared<T>(own: T, ...others: readonly (T | undefined)[]): T {
+  return others.find((other) => deepEqual(own, other)) ?? own;
+}
+
+/**
+ * Returns an equal task. In a snapshot the networks come after the tasks, so `seen` collects those
+ * that earlier tasks have brought.
+ */
+export function withSharedParts(task: Task, tables: Tables, seen?: Map<string, Network>): Task {
+  const service = tables.service.objects.get(task.serviceId) as Service | undefined;
+  if (service === undefined) return task;
+  const sharedNetwork = (own: Network): Network => {
+    const stored = tables.network.objects.get(own.id) as Network | undefined;
+    const network = shared(own, stored, seen?.get(own.id));
+    seen?.set(own.id, network);
+    return network;
+  };
+  return Task.create({
+    ...task,
+    spec: shared(task.spec, service.spec?.task, service.previousSpec?.task),
+    serviceAnnotations: shared(task.serviceAnnotations, service.spec?.annotations),
+    endpoint: shared(task.endpoint, service.endpoint),
+    networks: task.networks.map((each) =>
+      NetworkAttachment.create({ ...each, network: each.network && sharedNetwork(each.network) }),
+    ),
+  });
+}

@@ -1,0 +1,24 @@
+/** The heartbeat period in the settings of a cluster. */
+import { type ClusterSpec, DispatcherConfig } from '#proto/gen/swarm';
+import { durationOfMs, msOfDuration } from './time.ts';
+
+/** With this setting the leader chooses the period, and lengthens it as the cluster grows. */
+export const defaultHeartbeatMs = 1_000;
+/** Versions up to 0.2.0 stored Swarm's default and did not obey it. */
+const formerDefaultMs = 5_000;
+
+export function heartbeatSettingMs(spec: ClusterSpec | undefined): number {
+  const { heartbeatPeriod, isObeyed = false } = spec?.dispatcher ?? {};
+  const ms = heartbeatPeriod === undefined ? 0 : msOfDuration(heartbeatPeriod);
+  return ms === 0 || (ms === formerDefaultMs && !isObeyed) ? defaultHeartbeatMs : ms;
+}
+
+export function dispatcherConfigOf(periodMs: number): DispatcherConfig {
+  return DispatcherConfig.create({ heartbeatPeriod: durationOfMs(periodMs), isObeyed: true });
+}
+
+/** The settings as a client sent them: the period counts, whatever its value. */
+export function requestedDispatcherConfig({ dispatcher }: Partial<ClusterSpec>): DispatcherConfig {
+  const period = dispatcher?.heartbeatPeriod;
+  return dispatcherConfigOf(period === undefined ? defaultHeartbeatMs : msOfDuration(period));
+}

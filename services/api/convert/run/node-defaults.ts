@@ -1,0 +1,36 @@
+/** Completes the `HostConfig` of a new standalone container with the defaults of the node. */
+import {
+  logWithDefaults,
+  type NodeDefaults,
+  ulimitsWithDefaults,
+} from '#machine/containers/defaults';
+import type { Ulimit } from '#machine/runtime/types';
+import { ulimit } from '../spec/container-spec.ts';
+import { list, text, textMap } from '../values.ts';
+import { Reader } from './reader.ts';
+
+function ulimitJson({ name, soft, hard }: Ulimit) {
+  return { Name: name, Hard: hard, Soft: soft };
+}
+
+/** The result is what `docker inspect` shows, so it has only the defaults that Docker shows. */
+export function hostConfigWithDefaults(host: Reader, defaults: NodeDefaults): Reader {
+  const sentLog = host.object('LogConfig');
+  const log = logWithDefaults(
+    { name: sentLog.get('Type', text, ''), options: sentLog.get('Config', textMap, {}) },
+    defaults,
+  );
+  const ulimits = ulimitsWithDefaults(host.get('Ulimits', list(ulimit), []), defaults);
+  const completed = Object.entries({
+    LogConfig: { Type: log.name, Config: log.options },
+    Ulimits: ulimits.map(ulimitJson),
+    ShmSize: host.raw('ShmSize') || defaults.shmBytes,
+    IpcMode: host.raw('IpcMode') || defaults.namespaces.ipc,
+    CgroupnsMode: host.raw('CgroupnsMode') || defaults.namespaces.cgroup,
+  });
+  // A reader takes names in any case, so the sent spelling of a completed field must go.
+  const replaced = completed.map(([name]) => name.toLowerCase());
+  const others = host.names.filter((name) => !replaced.includes(name.toLowerCase()));
+  const fields = [...others.map((name) => [name, host.raw(name)]), ...completed];
+  return new Reader(Object.fromEntries(fields), 'HostConfig');
+}

@@ -1,0 +1,65 @@
+/** The autoscaling and rebalancing of a service as the API shows them. */
+import type { RebalanceStatus, Service, ServiceSpec, TaskMove } from '#proto/gen/swarm';
+import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
+import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
+import { replicasOf } from '#proto/model/spec-defaults';
+import { rfc3339 } from '#proto/model/time';
+import type {
+  AutoscaleStatusJson,
+  RebalanceStatusJson,
+  TaskMoveJson,
+} from '#services/parse/scaling-json';
+import { ifSet } from './meta.ts';
+
+/** Docker's clients wait until as many tasks run as the spec says, so it must have the live number. */
+export function specWithLiveReplicas(service: Service): ServiceSpec | undefined {
+  const { spec, autoscale } = service;
+  if (spec === undefined || autoscale === undefined) return spec;
+  return { ...spec, replicated: { replicas: desiredReplicas(service) } };
+}
+
+export function autoscaleJson(service: Service): AutoscaleStatusJson | undefined {
+  const { autoscale } = service;
+  const policy = autoscale && activeScalePolicy(service.spec);
+  if (autoscale === undefined || policy === undefined) return undefined;
+  return {
+    Replicas: desiredReplicas(service),
+    Min: policy.min,
+    Max: policy.max,
+    ...ifSet('ScaledAt', autoscale.scaledAt && rfc3339(autoscale.scaledAt)),
+    ...ifSet('Reason', autoscale.reason),
+    ...ifSet('Problem', autoscale.problem),
+  };
+}
+
+export function moveJson({ taskId, slot, fromNodeId, toNodeId }: TaskMove): TaskMoveJson {
+  return { TaskID: taskId, Slot: slot, FromNodeID: fromNodeId, ToNodeID: toNodeId };
+}
+
+export function rebalanceJson(status: RebalanceStatus): RebalanceStatusJson {
+  return {
+    State: rebalanceStateTexts[status.state],
+    Automatic: status.automatic,
+    StartedAt: rfc3339(status.startedAt),
+    ...ifSet('FinishedAt', status.finishedAt && rfc3339(status.finishedAt)),
+    Moved: status.moved,
+    Moves: status.moves.map(moveJson),
+    ...ifSet('Message', status.message),
+  };
+}
+
+/** Tells the client if the spec that it `sent` does not have the effect that it expects. */
+export function scalingWarnings(sent: ServiceSpec, stored?: Service, before?: Service): string[] {
+  const policy = activeScalePolicy(sent);
+  if (policy === undefined || stored === undefined) return [];
+  const name = stored.spec?.annotations?.name;
+  if (stored.autoscale === undefined) {
+    return [
+      `service ${name} is not autoscaled, because the leader is too old: upgrade all managers`,
+    ];
+  }
+  const [asked, live] = [replicasOf(sent), desiredReplicas(stored)];
+  if (before === undefined || asked === live || asked === desiredReplicas(before)) return [];
+  const range = `between ${policy.min} and ${policy.max} replicas`;
+  return [`service ${name} is autoscaled ${range}: it has ${live}, not ${asked}`];
+}

@@ -1,0 +1,59 @@
+/** `/shoal/v1/services/{id}/rebalance`: previews, starts and cancels moves of tasks to emptier nodes. */
+import { must } from '#lib/assert';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { GetRebalancePlanRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
+import type { RebalancePlanJson } from '#services/parse/scaling-json';
+import { moveJson, rebalanceJson } from '../../convert/scaling.ts';
+import { type Answer, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import type { RouteDeps } from '../deps.ts';
+import { callOptions } from './control.ts';
+import { resolveService } from './resolve.ts';
+
+const pattern = '/shoal/v1/services/{id}/rebalance';
+
+function explainOlderLeader(error: unknown): never {
+  if (!isShoalError(error, 'unimplemented')) throw error;
+  const message = 'the leader runs a version that cannot rebalance services: upgrade all managers';
+  throw new ShoalError('unimplemented', message);
+}
+
+async function preview({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const { id } = await resolveService(control, request, request.param('id'));
+  const { moves, truncated } = await control
+    .getRebalancePlan(GetRebalancePlanRequest.create({ serviceId: id }), callOptions(request))
+    .catch(explainOlderLeader);
+  return json({ Moves: moves.map(moveJson), Truncated: truncated } satisfies RebalancePlanJson);
+}
+
+function parallelismOf(request: ApiRequest): number {
+  const text = request.text('parallelism');
+  if (/^\d{0,15}$/.test(text)) return Number(text);
+  const message = `invalid parallelism ${JSON.stringify(text)}: want a whole number`;
+  throw new ShoalError('invalid_argument', message);
+}
+
+async function change(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  cancel: boolean,
+): Promise<Answer> {
+  const parallelism = parallelismOf(request);
+  const control = backend.swarm.control();
+  const { id } = await resolveService(control, request, request.param('id'));
+  const query = RebalanceServiceRequest.create({ serviceId: id, parallelism, cancel });
+  const { status } = await control
+    .rebalanceService(query, callOptions(request))
+    .catch(explainOlderLeader);
+  return json(rebalanceJson(must(status, 'control returns the status')));
+}
+
+export function rebalanceRoutes(deps: RouteDeps): readonly Route[] {
+  return [
+    { verb: 'GET', pattern, handle: (request) => preview(deps, request) },
+    { verb: 'POST', pattern, handle: (request) => change(deps, request, false) },
+    { verb: 'DELETE', pattern, handle: (request) => change(deps, request, true) },
+  ];
+}

@@ -1,0 +1,133 @@
+/** `/shoal/v1/users` and `/shoal/v1/whoami`: who may use the API over the network. */
+import { must } from '#lib/assert';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { type IssuedUserResponse, type User, UserSpec } from '#proto/gen/swarm';
+import { localActor } from '#proto/model/events/actor';
+import { rfc3339, timestampOfMs } from '#proto/model/time';
+import type { IssuedJson, UserJson, UserSpecJson } from '#services/parse/user-json';
+import { type Answer, empty, json } from '../../http/answer.ts';
+import { type ApiRequest, versionParam } from '../../http/request.ts';
+import type { Route, Verb } from '../../http/router.ts';
+import { type Body, readBody } from '../body.ts';
+import type { RouteDeps } from '../deps.ts';
+import { callOptions } from './control.ts';
+
+function specJson({ name, role, stacks, shared }: UserSpec): UserSpecJson {
+  return { Name: name, Role: role, Stacks: stacks, Shared: shared };
+}
+
+function userJson({ id, version, createdAtMs, spec, certificates }: User): UserJson {
+  return {
+    ID: id,
+    Version: { Index: version },
+    CreatedAt: rfc3339(timestampOfMs(createdAtMs)),
+    ...specJson(spec ?? UserSpec.create()),
+    Certificates: certificates.map(({ fingerprint, expiresAtMs }) => ({
+      Fingerprint: fingerprint,
+      ExpiresAt: rfc3339(timestampOfMs(expiresAtMs)),
+    })),
+  };
+}
+
+function issuedJson({ backend, reachability }: RouteDeps, issued: IssuedUserResponse): IssuedJson {
+  const { hosts = [], caPem = '' } = reachability?.() ?? {};
+  const { clusterId, nodeAddr } = backend.swarm.membership();
+  return {
+    User: userJson(must(issued.user, 'control returns the user')),
+    Certificate: issued.certPem,
+    CA: issued.authorityPem + caPem,
+    ClusterID: clusterId,
+    Hosts: hosts,
+    NodeAddr: nodeAddr,
+  };
+}
+
+function specOf(name: string, body: Body): UserSpec {
+  const distinct = (field: string): string[] => [...new Set(body.texts(field))].sort();
+  return { name, role: body.text('Role'), stacks: distinct('Stacks'), shared: distinct('Shared') };
+}
+
+async function allUsers({ backend }: RouteDeps, request: ApiRequest): Promise<UserJson[]> {
+  const { users } = await backend.swarm.control().listUsers({}, callOptions(request));
+  return users.map(userJson).sort((a, b) => (a.Name < b.Name ? -1 : 1));
+}
+
+async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const name = request.param('name');
+  const user = (await allUsers(deps, request)).find(({ Name }) => Name === name);
+  if (user === undefined) throw new ShoalError('not_found', `user ${name} not found`);
+  return json(user);
+}
+
+async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = deps.backend.swarm.control();
+  const body = await readBody(request);
+  const query = {
+    spec: specOf(body.text('Name'), body),
+    csr: body.text('CSR'),
+    validSeconds: body.number('ValidSeconds'),
+  };
+  return json(issuedJson(deps, await control.createUser(query, callOptions(request))), 201);
+}
+
+async function renew(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = deps.backend.swarm.control();
+  const body = await readBody(request);
+  const query = {
+    name: request.param('name'),
+    csr: body.text('CSR'),
+    validSeconds: body.number('ValidSeconds'),
+    keepOld: body.flag('KeepOld'),
+  };
+  return json(issuedJson(deps, await control.renewUser(query, callOptions(request))));
+}
+
+async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const control = backend.swarm.control();
+  const version = versionParam(request, 'user');
+  const spec = specOf(request.param('name'), await readBody(request));
+  await control.updateUser({ spec, version }, callOptions(request));
+  return empty();
+}
+
+async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  await backend.swarm.control().removeUser({ name: request.param('name') }, callOptions(request));
+  return empty(204);
+}
+
+async function rotate({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+  await backend.swarm.control().rotateUserAuthority({}, callOptions(request));
+  return empty();
+}
+
+async function whoami({ backend, user }: RouteDeps): Promise<Answer> {
+  const name = localActor(backend.machine().hostname);
+  return json(specJson(user ?? UserSpec.create({ name, role: 'admin' })));
+}
+
+function explainOlderLeader(error: unknown): never {
+  if (!isShoalError(error, 'unimplemented')) throw error;
+  throw new ShoalError(
+    'unimplemented',
+    'the leader runs a version without users: upgrade all managers',
+  );
+}
+
+const routes: readonly [Verb, string, typeof create][] = [
+  ['GET', 'whoami', whoami],
+  ['GET', 'users', async (deps, request) => json(await allUsers(deps, request))],
+  ['POST', 'users/create', create],
+  ['POST', 'users/rotate-ca', rotate],
+  ['GET', 'users/{name}', inspect],
+  ['POST', 'users/{name}/update', update],
+  ['POST', 'users/{name}/renew', renew],
+  ['DELETE', 'users/{name}', remove],
+];
+
+export function userRoutes(deps: RouteDeps): readonly Route[] {
+  return routes.map(([verb, path, handle]) => ({
+    verb,
+    pattern: `/shoal/v1/${path}`,
+    handle: (request) => handle(deps, request).catch(explainOlderLeader),
+  }));
+}

@@ -1,0 +1,120 @@
+/** `/shoal/v1/volumes/{name}/archive`: a volume of any node as a tar archive. */
+
+import { isShoalError, ShoalError } from '#lib/errors';
+import type { Client } from '#lib/rpc/types';
+import type { VolumeArchives } from '#machine/volumes/volume-archives';
+import {
+  type AgentService,
+  createBackupVolumeRequest,
+  createRestoreVolumeRequest,
+} from '#proto/gen/shoal';
+import { ListNodesRequest } from '#proto/gen/swarm';
+import { type Answer, fileStream, json } from '../../http/answer.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import type { Route } from '../../http/router.ts';
+import { sendArchive } from '../../tasks/send-archive.ts';
+import { callOptions } from '../cluster/control.ts';
+import { resolveNode } from '../cluster/resolve.ts';
+import type { RouteDeps } from '../deps.ts';
+import { withUpload } from '../upload.ts';
+
+/** In the answer: lines to show to the user, percent-encoded. */
+const noteHeader = 'shoal-note';
+const thisNode = 'self';
+
+type Archives = Pick<VolumeArchives, 'backup' | 'restore'>;
+
+/** The volumes of the node in the query or, without one, of this node. */
+async function archivesOf({ backend }: RouteDeps, request: ApiRequest): Promise<Archives> {
+  const node = request.text('node');
+  if (node === thisNode) return backend.volumeArchives;
+  if (node !== '') {
+    const { id } = await resolveNode(backend.swarm.control(), request, node);
+    return remoteArchives(backend.agentOf(id));
+  }
+  await refuseForeign({ backend }, request);
+  return backend.volumeArchives;
+}
+
+/** Throws `not_found` if only other nodes have the volume: the client probably means one of them. */
+async function refuseForeign({ backend }: Pick<RouteDeps, 'backend'>, request: ApiRequest) {
+  if (!backend.swarm.membership().controlAvailable) return;
+  const name = request.param('name');
+  if ((await backend.volumes()).some((volume) => volume.name === name)) return;
+  const { nodes } = await backend.swarm
+    .control()
+    .listNodes(ListNodesRequest.create(), callOptions(request));
+  const owners = nodes
+    .filter(({ description }) => description?.volumes.some((volume) => volume.name === name))
+    .map(({ id, description }) => description?.hostname || id);
+  const [first] = owners;
+  if (first === undefined) return;
+  throw new ShoalError(
+    'not_found',
+    `volume ${name} is on ${owners.join(', ')}: add --node ${first}, or --node ${thisNode} for ` +
+      'this node',
+  );
+}
+
+function remoteArchives(agent: Client<typeof AgentService>): Archives {
+  return {
+    backup: (name, signal) => agent.backupVolume(createBackupVolumeRequest({ name }), { signal }),
+    restore: async ({ name, force }, archive, signal) => {
+      const { notes } = await sendArchive(
+        agent.restoreVolume({ signal }),
+        createRestoreVolumeRequest({ name, force }),
+        archive,
+        (data) => createRestoreVolumeRequest({ data }),
+      );
+      return notes;
+    },
+  };
+}
+
+async function backup(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const name = request.param('name');
+  const archives = await archivesOf(deps, request);
+  const parts = archives.backup(name, request.signal)[Symbol.asyncIterator]();
+  let next = await parts.next();
+  const notes: string[] = [];
+  for (; next.done !== true && next.value.data.length === 0; next = await parts.next()) {
+    notes.push(next.value.note);
+  }
+  if (notes.length > 0) {
+    request.answerHeaders.set(noteHeader, encodeURIComponent(notes.join('\n')));
+  }
+  const chunks = async function* (): AsyncGenerator<Uint8Array> {
+    try {
+      for (; next.done !== true; next = await parts.next()) {
+        const { data, note } = next.value;
+        if (data.length > 0) yield data;
+        else deps.log.info('backup of a volume', { volume: name, note });
+      }
+    } catch (error) {
+      // The client only sees that the connection ends early.
+      if (isShoalError(error) && !request.signal.aborted) {
+        deps.log.warn('backup of a volume failed', { volume: name, reason: error.message });
+      }
+      throw error;
+    } finally {
+      await parts.return?.(undefined);
+    }
+  };
+  return fileStream(chunks(), 'application/x-tar');
+}
+
+async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const archives = await archivesOf(deps, request);
+  const wanted = { name: request.param('name'), force: request.flag('force') };
+  return withUpload(request, async (archive) =>
+    json({ Notes: await archives.restore(wanted, archive, request.signal) }),
+  );
+}
+
+export function volumeArchiveRoutes(deps: RouteDeps): readonly Route[] {
+  const pattern = '/shoal/v1/volumes/{name}/archive';
+  return [
+    { verb: 'GET', pattern, handle: (request) => backup(deps, request) },
+    { verb: 'PUT', pattern, handle: (request) => restore(deps, request) },
+  ];
+}

@@ -1,0 +1,91 @@
+/** This node's client of the managers' `Images` service. */
+import type { ImageManagers } from '#agent/images/types';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
+import type { CallOptions, Client } from '#lib/rpc/types';
+import {
+  type FetchImageRequest,
+  type ImageChunk,
+  type ImageLocation,
+  type ImageNames,
+  ImagesService,
+  type LocateImageRequest,
+} from '#proto/gen/shoal';
+import { unusedQueries } from '#proto/model/images/unused-query';
+import type { Connections } from './connections.ts';
+import type { LocalManager } from './local-manager.ts';
+
+/** The leader may wait 3 s for each of three groups of nodes. */
+const searchDeadlineMs = 12_000;
+const finding = 'find the image';
+
+export interface ManagerImagesDeps extends ManagersDeps {
+  readonly connections: Connections;
+  addresses(): readonly string[];
+  localManager(): LocalManager | undefined;
+}
+
+export class ManagerImages implements ImageManagers {
+  readonly #deps: ManagerImagesDeps;
+
+  constructor(deps: ManagerImagesDeps) {
+    this.#deps = deps;
+  }
+
+  /** Undefined on a worker, and without a leader, when no service can be deployed anyway. */
+  async resolve(reference: string, signal: AbortSignal): Promise<ImageLocation | undefined> {
+    if (this.#deps.localManager()?.manager.raft.status().leader === undefined) return undefined;
+    return this.#ask(finding, signal, (leader, options) => leader.resolve({ reference }, options));
+  }
+
+  locate(request: LocateImageRequest, signal: AbortSignal): Promise<ImageLocation> {
+    return this.#ask(finding, signal, (leader, options) => leader.locate(request, options));
+  }
+
+  /** The ids of those images that no service names. Errors: unimplemented, deadline_exceeded. */
+  async findUnused(all: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]> {
+    const unused: string[] = [];
+    try {
+      for (const images of unusedQueries(all)) {
+        const { ids } = await this.#ask(
+          'ask which images the services need',
+          signal,
+          (leader, options) => leader.findUnused({ images }, options),
+        );
+        unused.push(...ids);
+      }
+    } catch (cause) {
+      if (!isShoalError(cause, 'unimplemented')) throw cause;
+      const message =
+        'the leader is too old to tell which images the services need: upgrade the managers';
+      throw new ShoalError('unimplemented', message, { cause });
+    }
+    return unused;
+  }
+
+  fetch(
+    request: FetchImageRequest,
+    { nodeId, managerId, managerAddress }: ImageLocation,
+    signal: AbortSignal,
+  ): AsyncIterable<ImageChunk> {
+    const local = this.#deps.localManager();
+    // A manager calls a worker itself, which saves a hop.
+    if (local !== undefined && managerId !== nodeId) {
+      return local.manager.blobs.fetch(request, local.self.nodeId, signal);
+    }
+    const client = this.#deps.connections.transferClient(ImagesService, managerAddress, managerId);
+    return client.fetch(request, { signal });
+  }
+
+  #ask<R>(
+    purpose: string,
+    signal: AbortSignal,
+    call: (leader: Client<typeof ImagesService>, options: CallOptions) => Promise<R>,
+  ): Promise<R> {
+    const { addresses, connections } = this.#deps;
+    const options = { purpose, addresses, deadlineMs: searchDeadlineMs, signal };
+    return askManagers(options, this.#deps, (address, deadlineMs) =>
+      call(connections.client(ImagesService, address), { deadlineMs, signal }),
+    );
+  }
+}

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { ShoalError } from '#lib/errors';
+import { tagTrustLabel } from '#proto/model/images/tag-trust';
+import { ImageWorld } from './testing/image-world.ts';
+
+test('tag: built on nodes in any order → the last build of the most trusted ones', async () => {
+  const ids = fc.shuffledSubarray(['m1', 'm2', 'trusted', 'w1', 'w2', 'ignored', 'typo']);
+  const property = fc.asyncProperty(ids, async (order) => {
+    const world = new ImageWorld();
+    for (const id of order) {
+      const node = await world.addNode(id, {
+        labels: /\d/.test(id) ? {} : { [tagTrustLabel]: id },
+      });
+      node.seed('app:1', id, { namedAtMs: world.clock.now() });
+      await world.clock.advanceAsync(1_000);
+    }
+    const last = (pattern: RegExp) => order.findLast((id) => pattern.test(id));
+    assert.equal((await world.resolve('app:1')).nodeId, last(/^m|^trusted/) ?? last(/^w/) ?? '');
+  });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
+});
+
+test('tag: taken from a worker, newer on a worker, or a manager is silent → a warning', async () => {
+  const world = new ImageWorld();
+  const warnings = async () => (await world.resolve('app:1')).warnings.join();
+  await world.clock.advanceAsync(1_000);
+  const worker = await world.addNode('w1');
+  const digest = worker.seed('app:1', 'new', { namedAtMs: world.clock.now() });
+  assert.match(await warnings(), /taken from worker w1/);
+  const manager = await world.addNode('m1');
+  manager.seed('app:1', 'old');
+  assert.match(await warnings(), new RegExp(`worker w1 has a newer one: deploy app:1@${digest}`));
+  manager.seed('app:1', 'new');
+  assert.equal(await warnings(), '');
+  (await world.addNode('m2')).find = () => Promise.reject(new ShoalError('unavailable', 'away'));
+  assert.match(await warnings(), /node m2 did not answer/);
+});
+
+test('tag: an older node is in the cluster → no digest, but the others still copy', async () => {
+  const world = new ImageWorld();
+  (await world.addNode('m1')).seed('app:1', 'layer');
+  (await world.addNode('w1', { copiesImages: false })).find = () => assert.fail('it is asked');
+  assert.equal((await world.resolve('app:1')).image, undefined);
+  await world.fetch('app:1');
+  assert.equal(world.layer, 'layer');
+});
+
+test('tag: a build for each platform → no digest, and a node copies the one that it can run', async () => {
+  const world = new ImageWorld();
+  const platform = { os: 'linux', architecture: 'arm64', variant: '' };
+  (await world.addNode('m1')).seed('app:1', 'arm', { platform });
+  (await world.addNode('w1')).seed('app:1', 'amd');
+  assert.equal((await world.resolve('app:1')).image, undefined);
+  await world.fetch('app:1');
+  assert.equal(world.layer, 'amd');
+});
