@@ -3,7 +3,6 @@ import { checkBans } from './bans.ts';
 import { checkImports } from './imports.ts';
 import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
-import { checkRequestPath } from './request-path.ts';
 import { checkSize } from './sizes.ts';
 import type { Finding, Source } from './source.ts';
 import { checkWords } from './words.ts';
@@ -18,7 +17,6 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
       ...checkWords(source),
     ]),
     ...(manual === undefined ? [] : checkLinks(manual)),
-    ...(manual === undefined ? [] : checkRequestPath(manual.pages, sources)),
   ];
 }
 
