@@ -1,12 +1,14 @@
 /**
  * Bundles shoald, its resolver and shoal with their npm packages, into one file each below dist/.
  * The programs then need only Node.js, and start faster than from hundreds of modules. Collects the
- * licenses of the packages, which a copy of their code must include.
+ * licenses of the packages, which a copy of their code must include. With `--all-architectures`,
+ * dist/ also runs on machines of the other supported architectures.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build, type OutputFile } from 'esbuild';
 import { bundleDashboard } from './bundle-dashboard.ts';
+import { architectures, nativeBinary } from './bundle-native.ts';
 import { bundleOptions } from './bundle-options.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -46,11 +48,17 @@ const { outputFiles, metafile } = await build({
   write: false,
 });
 for (const file of outputFiles) save(file);
+const isPortable = process.argv.includes('--all-architectures');
+for (const architecture of architectures.filter((each) => isPortable || each === process.arch)) {
+  const path = join(dist, 'native', `koffi-${architecture}.node`);
+  save({ path, contents: nativeBinary(root, architecture) });
+}
 const dashboard = await bundleDashboard(root);
 const assets = join(dist, 'dashboard');
 for (const [name, contents] of dashboard.files) save({ path: join(assets, name), contents });
 for (const name of readdirSync(assets)) if (!dashboard.files.has(name)) rmSync(join(assets, name));
-const licenses = packagesOf([...Object.keys(metafile.inputs), ...dashboard.inputs]).map(licenseOf);
+const inputs = [...Object.keys(metafile.inputs), ...dashboard.inputs, 'node_modules/koffi'];
+const licenses = packagesOf(inputs).map(licenseOf);
 const notice = `${relative(root, dist)}/ contains code of these packages:`;
 const separator = `\n\n${'-'.repeat(80)}\n\n`;
 save({

@@ -59,6 +59,13 @@ fetch_node() {
     package/bin/node package/LICENSE
 }
 
+# A build for this machine has only its own native binary. The package has all of them.
+add_native_binaries() {
+  [[ $ROOT/dist/native/koffi-x64.node -nt $ROOT/package-lock.json &&
+    $ROOT/dist/native/koffi-arm64.node -nt $ROOT/package-lock.json ]] ||
+    (cd "$ROOT" && npm run --silent build -- --all-architectures)
+}
+
 # fill_lib DIR: the programs, with the same layout as the npm package.
 fill_lib() {
   local program
@@ -67,6 +74,7 @@ fill_lib() {
     # Without "#!/usr/bin/env node", because only infra/commands/ starts these files.
     sed '1s/^#!.*//' "$ROOT/dist/services/$program/main.js" >"$1/dist/services/$program/main.js"
   done
+  install -D -m 644 -t "$1/dist/native" "$ROOT"/dist/native/koffi-*.node
   install -D -m 644 -t "$1/dist/dashboard" "$ROOT"/dist/dashboard/*
   install -D -m 644 -t "$1/infra/commands" "$ROOT"/infra/commands/*.sh
   install -m 755 -t "$1/infra/commands" "$ROOT"/infra/commands/{shoal,shoald}
@@ -177,6 +185,7 @@ main() {
   [[ $arch =~ ^(amd64|arm64)$ ]] || die "--arch $arch: must be amd64 or arm64"
   require_node
   build_if_stale >&2
+  add_native_binaries >&2
   WORK=$(mktemp -d)
   trap 'rm -rf -- "$WORK"' EXIT
   build_package "$node" "$arch" "$output"
