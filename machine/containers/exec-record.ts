@@ -1,7 +1,7 @@
 /**
  * Records who runs which command in which container: an entry in the daemon's log when the command
  * starts, and one with all fields when it has ended. Tools read these entries, so the fields keep
- * their names and meanings; docs/containers.md lists them. They never hold environment variables,
+ * their names and meanings; the manual lists them. They never hold environment variables,
  * input or output.
  */
 import type { Clock } from '#lib/clock';

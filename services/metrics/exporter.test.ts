@@ -256,7 +256,7 @@ describe('metrics', () => {
       taskFamilies,
     ].flat())
       known.add(name);
-    assert.deepEqual([...namesIn(file('docs/metrics.md'))].sort(), [...known].sort());
+    assert.deepEqual([...namesIn(file('docs/reference/metrics.md'))].sort(), [...known].sort());
     const used = namesIn(
       file('infra/monitoring/grafana.json') + file('infra/monitoring/alerts.yml'),
     );

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mustRun } from '../support/command.ts';
 
-const page = join(import.meta.dirname, '..', '..', '..', 'docs', 'compatibility.md');
+const page = join(import.meta.dirname, '..', '..', '..', 'docs/reference/compatibility.md');
 const row = /^\|(?: `(\w+)`)? \| (.+?) \| (works|differs|refused|client) \|(.*)\|$/gm;
 
 /** The status of each command, by its words: `image tag`. */

@@ -11,7 +11,7 @@ import { type Container, fetchFrom } from './support.ts';
 const program = join(import.meta.dirname, '..', '..', '..', 'dist', 'services', 'cli', 'main.js');
 const table = 'inet site';
 
-/** `open` and `forwarded` are the rules that docs/install.md asks for. */
+/** `open` and `forwarded` are the rules that docs/guides/install.md asks for. */
 const rules = (open: string, forwarded: string): string => `table ${table} {
   chain input {
     type filter hook input priority 0; policy drop;
