@@ -1,5 +1,5 @@
 # Scrapes every node of a cluster whose daemons run with --metrics-addr :9323. Run Prometheus on a
-# manager, as a user who may open the API socket. See docs/metrics.md.
+# manager, as a user who may open the API socket. See docs/reference/metrics.md.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
