@@ -1,0 +1,111 @@
+/** The changes that `Kernel.apply` makes in a network namespace. */
+import type { Address, Neighbour, Route, Rule, TunnelEntry, Vxlan } from './objects.ts';
+
+export interface NewLink {
+  readonly name: string;
+  readonly mtu?: number | undefined;
+  readonly hardware?: string | undefined;
+  /** Where the link goes. Its socket or parent stays in the namespace of the operation. */
+  readonly namespace?: string | undefined;
+}
+
+export type LinkType =
+  | { readonly kind: 'bridge' | 'wireguard' }
+  | { readonly kind: 'veth'; readonly peer: NewLink }
+  | { readonly kind: 'macvlan'; readonly parent: string; readonly mode: string }
+  | ({ readonly kind: 'vxlan' } & Vxlan);
+
+/** Absent properties stay as they are. */
+export interface LinkChange {
+  readonly name: string;
+  readonly isUp?: true;
+  readonly mtu?: number;
+  readonly hardware?: string;
+  readonly group?: number;
+  /** The bridge of which the link becomes a port. */
+  readonly master?: string;
+  /** Isolated ports of a bridge do not reach each other. */
+  readonly isIsolated?: true;
+  readonly macvlanMode?: string;
+}
+
+export interface NewAddress extends Address {
+  /** Whether an IPv4 address gets the broadcast address of its subnet. */
+  readonly hasBroadcast?: boolean;
+  readonly isLinkLocal?: boolean;
+}
+
+/** The operations of rtnetlink. To delete what does not exist is not an error. */
+export type RoutingOperation =
+  | ({ readonly kind: 'add-link'; readonly type: LinkType } & NewLink)
+  | ({ readonly kind: 'set-link' } & LinkChange)
+  | { readonly kind: 'delete-link'; readonly name: string }
+  /** Skips IPv6's duplicate address detection, which would delay the use of the address. */
+  | ({ readonly kind: 'replace-address' } & NewAddress)
+  | ({ readonly kind: 'delete-address' } & Address)
+  | ({ readonly kind: 'replace-route' | 'delete-route' } & Route)
+  | ({ readonly kind: 'replace-neighbour' } & Neighbour)
+  | ({ readonly kind: 'replace-tunnel-entry' | 'delete-tunnel-entry' } & TunnelEntry)
+  | ({ readonly kind: 'add-rule' | 'delete-rule' } & Rule);
+
+export interface TableName {
+  /** `inet`, `ip`, `ip6` or `netdev`. */
+  readonly family: string;
+  readonly name: string;
+}
+
+/** The rule that distributes connections over backends. */
+export interface Balancer {
+  /** At least one, all of one family. They have ports if there is a `protocol`. */
+  readonly backends: readonly { readonly address: string; readonly port?: number }[];
+  readonly protocol?: string | undefined;
+  /** If set, a hash of the client's address chooses the backend. Otherwise they take turns. */
+  readonly seed?: number | undefined;
+}
+
+/** One field of an element's key or value. */
+export type Datum =
+  | { readonly type: 'address' | 'hardware' | 'protocol'; readonly value: string }
+  | { readonly type: 'port' | 'mark'; readonly value: number };
+
+export interface Element {
+  readonly key: readonly Datum[];
+  /** Absent in a set, and in a deletion. */
+  readonly value?: readonly Datum[] | { readonly goto: string } | undefined;
+}
+
+/** Sends a namespace's DNS queries for `nameserver` to the resolver. */
+export interface DnsRedirect {
+  readonly nameserver: string;
+  readonly resolver: string;
+  readonly resolverPort: number;
+}
+
+export type TableChange = { readonly table: TableName } & (
+  | { readonly kind: 'delete-table' }
+  /** Replaces the table, whose family must be `ip`. */
+  | ({ readonly kind: 'redirect-dns' } & DnsRedirect)
+  /** Creates the chain or replaces its rule. */
+  | { readonly kind: 'set-balancer'; readonly chain: string; readonly balancer: Balancer }
+  | { readonly kind: 'delete-chain'; readonly chain: string }
+  | {
+      readonly kind: 'add-elements' | 'delete-elements';
+      readonly set: string;
+      readonly elements: readonly Element[];
+    }
+);
+
+export type Operation =
+  | RoutingOperation
+  /** Creates a namespace, or with `pid` gives a name to that of a process. */
+  | { readonly kind: 'add-namespace'; readonly name: string; readonly pid?: number | undefined }
+  | { readonly kind: 'delete-namespace'; readonly name: string }
+  | { readonly kind: 'set-sysctls'; readonly settings: Readonly<Record<string, string>> }
+  /** Enables IPv6 forwarding. Interfaces that accept router advertisements continue to do so. */
+  | { readonly kind: 'forward-ipv6' }
+  /** Replaces whole nftables tables, in one transaction of `nft -f`. */
+  | { readonly kind: 'write-tables'; readonly text: string }
+  /** One transaction of nftables. */
+  | { readonly kind: 'change-tables'; readonly changes: readonly TableChange[] }
+  /** Deletes the conntrack entries of connections to addresses that have no owner any more. */
+  | { readonly kind: 'delete-flows'; readonly addresses: readonly string[] };
