@@ -4,11 +4,11 @@
  * callers depend on `Raft` alone.
  */
 import type { Clock } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
 import type { RaftPeerService } from '#proto/gen/shoal';
-import type { Disk } from './disk.ts';
 
 /**
  * A committed entry that carries a proposal. Indexes have gaps, because the log also holds other

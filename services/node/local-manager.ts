@@ -6,6 +6,7 @@
 import { rm } from 'node:fs/promises';
 import type { ImageCalls } from '#agent/images/image-calls';
 import type { Clock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { tryConnection } from '#lib/ip/reach';
 import type { Logger } from '#lib/log';
@@ -16,7 +17,6 @@ import { RpcServer } from '#lib/rpc/server';
 import type { Client, Peer } from '#lib/rpc/types';
 import { readProcNet } from '#machine/network/listeners';
 import { Manager } from '#manager/manager';
-import { systemDisk } from '#manager/raft/disk/system-disk';
 import type { Member, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';

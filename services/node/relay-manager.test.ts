@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Relay } from '#agent/calls/relay';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import type { RpcServer } from '#lib/rpc/server';
@@ -9,7 +10,6 @@ import { LocalLink } from '#lib/rpc/testing/local-link';
 import type { Client, Handlers } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Manager } from '#manager/manager';
-import { MemoryDisk } from '#manager/raft/disk/testing/memory-disk';
 import {
   AgentService,
   BackupVolumeRequest,

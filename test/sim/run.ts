@@ -2,7 +2,7 @@
  * One simulated run: a Raft group forms, faults strike for a while, then all faults end, and the
  * group must recover in time without having lost a write.
  */
-import type { Disk } from '#manager/raft/disk';
+import type { Disk } from '#lib/disk/disk';
 import { Nemesis, revive } from './group/nemesis.ts';
 import { Operator } from './group/operator.ts';
 import { RaftGroup } from './group/raft-group.ts';

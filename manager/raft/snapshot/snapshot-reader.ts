@@ -3,8 +3,8 @@
  * SHA-256. An open file stays readable after it has been deleted.
  */
 import { createHash } from 'node:crypto';
+import type { Disk, DiskFile } from '#lib/disk/disk';
 import { SnapshotFooter, SnapshotMeta } from '#proto/gen/shoal';
-import type { Disk, DiskFile } from '../disk.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from '../wal/failure.ts';
 import {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { isShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createSnapshotMeta, type SnapshotMeta } from '#proto/gen/shoal';
 import { runs } from '#test/support/runs';
 import { createCipher } from '../cipher.ts';
-import { MemoryDisk } from '../disk/testing/memory-disk.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from '../wal/failure.ts';
 import { chunkBytes } from './frame.ts';

@@ -3,8 +3,8 @@
  * read at recovery and for peers. The newest two are kept, in case the newest is damaged.
  */
 import { must } from '#lib/assert';
+import type { Disk } from '#lib/disk/disk';
 import type { SnapshotMeta } from '#proto/gen/shoal';
-import type { Disk } from '../disk.ts';
 import type { Cipher } from '../types.ts';
 import { chunkBytes, type SnapshotPosition } from './frame.ts';
 import { type Pacing, rechunk } from './rechunk.ts';
@@ -69,7 +69,7 @@ export class SnapshotStore {
    */
   static async open(directory: string, deps: SnapshotStoreDeps): Promise<SnapshotStore> {
     const store = new SnapshotStore(directory, deps);
-    await deps.disk.makeDirectory(directory);
+    await deps.disk.makeDurableDirectory(directory);
     for (const name of await deps.disk.list(directory)) {
       const position = positionOf(name);
       if (position !== undefined) store.#kept.push({ ...position, generation: store.#generation });

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import { assert } from '#lib/assert';
+import type { Disk, DiskFile } from '#lib/disk/disk';
 import { createSnapshotFooter, SnapshotFooter, SnapshotMeta } from '#proto/gen/shoal';
-import type { Disk, DiskFile } from '../disk.ts';
 import type { Cipher } from '../types.ts';
 import { encodeBlock, encodeTrailer, type SnapshotPosition } from './frame.ts';
 

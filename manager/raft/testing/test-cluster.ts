@@ -4,12 +4,12 @@
  */
 
 import { must } from '#lib/assert';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { isShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
 import { type Random, seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import { MemoryDisk } from '../disk/testing/memory-disk.ts';
 import { RaftNode } from '../node.ts';
 import type {
   Cipher,

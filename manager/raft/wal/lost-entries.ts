@@ -2,7 +2,7 @@
  * A file that says that the log has lost entries which this member may have acknowledged. It keeps
  * the member from voting after any number of restarts, when the log itself looks whole again.
  */
-import type { Disk } from '../disk.ts';
+import type { Disk } from '#lib/disk/disk';
 
 const markName = 'lost-entries';
 

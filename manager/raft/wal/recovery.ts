@@ -3,8 +3,9 @@
  * batch is cut off, and the log is marked if that batch may have been acknowledged. Any other
  * inconsistency is refused. Readable data may still not be durable, so it is made durable first.
  */
+
+import type { Disk } from '#lib/disk/disk';
 import { WalBatch } from '#proto/gen/shoal';
-import type { Disk } from '../disk.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from './failure.ts';
 import { batchContext, type SegmentHead } from './frame.ts';

@@ -2,8 +2,9 @@
  * Names and creation of segment files. A segment gets its final name only after its head is on
  * disk. An unreadable head therefore means damage, never an interrupted creation.
  */
+
+import type { Disk } from '#lib/disk/disk';
 import type { Random } from '#lib/random';
-import type { Disk } from '../disk.ts';
 import { encodeSegmentHead, type SegmentHead, segmentHeadBytes } from './frame.ts';
 
 const suffix = '.wal';

@@ -2,8 +2,9 @@
  * Writes batches into one segment file and fills the space ahead of them with zeros. A write into
  * existing space does not change the file's metadata, which roughly halves the time of its sync.
  */
+
+import type { Disk, DiskFile } from '#lib/disk/disk';
 import { ignoreRejection } from '#lib/signal';
-import type { Disk, DiskFile } from '../disk.ts';
 import { isDiskFull } from './failure.ts';
 import { segmentHeadBytes } from './frame.ts';
 import { fillWithZeros } from './segment-files.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { seededRandom } from '#lib/random';
 import type { Entry } from '#proto/gen/raft';
 import { createWalIdentity } from '#proto/gen/shoal';
-import { MemoryDisk } from '../disk/testing/memory-disk.ts';
 import { WalFailure } from './failure.ts';
 import { type OpenedWal, Wal } from './wal.ts';
 import type { WalRecord } from './wal-state.ts';

@@ -5,10 +5,10 @@
  */
 
 import { assert } from '#lib/assert';
+import type { Disk } from '#lib/disk/disk';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { createWalBatch, WalBatch } from '#proto/gen/shoal';
-import type { Disk } from '../disk.ts';
 import type { Cipher } from '../types.ts';
 import { CorruptionError, isDiskFull, WalFailure } from './failure.ts';
 import { batchContext, encodeBatch, type SegmentHead } from './frame.ts';
@@ -98,7 +98,7 @@ export class Wal {
    */
   static async open(options: WalOptions, deps: WalDeps): Promise<OpenedWal> {
     const full = { segmentBytes: segmentBytesDefault, ...options };
-    await deps.disk.makeDirectory(full.directory);
+    await deps.disk.makeDurableDirectory(full.directory);
     const recovered = await recoverWal(deps, full.directory);
     const open = recovered.open ?? (await Wal.#firstSegment(full, deps));
     const writer = await SegmentWriter.open(

@@ -2,8 +2,9 @@
  * Crashes at critical moments: right after a disk operation, and right after a member has learned
  * that it was removed. Random crashes would hit these once in thousands of runs.
  */
+
+import type { DiskOperation } from '#lib/disk/testing/memory-disk';
 import type { Random } from '#lib/random';
-import type { DiskOperation } from '#manager/raft/disk/testing/memory-disk';
 import { pick, type World } from '../world/world.ts';
 import type { Member } from './member.ts';
 import type { RaftGroup } from './raft-group.ts';

@@ -1,6 +1,7 @@
 /** Flips one bit on a member's disk, where the format of the WAL allows to detect it. */
+
+import type { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import type { Random } from '#lib/random';
-import type { MemoryDisk } from '#manager/raft/disk/testing/memory-disk';
 import { aligned, batchHeadBytes } from '#manager/raft/wal/frame';
 import { scanSegment } from '#manager/raft/wal/segment-scan';
 import { pick } from '../world/world.ts';

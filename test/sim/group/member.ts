@@ -2,9 +2,10 @@
  * A Raft member on a machine, across starts, crashes, restarts and its removal. It runs the
  * production node with simulated disk, clock and network.
  */
+
+import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError } from '#lib/errors';
 import type { LogFields, Logger } from '#lib/log';
-import type { Disk } from '#manager/raft/disk';
 import { RaftNode } from '#manager/raft/node';
 import type { RaftOptions, StartMode, StateMachine } from '#manager/raft/types';
 import { CorruptionError } from '#manager/raft/wal/failure';

@@ -1,6 +1,6 @@
 /** All members of one Raft group, and the group's state as an operator sees it. */
 import { must } from '#lib/assert';
-import type { Disk } from '#manager/raft/disk';
+import type { Disk } from '#lib/disk/disk';
 import type { RaftOptions } from '#manager/raft/types';
 import type { World } from '../world/world.ts';
 import { ConsensusChecker } from './consensus-checker.ts';

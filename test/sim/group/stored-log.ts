@@ -1,5 +1,5 @@
 /** Reads a member's disk from outside while its process is dead. */
-import type { MemoryDisk } from '#manager/raft/disk/testing/memory-disk';
+import type { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { scanSegment } from '#manager/raft/wal/segment-scan';
 import { emptyWalState, fold, type WalState } from '#manager/raft/wal/wal-state';
 import { WalBatch } from '#proto/gen/shoal';

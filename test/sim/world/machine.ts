@@ -2,8 +2,9 @@
  * A simulated machine: an address, a disk, and at most one process at a time. It can lose its
  * process, its power (and with it unsynced writes) or its whole disk.
  */
+
+import { type DiskOperation, MemoryDisk } from '#lib/disk/testing/memory-disk';
 import type { Random } from '#lib/random';
-import { type DiskOperation, MemoryDisk } from '#manager/raft/disk/testing/memory-disk';
 import type { SimNetwork } from './network.ts';
 import { type ClockError, SimProcess } from './process.ts';
 import type { Scheduler } from './scheduler.ts';

@@ -1,11 +1,12 @@
 /** Raft transports of several members on one network in memory. */
+
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import type { CallContext, Peer } from '#lib/rpc/types';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { makeMessage } from '../../core/message.ts';
 import { type Message, MessageType } from '../../core/types.ts';
-import { MemoryDisk } from '../../disk/testing/memory-disk.ts';
 import { membershipOf } from '../../membership.ts';
 import { SnapshotStore } from '../../snapshot/snapshot-store.ts';
 import { MemoryNetwork } from '../../testing/memory-network.ts';

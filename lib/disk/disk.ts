@@ -1,9 +1,12 @@
 /**
- * The disk operations that raft needs, each with an exact promise about what survives a power cut.
- * disk/system-disk.ts implements them on a real file system, disk/testing/memory-disk.ts in memory
- * with injected faults. An error of a write or a sync is final and must not be retried: the kernel
- * may have dropped the dirty pages, and the next sync would report success.
+ * The disk operations of the daemon, each with an exact promise about what survives a power cut.
+ * system-disk.ts implements them on a real file system, testing/memory-disk.ts in memory with
+ * injected faults. An error of a write or a sync is final and must not be retried: the kernel may
+ * have dropped the dirty pages, and the next sync would report success.
  */
+
+/** Most files hold secrets, so only the owner has access unless the caller says otherwise. */
+export const ownerOnly = { file: 0o600, directory: 0o700 } as const;
 
 /**
  * `read`: the file must exist. `write`: the file is created if missing, and writes survive a power
@@ -30,14 +33,28 @@ export interface Disk {
   readonly sectorBytes: number;
   /** Rejects with `ShoalError('not_found')` if mode is `read` and the file does not exist. */
   open(path: string, mode: OpenMode): Promise<DiskFile>;
+  /** Returns the content of the file, or undefined if it does not exist. */
+  read(path: string): Promise<Buffer | undefined>;
+  /**
+   * Creates a file and syncs its content; the name is durable after `syncDirectory`. Rejects with
+   * `EEXIST` if the name is taken, even by a symbolic link. Other failures may leave a part of it.
+   */
+  create(path: string, content: string | Uint8Array, permissions: number): Promise<void>;
   /** Replaces `to` if it exists. Durable after `syncDirectory`. */
   rename(from: string, to: string): Promise<void>;
   /** Does nothing if the file does not exist. Durable after `syncDirectory`. */
   remove(path: string): Promise<void>;
-  /** Returns the sorted file names in a directory, or an empty list if it does not exist. */
+  /**
+   * Removes a directory with its content, if it exists. Mount points in it are only emptied. It
+   * syncs nothing.
+   */
+  removeTree(directory: string): Promise<void>;
+  /** Returns the sorted names in a directory, or an empty list if it does not exist. */
   list(directory: string): Promise<string[]>;
-  /** Creates the directory and its parents. They are durable once it resolves. */
-  makeDirectory(directory: string): Promise<void>;
+  /** Creates the directory and its parents, unless they exist. It syncs nothing. */
+  makeDirectory(directory: string, permissions: number): Promise<void>;
+  /** Creates the directory and its parents for the owner only. They are durable once it resolves. */
+  makeDurableDirectory(directory: string): Promise<void>;
   /** Makes created, renamed and removed names in `directory` durable. */
   syncDirectory(directory: string): Promise<void>;
 }

@@ -2,7 +2,7 @@
  * The content of one file on the in-memory disk: the durable part, what readers see, and the
  * unsynced writes in between, each of which a power cut can keep, lose or tear.
  */
-import type { Random } from '#lib/random';
+import type { Random } from '../../random.ts';
 
 /** A change that is not synced yet. */
 type Pending =
@@ -46,9 +46,14 @@ function applyTo(content: Content, change: Pending): void {
 }
 
 export class MemoryInode {
+  readonly permissions: number;
   readonly #durable = new Content();
   #visible = new Content();
   #pending: Pending[] = [];
+
+  constructor(permissions: number) {
+    this.permissions = permissions;
+  }
 
   get sizeBytes(): number {
     return this.#visible.sizeBytes;
@@ -63,7 +68,7 @@ export class MemoryInode {
    * called.
    */
   write(offset: number, bytes: Uint8Array): () => void {
-    const change: Pending = { kind: 'write', offset, bytes: bytes.slice() };
+    const change: Pending = { kind: 'write', offset, bytes: new Uint8Array(bytes) };
     this.#visible.write(offset, change.bytes);
     this.#pending.push(change);
     return () => this.#confirm([change]);

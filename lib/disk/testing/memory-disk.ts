@@ -1,11 +1,11 @@
 /**
  * An in-memory disk for tests and the simulator. It distinguishes durable from merely written data,
  * and injects faults on request: lost or torn writes, flipped bits, a full disk, a failing sync.
- * Operations settle in the order in which they were issued.
+ * Operations settle in the order in which they were issued. A power cut loses no directory.
  */
-import { ShoalError } from '#lib/errors';
-import type { Random } from '#lib/random';
-import type { Disk, DiskFile, OpenMode } from '../../disk.ts';
+import { ShoalError } from '../../errors.ts';
+import type { Random } from '../../random.ts';
+import { type Disk, type DiskFile, type OpenMode, ownerOnly } from '../disk.ts';
 import { MemoryInode } from './memory-inode.ts';
 
 export type DiskOperation = 'write' | 'sync' | 'open' | 'rename' | 'remove' | 'syncDirectory';
@@ -34,13 +34,19 @@ function directoryOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
+function bytesOf(content: string | Uint8Array): Uint8Array {
+  return typeof content === 'string' ? new TextEncoder().encode(content) : content;
+}
+
 function systemError(code: string, path: string): Error {
-  return Object.assign(new Error(`${code}: ${path}`), { code });
+  return Object.assign(new Error(`${code}: ${path}`), { code, path, syscall: 'simulated' });
 }
 
 export class MemoryDisk {
   #durableNames = new Map<string, MemoryInode>();
   #names = new Map<string, MemoryInode>();
+  /** The permissions of each directory. The root has the empty name. */
+  readonly #directories = new Map([['', 0o755]]);
   #unsynced: NameChange[] = [];
   #faults: Fault[] = [];
   /** Incremented by each power cut. Handles from an earlier boot fail. */
@@ -83,10 +89,16 @@ export class MemoryDisk {
     return this.#inode(path).content();
   }
 
-  /** Creates a durable file. */
-  place(path: string, content: Uint8Array): void {
-    const inode = new MemoryInode();
-    inode.writeDurable(0, content);
+  /** Returns the permissions of a file or directory. */
+  permissionsOf(path: string): number {
+    return this.#directories.get(path) ?? this.#inode(path).permissions;
+  }
+
+  /** Creates a durable file and its directory. */
+  place(path: string, content: string | Uint8Array): void {
+    this.#makeDirectory(directoryOf(path), ownerOnly.directory);
+    const inode = new MemoryInode(ownerOnly.file);
+    inode.writeDurable(0, bytesOf(content));
     this.#names.set(path, inode);
     this.#durableNames.set(path, inode);
   }
@@ -101,6 +113,9 @@ export class MemoryDisk {
     for (const change of this.#unsynced.slice(0, kept)) change.apply(this.#durableNames);
     this.#unsynced = [];
     this.#names = new Map(this.#durableNames);
+    for (const path of this.#names.keys()) {
+      this.#makeDirectory(directoryOf(path), ownerOnly.directory);
+    }
     for (const inode of new Set(this.#names.values())) inode.powerCut(random);
     this.#faults = [];
   }
@@ -123,11 +138,27 @@ export class MemoryDisk {
       sectorBytes: this.sectorBytes,
       open: (path, mode) =>
         perform('open', path, () => this.#handle(boot, path, this.#openInode(path, mode), mode)),
+      read: (path) =>
+        perform('open', path, () => {
+          const inode = this.#names.get(path);
+          return inode && Buffer.from(inode.content());
+        }),
+      create: async (path, content, permissions) => {
+        const inode = await perform('open', path, () => this.#createInode(path, permissions));
+        const file = this.#handle(boot, path, inode, 'write');
+        await file.write(0, bytesOf(content));
+        await file.sync();
+      },
       rename: (from, to) => perform('rename', from, () => this.#rename(from, to)),
       remove: (path) => perform('remove', path, () => this.#remove(path)),
       list: (directory) => perform('open', directory, () => this.#list(directory)),
-      // Directories need not be created: a path is only a name here.
-      makeDirectory: (directory) => perform('syncDirectory', directory, () => undefined),
+      removeTree: (directory) => perform('remove', directory, () => this.#removeTree(directory)),
+      makeDirectory: (directory, permissions) =>
+        perform('open', directory, () => this.#makeDirectory(directory, permissions)),
+      makeDurableDirectory: (directory) =>
+        perform('syncDirectory', directory, () =>
+          this.#makeDirectory(directory, ownerOnly.directory),
+        ),
       syncDirectory: (directory) =>
         perform('syncDirectory', directory, () => this.#syncDirectory(directory)),
     };
@@ -135,6 +166,7 @@ export class MemoryDisk {
 
   #rename(from: string, to: string): void {
     const inode = this.#inode(from);
+    this.#checkDirectory(directoryOf(to));
     this.#change(directoryOf(to), (names) => {
       names.delete(from);
       names.set(to, inode);
@@ -145,7 +177,24 @@ export class MemoryDisk {
     if (this.#names.has(path)) this.#change(directoryOf(path), (names) => names.delete(path));
   }
 
+  #removeTree(directory: string): void {
+    const isInside = (path: string): boolean => `${path}/`.startsWith(`${directory}/`);
+    for (const path of this.paths().filter(isInside)) this.#remove(path);
+    for (const path of this.#directories.keys()) if (isInside(path)) this.#directories.delete(path);
+  }
+
+  #makeDirectory(directory: string, permissions: number): void {
+    for (let at = directory; !this.#directories.has(at); at = directoryOf(at)) {
+      this.#directories.set(at, permissions);
+    }
+  }
+
+  #checkDirectory(directory: string): void {
+    if (!this.#directories.has(directory)) throw systemError('ENOENT', directory);
+  }
+
   #syncDirectory(directory: string): void {
+    this.#checkDirectory(directory);
     for (const change of this.#unsynced) {
       if (change.directory === directory) change.apply(this.#durableNames);
     }
@@ -159,15 +208,23 @@ export class MemoryDisk {
   #openInode(path: string, mode: OpenMode): MemoryInode {
     const inode = this.#names.get(path);
     if (inode !== undefined) return inode;
-    if (mode === 'read') throw new ShoalError('not_found', `${path} does not exist`);
-    const created = new MemoryInode();
+    if (mode === 'read' || !this.#directories.has(directoryOf(path))) {
+      throw new ShoalError('not_found', `${path} does not exist`);
+    }
+    return this.#createInode(path, ownerOnly.file);
+  }
+
+  #createInode(path: string, permissions: number): MemoryInode {
+    this.#checkDirectory(directoryOf(path));
+    if (this.#names.has(path) || this.#directories.has(path)) throw systemError('EEXIST', path);
+    const created = new MemoryInode(permissions);
     this.#change(directoryOf(path), (names) => names.set(path, created));
     return created;
   }
 
   #list(directory: string): string[] {
     const prefix = `${directory}/`;
-    return [...this.#names.keys()]
+    return [...this.#names.keys(), ...this.#directories.keys()]
       .filter((path) => path.startsWith(prefix) && !path.slice(prefix.length).includes('/'))
       .map((path) => path.slice(prefix.length))
       .sort();

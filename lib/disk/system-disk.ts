@@ -5,11 +5,20 @@
  */
 
 import { constants, write } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import { syncDirectory } from '#lib/disk/durable-file';
-import { ShoalError } from '#lib/errors';
-import type { Disk, DiskFile, OpenMode } from '../disk.ts';
+import {
+  type FileHandle,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  rmdir,
+} from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { ShoalError } from '../errors.ts';
+import { type Disk, type DiskFile, type OpenMode, ownerOnly } from './disk.ts';
+import { withPath } from './problem.ts';
 
 const flags: Readonly<Record<OpenMode, number>> = {
   read: constants.O_RDONLY,
@@ -17,14 +26,17 @@ const flags: Readonly<Record<OpenMode, number>> = {
   durable: constants.O_RDWR | constants.O_CREAT | constants.O_DSYNC,
 };
 
-/** Raft's files contain the cluster's secrets. */
-const fileMode = 0o600;
-const directoryMode = 0o700;
 /** Directory levels that belong to raft: a member's directory, and `wal/` or `snapshots/` in it. */
 const ownLevels = 2;
 
 function isMissing(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+}
+
+/** Whether a directory cannot be removed because it is a mount point or contains one. */
+function isKeptByMount(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'EBUSY' || code === 'ENOTEMPTY';
 }
 
 class SystemFile implements DiskFile {
@@ -86,19 +98,77 @@ class SystemFile implements DiskFile {
   }
 }
 
+async function syncDirectory(directory: string): Promise<void> {
+  const handle = await open(directory, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+async function makeDirectory(directory: string, mode: number): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true, mode });
+  } catch (error) {
+    // The recursive form reports most failures as ENOENT, also a full or read-only disk.
+    if (!isMissing(error)) throw error;
+    if (dirname(directory) !== directory) await makeDirectory(dirname(directory), mode);
+    await mkdir(directory, { mode });
+  }
+}
+
+async function removeAroundMounts(directory: string): Promise<void> {
+  for (const entry of await readdir(directory, { withFileTypes: true })) {
+    const child = join(directory, entry.name);
+    if (entry.isDirectory()) await removeAroundMounts(child);
+    else await rm(child, { force: true });
+  }
+  try {
+    await rmdir(directory);
+  } catch (error) {
+    if (!isKeptByMount(error)) throw error;
+  }
+}
+
 export const systemDisk: Disk = {
   // The smallest sector of any disk. Larger sectors and pages are multiples of it.
   sectorBytes: 512,
   open: async (path, mode) => {
     try {
-      return new SystemFile(path, await open(path, flags[mode], fileMode));
+      return new SystemFile(path, await open(path, flags[mode], ownerOnly.file));
     } catch (error) {
       if (!isMissing(error)) throw error;
       throw new ShoalError('not_found', `${path} does not exist`, { cause: error });
     }
   },
+  read: async (path) => {
+    try {
+      return await readFile(path);
+    } catch (error) {
+      if (isMissing(error)) return undefined;
+      throw withPath(error, path);
+    }
+  },
+  create: async (path, content, permissions) => {
+    const handle = await open(path, 'wx', permissions);
+    try {
+      await handle.writeFile(content);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+  },
   rename,
   remove: (path) => rm(path, { force: true }),
+  removeTree: async (directory) => {
+    try {
+      await rm(directory, { recursive: true, force: true });
+    } catch (error) {
+      if (!isKeptByMount(error)) throw error;
+      await removeAroundMounts(directory);
+    }
+  },
   list: async (directory) => {
     try {
       return (await readdir(directory)).sort();
@@ -107,8 +177,9 @@ export const systemDisk: Disk = {
       throw error;
     }
   },
-  makeDirectory: async (directory) => {
-    const first = await mkdir(directory, { recursive: true, mode: directoryMode });
+  makeDirectory,
+  makeDurableDirectory: async (directory) => {
+    const first = await mkdir(directory, { recursive: true, mode: ownerOnly.directory });
     // Every new directory is an entry in its parent, which must be synced. Always sync the levels
     // that belong to raft: if they exist, the process that created them may have died before its
     // sync.

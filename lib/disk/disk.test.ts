@@ -3,9 +3,9 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { isShoalError } from '#lib/errors';
-import { seededRandom } from '#lib/random';
-import type { Disk } from '../disk.ts';
+import { isShoalError } from '../errors.ts';
+import { seededRandom } from '../random.ts';
+import type { Disk } from './disk.ts';
 import { systemDisk } from './system-disk.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
 
@@ -17,38 +17,88 @@ const read = async (disk: Disk, path: string): Promise<string> => {
   return Buffer.from(bytes).toString();
 };
 
-/** Both disks must pass the same tests. */
-const disks: readonly [
-  string,
-  (body: (disk: Disk, root: string) => Promise<void>) => Promise<void>,
-][] = [
-  ['memory disk', (body) => body(new MemoryDisk().mount(), '/raft')],
-  ['system disk', onSystemDisk],
-];
+type Trial = (
+  disk: Disk,
+  root: string,
+  permissionsOf: (path: string) => Promise<number>,
+) => Promise<void>;
 
-async function onSystemDisk(body: (disk: Disk, root: string) => Promise<void>): Promise<void> {
-  const root = await mkdtemp(join(tmpdir(), 'raft-disk-'));
+async function onMemoryDisk(trial: Trial): Promise<void> {
+  const memory = new MemoryDisk();
+  const disk = memory.mount();
+  await disk.makeDirectory('/data', 0o700);
+  await trial(disk, '/data', async (path) => memory.permissionsOf(path));
+}
+
+async function onSystemDisk(trial: Trial): Promise<void> {
+  const root = await mkdtemp(join(tmpdir(), 'shoal-disk-'));
+  const umask = process.umask(0o022);
   try {
-    await body(systemDisk, root);
+    await trial(systemDisk, root, async (path) => (await stat(path)).mode & 0o777);
   } finally {
+    process.umask(umask);
     await rm(root, { recursive: true });
   }
 }
 
-it('system disk: files and directories → accessible to the owner only', () =>
-  onSystemDisk(async (disk, root) => {
-    const directory = join(root, 'wal');
-    await disk.makeDirectory(directory);
-    await (await disk.open(join(directory, 'segment'), 'write')).close();
-    assert.equal((await stat(directory)).mode & 0o777, 0o700);
-    assert.equal((await stat(join(directory, 'segment'))).mode & 0o777, 0o600);
-  }));
-
-for (const [name, withDisk] of disks) {
+// The contract: both disks must pass the same tests.
+for (const [name, withDisk] of [
+  ['memory disk', onMemoryDisk],
+  ['system disk', onSystemDisk],
+] as const) {
   describe(name, () => {
+    it('opened file, durable directory → accessible to the owner only', () =>
+      withDisk(async (disk, root, permissionsOf) => {
+        await disk.makeDurableDirectory(join(root, 'wal'));
+        await (await disk.open(join(root, 'wal/segment'), 'write')).close();
+        assert.equal(await permissionsOf(join(root, 'wal')), 0o700);
+        assert.equal(await permissionsOf(join(root, 'wal/segment')), 0o600);
+      }));
+
+    it('directory made → only new levels get the permissions', () =>
+      withDisk(async (disk, root, permissionsOf) => {
+        await disk.makeDirectory(join(root, 'a/b'), 0o711);
+        await disk.makeDirectory(join(root, 'a/b/c'), 0o700);
+        const found = ['a', 'a/b', 'a/b/c'].map((path) => permissionsOf(join(root, path)));
+        assert.deepEqual(await Promise.all(found), [0o711, 0o711, 0o700]);
+        assert.deepEqual(await disk.list(root), ['a']);
+      }));
+
+    it('file created twice → EEXIST; the first content and permissions stay', () =>
+      withDisk(async (disk, root, permissionsOf) => {
+        const path = join(root, 'file');
+        await disk.create(path, 'größe', 0o644);
+        await assert.rejects(disk.create(path, text('second'), 0o600), { code: 'EEXIST' });
+        assert.deepEqual(await disk.read(path), Buffer.from('größe'));
+        assert.equal(await permissionsOf(path), 0o644);
+      }));
+
+    it('missing directory → no file can be created in it, and it cannot be synced', () =>
+      withDisk(async (disk, root) => {
+        const path = join(root, 'none/file');
+        await disk.create(join(root, 'file'), '', 0o600);
+        await assert.rejects(disk.open(path, 'write'), { code: 'not_found' });
+        await assert.rejects(disk.create(path, '', 0o600), { code: 'ENOENT' });
+        await assert.rejects(disk.rename(join(root, 'file'), path), { code: 'ENOENT' });
+        await assert.rejects(disk.syncDirectory(join(root, 'none')), { code: 'ENOENT' });
+      }));
+
+    it('tree removed twice → it is gone, and a sibling with a longer name stays', () =>
+      withDisk(async (disk, root) => {
+        for (const directory of ['a/deep', 'ab']) {
+          await disk.makeDirectory(join(root, directory), 0o700);
+          await disk.create(join(root, directory, 'file'), 'x', 0o600);
+        }
+        await disk.removeTree(join(root, 'a'));
+        await disk.removeTree(join(root, 'a'));
+        assert.deepEqual(await disk.list(root), ['ab']);
+        assert.deepEqual(await disk.list(join(root, 'ab')), ['file']);
+        assert.equal(await disk.read(join(root, 'a/deep/file')), undefined);
+      }));
+
     it('written at offsets → read back; shorter at the end of the file', () =>
       withDisk(async (disk, root) => {
-        await disk.makeDirectory(join(root, 'a/b'));
+        await disk.makeDurableDirectory(join(root, 'a/b'));
         const file = await disk.open(join(root, 'a/b/file'), 'durable');
         await file.write(0, text('hello '));
         await file.write(6, text('world'));
@@ -61,11 +111,13 @@ for (const [name, withDisk] of disks) {
         assert.equal(await read(disk, join(root, 'a/b/file')), 'hello');
       }));
 
-    it('missing file → read: not_found; remove: no effect', () =>
+    it('missing file → open and rename fail; read and remove do not', () =>
       withDisk(async (disk, root) => {
         await assert.rejects(disk.open(join(root, 'none'), 'read'), (error) =>
           isShoalError(error, 'not_found'),
         );
+        assert.equal(await disk.read(join(root, 'none')), undefined);
+        await assert.rejects(disk.rename(join(root, 'none'), join(root, 'x')), { code: 'ENOENT' });
         await disk.remove(join(root, 'none'));
         assert.deepEqual(await disk.list(join(root, 'no-directory')), []);
       }));
@@ -92,6 +144,7 @@ describe('memory disk faults', () => {
   it('power cut after sync → content and name survive', async () => {
     const disk = new MemoryDisk();
     const mounted = disk.mount();
+    await mounted.makeDurableDirectory('/d');
     const file = await mounted.open('/d/f', 'write');
     await file.write(0, text('kept'));
     await file.sync();
@@ -106,6 +159,7 @@ describe('memory disk faults', () => {
     for (let seed = 0; seed < 200; seed++) {
       const disk = new MemoryDisk();
       const mounted = disk.mount();
+      await mounted.makeDurableDirectory('/d');
       const file = await mounted.open('/d/f', 'durable');
       await mounted.syncDirectory('/d');
       await file.write(0, text('base'));
