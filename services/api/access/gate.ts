@@ -1,6 +1,6 @@
 /**
  * The one place that every request from the network passes, whether it is answered at once, as a
- * stream or on an upgraded connection. It identifies the user, applies the rule of the route, and
+ * stream or on an upgraded connection. It identifies the user, checks the role of the route, and
  * runs the route on a backend that is confined to the user's rights.
  */
 import type { IncomingMessage } from 'node:http';
@@ -25,7 +25,6 @@ import { isCrossSite } from './cross-site.ts';
 import type { Identity } from './identify.ts';
 import { OpenRequests } from './open-requests.ts';
 import { refusal } from './refusal.ts';
-import { type Rule, ruleOf } from './rules.ts';
 
 export interface GateDeps extends RouteDeps {
   readonly routesOf: (deps: RouteDeps) => readonly Route[];
@@ -64,19 +63,18 @@ export class Gate {
     if (typeof user === 'string') throw new HttpError(401, user, { connection: 'close' });
     const api = this.#apiOf(user);
     const match = api.router.find(method, path);
-    const rule = ruleOf(match.route);
-    const { route } = rule.enters === 'service' ? api.entering.find(method, path) : match;
+    const { route } = match.route.enters === 'service' ? api.entering.find(method, path) : match;
     const params = { ...match.params };
     const action = `${method} ${path}`;
     const handle = async (request: ApiRequest): Promise<Answer> => {
       request.actor = userActor(user.name);
-      const isUnderWay = (): boolean => rule.changesAccess === true && message.complete;
+      const isUnderWay = (): boolean => route.changesAccess === true && message.complete;
       this.#open.add(request, () => isUnderWay() || deepEqual(identityOf(socket), user));
       try {
-        if (isCrossSite(headers, rule.isPage === true)) {
+        if (isCrossSite(headers, route.isPage === true)) {
           throw refusal(user, action, 'the request comes from another web site');
         }
-        if (user.role !== 'admin') Object.assign(params, await admit(api, rule, action, request));
+        if (user.role !== 'admin') Object.assign(params, await admit(api, route, action, request));
         return await route.handle(request);
       } catch (error) {
         if (isShoalError(error, 'permission_denied')) this.#record(request, action, error.message);
@@ -131,23 +129,23 @@ export class Gate {
 }
 
 /**
- * Throws unless the rule admits a viewer or operator. Returns parameters that replace those of the
+ * Throws unless the route admits a viewer or operator. Returns parameters that replace those of the
  * path, so that a name cannot come to mean another container after the check.
  */
 async function admit(
   { scope, backend }: UserApi,
-  rule: Rule,
+  route: Route,
   action: string,
   request: ApiRequest,
 ): Promise<Match['params']> {
   const { user } = scope;
-  if (!hasRole(user, rule.role)) throw refusal(user, action, `this needs the role ${rule.role}`);
-  const parameter = rule.adminParameters?.find((name) => request.texts(name).some(Boolean));
+  if (!hasRole(user, route.role)) throw refusal(user, action, `this needs the role ${route.role}`);
+  const parameter = route.adminParameters?.find((name) => request.texts(name).some(Boolean));
   if (parameter !== undefined) {
     throw refusal(user, action, `the parameter ${parameter} needs the role admin`);
   }
-  if (rule.enters === 'exec') backend.containers.execs.get(request.param('id'));
-  if (rule.enters !== 'container') return {};
+  if (route.enters === 'exec') backend.containers.execs.get(request.param('id'));
+  if (route.enters !== 'container') return {};
   const container = await requireContainer(backend, request.param('id'));
   const task = taskOf(backend, container);
   if (task === undefined) throw refusal(user, action, 'containers outside services need an admin');

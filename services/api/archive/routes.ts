@@ -3,7 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { eventFilterKeys, matchesEvent } from '../events/event.ts';
 import { type Answer, fileStream, jsonLine, jsonType } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
-import type { Route } from '../http/router.ts';
+import { type Route, routeMaker } from '../http/router.ts';
 import { orUndefined } from '../routes/cluster/inside-tasks.ts';
 import { resolveService, resolveTask } from '../routes/cluster/resolve.ts';
 import type { RouteDeps } from '../routes/deps.ts';
@@ -61,16 +61,15 @@ async function events({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 }
 
 export function archiveRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    {
-      verb: 'GET',
-      pattern: '/shoal/v1/archive/events',
-      handle: (request) => events(deps, request),
-    },
-    {
-      verb: 'GET',
-      pattern: '/shoal/v1/services/{id}/stats/history',
-      handle: (request) => statsHistory(deps, request),
-    },
+    route('GET', '/shoal/v1/archive/events', events, {
+      role: 'admin',
+      description: 'Streams the events that the NATS archive holds.',
+    }),
+    route('GET', '/shoal/v1/services/{id}/stats/history', statsHistory, {
+      role: 'viewer',
+      description: "Returns the archived resource usage of a service's tasks.",
+    }),
   ];
 }

@@ -51,6 +51,7 @@ describe('router', () => {
   const route = (verb: 'GET' | 'POST' | 'DELETE', pattern: string) => ({
     verb,
     pattern,
+    role: 'admin' as const,
     handle: () => json(pattern),
   });
   const router = new Router([

@@ -2,6 +2,7 @@
  * Finds the route for a request. In a pattern, `{name}` matches one segment of the path and
  * `{name*}` matches several, for image names, which contain slashes. Earlier routes win.
  */
+import type { Role } from '#proto/model/access/roles';
 import type { Answer } from './answer.ts';
 import { HttpError } from './http-error.ts';
 import type { ApiRequest } from './request.ts';
@@ -9,12 +10,45 @@ import type { ApiRequest } from './request.ts';
 /** A route for GET also answers HEAD, unless an earlier route does. */
 export type Verb = 'HEAD' | 'GET' | 'POST' | 'PUT' | 'DELETE';
 
-export interface Route {
+/**
+ * Who may use a route, and how. `access/gate.ts` enforces it, and `access/confine/` decides which
+ * objects a viewer or operator reaches through the route.
+ */
+export interface RouteTraits {
+  /** The least role that may use the route. */
+  readonly role: Role;
+  /** Query parameters that only admins may set. */
+  readonly adminParameters?: readonly string[];
+  /** The route works inside the tasks of this service, this container, or this exec. */
+  readonly enters?: 'service' | 'container' | 'exec';
+  /** The request may take the caller's own access away, and still gets its answer. */
+  readonly changesAccess?: true;
+  /** Links on other sites may lead here. */
+  readonly isPage?: true;
+  /** Clients may ask to upgrade the connection here. */
+  readonly upgradable?: true;
+  /** One sentence for the reference in the manual. Each route below `/shoal/v1` has one. */
+  readonly description?: string;
+}
+
+export interface Route extends RouteTraits {
   readonly verb: Verb;
   readonly pattern: string;
   readonly handle: (request: ApiRequest) => Answer | Promise<Answer>;
-  /** Clients may ask to upgrade the connection here. */
-  readonly upgradable?: boolean;
+}
+
+export type Handler<Deps> = (deps: Deps, request: ApiRequest) => Answer | Promise<Answer>;
+
+/** Returns a function that declares routes whose handlers receive `deps`. */
+export function routeMaker<Deps>(
+  deps: Deps,
+): (verb: Verb, pattern: string, handler: Handler<Deps>, traits: RouteTraits) => Route {
+  return (verb, pattern, handler, traits) => ({
+    verb,
+    pattern,
+    ...traits,
+    handle: (request) => handler(deps, request),
+  });
 }
 
 export interface Match {

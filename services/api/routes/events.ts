@@ -6,7 +6,7 @@ import { NodeEvents } from '../events/node-events.ts';
 import { type EventQuery, parseEventQuery } from '../events/query.ts';
 import { type Answer, stream } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
-import type { Route } from '../http/router.ts';
+import { type Route, routeMaker } from '../http/router.ts';
 import { resolveNode } from './cluster/resolve.ts';
 import type { RouteDeps } from './deps.ts';
 
@@ -49,5 +49,6 @@ async function events(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function eventRoutes(deps: RouteDeps): readonly Route[] {
-  return [{ verb: 'GET', pattern: '/events', handle: (request) => events(deps, request) }];
+  const route = routeMaker(deps);
+  return [route('GET', '/events', events, { role: 'viewer', adminParameters: ['audit', 'nodes'] })];
 }

@@ -64,3 +64,11 @@ test('routes: a container with the name of an image → 404, so that `inspect` t
   const router = new Router(routeTable({} as RouteDeps));
   assert.throws(() => router.find('GET', '/containers/team/app:1/json'), { status: 404 });
 });
+
+test('routes: below /shoal/v1 → each has a description for the manual', () => {
+  const own = routeTable({} as RouteDeps).filter(({ pattern }) => pattern.startsWith('/shoal/v1/'));
+  assert.ok(own.length > 0);
+  for (const { verb, pattern, description = '' } of own) {
+    assert.match(description, /^[A-Z].*\.$/, `${verb} ${pattern}`);
+  }
+});

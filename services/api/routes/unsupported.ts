@@ -3,50 +3,43 @@
  * instead of a bare 404.
  */
 import { ShoalError } from '#lib/errors';
-import type { Route, Verb } from '../http/router.ts';
-
-interface UnsupportedRoute {
-  readonly verb: Verb;
-  readonly pattern: string;
-  readonly why: string;
-}
+import type { ApiRequest } from '../http/request.ts';
+import type { Route } from '../http/router.ts';
 
 const noClusterVolumes =
   'cluster volumes are not available yet: use volumes of the nodes or bind mounts';
 const noPlugins = 'plugins are not available: volumes and networks are built in';
 
-const unsupported: readonly UnsupportedRoute[] = [
-  { verb: 'PUT', pattern: '/volumes/{name}', why: noClusterVolumes },
-  { verb: 'GET', pattern: '/plugins/privileges', why: noPlugins },
-  { verb: 'POST', pattern: '/plugins/pull', why: noPlugins },
-  { verb: 'POST', pattern: '/plugins/create', why: noPlugins },
-];
+function refusal(why: string): () => never {
+  return () => {
+    throw new ShoalError('unimplemented', why);
+  };
+}
 
 /**
  * There are no plugins. Looking for one must be a 404: `docker inspect NAME` asks for every kind of
  * object in turn, and any other error would end its search.
  */
-const pluginRoutes: readonly Route[] = [
-  { verb: 'GET' as const, action: '/json' },
-  { verb: 'DELETE' as const, action: '' },
-  ...['/enable', '/disable', '/upgrade', '/push', '/set'].map((action) => ({
-    verb: 'POST' as const,
-    action,
-  })),
-].map(({ verb, action }) => ({
-  verb,
-  pattern: `/plugins/{name*}${action}`,
-  handle: (request) => {
-    throw new ShoalError('not_found', `plugin "${request.param('name')}" not found: ${noPlugins}`);
-  },
-}));
+function missingPlugin(request: ApiRequest): never {
+  throw new ShoalError('not_found', `plugin "${request.param('name')}" not found: ${noPlugins}`);
+}
 
 export function unsupportedRoutes(): readonly Route[] {
-  const routes = unsupported.map(({ why, ...route }) => ({
-    ...route,
-    handle: () => {
-      throw new ShoalError('unimplemented', why);
-    },
-  }));
-  return [...routes, ...pluginRoutes];
+  const plugin = '/plugins/{name*}';
+  return [
+    { verb: 'PUT', pattern: '/volumes/{name}', role: 'admin', handle: refusal(noClusterVolumes) },
+    { verb: 'GET', pattern: '/plugins/privileges', role: 'admin', handle: refusal(noPlugins) },
+    { verb: 'POST', pattern: '/plugins/pull', role: 'admin', handle: refusal(noPlugins) },
+    { verb: 'POST', pattern: '/plugins/create', role: 'admin', handle: refusal(noPlugins) },
+    { verb: 'GET', pattern: `${plugin}/json`, role: 'viewer', handle: missingPlugin },
+    { verb: 'DELETE', pattern: plugin, role: 'admin', handle: missingPlugin },
+    ...['enable', 'disable', 'upgrade', 'push', 'set'].map(
+      (action): Route => ({
+        verb: 'POST',
+        pattern: `${plugin}/${action}`,
+        role: 'admin',
+        handle: missingPlugin,
+      }),
+    ),
+  ];
 }

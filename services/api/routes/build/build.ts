@@ -11,7 +11,7 @@ import type { BuildEvent, Report } from '#machine/builds/types';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { buildKitRoutes } from './buildkit.ts';
@@ -97,11 +97,15 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function buildRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'POST', pattern: '/build', handle: (request) => build(deps, request) },
-    { verb: 'POST', pattern: '/build/prune', handle: (request) => pruneCache(deps, request) },
+    route('POST', '/build', build, { role: 'admin' }),
+    route('POST', '/build/prune', pruneCache, { role: 'admin' }),
     // The same, for requests that an older daemon must refuse instead of ignoring a part.
-    { verb: 'POST', pattern: '/shoal/v1/build', handle: (request) => build(deps, request) },
+    route('POST', '/shoal/v1/build', build, {
+      role: 'admin',
+      description: 'Builds an image like `POST /build`, with the options that only Shoal has.',
+    }),
     ...callbackRoutes(deps),
     ...buildKitRoutes(deps),
   ];

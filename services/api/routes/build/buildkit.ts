@@ -8,7 +8,7 @@ import type { Answer } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { emitImageEvent } from '../image/events.ts';
 import { emitBuilt } from './events.ts';
@@ -79,8 +79,9 @@ async function session(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function buildKitRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'POST', pattern: '/grpc', upgradable: true, handle: (each) => grpc(deps, each) },
-    { verb: 'POST', pattern: '/session', upgradable: true, handle: (each) => session(deps, each) },
+    route('POST', '/grpc', grpc, { role: 'admin', upgradable: true }),
+    route('POST', '/session', session, { role: 'admin', upgradable: true }),
   ];
 }

@@ -9,7 +9,7 @@ import type { BuildClient, NamedContext } from '#machine/builds/types';
 import { type Answer, empty } from '../../http/answer.ts';
 import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 
@@ -82,17 +82,16 @@ function takeAgent({ callbacks }: RouteDeps, request: ApiRequest): Answer {
 }
 
 export function callbackRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    {
-      verb: 'POST',
-      pattern: '/shoal/v1/build/contexts/{ticket}',
-      handle: (request) => takeContext(deps, request),
-    },
-    {
-      verb: 'POST',
-      pattern: '/shoal/v1/build/agents/{ticket}',
+    route('POST', '/shoal/v1/build/contexts/{ticket}', takeContext, {
+      role: 'admin',
+      description: 'Uploads a named context that a running build has asked for.',
+    }),
+    route('POST', '/shoal/v1/build/agents/{ticket}', takeAgent, {
+      role: 'admin',
       upgradable: true,
-      handle: (request) => takeAgent(deps, request),
-    },
+      description: 'Connects an ssh agent that a running build has asked for.',
+    }),
   ];
 }

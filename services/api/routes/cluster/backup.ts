@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { backupBytesMax } from '../../limits.ts';
 import type { RouteDeps } from '../deps.ts';
 
@@ -51,16 +51,15 @@ async function restore({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 }
 
 export function backupRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    {
-      verb: 'POST',
-      pattern: '/shoal/v1/cluster/backup',
-      handle: (request) => backup(deps, request),
-    },
-    {
-      verb: 'POST',
-      pattern: '/shoal/v1/cluster/restore',
-      handle: (request) => restore(deps, request),
-    },
+    route('POST', '/shoal/v1/cluster/backup', backup, {
+      role: 'admin',
+      description: "Returns a backup of the cluster's state.",
+    }),
+    route('POST', '/shoal/v1/cluster/restore', restore, {
+      role: 'admin',
+      description: 'Creates a swarm on this node from a backup.',
+    }),
   ];
 }

@@ -12,7 +12,7 @@ import {
 } from '#proto/gen/swarm';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Handler, type Route, routeMaker } from '../../http/router.ts';
 import { chooseRunning, type PlacedTask } from '../../tasks/choose.ts';
 import { remoteFiles } from '../../tasks/remote-files.ts';
 import { startInTask } from '../../tasks/remote-process.ts';
@@ -150,21 +150,49 @@ async function chosen(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function insideTaskRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   const of = (action: string): string => `/shoal/v1/services/{id}/${action}`;
   const withFiles =
-    (answer: typeof readFiles) =>
-    async (request: ApiRequest): Promise<Answer> => {
+    (answer: typeof readFiles): Handler<RouteDeps> =>
+    async (_, request) => {
       const [{ task }] = await runningTasks(deps, request);
       const agent = deps.backend.agentOf(task.nodeId);
       return answer(request, remoteFiles(agent, task.id, request.signal));
     };
   return [
-    { verb: 'GET', pattern: of('task'), handle: (request) => chosen(deps, request) },
-    { verb: 'HEAD', pattern: of('archive'), handle: withFiles(statFile) },
-    { verb: 'GET', pattern: of('archive'), handle: withFiles(readFiles) },
-    { verb: 'PUT', pattern: of('archive'), handle: withFiles(writeFiles) },
-    { verb: 'POST', pattern: of('exec'), handle: (request) => exec(deps, request) },
-    { verb: 'GET', pattern: of('top'), handle: (request) => top(deps, request) },
-    { verb: 'GET', pattern: of('stats'), handle: (request) => stats(deps, request) },
+    route('GET', of('task'), chosen, {
+      role: 'viewer',
+      description: 'Chooses a running task of a service.',
+    }),
+    route('HEAD', of('archive'), withFiles(statFile), {
+      role: 'operator',
+      enters: 'service',
+      description: 'Describes a file in a task of a service.',
+    }),
+    route('GET', of('archive'), withFiles(readFiles), {
+      role: 'operator',
+      enters: 'service',
+      description: 'Returns files of a task as a tar archive.',
+    }),
+    route('PUT', of('archive'), withFiles(writeFiles), {
+      role: 'operator',
+      enters: 'service',
+      description: 'Extracts a tar archive into a task.',
+    }),
+    route('POST', of('exec'), exec, {
+      role: 'operator',
+      enters: 'service',
+      description: 'Creates an exec in a task of a service, on any node.',
+    }),
+    // The options in `ps_args` go to ps(1) on the node.
+    route('GET', of('top'), top, {
+      role: 'viewer',
+      adminParameters: ['ps_args'],
+      description: "Lists the processes of a service's tasks.",
+    }),
+    route('GET', of('stats'), stats, {
+      role: 'viewer',
+      description: "Returns the resource usage of a service's tasks.",
+    }),
   ];
 }

@@ -8,7 +8,7 @@ import { forgottenByName, forgottenOfService } from '../../archive/forgotten-tas
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { type ClusterLogQuery, ClusterLogs, keepsLog } from '../../logs/cluster-logs.ts';
 import { renderEntries } from '../../logs/render.ts';
 import { logQueryOf } from '../container/logs.ts';
@@ -125,20 +125,20 @@ async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return answer(deps, request, logs, task.spec?.container?.tty === true);
 }
 
+/** Falls back to the archive if the service no longer exists. */
+async function logsOfAnyService(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  try {
+    return await serviceLogs(deps, request);
+  } catch (error) {
+    if (!isShoalError(error, 'not_found')) throw error;
+    return removedServiceLogs(deps, request, error);
+  }
+}
+
 export function logRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    {
-      verb: 'GET',
-      pattern: '/services/{id}/logs',
-      handle: async (request) => {
-        try {
-          return await serviceLogs(deps, request);
-        } catch (error) {
-          if (!isShoalError(error, 'not_found')) throw error;
-          return removedServiceLogs(deps, request, error);
-        }
-      },
-    },
-    { verb: 'GET', pattern: '/tasks/{id}/logs', handle: (request) => taskLogs(deps, request) },
+    route('GET', '/services/{id}/logs', logsOfAnyService, { role: 'viewer' }),
+    route('GET', '/tasks/{id}/logs', taskLogs, { role: 'viewer' }),
   ];
 }

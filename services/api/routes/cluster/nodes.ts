@@ -17,7 +17,7 @@ import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/no
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { callOptions } from './control.ts';
@@ -117,10 +117,11 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 }
 
 export function nodeRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/nodes', handle: (request) => list(deps, request) },
-    { verb: 'GET', pattern: '/nodes/{id}', handle: (request) => inspect(deps, request) },
-    { verb: 'POST', pattern: '/nodes/{id}/update', handle: (request) => update(deps, request) },
-    { verb: 'DELETE', pattern: '/nodes/{id}', handle: (request) => remove(deps, request) },
+    route('GET', '/nodes', list, { role: 'viewer' }),
+    route('GET', '/nodes/{id}', inspect, { role: 'viewer' }),
+    route('POST', '/nodes/{id}/update', update, { role: 'admin' }),
+    route('DELETE', '/nodes/{id}', remove, { role: 'admin' }),
   ];
 }

@@ -6,7 +6,7 @@ import type { RebalancePlanJson } from '#services/parse/scaling-json';
 import { moveJson, rebalanceJson } from '../../convert/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { callOptions } from './control.ts';
 import { resolveService } from './resolve.ts';
@@ -51,9 +51,19 @@ async function change(
 }
 
 export function rebalanceRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern, handle: (request) => preview(deps, request) },
-    { verb: 'POST', pattern, handle: (request) => change(deps, request, false) },
-    { verb: 'DELETE', pattern, handle: (request) => change(deps, request, true) },
+    route('GET', pattern, preview, {
+      role: 'viewer',
+      description: 'Lists the moves that a rebalancing would make.',
+    }),
+    route('POST', pattern, (_, request) => change(deps, request, false), {
+      role: 'operator',
+      description: 'Starts to rebalance the tasks of a service.',
+    }),
+    route('DELETE', pattern, (_, request) => change(deps, request, true), {
+      role: 'operator',
+      description: 'Cancels a rebalancing.',
+    }),
   ];
 }

@@ -136,11 +136,11 @@ function routesOf<T extends { readonly id: string }, S>(
     return empty(204);
   };
   return [
-    { verb: 'GET', pattern: `/${name}s`, handle: list },
-    { verb: 'POST', pattern: `/${name}s/create`, handle: create },
-    { verb: 'GET', pattern: `/${name}s/{id}`, handle: inspect },
-    { verb: 'POST', pattern: `/${name}s/{id}/update`, handle: update },
-    { verb: 'DELETE', pattern: `/${name}s/{id}`, handle: remove },
+    { verb: 'GET', pattern: `/${name}s`, role: 'viewer', handle: list },
+    { verb: 'POST', pattern: `/${name}s/create`, role: 'operator', handle: create },
+    { verb: 'GET', pattern: `/${name}s/{id}`, role: 'viewer', handle: inspect },
+    { verb: 'POST', pattern: `/${name}s/{id}/update`, role: 'operator', handle: update },
+    { verb: 'DELETE', pattern: `/${name}s/{id}`, role: 'operator', handle: remove },
   ];
 }
 

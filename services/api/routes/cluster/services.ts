@@ -25,7 +25,7 @@ import { serviceJson } from '../../convert/service.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { historyRoutes } from '../history/history.ts';
 import { type Control, callOptions } from './control.ts';
@@ -160,16 +160,13 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 }
 
 export function serviceRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/services', handle: (request) => list(deps, request) },
-    { verb: 'POST', pattern: '/services/create', handle: (request) => create(deps, request) },
-    { verb: 'GET', pattern: '/services/{id}', handle: (request) => inspect(deps, request) },
-    {
-      verb: 'POST',
-      pattern: '/services/{id}/update',
-      handle: (request) => update(deps, request),
-    },
-    { verb: 'DELETE', pattern: '/services/{id}', handle: (request) => remove(deps, request) },
+    route('GET', '/services', list, { role: 'viewer' }),
+    route('POST', '/services/create', create, { role: 'operator' }),
+    route('GET', '/services/{id}', inspect, { role: 'viewer' }),
+    route('POST', '/services/{id}/update', update, { role: 'operator' }),
+    route('DELETE', '/services/{id}', remove, { role: 'operator' }),
     ...rebalanceRoutes(deps),
     ...historyRoutes(deps),
   ];

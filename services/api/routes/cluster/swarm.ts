@@ -15,7 +15,7 @@ import { mergeClusterSpec, swarmJson } from '../../convert/cluster.ts';
 import { availabilityWords } from '../../convert/node.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { type Body, readBody, requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
@@ -124,14 +124,18 @@ async function unlock({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 }
 
 export function swarmRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/swarm', handle: (request) => inspect(deps, request) },
-    { verb: 'POST', pattern: '/swarm/init', handle: (request) => init(deps, request) },
-    { verb: 'POST', pattern: '/swarm/join', handle: (request) => join(deps, request) },
-    { verb: 'POST', pattern: '/swarm/leave', handle: (request) => leave(deps, request) },
-    { verb: 'POST', pattern: '/swarm/update', handle: (request) => update(deps, request) },
-    { verb: 'GET', pattern: '/swarm/unlockkey', handle: (request) => unlockKey(deps, request) },
-    { verb: 'POST', pattern: '/swarm/unlock', handle: (request) => unlock(deps, request) },
-    { verb: 'GET', pattern: '/shoal/v1/policy', handle: (request) => policy(deps, request) },
+    route('GET', '/swarm', inspect, { role: 'viewer' }),
+    route('POST', '/swarm/init', init, { role: 'admin', changesAccess: true }),
+    route('POST', '/swarm/join', join, { role: 'admin' }),
+    route('POST', '/swarm/leave', leave, { role: 'admin', changesAccess: true }),
+    route('POST', '/swarm/update', update, { role: 'admin' }),
+    route('GET', '/swarm/unlockkey', unlockKey, { role: 'admin' }),
+    route('POST', '/swarm/unlock', unlock, { role: 'admin' }),
+    route('GET', '/shoal/v1/policy', policy, {
+      role: 'viewer',
+      description: 'Lists the privileges that services may use.',
+    }),
   ];
 }

@@ -15,7 +15,7 @@ import { taskJson } from '../../convert/task.ts';
 import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
 import { ingressOf } from './ingress.ts';
@@ -96,8 +96,9 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 }
 
 export function taskRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/tasks', handle: (request) => list(deps, request) },
-    { verb: 'GET', pattern: '/tasks/{id}', handle: (request) => inspect(deps, request) },
+    route('GET', '/tasks', list, { role: 'viewer' }),
+    route('GET', '/tasks/{id}', inspect, { role: 'viewer' }),
   ];
 }

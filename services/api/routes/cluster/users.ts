@@ -7,7 +7,7 @@ import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { IssuedJson, UserJson, UserSpecJson } from '#services/parse/user-json';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import type { Route, Verb } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { type Body, readBody } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { callOptions } from './control.ts';
@@ -95,6 +95,10 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty(204);
 }
 
+async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  return json(await allUsers(deps, request));
+}
+
 async function rotate({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   await backend.swarm.control().rotateUserAuthority({}, callOptions(request));
   return empty();
@@ -113,21 +117,45 @@ function explainOlderLeader(error: unknown): never {
   );
 }
 
-const routes: readonly [Verb, string, typeof create][] = [
-  ['GET', 'whoami', whoami],
-  ['GET', 'users', async (deps, request) => json(await allUsers(deps, request))],
-  ['POST', 'users/create', create],
-  ['POST', 'users/rotate-ca', rotate],
-  ['GET', 'users/{name}', inspect],
-  ['POST', 'users/{name}/update', update],
-  ['POST', 'users/{name}/renew', renew],
-  ['DELETE', 'users/{name}', remove],
-];
-
 export function userRoutes(deps: RouteDeps): readonly Route[] {
-  return routes.map(([verb, path, handle]) => ({
-    verb,
-    pattern: `/shoal/v1/${path}`,
-    handle: (request) => handle(deps, request).catch(explainOlderLeader),
+  const route = routeMaker(deps);
+  const routes = [
+    route('GET', '/shoal/v1/whoami', whoami, {
+      role: 'viewer',
+      description: "Returns the caller's name, role and stacks.",
+    }),
+    route('GET', '/shoal/v1/users', list, { role: 'admin', description: 'Lists the users.' }),
+    route('POST', '/shoal/v1/users/create', create, {
+      role: 'admin',
+      description: 'Creates a user and issues a certificate.',
+    }),
+    route('POST', '/shoal/v1/users/rotate-ca', rotate, {
+      role: 'admin',
+      changesAccess: true,
+      description: "Replaces the users' authority, which revokes all their certificates.",
+    }),
+    route('GET', '/shoal/v1/users/{name}', inspect, {
+      role: 'admin',
+      description: 'Returns a user.',
+    }),
+    route('POST', '/shoal/v1/users/{name}/update', update, {
+      role: 'admin',
+      changesAccess: true,
+      description: "Changes a user's role, stacks or shared objects.",
+    }),
+    route('POST', '/shoal/v1/users/{name}/renew', renew, {
+      role: 'admin',
+      changesAccess: true,
+      description: 'Issues a new certificate for a user.',
+    }),
+    route('DELETE', '/shoal/v1/users/{name}', remove, {
+      role: 'admin',
+      changesAccess: true,
+      description: 'Removes a user, which revokes their certificates.',
+    }),
+  ];
+  return routes.map((each) => ({
+    ...each,
+    handle: (request) => Promise.resolve(each.handle(request)).catch(explainOlderLeader),
   }));
 }

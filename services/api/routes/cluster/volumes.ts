@@ -5,7 +5,7 @@ import { rfc3339 } from '#proto/model/time';
 import { nodeStateText } from '../../convert/node.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { callOptions } from './control.ts';
 
@@ -50,5 +50,11 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
 }
 
 export function clusterVolumeRoutes(deps: RouteDeps): readonly Route[] {
-  return [{ verb: 'GET', pattern: '/shoal/v1/volumes', handle: (request) => list(deps, request) }];
+  const route = routeMaker(deps);
+  return [
+    route('GET', '/shoal/v1/volumes', list, {
+      role: 'viewer',
+      description: 'Lists the volumes of all nodes.',
+    }),
+  ];
 }

@@ -9,7 +9,7 @@ import { pathBytesMax } from '#proto/model/limits';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Handler, type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { requireContainer } from './find.ts';
@@ -77,10 +77,11 @@ async function changes({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 }
 
 export function containerArchiveRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   const pattern = '/containers/{id}/archive';
   const answerWith =
-    (answer: typeof readFiles, event?: string) =>
-    async (request: ApiRequest): Promise<Answer> => {
+    (answer: typeof readFiles, event?: string): Handler<RouteDeps> =>
+    async (_, request) => {
       pathParam(request);
       const name = request.param('id');
       const container = await requireContainer(deps.backend, name);
@@ -90,18 +91,16 @@ export function containerArchiveRoutes(deps: RouteDeps): readonly Route[] {
       return answered;
     };
   return [
-    { verb: 'HEAD', pattern, handle: answerWith(statFile) },
-    { verb: 'GET', pattern, handle: answerWith(readFiles, 'archive-path') },
-    { verb: 'PUT', pattern, handle: answerWith(writeFiles, 'extract-to-dir') },
-    {
-      verb: 'GET',
-      pattern: '/containers/{id}/export',
-      handle: (request) => exportAll(deps, request),
-    },
-    {
-      verb: 'GET',
-      pattern: '/containers/{id}/changes',
-      handle: (request) => changes(deps, request),
-    },
+    route('HEAD', pattern, answerWith(statFile), { role: 'operator', enters: 'container' }),
+    route('GET', pattern, answerWith(readFiles, 'archive-path'), {
+      role: 'operator',
+      enters: 'container',
+    }),
+    route('PUT', pattern, answerWith(writeFiles, 'extract-to-dir'), {
+      role: 'operator',
+      enters: 'container',
+    }),
+    route('GET', '/containers/{id}/export', exportAll, { role: 'operator', enters: 'container' }),
+    route('GET', '/containers/{id}/changes', changes, { role: 'operator', enters: 'container' }),
   ];
 }

@@ -10,7 +10,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import { frame } from '../../http/frames.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { sizeParams } from './exec.ts';
 import { requireContainer, requireRunning } from './find.ts';
@@ -131,24 +131,24 @@ async function rename(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function attachRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   const of = (action: string): string => `/containers/{id}/${action}`;
   return [
-    {
-      verb: 'POST',
-      pattern: of('attach'),
+    route('POST', of('attach'), attach, {
+      role: 'operator',
+      enters: 'container',
       upgradable: true,
-      handle: (request) => attach(deps, request),
-    },
-    {
-      verb: 'GET',
-      pattern: of('attach/ws'),
+    }),
+    route('GET', of('attach/ws'), attachWebSocket, {
+      role: 'operator',
+      enters: 'container',
       upgradable: true,
-      handle: (request) => attachWebSocket(deps, request),
-    },
-    { verb: 'POST', pattern: of('resize'), handle: (request) => resize(deps, request) },
-    { verb: 'GET', pattern: of('top'), handle: (request) => top(deps, request) },
-    { verb: 'POST', pattern: of('pause'), handle: (request) => pause(deps, request) },
-    { verb: 'POST', pattern: of('unpause'), handle: (request) => resume(deps, request) },
-    { verb: 'POST', pattern: of('rename'), handle: (request) => rename(deps, request) },
+    }),
+    route('POST', of('resize'), resize, { role: 'operator', enters: 'container' }),
+    // The options in `ps_args` go to ps(1) on the node.
+    route('GET', of('top'), top, { role: 'viewer', adminParameters: ['ps_args'] }),
+    route('POST', of('pause'), pause, { role: 'admin' }),
+    route('POST', of('unpause'), resume, { role: 'admin' }),
+    route('POST', of('rename'), rename, { role: 'admin' }),
   ];
 }

@@ -8,7 +8,7 @@ import { type ConfigJson, changeConfig } from '../../convert/run/image-changes.t
 import { type Answer, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { emitImageEvent } from '../image/events.ts';
 import { inspected } from './containers.ts';
@@ -91,5 +91,6 @@ async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function commitRoutes(deps: RouteDeps): readonly Route[] {
-  return [{ verb: 'POST', pattern: '/commit', handle: (request) => commit(deps, request) }];
+  const route = routeMaker(deps);
+  return [route('POST', '/commit', commit, { role: 'admin' })];
 }

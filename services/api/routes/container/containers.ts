@@ -13,7 +13,7 @@ import { containerJson, containerSummaryJson, stateOf } from '../../convert/cont
 import { type Answer, empty, json, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { stopContainerDefaultMs } from '../../limits.ts';
 import type { RouteDeps } from '../deps.ts';
 import { sizesJson } from '../image/disk-usage.ts';
@@ -161,13 +161,14 @@ async function stop(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function containerRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   const of = (action: string): string => `/containers/{id}/${action}`;
   return [
-    { verb: 'GET', pattern: '/containers/json', handle: (request) => list(deps, request) },
-    { verb: 'GET', pattern: of('json'), handle: (request) => inspect(deps, request) },
-    { verb: 'GET', pattern: of('logs'), handle: (request) => logs(deps, request) },
-    { verb: 'POST', pattern: of('wait'), handle: (request) => wait(deps, request) },
-    { verb: 'POST', pattern: of('kill'), handle: (request) => kill(deps, request) },
-    { verb: 'POST', pattern: of('stop'), handle: (request) => stop(deps, request) },
+    route('GET', '/containers/json', list, { role: 'viewer' }),
+    route('GET', of('json'), inspect, { role: 'viewer' }),
+    route('GET', of('logs'), logs, { role: 'viewer' }),
+    route('POST', of('wait'), wait, { role: 'operator', enters: 'container' }),
+    route('POST', of('kill'), kill, { role: 'operator', enters: 'container' }),
+    route('POST', of('stop'), stop, { role: 'operator', enters: 'container' }),
   ];
 }

@@ -12,7 +12,7 @@ import { list, uint32 } from '../../convert/values.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { type Body, readBody } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { requireRunning } from './find.ts';
@@ -215,33 +215,21 @@ async function resize({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 }
 
 export function execRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    {
-      verb: 'POST',
-      pattern: '/containers/{id}/exec',
-      handle: (request) => create(deps, request),
-    },
-    {
-      verb: 'POST',
-      pattern: '/exec/{id}/start',
+    route('POST', '/containers/{id}/exec', create, { role: 'operator', enters: 'container' }),
+    route('POST', '/exec/{id}/start', startByPost, {
+      role: 'operator',
+      enters: 'exec',
       upgradable: true,
-      handle: (request) => startByPost(deps, request),
-    },
-    {
-      verb: 'GET',
-      pattern: '/shoal/v1/exec/{id}/ws',
+    }),
+    route('GET', '/shoal/v1/exec/{id}/ws', startByWebSocket, {
+      role: 'operator',
+      enters: 'exec',
       upgradable: true,
-      handle: (request) => startByWebSocket(deps, request),
-    },
-    {
-      verb: 'GET',
-      pattern: '/exec/{id}/json',
-      handle: (request) => inspect(deps, request),
-    },
-    {
-      verb: 'POST',
-      pattern: '/exec/{id}/resize',
-      handle: (request) => resize(deps, request),
-    },
+      description: 'Starts an exec and attaches to it over a WebSocket.',
+    }),
+    route('GET', '/exec/{id}/json', inspect, { role: 'operator', enters: 'exec' }),
+    route('POST', '/exec/{id}/resize', resize, { role: 'operator', enters: 'exec' }),
   ];
 }

@@ -15,7 +15,7 @@ import { ignoredSecurityOptions } from '../../convert/run/security.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { containerJsonLimits } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -147,13 +147,14 @@ async function tryRemove(standalone: StandaloneContainers, id: string): Promise<
 }
 
 export function standaloneRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   const of = (action: string): string => `/containers/{id}/${action}`;
   return [
-    { verb: 'POST', pattern: '/containers/create', handle: (request) => create(deps, request) },
-    { verb: 'POST', pattern: '/containers/prune', handle: (request) => prune(deps, request) },
-    { verb: 'POST', pattern: of('start'), handle: (request) => start(deps, request) },
-    { verb: 'POST', pattern: of('restart'), handle: (request) => restart(deps, request) },
+    route('POST', '/containers/create', create, { role: 'admin' }),
+    route('POST', '/containers/prune', prune, { role: 'admin' }),
+    route('POST', of('start'), start, { role: 'admin' }),
+    route('POST', of('restart'), restart, { role: 'admin' }),
     // The name of a link contains a slash.
-    { verb: 'DELETE', pattern: '/containers/{id*}', handle: (request) => remove(deps, request) },
+    route('DELETE', '/containers/{id*}', remove, { role: 'admin' }),
   ];
 }

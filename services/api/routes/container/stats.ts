@@ -4,7 +4,7 @@ import { usageJson } from '../../convert/run/usage.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { requireContainer } from './find.ts';
 
@@ -42,11 +42,6 @@ async function stats({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
 }
 
 export function statsRoutes(deps: RouteDeps): readonly Route[] {
-  return [
-    {
-      verb: 'GET',
-      pattern: '/containers/{id}/stats',
-      handle: (request) => stats(deps, request),
-    },
-  ];
+  const route = routeMaker(deps);
+  return [route('GET', '/containers/{id}/stats', stats, { role: 'viewer' })];
 }

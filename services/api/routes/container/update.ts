@@ -7,7 +7,7 @@ import { obsoleteLimits } from '../../convert/run/resources.ts';
 import { changeSettings } from '../../convert/run/update.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { orConflict } from './attach.ts';
@@ -34,11 +34,6 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function updateRoutes(deps: RouteDeps): readonly Route[] {
-  return [
-    {
-      verb: 'POST',
-      pattern: '/containers/{id}/update',
-      handle: (request) => update(deps, request),
-    },
-  ];
+  const route = routeMaker(deps);
+  return [route('POST', '/containers/{id}/update', update, { role: 'admin' })];
 }

@@ -2,7 +2,7 @@
 import { coversStack } from '#proto/model/access/roles';
 import { type Answer, jsonLine, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { overviewFeed } from '../../overview/feed.ts';
 import type { RouteDeps } from '../deps.ts';
 
@@ -18,7 +18,11 @@ function overview({ backend: { swarm }, clock, user }: RouteDeps, request: ApiRe
 }
 
 export function overviewRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/shoal/v1/overview', handle: (request) => overview(deps, request) },
+    route('GET', '/shoal/v1/overview', overview, {
+      role: 'viewer',
+      description: "Streams the cluster's state and its changes, as the dashboard shows them.",
+    }),
   ];
 }

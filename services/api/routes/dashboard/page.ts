@@ -29,11 +29,12 @@ function redirect(request: ApiRequest): Answer {
 }
 
 export function pageRoutes(directory: string): readonly Route[] {
+  const page = { verb: 'GET', role: 'viewer', isPage: true } as const;
   return [
-    { verb: 'GET', pattern: '/dashboard', handle: redirect },
-    { verb: 'GET', pattern: pagePath, handle: (request) => file(directory, pageName, request) },
+    { ...page, pattern: '/dashboard', handle: redirect },
+    { ...page, pattern: pagePath, handle: (request) => file(directory, pageName, request) },
     {
-      verb: 'GET',
+      ...page,
       pattern: `${pagePath}{file}`,
       handle: (request) => file(directory, request.param('file'), request),
     },

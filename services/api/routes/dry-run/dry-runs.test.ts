@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { rules } from '../../access/rules.ts';
 import { named, Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
+import type { RouteDeps } from '../deps.ts';
+import { routeTable } from '../table.ts';
+import { coveredRoutes, dryRunsPath } from './dry-runs.ts';
 import { bytesPerUserMax, idleMsMax, runsPerUserMax } from './open-runs.ts';
-import { coveredRoutes, dryRunsPath } from './paths.ts';
 
 describe('dry runs', () => {
   let site: Site;
@@ -21,9 +22,13 @@ describe('dry runs', () => {
   };
 
   test('covered routes → none needs more than the role that may open a run', () => {
-    for (const { verb, pattern } of coveredRoutes) {
-      const { role, ...more } = rules.get(`${verb} ${pattern}`) ?? { role: 'admin' };
-      assert.deepEqual([role === 'admin', more], [false, {}], pattern);
+    const routes = routeTable({} as RouteDeps);
+    for (const covered of coveredRoutes) {
+      const route = routes.find(
+        (one) => one.verb === covered.verb && one.pattern === covered.pattern,
+      );
+      const { verb, pattern, handle, role, ...more } = route ?? assert.fail(covered.pattern);
+      assert.deepEqual([role === 'admin', more], [false, {}], `${verb} ${pattern}`);
     }
   });
 

@@ -6,7 +6,7 @@ import { requireRevision } from '#proto/model/revision/history';
 import type { ExplanationJson, RevisionJson, RollbackJson } from '#services/parse/history/json';
 import { json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Handler, type Route, routeMaker } from '../../http/router.ts';
 import { type Control, callOptions } from '../cluster/control.ts';
 import { resolveService } from '../cluster/resolve.ts';
 import { withRequestAuth } from '../cluster/service-spec.ts';
@@ -85,24 +85,33 @@ async function explain({ control, request, service }: Call): Promise<Explanation
   return { ID: service.id, Name: name, Summary: summary, Problems: problems.map(problemJson) };
 }
 
+/** Resolves the service of the path, and answers with the result of `run`. */
+function onService(run: (call: Call) => Promise<object>): Handler<RouteDeps> {
+  return async (deps, request) => {
+    const control = deps.backend.swarm.control();
+    const service = await resolveService(control, request, request.param('id'));
+    return json(await run({ deps, control, request, service }));
+  };
+}
+
 export function historyRoutes(deps: RouteDeps): readonly Route[] {
-  const route = (
-    verb: Route['verb'],
-    end: string,
-    run: (call: Call) => Promise<object>,
-  ): Route => ({
-    verb,
-    pattern: `/shoal/v1/services/{id}/${end}`,
-    handle: async (request) => {
-      const control = deps.backend.swarm.control();
-      const service = await resolveService(control, request, request.param('id'));
-      return json(await run({ deps, control, request, service }));
-    },
-  });
+  const route = routeMaker(deps);
   return [
-    route('GET', 'history', history),
-    route('GET', 'history/{revision}', history),
-    route('POST', 'rollback', rollback),
-    route('GET', 'explain', explain),
+    route('GET', '/shoal/v1/services/{id}/history', onService(history), {
+      role: 'viewer',
+      description: 'Lists the revisions of a service.',
+    }),
+    route('GET', '/shoal/v1/services/{id}/history/{revision}', onService(history), {
+      role: 'viewer',
+      description: 'Returns one revision of a service, with its spec.',
+    }),
+    route('POST', '/shoal/v1/services/{id}/rollback', onService(rollback), {
+      role: 'operator',
+      description: 'Restores an earlier revision of a service.',
+    }),
+    route('GET', '/shoal/v1/services/{id}/explain', onService(explain), {
+      role: 'viewer',
+      description: 'Explains why tasks of a service do not run.',
+    }),
   ];
 }

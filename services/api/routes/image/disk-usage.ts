@@ -11,7 +11,7 @@ import { containerSummaryJson } from '../../convert/container.ts';
 import { groupImages, imageSummaryJson, type NamedImage } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { cacheRecords } from '../build/cache.ts';
 import type { RouteDeps } from '../deps.ts';
 import { localNetworkIds } from '../network/local.ts';
@@ -200,5 +200,6 @@ async function usage(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function diskUsageRoutes(deps: RouteDeps): readonly Route[] {
-  return [{ verb: 'GET', pattern: '/system/df', handle: (request) => usage(deps, request) }];
+  const route = routeMaker(deps);
+  return [route('GET', '/system/df', usage, { role: 'admin' })];
 }

@@ -5,7 +5,7 @@ import { historyJson, imageJson } from '../../convert/image-details.ts';
 import { contentBytes, manifestsJson } from '../../convert/image-manifests.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
 import { importFiles, load, save } from './archives.ts';
 import { layerUsage } from './disk-usage.ts';
@@ -73,38 +73,31 @@ async function history({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 }
 
 export function imageRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/images/json', handle: (request) => list(deps, request) },
-    { verb: 'POST', pattern: '/images/prune', handle: (request) => prune(deps, request) },
-    { verb: 'POST', pattern: '/images/load', handle: (request) => load(deps, request) },
-    {
-      verb: 'POST',
-      pattern: '/images/create',
-      handle: (request) => (request.text('fromImage') === '' ? importFiles : pull)(deps, request),
-    },
-    { verb: 'GET', pattern: '/images/search', handle: (request) => search(deps, request) },
-    {
-      verb: 'GET',
-      pattern: '/images/get',
-      handle: (request) => save(deps, request, request.texts('names')),
-    },
-    {
-      verb: 'GET',
-      pattern: '/images/{name*}/get',
-      handle: (request) => save(deps, request, [request.param('name')]),
-    },
-    { verb: 'POST', pattern: '/images/{name*}/push', handle: (request) => push(deps, request) },
-    {
-      verb: 'GET',
-      pattern: '/images/{name*}/json',
-      handle: (request) => inspect(deps, request),
-    },
-    {
-      verb: 'GET',
-      pattern: '/images/{name*}/history',
-      handle: (request) => history(deps, request),
-    },
-    { verb: 'POST', pattern: '/images/{name*}/tag', handle: (request) => tag(deps, request) },
-    { verb: 'DELETE', pattern: '/images/{name*}', handle: (request) => remove(deps, request) },
+    route('GET', '/images/json', list, { role: 'viewer' }),
+    route('POST', '/images/prune', prune, { role: 'admin' }),
+    route('POST', '/images/load', load, { role: 'admin' }),
+    route(
+      'POST',
+      '/images/create',
+      (_, request) => (request.text('fromImage') === '' ? importFiles : pull)(deps, request),
+      { role: 'admin' },
+    ),
+    route('GET', '/images/search', search, { role: 'admin' }),
+    route('GET', '/images/get', (_, request) => save(deps, request, request.texts('names')), {
+      role: 'admin',
+    }),
+    route(
+      'GET',
+      '/images/{name*}/get',
+      (_, request) => save(deps, request, [request.param('name')]),
+      { role: 'admin' },
+    ),
+    route('POST', '/images/{name*}/push', push, { role: 'admin' }),
+    route('GET', '/images/{name*}/json', inspect, { role: 'viewer' }),
+    route('GET', '/images/{name*}/history', history, { role: 'admin' }),
+    route('POST', '/images/{name*}/tag', tag, { role: 'admin' }),
+    route('DELETE', '/images/{name*}', remove, { role: 'admin' }),
   ];
 }

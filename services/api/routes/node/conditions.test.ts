@@ -71,8 +71,13 @@ test('full disk: a removal → gets room; another request → its error names th
   await disk.watch.check();
   const failure = Object.assign(new Error('ENOENT'), { syscall: 'mkdir', path: '/data/v' });
   const routes: Route[] = [
-    { verb: 'POST', pattern: '/images/prune', handle: () => empty() },
-    { verb: 'POST', pattern: '/volumes/create', handle: () => Promise.reject(failure) },
+    { verb: 'POST', pattern: '/images/prune', role: 'admin', handle: () => empty() },
+    {
+      verb: 'POST',
+      pattern: '/volumes/create',
+      role: 'admin',
+      handle: () => Promise.reject(failure),
+    },
   ];
   const [prune, create] = withFullDisk(disk.watch, routes);
   const request = {} as ApiRequest;

@@ -13,7 +13,7 @@ import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -143,11 +143,6 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function distributionRoutes(deps: RouteDeps): readonly Route[] {
-  return [
-    {
-      verb: 'GET',
-      pattern: '/distribution/{name*}/json',
-      handle: (request) => inspect(deps, request),
-    },
-  ];
+  const route = routeMaker(deps);
+  return [route('GET', '/distribution/{name*}/json', inspect, { role: 'operator' })];
 }

@@ -1,7 +1,7 @@
 /** `/auth` checks credentials with a registry; `/shoal/v1/registry` returns those of the node's. */
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { registryLoginDeadlineMs } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
 import { withDeadline } from '../deadline.ts';
@@ -30,9 +30,13 @@ async function openRegistry({ backend }: RouteDeps): Promise<Answer> {
 }
 
 export function loginRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'POST', pattern: '/auth', handle: (request) => login(deps, request) },
+    route('POST', '/auth', login, { role: 'operator' }),
     // Not GET: proxies that give read-only access to the socket let that pass.
-    { verb: 'POST', pattern: '/shoal/v1/registry', handle: () => openRegistry(deps) },
+    route('POST', '/shoal/v1/registry', openRegistry, {
+      role: 'admin',
+      description: "Opens the node's registry and returns its address and credentials.",
+    }),
   ];
 }

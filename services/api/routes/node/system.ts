@@ -6,7 +6,7 @@ import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { infoJson, type RuntimeInfo, swarmInfoJson, versionJson } from '../../convert/info.ts';
 import { type Answer, json, plainText } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { runtimeInfoDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -109,10 +109,11 @@ async function version(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function systemRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/_ping', handle: () => ping(deps) },
-    { verb: 'GET', pattern: '/info', handle: (request) => info(deps, request) },
-    { verb: 'GET', pattern: '/version', handle: (request) => version(deps, request) },
-    { verb: 'GET', pattern: '/plugins', handle: () => json([]) },
+    route('GET', '/_ping', ping, { role: 'viewer' }),
+    route('GET', '/info', info, { role: 'viewer' }),
+    route('GET', '/version', version, { role: 'viewer' }),
+    route('GET', '/plugins', () => json([]), { role: 'viewer' }),
   ];
 }

@@ -11,7 +11,7 @@ import {
 import { ListNodesRequest } from '#proto/gen/swarm';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
 import { callOptions } from '../cluster/control.ts';
 import { resolveNode } from '../cluster/resolve.ts';
@@ -112,9 +112,16 @@ async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 export function volumeArchiveRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   const pattern = '/shoal/v1/volumes/{name}/archive';
   return [
-    { verb: 'GET', pattern, handle: (request) => backup(deps, request) },
-    { verb: 'PUT', pattern, handle: (request) => restore(deps, request) },
+    route('GET', pattern, backup, {
+      role: 'admin',
+      description: "Returns a volume's files as a tar archive.",
+    }),
+    route('PUT', pattern, restore, {
+      role: 'admin',
+      description: "Restores a volume's files from a tar archive.",
+    }),
   ];
 }

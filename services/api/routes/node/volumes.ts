@@ -11,7 +11,7 @@ import { textMap } from '../../convert/values.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Route, routeMaker } from '../../http/router.ts';
 import { Body, requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 
@@ -169,11 +169,12 @@ async function isRemoved(backend: Backend, name: string): Promise<boolean> {
 }
 
 export function volumeRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
   return [
-    { verb: 'GET', pattern: '/volumes', handle: (request) => list(deps, request) },
-    { verb: 'POST', pattern: '/volumes/create', handle: (request) => create(deps, request) },
-    { verb: 'POST', pattern: '/volumes/prune', handle: (request) => prune(deps, request) },
-    { verb: 'GET', pattern: '/volumes/{name}', handle: (request) => inspect(deps, request) },
-    { verb: 'DELETE', pattern: '/volumes/{name}', handle: (request) => remove(deps, request) },
+    route('GET', '/volumes', list, { role: 'viewer' }),
+    route('POST', '/volumes/create', create, { role: 'admin' }),
+    route('POST', '/volumes/prune', prune, { role: 'admin' }),
+    route('GET', '/volumes/{name}', inspect, { role: 'viewer' }),
+    route('DELETE', '/volumes/{name}', remove, { role: 'admin' }),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * Tries each role on each route, over TLS. The result is testdata/rights.txt; after a change of the
- * rules, run this test with UPDATE_RIGHTS=1 and review the difference.
+ * Tries each role on each route, over TLS. The result is testdata/rights.txt; after a change of a
+ * role, run this test with UPDATE_RIGHTS=1 and review the difference.
  */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -10,7 +10,6 @@ import { after, before, describe, test } from 'node:test';
 import type { Route } from '../http/router.ts';
 import type { RouteDeps } from '../routes/deps.ts';
 import { routeTable } from '../routes/table.ts';
-import { ruleOf, rules } from './rules.ts';
 import { type Result, Site, serviceOf, Visitor } from './testing/site.ts';
 
 let site: Site;
@@ -71,24 +70,6 @@ describe('rights', () => {
   });
   after(() => site.stop());
 
-  test('rules: each route has one, and each rule a route', () => {
-    assert.deepEqual(
-      routes.map(keyOf).filter((key) => !rules.has(key)),
-      [],
-    );
-    assert.deepEqual(
-      [...rules.keys()].filter((key) => !routes.map(keyOf).includes(key)),
-      [],
-    );
-  });
-
-  test('rules: an unknown route → admins only', () => {
-    assert.equal(
-      ruleOf({ verb: 'GET', pattern: '/new', handle: () => assert.fail() }).role,
-      'admin',
-    );
-  });
-
   test('no certificate: pages, streams and upgrades → 401', async () => {
     const stranger = new Visitor({ ca: viewer.options.ca, port: viewer.options.port });
     // Each costs a handshake, and the gate refuses before it looks at the path.
@@ -112,7 +93,7 @@ describe('rights', () => {
     const before = state();
     // Dry runs need an open run, and have their own tests.
     const open = routes.filter((each) => !each.pattern.includes('{run}'));
-    for (const route of open.filter((each) => ruleOf(each).role !== 'admin')) {
+    for (const route of open.filter((each) => each.role !== 'admin')) {
       for (const object of namesFor(route)) {
         const { status, text: body } = await attempt(outsider, route, object, validBody);
         const what = `${keyOf(route)} ${object}: ${status} ${body}`;
