@@ -4,7 +4,7 @@
  * labels. As part of the task's spec, they roll out and roll back like any other setting.
  */
 import { ShoalError } from '#lib/errors';
-import { type DeviceMapping, isCdiName, parseDevice } from '../kernel/devices.ts';
+import { type DeviceMapping, deviceKey, isCdiName, parseDevice } from '../kernel/devices.ts';
 import { shortListMax } from '../limits.ts';
 import { validateCount, validateDistinct, validateLine, within } from '../validate/common.ts';
 import { type GpuRequest, parseGpus } from './gpus.ts';
@@ -45,14 +45,7 @@ export function wordOf<T extends string>(what: string, words: readonly T[], text
   throw new ShoalError('invalid_argument', message);
 }
 
-/** What identifies a device in its container: the path there, or its CDI name. */
-export function deviceKey(text: string): string {
-  if (text.includes(',')) {
-    const reason = 'a service cannot name a device with a comma; use a link to it';
-    throw new ShoalError('invalid_argument', `invalid device "${text}": ${reason}`);
-  }
-  return isCdiName(text) ? text : parseDevice(text).target;
-}
+export { deviceKey };
 
 function labelPath(label: string): string {
   return `TaskTemplate.ContainerSpec.Labels[${label}]`;

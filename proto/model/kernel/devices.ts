@@ -42,6 +42,15 @@ export function parseDevice(text: string): DeviceMapping {
   );
 }
 
+/** What identifies a device in its container: the path there, or its CDI name. */
+export function deviceKey(text: string): string {
+  if (text.includes(',')) {
+    const reason = 'a service cannot name a device with a comma; use a link to it';
+    throw new ShoalError('invalid_argument', `invalid device "${text}": ${reason}`);
+  }
+  return isCdiName(text) ? text : parseDevice(text).target;
+}
+
 /** Parses a rule of the devices cgroup, such as `c 189:* rwm`. Errors: invalid_argument. */
 export function parseDeviceRule(text: string): DeviceRule {
   const [, type, major, minor, access = ''] =

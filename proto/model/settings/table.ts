@@ -1,0 +1,218 @@
+/**
+ * All `shoal.*` labels. Settings that Swarm lacks are labels, because Docker's clients drop unknown
+ * fields when they update an object. Validation, flags, the rights of users and the manual follow
+ * this table, so a new setting needs a row here and the code that acts on it.
+ */
+import { parseGpus } from '../host-access/gpus.ts';
+import { deviceKey } from '../kernel/devices.ts';
+import { replicasMax } from '../limits.ts';
+import { parseDependencies } from './dependencies.ts';
+import * as values from './values.ts';
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** An object that has settings. `container` is the container spec of a service. */
+export type Carrier = 'service' | 'container' | 'node' | 'cluster' | 'secret' | 'config';
+
+export const permissions = ['privileged', 'devices', 'host-namespaces'] as const;
+export type Permission = (typeof permissions)[number];
+export const hostNamespaces = ['pid', 'ipc', 'uts', 'cgroup'] as const;
+
+export interface Setting<T = unknown> {
+  readonly name: string;
+  /** Settings of one topic are validated together, and stand together in the help. */
+  readonly topic: string;
+  readonly on: readonly [Carrier, ...Carrier[]];
+  /** The lowest role that may set it, or `shoal` if only Shoal writes it. */
+  readonly setBy: 'operator' | 'admin' | 'shoal';
+  readonly type: values.ValueType<T>;
+  readonly help: string;
+  /** The default. */
+  readonly initial?: string;
+  /** `NAME` or `NAME=VALUE` of the label without which this one has no effect. */
+  readonly needs?: string;
+  /** What the cluster must allow for any value but the default. */
+  readonly permission?: Permission;
+  /** The flag of `shoal` that sets the whole value, in commander's notation. */
+  readonly flag?: string;
+  /** Flags that each change a part of the value. Their command defines them. */
+  readonly partFlags?: readonly string[];
+  /** The keys of a service in a Compose file that set it. */
+  readonly compose?: readonly string[];
+}
+
+type Details = Omit<Setting, 'name' | 'topic' | 'on' | 'setBy' | 'type'>;
+type Row = <T, D extends Details>(
+  name: string,
+  type: values.ValueType<T>,
+  details: D,
+) => Setting<T> & D;
+
+function rowsOf(topic: string, setBy: Setting['setBy'], ...on: Setting['on']): Row {
+  return (name, type, details) => ({ name, topic, on, setBy, type, ...details });
+}
+
+const schedule = rowsOf('schedule', 'operator', 'service');
+const autoscaling = rowsOf('autoscaling', 'operator', 'service');
+const rebalancing = rowsOf('rebalancing', 'operator', 'service');
+const startOrder = rowsOf('start order', 'operator', 'service');
+const network = rowsOf('network', 'operator', 'service');
+const volumes = rowsOf('volumes', 'operator', 'service', 'container');
+const hostAccess = rowsOf('host access', 'admin', 'container');
+const policy = rowsOf('policy', 'admin', 'cluster');
+const prometheus = rowsOf('prometheus', 'admin', 'cluster');
+const images = rowsOf('images', 'admin', 'node');
+const versions = rowsOf('versions', 'shoal', 'secret', 'config');
+
+const { count, duration, list, percentage, text, word } = values;
+const delay = duration('0s', '24h');
+const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey };
+const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
+const dependencies = {
+  syntax: 'SERVICE[:started|healthy|completed][:optional][:restart]; several are separated by ","',
+  parse: parseDependencies,
+};
+
+export const settings = {
+  // `schedule/schedule.ts` parses these two together, which keeps the cron library out of `shoal`.
+  schedule: schedule('shoal.schedule', text('a cron expression'), {
+    flag: '--schedule <cron>',
+    help: 'Run a job at these times ("0 3 * * *")',
+  }),
+  timezone: schedule('shoal.schedule.timezone', text('the name of a time zone'), {
+    initial: 'UTC',
+    needs: 'shoal.schedule',
+    flag: '--schedule-timezone <string>',
+    help: 'Time zone of the schedule (Europe/Berlin)',
+  }),
+  overlap: schedule('shoal.schedule.overlap', word('skip', 'queue', 'replace'), {
+    initial: 'skip',
+    needs: 'shoal.schedule',
+    flag: '--schedule-overlap <string>',
+    help: 'What to do if the previous run is still under way',
+  }),
+  // With less than a minute, a run would be skipped whenever the leader changes at its due time.
+  deadline: schedule('shoal.schedule.deadline', duration('1m', '168h'), {
+    initial: '10m',
+    needs: 'shoal.schedule',
+    flag: '--schedule-deadline <duration>',
+    help: 'How late a run may begin',
+  }),
+  scaleMin: autoscaling('shoal.scale.min', count(replicasMax), {
+    initial: '1',
+    flag: '--replicas-min <uint>',
+    help: 'Fewest replicas when autoscaled',
+  }),
+  scaleMax: autoscaling('shoal.scale.max', count(replicasMax), {
+    flag: '--replicas-max <uint>',
+    help: 'Most replicas when autoscaled',
+  }),
+  // The maximum is 100 processors, or 100 times the reservation.
+  scaleCpu: autoscaling('shoal.scale.cpu', percentage(10_000), {
+    flag: '--scale-cpu <percent>',
+    help: 'Autoscale to this CPU use (70%) of the reservation, else the limit, else one CPU',
+  }),
+  scaleQuery: autoscaling('shoal.scale.query', values.query, {
+    flag: '--scale-query <promql>',
+    help: 'Autoscale by this Prometheus query for the total load',
+  }),
+  scaleTarget: autoscaling('shoal.scale.target', values.positiveNumber, {
+    needs: 'shoal.scale.query',
+    flag: '--scale-target <decimal>',
+    help: "The part of the query's value for one replica",
+  }),
+  scaleWarmup: autoscaling('shoal.scale.warmup', delay, {
+    initial: '30s',
+    flag: '--scale-warmup <duration>',
+    help: 'How long to ignore the CPU use of a new task',
+  }),
+  scaleDownDelay: autoscaling('shoal.scale.down-delay', delay, {
+    initial: '5m',
+    flag: '--scale-down-delay <duration>',
+    help: 'How long the load must be lower before replicas are removed',
+  }),
+  rebalance: rebalancing('shoal.rebalance', word('auto', 'manual'), {
+    initial: 'manual',
+    flag: '--rebalance <string>',
+    help: 'When tasks move to emptier nodes',
+  }),
+  rebalanceDelay: rebalancing('shoal.rebalance.delay', delay, {
+    initial: '1m',
+    needs: 'shoal.rebalance=auto',
+    flag: '--rebalance-delay <duration>',
+    help: 'How long the service must be out of balance before tasks move',
+  }),
+  dependsOn: startOrder('shoal.depends-on', dependencies, {
+    compose: ['depends_on'],
+    help: 'Services that must run or have completed before this one starts',
+  }),
+  affinity: network('shoal.affinity', word('none', 'client'), {
+    initial: 'none',
+    flag: '--affinity <string>',
+    help: 'Connect a client to the same task each time',
+  }),
+  volumesAway: volumes('shoal.volumes.away', word('wait', 'move'), {
+    initial: 'wait',
+    help: 'Whether a task waits for the node that has its volumes, or moves and gets new ones',
+  }),
+  privileged: hostAccess('shoal.privileged', word('true', 'false'), {
+    initial: 'false',
+    permission: 'privileged',
+    flag: '--privileged',
+    compose: ['privileged'],
+    help: 'Give the containers all capabilities and devices',
+  }),
+  devices: hostAccess('shoal.devices', list(device), {
+    initial: '',
+    permission: 'devices',
+    partFlags: ['--device'],
+    compose: ['devices'],
+    help: 'Devices of the node (/PATH[:/PATH][:rwm], or a CDI name)',
+  }),
+  gpus: hostAccess('shoal.gpus', list(gpuRequest, ';'), {
+    initial: '',
+    permission: 'devices',
+    flag: '--gpus <gpu-request>',
+    compose: ['gpus'],
+    help: 'GPUs of the node (all, 2, device=0; "" for none)',
+  }),
+  namespaces: hostAccess('shoal.host-namespaces', list(word(...hostNamespaces)), {
+    initial: '',
+    permission: 'host-namespaces',
+    partFlags: ['--pid', '--ipc', '--uts', '--cgroupns'],
+    compose: hostNamespaces,
+    help: 'Namespaces that the containers share with their node',
+  }),
+  allow: policy('shoal.allow', list(word(...permissions)), {
+    initial: '',
+    flag: '--allow <list>',
+    help: `All that services may use of their nodes: ${permissions.join(', ')}, or none`,
+  }),
+  prometheusUrl: prometheus('shoal.prometheus.url', values.serverUrl, {
+    initial: '',
+    flag: '--prometheus-url <url>',
+    help: 'Prometheus server for --scale-query of services',
+  }),
+  prometheusSecret: prometheus('shoal.prometheus.secret', text('the name of a secret'), {
+    initial: '',
+    flag: '--prometheus-secret <name>',
+    help: 'Secret with USER:PASSWORD or a token for that server',
+  }),
+  imageTags: images('shoal.image-tags', word('trusted', 'ignored'), {
+    help: "Whether the node's image tags count like those of a manager, or never",
+  }),
+  versionOf: versions('shoal.version-of', text('a name'), {
+    help: 'The name that the object had before new data replaced it',
+  }),
+} as const;
+
+export const allSettings: readonly Setting[] = Object.values(settings);
+
+export function settingsOn(carrier: Carrier): readonly Setting[] {
+  return allSettings.filter(({ on }) => on.includes(carrier));
+}
+
+/** Returns the settings of the same topic, in the order of the table. */
+export function topicOf({ topic }: Setting): readonly Setting[] {
+  return allSettings.filter((setting) => setting.topic === topic);
+}

@@ -1,0 +1,103 @@
+/** The types of the values of settings: how each is written and parsed. */
+import { parseDuration } from '#lib/text/duration';
+import { shortListMax } from '../limits.ts';
+
+export interface ValueType<T> {
+  /** Describes the valid values for the manual. */
+  readonly syntax: string;
+  /** Throws an error that says what is wrong. The caller adds the name of the label. */
+  readonly parse: (text: string) => T;
+  /** All valid values, if they are words. */
+  readonly choices?: readonly string[];
+  /** Stands between the entries of a list. */
+  readonly separator?: string;
+}
+
+const nsPerMs = 1e6;
+const decimal = /^\d{1,15}(\.\d{1,9})?$/;
+const queryLengthMax = 4_096;
+
+/** A type whose parser returns undefined for an invalid value. */
+function checked<T>(syntax: string, parse: (text: string) => T | undefined): ValueType<T> {
+  const refuse = (text: string): never => {
+    throw new Error(`${JSON.stringify(text)} is not ${syntax}`);
+  };
+  return { syntax, parse: (text) => parse(text) ?? refuse(text) };
+}
+
+export function text(syntax: string): ValueType<string> {
+  return { syntax, parse: (value) => value };
+}
+
+export function word<const T extends string>(...choices: readonly T[]): ValueType<T> {
+  const syntax = `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`;
+  return { ...checked(syntax, (value) => choices.find((known) => known === value)), choices };
+}
+
+export function count(max: number): ValueType<number> {
+  return checked(`a whole number from 1 to ${max}`, (value) =>
+    /^\d+$/.test(value) && Number(value) >= 1 && Number(value) <= max ? Number(value) : undefined,
+  );
+}
+
+export const positiveNumber: ValueType<number> = checked('a positive number', (value) =>
+  decimal.test(value) && Number(value) > 0 ? Number(value) : undefined,
+);
+
+/** The sign is required, because --limit-cpu and --reserve-cpu take numbers of processors. */
+export function percentage(max: number): ValueType<number> {
+  return checked(`a percentage from 1% to ${max}%, such as 70%`, (value) => {
+    const percent = value.endsWith('%') && decimal.test(value.slice(0, -1)) ? parseFloat(value) : 0;
+    return percent >= 1 && percent <= max ? percent : undefined;
+  });
+}
+
+/** Parses to milliseconds. */
+export function duration(min: string, max: string): ValueType<number> {
+  return checked(`a duration from ${min} to ${max}`, (value) => {
+    const ns = parseDuration(value);
+    return ns >= parseDuration(min) && ns <= parseDuration(max) ? ns / nsPerMs : undefined;
+  });
+}
+
+export const query: ValueType<string> = {
+  syntax: 'a query in PromQL',
+  parse: (value) => {
+    if (value.trim() !== '' && value.trim().length <= queryLengthMax) return value.trim();
+    throw new Error(`a query has 1 to ${queryLengthMax} characters`);
+  },
+};
+
+/** Parses to a URL without a slash at the end. Errors leave out the value: it may hold a password. */
+export const serverUrl: ValueType<string> = {
+  syntax: 'http://HOST:PORT or https://HOST[:PORT][/PATH]',
+  parse: (value) => {
+    if (value === '') return value;
+    const url = URL.canParse(value) ? new URL(value) : undefined;
+    if (!url || !/^https?:$/.test(url.protocol) || url.port === '0' || /[?#]/.test(value)) {
+      throw new Error(`write ${serverUrl.syntax}`);
+    }
+    if (url.username === '' && url.password === '') return url.href.replace(/\/$/, '');
+    throw new Error(
+      'every user can read the URL: put credentials into a secret (--prometheus-secret)',
+    );
+  },
+};
+
+/** Splits a list without parsing its entries. */
+export function entriesOf(value: string | undefined, separator = ','): string[] {
+  const entries = (value ?? '').split(separator).map((entry) => entry.trim());
+  return entries.filter((entry) => entry !== '');
+}
+
+export function list<T>(entry: ValueType<T>, separator = ','): ValueType<T[]> {
+  const parse = (value: string): T[] => {
+    const entries = entriesOf(value, separator);
+    if (/[\p{Cc}\u2028\u2029]/u.test(value)) {
+      throw new Error(`${JSON.stringify(value)} has a line break or another control character`);
+    }
+    if (entries.length <= shortListMax) return entries.map(entry.parse);
+    throw new Error(`there are ${entries.length} entries, ${shortListMax} are allowed`);
+  };
+  return { syntax: `${entry.syntax}; several are separated by "${separator}"`, parse, separator };
+}
