@@ -67,11 +67,14 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'machine/*',
     'manager/events',
     'manager/store',
+    'services/api-types',
     'services/dashboard',
     'services/parse',
+    'services/service-spec',
     'node',
     'npm',
   ],
+  'services/api-types': ['services/api'],
   'services/node': [
     ...shared,
     'machine',
@@ -86,15 +89,32 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'services/cli': [
     'lib',
     'proto/model',
+    'services/api-types',
     'services/compose',
     'services/dashboard',
     'services/doctor',
     'services/parse',
+    'services/service-spec',
     'node',
     'npm',
   ],
-  'services/compose': ['lib', 'proto/model', 'services/parse', 'node', 'npm'],
-  'services/dashboard': ['lib', 'services/parse', 'node', 'npm'],
+  'services/compose': [
+    'lib',
+    'proto/model',
+    'services/api-types',
+    'services/parse',
+    'services/service-spec',
+    'node',
+    'npm',
+  ],
+  'services/dashboard': [
+    'lib',
+    'services/api-types',
+    'services/parse',
+    'services/service-spec',
+    'node',
+    'npm',
+  ],
   'services/doctor': ['lib', 'machine/*', 'services/node', 'node'],
   'services/metrics': [
     ...shared,
@@ -117,7 +137,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/parse': ['lib', 'proto/model', 'node'],
+  'services/parse': ['lib', 'proto/model', 'services/api-types', 'node'],
+  'services/service-spec': ['lib', 'proto/model', 'services/api-types', 'node'],
   test: ['*'],
 };
 
@@ -197,8 +218,14 @@ function checkOne(source: Source, { line, target }: Import): Finding | undefined
   return undefined;
 }
 
+/** The API's types come from the server's code, so one import of a value would bundle the server. */
+function checkTypesOnly({ path, lines, isTest }: Source): Finding[] {
+  if (areaOf(path) !== 'services/api-types' || isTest) return [];
+  const line = lines.findIndex((text) => /^(import|export) (?!type |interface )/.test(text)) + 1;
+  return line === 0 ? [] : [{ path, line, message: 'services/api-types has only types' }];
+}
+
 export function checkImports(source: Source): Finding[] {
-  return importsOf(source)
-    .map((entry) => checkOne(source, entry))
-    .filter((finding) => finding !== undefined);
+  const findings = importsOf(source).flatMap((entry) => checkOne(source, entry) ?? []);
+  return [...findings, ...checkTypesOnly(source)];
 }
