@@ -16,3 +16,10 @@ test('last message: two messages, cut anywhere → both arrive, and the decoder 
     for (const kept of Object.values(decoder).flat()) assert.notEqual(kept.buffer, bytes.buffer);
   }
 });
+
+test('last message: a grpc-js without the private fields → an assertion fails', () => {
+  for (const call of [{}, { decoder: { write: () => [] } }]) {
+    const release = (): void => releaseLastMessage(call as ServerInterceptingCallInterface);
+    assert.throws(release, /has the field "decoder"/);
+  }
+});

@@ -3,14 +3,7 @@
  * quiet stream they move to the old heap, where only a full collection frees them.
  */
 import type { ServerInterceptingCallInterface } from '@grpc/grpc-js';
-
-/** The private fields of grpc-js's `StreamDecoder`. It replaces the last two for each message. */
-interface Decoder {
-  write(data: Buffer): Buffer[];
-  readonly readState: number;
-  readCompressFlag: Buffer;
-  readPartialMessage: readonly Buffer[];
-}
+import { type Decoder, decoderOf } from './grpc-fields.ts';
 
 const betweenMessages = 0;
 const noFlag = Buffer.alloc(1);
@@ -26,6 +19,5 @@ function writeAndRelease(this: Decoder, data: Buffer): Buffer[] {
 }
 
 export function releaseLastMessage(call: ServerInterceptingCallInterface): void {
-  const { decoder } = call as unknown as { readonly decoder?: Decoder };
-  if (decoder !== undefined) decoder.write = writeAndRelease;
+  decoderOf(call).write = writeAndRelease;
 }

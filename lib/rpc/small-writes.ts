@@ -2,8 +2,8 @@
  * Writes the messages of a stream in small pieces. A TLS connection of Node.js keeps buffers of the
  * size of its largest write for good: one large message to each of 1,000 nodes would cost 60 MB.
  */
-import type { ServerHttp2Stream } from 'node:http2';
 import type { ServerInterceptingCallInterface } from '@grpc/grpc-js';
+import { streamOf } from './grpc-fields.ts';
 
 /** With its headers, this fits into the smallest buffer that a connection allocates. */
 const pieceBytes = 15_000;
@@ -20,8 +20,7 @@ function withPrefix(piece: Buffer, messageBytes: number): Buffer {
  * that send their headers before the first message, as all streams do.
  */
 export function writeInPieces(call: ServerInterceptingCallInterface): void {
-  const { stream } = call as unknown as { readonly stream?: ServerHttp2Stream };
-  if (stream === undefined) return;
+  const stream = streamOf(call);
   const queue: { readonly bytes: Buffer; readonly done: () => void }[] = [];
   const writeFrom = (at: number): void => {
     const [message] = queue;
