@@ -10,7 +10,6 @@ import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
 import { Daemon } from './daemon.ts';
-import { delayOptimization } from './process/compiler.ts';
 import { claimDataRoot } from './process/data-format.ts';
 import { readVersion } from './process/machine.ts';
 import { claimPidfile, releasePidfile } from './process/pidfile.ts';
@@ -36,7 +35,6 @@ function printValid({ path, notes }: Settings): void {
 }
 
 async function run({ flags, path, notes }: Settings): Promise<void> {
-  delayOptimization();
   const log = stderrLogger(flags.logLevel);
   if (path !== undefined) log.info('read the config file', { path });
   for (const note of notes) log.info(note);

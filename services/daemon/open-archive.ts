@@ -2,7 +2,8 @@
 import { hostname } from 'node:os';
 import { watchUsage } from '#machine/containers/stats/watch-usage';
 import type { Runtime } from '#machine/runtime/types';
-import { type ArchiveDeps, NatsArchive, type NodeState } from '../nats/archive.ts';
+import { type ArchiveDeps, NatsArchive } from '../nats/archive.ts';
+import type { NodeState } from '../nats/senders.ts';
 import type { NatsSettings } from '../nats/settings.ts';
 import { readKernelFile } from '../node/kernel-files.ts';
 import type { SwarmBackend } from '../node/swarm-backend.ts';

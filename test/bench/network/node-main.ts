@@ -21,7 +21,6 @@ import { wireguardLink } from '#machine/network/wireguard/numbers';
 import type { TablesMessage } from '#proto/gen/shoal';
 import { createNetwork, createNetworkAttachment, createTask, type Task } from '#proto/gen/swarm';
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
-import { delayOptimization } from '#services/daemon/process/compiler';
 import { serveMethods } from '../processes/methods.ts';
 import { monotonicMs } from '../processes/monotonic.ts';
 import { until } from '../until.ts';
@@ -157,8 +156,6 @@ function agent(): NodeAgent {
   return started;
 }
 
-// As in shoald.
-delayOptimization();
 serveMethods<NodeMethods>({
   start: async (place) => {
     started = new NodeAgent(place, await probeNetwork(place, runCommand));
