@@ -5,7 +5,8 @@
 import { type Clock, within } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { deferred, withEither } from '#lib/signal';
-import type { ImageInfo, Images, RegistryAuth } from '#machine/runtime/types';
+import type { RegistryAuth } from '#machine/images/registry-client/credentials';
+import type { ImageInfo, Images } from '#machine/runtime/types';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import type { Copy, ImageCopier } from './image-copier.ts';

@@ -1,10 +1,9 @@
 /** Lets managers read the logs of this node's tasks, merged in the order of time. */
-import type { Clock } from '#lib/clock';
+
 import { ShoalError } from '#lib/errors';
 import { Merge } from '#lib/merge/merge';
 import type { Handlers } from '#lib/rpc/types';
 import { ignoreRejection } from '#lib/signal';
-import type { Containers } from '#machine/runtime/types';
 import {
   type AgentService,
   createReadLogsResponse,
@@ -13,17 +12,8 @@ import {
 } from '#proto/gen/shoal';
 import { runBytes, splitRun } from '#proto/model/logging/line-run';
 import { logMergeLimits } from './limits.ts';
+import type { LogCallsDeps } from './task-log.ts';
 import { readTaskLog } from './task-log.ts';
-
-export interface LogCallsDeps {
-  readonly clock: Clock;
-  readonly containers: Pick<Containers, 'inspect' | 'logs' | 'logAttributes'>;
-  containerIdOf(taskId: string): string;
-  /** Resolves when the agent knows its tasks. */
-  whenStarted(signal: AbortSignal): Promise<void>;
-  /** Whether the task may still start its container. */
-  isActive(taskId: string): boolean;
-}
 
 const lineTraits = {
   timeOf: ({ time }: TaskLogLine): string => time,

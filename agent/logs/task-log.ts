@@ -1,8 +1,9 @@
 /** The log of one task as a source of a merge. */
+import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
-import type { LogLine, LogQuery } from '#machine/runtime/types';
+import type { Containers, LogLine, LogQuery } from '#machine/runtime/types';
 import {
   createTaskLogLine,
   LogLineKind,
@@ -13,7 +14,16 @@ import {
 import { lastTimeOf, runAfter } from '#proto/model/logging/line-run';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import { startPeriodMs } from './limits.ts';
-import type { LogCallsDeps } from './log-calls.ts';
+
+export interface LogCallsDeps {
+  readonly clock: Clock;
+  readonly containers: Pick<Containers, 'inspect' | 'logs' | 'logAttributes'>;
+  containerIdOf(taskId: string): string;
+  /** Resolves when the agent knows its tasks. */
+  whenStarted(signal: AbortSignal): Promise<void>;
+  /** Whether the task may still start its container. */
+  isActive(taskId: string): boolean;
+}
 
 const kinds = { stdout: LogLineKind.LOG_STDOUT, stderr: LogLineKind.LOG_STDERR } as const;
 

@@ -1,5 +1,5 @@
 /** A client that has sent all it has with its request, as in the classic API. */
-import type { RegistryAuth } from '../runtime/types.ts';
+import type { RegistryAuth } from '../images/registry-client/credentials.ts';
 import type { BuildClient } from './types.ts';
 
 export function fixedClient(

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { createHealthConfig } from '#proto/gen/swarm';
 import { durationOfMs } from '#proto/model/time';
-import type { Healthcheck } from '../runtime/types.ts';
+import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { HealthCheck, HealthState } from './health.ts';
 import {
   afterProbe,

@@ -6,7 +6,7 @@
 import type { Duration } from '#proto/gen/google';
 import type { HealthConfig } from '#proto/gen/swarm';
 import { msOfDuration } from '#proto/model/time';
-import type { Healthcheck } from '../runtime/types.ts';
+import type { Healthcheck } from '../images/registry-client/image-config.ts';
 
 export interface HealthCheck {
   readonly command: readonly string[];

@@ -15,7 +15,6 @@ import type {
   Images,
   PullOptions,
   PullProgress,
-  RegistryAuth,
   RemovedImage,
 } from '../runtime/types.ts';
 import { copyOut } from './copy-out.ts';
@@ -23,6 +22,7 @@ import { ImageStore } from './image-store.ts';
 import { importArchive } from './import.ts';
 import type { LayerFiles } from './layer-files.ts';
 import { pullImage } from './pull.ts';
+import type { RegistryAuth } from './registry-client/credentials.ts';
 import { openRepository } from './registry-client/mirrors.ts';
 import { type Platform, parsePlatform } from './registry-client/platform.ts';
 import { type ImageReference, parseReference, referenceName } from './registry-client/reference.ts';

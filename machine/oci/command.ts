@@ -2,19 +2,11 @@
  * Merges a request with the defaults of the image by Docker's rules: command line, environment,
  * working directory and stop signal.
  */
+
 import { ShoalError } from '#lib/errors';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
+import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
-
-/** The defaults for containers in an image's configuration. */
-export interface ImageDefaults {
-  readonly entrypoint: readonly string[];
-  readonly cmd: readonly string[];
-  readonly env: readonly string[];
-  readonly workingDirectory: string;
-  readonly user: string;
-  readonly stopSignal: string;
-}
 
 const pathDefault = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const stopSignalDefault = 'SIGTERM';

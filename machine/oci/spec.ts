@@ -6,14 +6,10 @@
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 import { allCapabilities, renderCapabilities, resolveCapabilities } from './capabilities.ts';
-import {
-  type ImageDefaults,
-  mergeCommandLine,
-  mergeEnvironment,
-  mergeWorkingDirectory,
-} from './command.ts';
+import { mergeCommandLine, mergeEnvironment, mergeWorkingDirectory } from './command.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
 import { renderResources, renderRlimits, renderSysctls } from './limits.ts';
 import { initTarget, renderMounts, rootPropagationOf } from './mounts.ts';

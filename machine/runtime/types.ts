@@ -2,35 +2,17 @@
  * The interface of a container runtime. The caller resolves every path, id and number of a request;
  * the runtime only merges in the defaults of the image.
  */
+
 import type { FileHandle } from 'node:fs/promises';
 import type { Driver } from '#proto/gen/swarm';
 import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { ImageContent } from '../images/content/types.ts';
-import type { ImageConfig } from '../images/registry-client/image-config.ts';
+import type { RegistryAuth } from '../images/registry-client/credentials.ts';
+import type { Healthcheck, ImageConfig } from '../images/registry-client/image-config.ts';
 import type { ImageSource } from '../images/registry-client/registry.ts';
 import type { NodeAccess } from './access.ts';
-import type { RuntimeEvent } from './events.ts';
 import type { LogLine, LogQuery } from './log-query.ts';
 import type { ContainerProcess, ProcessRequest, ProcessStreams, TerminalSize } from './process.ts';
-
-export interface RegistryAuth {
-  readonly username: string;
-  readonly password: string;
-  readonly identityToken?: string;
-  /** A bearer token for the registry. It replaces all other credentials. */
-  readonly registryToken?: string;
-}
-
-/** The health check of a container. Zero means "not set" in every field. */
-export interface Healthcheck {
-  /** In Docker's form: `CMD` and arguments, `CMD-SHELL` and a command line, `NONE`, or empty. */
-  readonly test: readonly string[];
-  readonly intervalMs: number;
-  readonly timeoutMs: number;
-  readonly startPeriodMs: number;
-  readonly startIntervalMs: number;
-  readonly retries: number;
-}
 
 type StoredBlob = { readonly digest: string; readonly size: number; readonly mediaType?: string };
 
@@ -214,7 +196,7 @@ export interface ExecResult {
   readonly output: string;
 }
 
-export type { LogLine, LogQuery, RuntimeEvent };
+export type { LogLine, LogQuery };
 
 /** An image in a registry. */
 export interface RemoteImage {
@@ -479,3 +461,24 @@ export interface Runtime {
   /** Version strings of containerd and runc for `docker info`. */
   versions(): Promise<{ containerd: string; runc: string }>;
 }
+
+export type ContainerEvent = { readonly id: string } & (
+  | { readonly kind: 'create' | 'start' | 'oom' }
+  /** Comes before the signal is sent, and so before the exit that it causes. */
+  | { readonly kind: 'kill'; readonly signal: number }
+  /** The runtime has resumed a paused container, so that it can handle a signal. */
+  | { readonly kind: 'unpause' }
+  | { readonly kind: 'exit'; readonly exit: ExitStatus }
+  /** A request to stop the container is done. Follows its exit. */
+  | { readonly kind: 'stop' }
+  | { readonly kind: 'remove'; readonly info: ContainerInfo }
+  /** The health has changed. The agent emits this: the runtime only runs the checks. */
+  | { readonly kind: 'health'; readonly status: 'healthy' | 'unhealthy' }
+);
+
+export type RuntimeEvent =
+  | ContainerEvent
+  /** The agent has pulled or copied an image for a task. `id` is the id of the image. */
+  | { readonly kind: 'pull'; readonly id: string; readonly image: ImageInfo }
+  /** The event stream was reopened. Events may have been lost: list the containers again. */
+  | { readonly kind: 'reconnected' };

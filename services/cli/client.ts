@@ -6,8 +6,8 @@
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { type Duplex, Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import type { Endpoint } from './connection/contexts.ts';
 import { connectionError, dialerOf } from './connection/dial.ts';
-import type { Endpoint } from './connection/endpoint.ts';
 
 export class ApiError extends Error {
   override readonly name = 'ApiError';

@@ -7,7 +7,8 @@ import { sleep, systemClock } from '#lib/clock';
 import { visibleLines } from '#lib/text/visible';
 import { localMachine, type MachineReader } from '#services/doctor/read/machine';
 import { Client } from './client.ts';
-import { type Environment, endpointOf } from './connection/endpoint.ts';
+import type { Environment } from './connection/contexts.ts';
+import { endpointOf } from './connection/endpoint.ts';
 import { type Console, systemConsole } from './console.ts';
 import { type RunWith, runWith } from './run-with.ts';
 

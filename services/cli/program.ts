@@ -24,8 +24,9 @@ import { initCommand, joinCommandOf, swarmCommand } from './commands/swarm.ts';
 import { systemCommands } from './commands/system.ts';
 import { userCommand } from './commands/user/user.ts';
 import { volumeCommand } from './commands/volume/volume.ts';
+import type { Environment } from './connection/contexts.ts';
 import { dialStdioCommand } from './connection/dial-stdio.ts';
-import { defaultHost, type Environment } from './connection/endpoint.ts';
+import { defaultHost } from './connection/endpoint.ts';
 import { type Context, makeContext } from './context.ts';
 import { completionCommand } from './reference/completion.ts';
 

@@ -3,11 +3,9 @@
  * to NATS JetStream and reads them for the API. Nothing else in the daemon waits for it.
  */
 
-import type { AssignedTask } from '#agent/worker/worker';
 import { type Timer, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Runtime } from '#machine/runtime/types';
-import type { EventLog } from '#manager/events/event-log';
 import type { Archive, ArchiveStatus } from '#services/api/archive/types';
 import type { ApiEvent } from '#services/api/events/event';
 import type { Broker } from './broker.ts';
@@ -15,14 +13,9 @@ import { readEvents } from './cluster/event-message.ts';
 import { flushMsMax, reconcilePeriodMs } from './limits.ts';
 import { Link, type Member } from './link.ts';
 import { readArchivedLog, readLoggedTasks } from './logs/read-log.ts';
+import type { NodeState } from './senders.ts';
 import { Senders, type SendersDeps, type SendersOptions } from './senders.ts';
 import { readStats } from './stats/read-stats.ts';
-
-export interface NodeState extends Member {
-  /** The events of the cluster while this node leads; else undefined. */
-  readonly leaderEvents: EventLog | undefined;
-  readonly tasks: readonly AssignedTask[];
-}
 
 export interface ArchiveDeps extends Omit<SendersDeps, 'link'> {
   readonly runtime: Pick<Runtime, 'watch'>;

@@ -12,12 +12,8 @@ import {
   type NodeDefaults,
   ulimitsWithDefaults,
 } from '#machine/containers/defaults';
-import type {
-  ContainerRequest,
-  Healthcheck,
-  MountRequest,
-  ResourceRequest,
-} from '#machine/runtime/types';
+import type { Healthcheck } from '#machine/images/registry-client/image-config';
+import type { ContainerRequest, MountRequest, ResourceRequest } from '#machine/runtime/types';
 import type { ContainerSpec, GenericResource, Privileges, Task } from '#proto/gen/swarm';
 import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,

@@ -25,6 +25,7 @@ import {
   startWithVolumes,
 } from '#machine/containers/mounts';
 import { type ProberDeps, probeUntilChange } from '#machine/containers/prober';
+import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
 import type { RunCommand } from '#machine/network/command';
 import type { ContainerNetworks } from '#machine/network/container-networks';
@@ -33,13 +34,7 @@ import {
   renderHostResolvConf,
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
-import type {
-  ContainerInfo,
-  Healthcheck,
-  ImageInfo,
-  MountRequest,
-  Runtime,
-} from '#machine/runtime/types';
+import type { ContainerInfo, ImageInfo, MountRequest, Runtime } from '#machine/runtime/types';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';

@@ -9,7 +9,8 @@ import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { fullName } from '#machine/images/match';
 import { accessDenied } from '#machine/images/registry-client/authorization';
-import type { ImageInfo, Images, RegistryAuth } from '#machine/runtime/types';
+import type { RegistryAuth } from '#machine/images/registry-client/credentials';
+import type { ImageInfo, Images } from '#machine/runtime/types';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
 export interface ImagePullerDeps extends MissingImageDeps {

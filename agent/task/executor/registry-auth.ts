@@ -1,7 +1,7 @@
 /** Reads the registry credentials in a service's spec. */
 
+import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { decodeCredentials } from '#machine/images/registry-client/credentials';
-import type { RegistryAuth } from '#machine/runtime/types';
 import { parseImageReference } from '#proto/model/image-reference';
 
 const advice =

@@ -11,7 +11,7 @@ import { DecisionAction, PolicyVerifierService } from '#proto/gen/buildkit/polic
 import { SecretsService } from '#proto/gen/buildkit/secrets';
 import { SSHService } from '#proto/gen/buildkit/ssh';
 import { UploadService } from '#proto/gen/buildkit/upload';
-import type { RegistryAuth } from '../../runtime/types.ts';
+import type { RegistryAuth } from '../../images/registry-client/credentials.ts';
 import type { BuildClient, ClientDirectory, ConnectAgent, FileFilter } from '../types.ts';
 import { byteStream } from './byte-stream.ts';
 import type { GrpcClient } from './grpc/client.ts';

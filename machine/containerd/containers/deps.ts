@@ -10,7 +10,7 @@ import type { LogForwarders } from '../../logs/drivers/forwarders.ts';
 import type { LogCollector } from '../../logs/log-collector.ts';
 import type { RemovedLogs } from '../../logs/removed-logs.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
-import type { ContainerEvent } from '../../runtime/events.ts';
+import type { ContainerEvent } from '../../runtime/types.ts';
 import type { Connection } from '../connection.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
 import type { CgroupMounts } from './cgroup.ts';

@@ -3,6 +3,7 @@
  * the container. The view is mounted on the node only while the runtime creates the container, whose
  * own mount then keeps the file system alive.
  */
+
 import { join, relative } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
@@ -11,17 +12,8 @@ import { resolveInside } from '../../images/inside.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
 import { type Connection, callDeadlineMs } from '../connection.ts';
+import type { ImageMount } from './record.ts';
 import { unlessMissing } from './record-store.ts';
-
-/** An image that is mounted into a container. Part of the container's stored record. */
-export interface ImageMount {
-  /** The name of the view snapshot. */
-  readonly key: string;
-  /** The layers. */
-  readonly chainId: string;
-  /** Where the view is mounted on the node while the container is being created. */
-  readonly point: string;
-}
 
 export interface ImageMountsDeps {
   readonly connection: Connection;

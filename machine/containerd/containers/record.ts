@@ -6,7 +6,16 @@ import { ShoalError } from '#lib/errors';
 import type { Container } from '#proto/gen/containerd/containers';
 import type { ContainerRequest, ExitStatus } from '../../runtime/types.ts';
 import { isoTime, jsonAny, textOf, typeUrls } from '../values.ts';
-import type { ImageMount } from './image-mounts.ts';
+
+/** An image that is mounted into a container. Part of the container's stored record. */
+export interface ImageMount {
+  /** The name of the view snapshot. */
+  readonly key: string;
+  /** The layers. */
+  readonly chainId: string;
+  /** Where the view is mounted on the node while the container is being created. */
+  readonly point: string;
+}
 
 export const recordExtension = 'shoal.record';
 /** The start time, set while the task is created. It prevents a second start unless restartable. */

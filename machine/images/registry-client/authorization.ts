@@ -4,8 +4,8 @@
  * Docker's identity tokens).
  */
 import { ShoalError } from '#lib/errors';
-import type { RegistryAuth } from '../../runtime/types.ts';
 import { type Challenge, parseChallenges } from './challenge.ts';
+import type { RegistryAuth } from './credentials.ts';
 import { parseJson } from './manifest.ts';
 import { readMessage } from './message.ts';
 import { type Fetch, type HttpRequest, readAll } from './transport/http.ts';

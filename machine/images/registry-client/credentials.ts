@@ -1,6 +1,13 @@
 /** Parses registry credentials in the forms that clients send and that services store. */
 import { ShoalError } from '#lib/errors';
-import type { RegistryAuth } from '../../runtime/types.ts';
+
+export interface RegistryAuth {
+  readonly username: string;
+  readonly password: string;
+  readonly identityToken?: string;
+  /** A bearer token for the registry. It replaces all other credentials. */
+  readonly registryToken?: string;
+}
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -2,10 +2,29 @@
  * Parses the configuration of an image: the JSON document with the defaults for its containers, its
  * layers and its history. Malformed fields count as absent.
  */
-import type { ImageDefaults } from '../../oci/command.ts';
-import type { Healthcheck } from '../../runtime/types.ts';
 import { asCount, asList, asObject, asText, asTextMap, asTexts, parseJson } from './manifest.ts';
 import type { Platform } from './platform.ts';
+
+/** The defaults for containers in an image's configuration. */
+export interface ImageDefaults {
+  readonly entrypoint: readonly string[];
+  readonly cmd: readonly string[];
+  readonly env: readonly string[];
+  readonly workingDirectory: string;
+  readonly user: string;
+  readonly stopSignal: string;
+}
+
+/** The health check of a container. Zero means "not set" in every field. */
+export interface Healthcheck {
+  /** In Docker's form: `CMD` and arguments, `CMD-SHELL` and a command line, `NONE`, or empty. */
+  readonly test: readonly string[];
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  readonly startPeriodMs: number;
+  readonly startIntervalMs: number;
+  readonly retries: number;
+}
 
 /** A build step of the image. */
 export interface ImageStep {

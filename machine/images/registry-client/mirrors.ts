@@ -4,7 +4,7 @@
  * registry.
  */
 import { isShoalError } from '#lib/errors';
-import type { RegistryAuth } from '../../runtime/types.ts';
+import type { RegistryAuth } from './credentials.ts';
 import { hubDomain, mirrorEndpoint, resolveEndpoint } from './endpoint.ts';
 import type { ImageReference } from './reference.ts';
 import { type BlobPart, type FetchedManifest, Repository, type TaggedSource } from './registry.ts';

@@ -3,7 +3,6 @@
  * node. The order of preference is containerd's, so that a node gets the same image as with Docker.
  */
 import { ShoalError } from '#lib/errors';
-import type { BlobDescriptor } from './manifest.ts';
 
 export interface Platform {
   readonly os: string;
@@ -100,10 +99,10 @@ export function isImageFor(offered: Platform, wanted: Platform): boolean {
  * Returns all manifests that run on the platform, best first. Manifests without a platform come
  * last. Attestations, whose platform is `unknown`, are left out.
  */
-export function choosePlatform(
-  manifests: readonly BlobDescriptor[],
+export function choosePlatform<T extends { readonly platform?: Platform | undefined }>(
+  manifests: readonly T[],
   wanted: Platform,
-): readonly BlobDescriptor[] {
+): readonly T[] {
   const preferred = runnable(normalizePlatform(wanted));
   return manifests
     .map((manifest) => {

@@ -3,8 +3,9 @@
  * credentials.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { Registries, RegistryAuth, RemoteImage } from '../../runtime/types.ts';
+import type { Registries, RemoteImage } from '../../runtime/types.ts';
 import { type Authorization, accessDeniedError, authorize } from './authorization.ts';
+import type { RegistryAuth } from './credentials.ts';
 import { hubDomain, type RegistryEndpoint, resolveEndpoint } from './endpoint.ts';
 import { parseImageConfig } from './image-config.ts';
 import { parseManifest } from './manifest.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
-import type { RegistryAuth } from '../../runtime/types.ts';
 import { tokenRequest } from './authorization.ts';
 import { parseChallenges } from './challenge.ts';
+import type { RegistryAuth } from './credentials.ts';
 import { resolveEndpoint } from './endpoint.ts';
 import { parseImageConfig } from './image-config.ts';
 import { parseManifest } from './manifest.ts';

@@ -1,7 +1,7 @@
 /** Fetches manifests, blobs and tags from one repository of a registry. */
 import { createHash } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
-import type { RegistryAuth } from '../../runtime/types.ts';
+import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint } from './endpoint.ts';
 import { asTexts, documentBytesMax, mediaTypes, parseJson } from './manifest.ts';
 import type { ImageReference } from './reference.ts';

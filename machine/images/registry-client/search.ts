@@ -1,7 +1,7 @@
 /** Searches a registry for repositories. Only version 1 of the registry API has a search. */
 import { ShoalError } from '#lib/errors';
-import type { RegistryAuth } from '../../runtime/types.ts';
 import { basicHeader } from './authorization.ts';
+import type { RegistryAuth } from './credentials.ts';
 import { hubDomain, resolveEndpoint } from './endpoint.ts';
 import { asCount, asList, asObject, asText, documentBytesMax, parseJson } from './manifest.ts';
 import { registryDomain } from './queries.ts';

@@ -3,8 +3,8 @@
  * registry asks for it. Errors have the image's name in the message.
  */
 import { type ErrorDetails, isShoalError, ShoalError } from '#lib/errors';
-import type { RegistryAuth } from '../../runtime/types.ts';
 import { accessDeniedError, authorize, registryTokenHeader } from './authorization.ts';
+import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint, Scheme } from './endpoint.ts';
 import { readMessage } from './message.ts';
 import { familiarName, type ImageReference, referenceName } from './reference.ts';

@@ -1,11 +1,12 @@
 /** The ways to move images that only users need. Tasks need only `Images`. */
 
 import { isShoalError, ShoalError } from '#lib/errors';
-import type { PullProgress, RegistryAuth } from '../../runtime/types.ts';
+import type { PullProgress } from '../../runtime/types.ts';
 import { verified } from '../blob-files.ts';
 import { BlobReader } from '../content/blobs.ts';
 import type { ImportDeps } from '../import.ts';
 import { withLease } from '../lease.ts';
+import type { RegistryAuth } from '../registry-client/credentials.ts';
 import { resolveEndpoint } from '../registry-client/endpoint.ts';
 import { openRepository } from '../registry-client/mirrors.ts';
 import { familiarName, parseReference } from '../registry-client/reference.ts';

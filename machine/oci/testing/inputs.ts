@@ -1,7 +1,8 @@
 /** Default inputs for the tests of this directory. */
+
+import type { ImageDefaults } from '../../images/registry-client/image-config.ts';
 import { requestOf } from '../../runtime/testing/runtime-suite.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
-import type { ImageDefaults } from '../command.ts';
 import type { HostCapabilities } from '../host-capabilities.ts';
 
 export const plainImage: ImageDefaults = {

@@ -2,6 +2,7 @@
  * Counts the failed slots of an update. A slot has failed if a task with the new revision ended
  * before it ran or within the monitoring time after that, or does not run by the deadline.
  */
+
 import { type Task, TaskState } from '#proto/gen/swarm';
 import type { EffectiveUpdateConfig } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
@@ -11,12 +12,7 @@ import { representatives, type Slot } from '../slot.ts';
 import { createdAtMs, hasEnded, isActive, reportedAtMs } from '../task.ts';
 import { isDirty } from './dirty.ts';
 import { attemptsOf, progressDeadlineMs } from './progress.ts';
-
-export interface Failure {
-  readonly task: Task;
-  /** Follows the id of the task in the message; empty if the cause is unknown. */
-  readonly reason: string;
-}
+import type { Failure } from './status.ts';
 
 export interface Assessment {
   /** One failure for each failed slot. */

@@ -3,12 +3,17 @@
  * with a reason added at the end.
  */
 import type { Timestamp } from '#proto/gen/google';
-import { type Service, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
+import { type Service, type Task, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
 import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { timestampOfMs } from '#proto/model/time';
 import type { ServicePatch } from '../plan.ts';
 import { isRollback } from './config.ts';
-import type { Failure } from './failure.ts';
+
+export interface Failure {
+  readonly task: Task;
+  /** Follows the id of the task in the message; empty if the cause is unknown. */
+  readonly reason: string;
+}
 
 /** Separates the message from what the update waits for. */
 const waitingMark = '; waiting for ';

@@ -11,9 +11,10 @@ import { replaceTasks } from '../restart/restart.ts';
 import { blockingNode } from '../restart/unfit-node.ts';
 import type { SlotKey } from '../slot.ts';
 import { isRollback, updateConfig } from './config.ts';
-import { assessSlots, type Failure, hasFailed } from './failure.ts';
+import { assessSlots, hasFailed } from './failure.ts';
 import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
+import type { Failure } from './status.ts';
 import {
   completed,
   isPaused,

@@ -2,8 +2,7 @@
  * Converts events of the container runtime to events of `docker events`. The start and the end of a
  * container are also events of its networks and volumes.
  */
-import type { ContainerEvent } from '#machine/runtime/events';
-import type { ContainerInfo } from '#machine/runtime/types';
+import type { ContainerEvent, ContainerInfo } from '#machine/runtime/types';
 import { imageTextOf } from '../convert/container.ts';
 import { mountsJson } from '../convert/container-mounts.ts';
 import type { EventDetails } from './event.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { ContainerEvent } from '#machine/runtime/events';
+import type { ContainerEvent } from '#machine/runtime/types';
 import { Harness, type Loose, type Reply } from '../testing/harness.ts';
 import { makeContainer } from '../testing/objects.ts';
 import { filters, lines, runPending } from '../testing/reading.ts';

@@ -1,9 +1,7 @@
 /** The answers that routes return and the server writes to the connection. */
 
 import { nextTurn } from '#lib/slices';
-import type { RawConnection } from './raw-connection.ts';
-
-export type Chunk = string | Uint8Array;
+import type { Chunk, RawConnection } from './raw-connection.ts';
 
 export type Answer =
   | {

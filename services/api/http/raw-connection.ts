@@ -8,8 +8,9 @@ import { Duplex, PassThrough } from 'node:stream';
 import type { Clock } from '#lib/clock';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { jsonBodyBytesMax } from '../limits.ts';
-import type { Chunk } from './answer.ts';
 import { HttpError } from './http-error.ts';
+
+export type Chunk = string | Uint8Array;
 
 export interface RawConnection {
   /** Ends when the client closes its direction. */

@@ -4,8 +4,9 @@ import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import { shortened } from '#lib/text/printable';
 import { errorCharsMax } from '../limits.ts';
-import { type Answer, type Chunk, jsonType } from './answer.ts';
+import { type Answer, jsonType } from './answer.ts';
 import { HttpError } from './http-error.ts';
+import type { Chunk } from './raw-connection.ts';
 
 export function errorBody(message: string): string {
   return `${JSON.stringify({ message: shortened(message, errorCharsMax) })}\n`;

@@ -1,16 +1,27 @@
 /** The dependencies of all routes. */
 
+import type { Duplex } from 'node:stream';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { BuildKit } from '#machine/builds/buildkit/buildkit';
+import type { Callbacks } from '#machine/builds/callbacks';
 import type { UserSpec } from '#proto/gen/swarm';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
-import type { BuildCallbacks } from './build/callbacks.ts';
 import type { OpenDryRuns } from './dry-run/open-runs.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
+
+export interface Upload {
+  readonly chunks: AsyncIterable<Uint8Array>;
+  done(): void;
+}
+
+export interface BuildCallbacks {
+  readonly contexts: Callbacks<Upload>;
+  readonly agents: Callbacks<Duplex>;
+}
 
 export interface RouteDeps {
   readonly backend: Backend;

@@ -4,8 +4,8 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { credentialsOf, decodeCredentials } from '#machine/images/registry-client/credentials';
-import type { RegistryAuth } from '#machine/runtime/types';
 import { isObject } from '../convert/codec.ts';
 import type { ApiRequest } from '../http/request.ts';
 

@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { OutputQueue } from '#machine/containerd/processes/output-queue';
 import { MemoryContent } from '#machine/images/content/testing/memory-content';
+import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { FakeInput, FakeProcess } from '#machine/runtime/testing/fake-process';
 import { openFakeRoot } from '#machine/runtime/testing/fake-root';
 import type {
@@ -15,7 +16,6 @@ import type {
   LogQuery,
   PullOptions,
   PullProgress,
-  RegistryAuth,
   Runtime,
   RuntimeEvent,
   RuntimeFeatures,

@@ -4,7 +4,23 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
 import { decodeLoosely, decodeText } from '#lib/text/text-file';
-import type { Endpoint, Environment } from './endpoint.ts';
+
+/** Certificates and the key, as PEM. */
+export interface ClientTls {
+  /** Undefined for the system's authorities. */
+  readonly ca: string | undefined;
+  readonly cert: string | undefined;
+  readonly key: string | undefined;
+  readonly verifiesDaemon: boolean;
+}
+
+export interface Endpoint {
+  /** `unix:///path`, `tcp://host[:port]` or `ssh://[user@]host[:port][/socket]`. */
+  readonly host: string;
+  readonly tls?: ClientTls | undefined;
+}
+
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The content of `meta.json`. */
 export interface ContextMeta {

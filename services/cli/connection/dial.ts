@@ -3,7 +3,7 @@ import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { explain } from '#lib/errors';
-import type { ClientTls, Endpoint } from './endpoint.ts';
+import type { ClientTls, Endpoint } from './contexts.ts';
 import { SshConnection, sshArguments } from './ssh.ts';
 
 const plainPort = 2375;

@@ -1,26 +1,11 @@
 /** Chooses the daemon to talk to, by the flags, variables and contexts that Docker's client has. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClientTls, Endpoint, Environment } from './contexts.ts';
 import { configFolder, currentOwnContext, readContext, readPem } from './contexts.ts';
 
 export const defaultHost = 'unix:///run/shoal/docker.sock';
-
-export type Environment = Readonly<Record<string, string | undefined>>;
-
-/** Certificates and the key, as PEM. */
-export interface ClientTls {
-  /** Undefined for the system's authorities. */
-  readonly ca: string | undefined;
-  readonly cert: string | undefined;
-  readonly key: string | undefined;
-  readonly verifiesDaemon: boolean;
-}
-
-export interface Endpoint {
-  /** `unix:///path`, `tcp://host[:port]` or `ssh://[user@]host[:port][/socket]`. */
-  readonly host: string;
-  readonly tls?: ClientTls | undefined;
-}
 
 export interface ConnectionFlags {
   readonly host?: string;

@@ -1,6 +1,5 @@
 /** What the reader has to say about files that it accepts. No finding quotes a value. */
 import { shortened } from '#lib/text/printable';
-import type { Node } from './node.ts';
 
 /** A key in a Compose file, or a variable in an env file. */
 export interface Place {
@@ -25,6 +24,13 @@ interface Remark {
   readonly places: Map<string, Place>;
 }
 
+/** Where a value of a Compose file stands. */
+interface Located {
+  readonly source: Findings & Pick<Place, 'file'>;
+  readonly line: number;
+  readonly path: string;
+}
+
 export function noFindings(): Findings {
   return { warnings: new Set(), remarks: new Map(), ignored: new Set(), unset: new Set() };
 }
@@ -37,12 +43,12 @@ export function remark({ remarks }: Pick<Findings, 'remarks'>, place: Place, tex
   remarks.set(id, { text, places: places.set(`${place.line} ${key}`, { ...place, key }) });
 }
 
-export function warnAt({ source, line, path }: Node, text: string): void {
+export function warnAt({ source, line, path }: Located, text: string): void {
   remark(source, { file: source.file, line, key: path }, text);
 }
 
 /** Warns that a value has no effect. Returns undefined, which a reader takes for an absent key. */
-export function ignore(node: Node, reason: string): undefined {
+export function ignore(node: Located, reason: string): undefined {
   warnAt(node, `is ignored: ${reason}`);
   return undefined;
 }

@@ -4,8 +4,9 @@
  */
 
 import type { ShownContainer, StandaloneRequest } from '#machine/containers/standalone/types';
+import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import { maskedPaths, readonlyPaths } from '#machine/oci/spec';
-import type { Healthcheck, ImageInfo } from '#machine/runtime/types';
+import type { ImageInfo } from '#machine/runtime/types';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
 import { text } from '../values.ts';

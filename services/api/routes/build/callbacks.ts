@@ -1,6 +1,6 @@
 /** The named contexts and ssh agents of `shoal build`, which it sends when the build asks for them. */
+
 import { once } from 'node:events';
-import type { Duplex } from 'node:stream';
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/spent-buffers';
 import { abortable, deferred } from '#lib/signal';
@@ -10,18 +10,8 @@ import { type Answer, empty } from '../../http/answer.ts';
 import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import type { BuildCallbacks, RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
-
-interface Upload {
-  readonly chunks: AsyncIterable<Uint8Array>;
-  done(): void;
-}
-
-export interface BuildCallbacks {
-  readonly contexts: Callbacks<Upload>;
-  readonly agents: Callbacks<Duplex>;
-}
 
 /** The client of one build. */
 export interface Asking {

@@ -6,9 +6,9 @@
 import { explain } from '#lib/errors';
 import { DetachFilter } from '#machine/containers/detach-keys';
 import type { OutputStream, ProcessInput, ProcessStreams } from '#machine/runtime/process';
-import type { Answer, Chunk } from '../../http/answer.ts';
+import type { Answer } from '../../http/answer.ts';
 import { frame, frameHead, multiplexedType, rawType } from '../../http/frames.ts';
-import type { RawConnection } from '../../http/raw-connection.ts';
+import type { Chunk, RawConnection } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
 
 /** Since this API version, the content type says that two streams are multiplexed. */

@@ -7,25 +7,17 @@ import { withoutBuildSecrets } from '#services/compose/build/plan';
 import { asksForHostAccess, policyWarning } from '#services/compose/specs/host-access';
 import { stackSpecs } from '#services/compose/specs/stack-specs';
 import type { Context } from '../../context.ts';
-import type { WaitFlags } from '../../wait/wait.ts';
 import { readPolicy } from '../service/policy.ts';
-import { type ComposeFlags, readStack } from './compose-files.ts';
+import { readStack } from './compose-files.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { checkStackName } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { idsUsedBy, pruneOthers } from './prune.ts';
 import { warnOfReinterpreted } from './reinterpreted.ts';
+import type { DeployFlags } from './service-deployer.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
 import { notePaused, waitForStack } from './wait.ts';
-
-export interface DeployFlags extends ComposeFlags, WaitFlags {
-  readonly build?: boolean;
-  readonly dryRun?: boolean;
-  readonly prune?: boolean;
-  readonly resolveImage: string;
-  readonly withRegistryAuth?: boolean;
-}
 
 async function prune(context: Context, applied: Applied, flags: DeployFlags): Promise<void> {
   const { before, leftovers } = applied;

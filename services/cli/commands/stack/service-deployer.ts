@@ -1,4 +1,5 @@
 /** Creates or updates one service of a stack. */
+
 import { normalImageName } from '#proto/model/revision/lists';
 import { imageLabel } from '#services/compose/specs/scope';
 import { changeText, serviceChanges } from '#services/parse/history/changes';
@@ -7,14 +8,23 @@ import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
 import { withPinnedImage } from '../../../parse/pinned-image.ts';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import type { WaitFlags } from '../../wait/wait.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
 import { type KnownImages, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
 import { keepLiveReplicas } from '../service/scaling/replicas.ts';
-import type { DeployFlags } from './deploy.ts';
+import type { ComposeFlags } from './compose-files.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';
 import { registryHeaders } from './registry-auth.ts';
+
+export interface DeployFlags extends ComposeFlags, WaitFlags {
+  readonly build?: boolean;
+  readonly dryRun?: boolean;
+  readonly prune?: boolean;
+  readonly resolveImage: string;
+  readonly withRegistryAuth?: boolean;
+}
 
 type Answer = { readonly ID?: string; readonly Warnings?: readonly string[] | null };
 

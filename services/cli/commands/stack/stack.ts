@@ -12,9 +12,10 @@ import { waitTimeoutOption } from '../../wait/wait.ts';
 import { findServices, printServices } from '../service/service.ts';
 import { findTasks, printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
-import { type DeployFlags, deployStack } from './deploy.ts';
+import { deployStack } from './deploy.ts';
 import { checkStackName, stackFilter, stackLabel } from './objects.ts';
 import { removeStacks } from './remove.ts';
+import type { DeployFlags } from './service-deployer.ts';
 
 type StackRow = readonly [name: string, services: number];
 

@@ -6,13 +6,13 @@ import { dataReferences } from '../secret/references.ts';
 import type { KnownImages } from '../service/pin-image.ts';
 import { attempt } from './attempt.ts';
 import { deployData } from './data.ts';
-import type { DeployFlags } from './deploy.ts';
 import { planVolumes } from './dry-run.ts';
 import { requireExternals } from './externals.ts';
 import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
 import { findStack } from './objects.ts';
 import type { OwnImages } from './own-images.ts';
 import { type Leftover, leftoversOf, pruneServices } from './prune.ts';
+import type { DeployFlags } from './service-deployer.ts';
 import { type Deployed, ServiceDeployer } from './service-deployer.ts';
 
 export interface Deployment {
