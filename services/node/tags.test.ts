@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
-import { tagTrustLabel } from '#proto/model/images/tag-trust';
+import { settings } from '#proto/model/settings/table';
 import { ImageWorld } from './testing/image-world.ts';
 
 test('tag: built on nodes in any order → the last build of the most trusted ones', async () => {
@@ -11,7 +11,7 @@ test('tag: built on nodes in any order → the last build of the most trusted on
     const world = new ImageWorld();
     for (const id of order) {
       const node = await world.addNode(id, {
-        labels: /\d/.test(id) ? {} : { [tagTrustLabel]: id },
+        labels: /\d/.test(id) ? {} : { [settings.imageTags.name]: id },
       });
       node.seed('app:1', id, { namedAtMs: world.clock.now() });
       await world.clock.advanceAsync(1_000);

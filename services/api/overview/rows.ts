@@ -16,7 +16,7 @@ import { conditionsOf } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { scheduleLabel } from '#proto/model/schedule/schedule';
+import { settings } from '#proto/model/settings/table';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { msOfTimestamp } from '#proto/model/time';
@@ -102,7 +102,7 @@ function serviceRow(service: Service): ServiceRow {
         ? desiredReplicas(service)
         : (spec?.replicatedJob?.totalCompletions ?? null),
     Autoscale: autoscaleJson(service) ?? null,
-    Schedule: spec?.annotations?.labels[scheduleLabel] ?? '',
+    Schedule: spec?.annotations?.labels[settings.schedule.name] ?? '',
     Ports: (endpoint?.ports ?? []).map(portText),
     Uses: [...uses],
     UpdateState: updateStateText(updateStatus),

@@ -3,16 +3,8 @@
 import type { ReadTx } from '#manager/store/types';
 import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
 import { coversStack, stackOf } from '#proto/model/access/roles';
-import { dependenciesOf, dependsOnLabel } from '#proto/model/depends-on';
-import { affinityLabel } from '#proto/model/mesh/affinity';
-import { rebalanceLabels, scaleLabels } from '#proto/model/scaling/labels';
-import {
-  deadlineLabel,
-  overlapLabel,
-  scheduleLabel,
-  timezoneLabel,
-} from '#proto/model/schedule/schedule';
-import { awayLabel } from '#proto/model/volumes/away';
+import { dependenciesOf } from '#proto/model/depends-on';
+import { allSettings } from '#proto/model/settings/table';
 
 interface LabelFacts {
   readonly user: UserSpec;
@@ -21,9 +13,6 @@ interface LabelFacts {
   readonly before: ServiceSpec | undefined;
   readonly view: Pick<ReadTx, 'service'>;
 }
-
-/** Names settings that need an admin, each so that it can follow the word "uses". */
-type Check = (facts: LabelFacts) => readonly string[];
 
 /** The tasks of a service say what they wait for, which shows the state of the other service. */
 function foreignDependencies({ user, spec, before, view }: LabelFacts): readonly string[] {
@@ -41,20 +30,16 @@ function foreignDependencies({ user, spec, before, view }: LabelFacts): readonly
     .map(({ service }) => `a dependency on ${service}, which is outside the user's stacks`);
 }
 
-/** These concern only the service itself. */
-const harmlessLabels = [
-  ...[affinityLabel, awayLabel, deadlineLabel, overlapLabel, scheduleLabel, timezoneLabel],
-  ...Object.values(scaleLabels),
-  ...Object.values(rebalanceLabels),
-];
+/** Settings with a permission count as host access, which `service-spec.ts` checks. */
+const adminLabels = allSettings
+  .filter(({ setBy, permission }) => setBy === 'admin' && permission === undefined)
+  .flatMap(({ name, on }) => (on.includes('service') || on.includes('container') ? [name] : []));
 
-/** Has every label that Shoal reads on a service. A test fails for a new one without a check. */
-export const labelChecks: ReadonlyMap<string, Check> = new Map<string, Check>([
-  [dependsOnLabel, foreignDependencies],
-  ...harmlessLabels.map((label): [string, Check] => [label, () => []]),
-]);
-
+/** Names settings that need an admin, each so that it can follow the word "uses". */
 export function labelObjections(facts: LabelFacts): readonly string[] {
-  const labels = Object.keys(facts.spec.annotations?.labels ?? {});
-  return labels.flatMap((label) => labelChecks.get(label)?.(facts) ?? []);
+  const { annotations, task } = facts.spec;
+  const used = adminLabels.filter(
+    (name) => (annotations?.labels[name] ?? task?.container?.labels[name]) !== undefined,
+  );
+  return [...used.map((name) => `the label ${name}`), ...foreignDependencies(facts)];
 }

@@ -20,7 +20,7 @@ import { neededBy } from '#proto/model/host-access/policy';
 import { capabilityName, defaultCapabilities, sysctlOwner } from '#proto/model/kernel/names';
 import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 import { driverOf, networkName, overlayDriver } from '#proto/model/network';
-import { versionLabel } from '#proto/model/revision/data-version';
+import { settings } from '#proto/model/settings/table';
 import { type VolumeView, volumeObjection } from './volumes.ts';
 
 /** What the decision needs to know besides the spec. */
@@ -45,7 +45,7 @@ const plainTmpfsOptions = /^(\[(\["(no)?exec"\],?)*\])?$/;
 
 /** Whether the user's services may use the object. A replaced version goes by its first name. */
 export function mayUse(user: UserSpec, kind: SharedKind, object: Annotations | undefined): boolean {
-  const firstName = kind === 'network' ? undefined : object?.labels[versionLabel];
+  const firstName = kind === 'network' ? undefined : object?.labels[settings.versionOf.name];
   const name = firstName ?? object?.name ?? '';
   return coversStack(user, stackOf(object)) || isSharedWith(user, kind, name);
 }

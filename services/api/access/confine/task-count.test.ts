@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Annotations, ServiceSpec } from '#proto/gen/swarm';
-import { scaleLabels } from '#proto/model/scaling/labels';
+import { settings } from '#proto/model/settings/table';
 import { taskCountObjections } from './task-count.ts';
 
 const replicated = (replicas: number, labels = {}): ServiceSpec =>
@@ -11,9 +11,9 @@ const job = (maxConcurrent: number): ServiceSpec =>
 
 test('task count: over the limit, also by autoscaling or as a job → an objection', () => {
   const scaled = replicated(1, {
-    [scaleLabels.min]: '1',
-    [scaleLabels.max]: '1001',
-    [scaleLabels.cpu]: '50%',
+    [settings.scaleMin.name]: '1',
+    [settings.scaleMax.name]: '1001',
+    [settings.scaleCpu.name]: '50%',
   });
   for (const spec of [replicated(1_001), scaled, job(1_001)]) {
     assert.deepEqual(taskCountObjections(spec, replicated(1)), [
