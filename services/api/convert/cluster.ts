@@ -18,7 +18,7 @@ import {
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { defaultTaskHistoryLimit } from '#proto/model/spec-defaults';
 import { expectedTlsInfo } from '#proto/model/tls-info';
-import { type Codec, type Field, fieldsOf, inputOf, pathOf, record } from './codec.ts';
+import { type Field, fieldsOf, inputOf, pathOf, record } from './codec.ts';
 import { metaJson } from './meta.ts';
 import { tlsInfo } from './node.ts';
 import { annotationFields, driver } from './spec/common.ts';
@@ -64,7 +64,7 @@ const externalCa = record(ExternalCA, [
 
 const ofCa = fieldsOf<CAConfig>();
 /** Accepted in requests and left out of answers. */
-const signingKey: Field<CAConfig> = {
+const signingKey: Field<CAConfig, { SigningCAKey?: string }> = {
   ...ofCa.field('SigningCAKey', 'signingCaKey', textBytes),
   encode: () => {},
 };
@@ -90,7 +90,7 @@ const taskDefaults = record(TaskDefaults, [
 ]);
 
 const of = fieldsOf<ClusterSpec>();
-const clusterSpec: Codec<ClusterSpec> = record(ClusterSpec, [
+const clusterSpec = record(ClusterSpec, [
   annotationFields<ClusterSpec>(),
   of.field('Orchestration', 'orchestration', optional(orchestration)),
   of.field('Raft', 'raft', optional(raft)),

@@ -6,14 +6,15 @@
  */
 import { ShoalError } from '#lib/errors';
 
-export interface Codec<T> {
+/** `T` is the value in the message, and `J` its JSON. */
+export interface Codec<T, J = unknown> {
   /** What the field expects, for error messages: `a string`. */
   readonly wants: string;
   /** The same for the items of a list: `strings`. */
   readonly wantsMany: string;
   /** Throws `invalid_argument` with the path of the field that is wrong. */
   decode(value: unknown, path: string): T;
-  encode(value: T): unknown;
+  encode(value: T): J;
   /** Whether the JSON leaves this value out, unless the field is always present. */
   isEmpty(value: T): boolean;
 }
@@ -63,11 +64,25 @@ export function pathOf(parent: string, name: string): string {
 
 type Mutable<M> = { -readonly [K in keyof M]?: M[K] };
 
-/** One or more JSON fields of an object and the fields of the message that hold them. */
-export interface Field<M> {
+interface AnyField<M> {
   decode(input: Input, path: string, into: Mutable<M>): void;
-  encode(message: M, into: Record<string, unknown>): void;
+  encode(message: M, into: object): void;
+  readonly json?: unknown;
 }
+
+/** One or more JSON fields `J` of an object, and the fields of the message `M` that hold them. */
+export interface Field<M, J> extends AnyField<M> {
+  encode(message: M, into: Mutable<J>): void;
+  /** Never set. It carries `J` to the type of the object. */
+  readonly json?: J;
+}
+
+type Intersection<Fields> = Fields extends readonly [{ readonly json?: infer J }, ...infer Rest]
+  ? J & Intersection<Rest>
+  : unknown;
+
+/** The JSON of an object with these fields. */
+type ObjectOf<Fields, J = Intersection<Fields>> = { readonly [K in keyof J]: J[K] };
 
 /**
  * 'if set' leaves empty values out, like Go's omitempty. A 'required' field is always shown and
@@ -75,17 +90,36 @@ export interface Field<M> {
  */
 export type Presence = 'if set' | 'always' | 'required';
 
+type Property<Name extends string, J, P extends Presence> = P extends 'if set'
+  ? { [K in Name]?: NonNullable<J> }
+  : { [K in Name]: J };
+
 interface FieldMakers<M> {
-  field<K extends keyof M>(name: string, key: K, codec: Codec<M[K]>, presence?: Presence): Field<M>;
-  /** A nested JSON object whose fields belong to the message itself. */
-  group(name: string, fields: readonly Field<M>[], presence?: Presence): Field<M>;
+  field<Name extends string, K extends keyof M, J, P extends Presence = 'if set'>(
+    name: Name,
+    key: K,
+    codec: Codec<M[K], J>,
+    presence?: P,
+  ): Field<M, Property<Name, J, P>>;
+  /** A nested JSON object whose fields belong to the message itself. It is always shown. */
+  group<Name extends string, const Fields extends readonly AnyField<M>[]>(
+    name: Name,
+    fields: Fields,
+  ): Field<M, Property<Name, ObjectOf<Fields>, 'always'>>;
+}
+
+function encodeFields<M>(fields: readonly AnyField<M>[], message: M): object {
+  const json = {};
+  for (const field of fields) field.encode(message, json);
+  return json;
 }
 
 /** Functions that define the fields of one message type. */
 export function fieldsOf<M>(): FieldMakers<M> {
   return {
-    field: (name, key, codec, presence = 'if set') => {
+    field: (name, key, codec, presence?: Presence) => {
       const lower = name.toLowerCase();
+      const isAlwaysShown = presence === 'always' || presence === 'required';
       return {
         decode: (input, path, into) => {
           const value = input.get(lower);
@@ -94,13 +128,13 @@ export function fieldsOf<M>(): FieldMakers<M> {
             throw invalidJson(pathOf(path, name), `missing: want ${codec.wants}`);
           }
         },
-        encode: (message, into) => {
+        encode: (message, into: Record<string, unknown>) => {
           const value = message[key];
-          if (presence !== 'if set' || !codec.isEmpty(value)) into[name] = codec.encode(value);
+          if (isAlwaysShown || !codec.isEmpty(value)) into[name] = codec.encode(value);
         },
       };
     },
-    group: (name, fields, presence = 'if set') => ({
+    group: (name, fields) => ({
       decode: (input, path, into) => {
         const value = input.get(name.toLowerCase());
         if (value === undefined) return;
@@ -108,10 +142,8 @@ export function fieldsOf<M>(): FieldMakers<M> {
         const innerInput = inputOf(value, inner);
         for (const field of fields) field.decode(innerInput, inner, into);
       },
-      encode: (message, into) => {
-        const value: Record<string, unknown> = {};
-        for (const field of fields) field.encode(message, value);
-        if (presence !== 'if set' || Object.keys(value).length > 0) into[name] = value;
+      encode: (message, into: Record<string, unknown>) => {
+        into[name] = encodeFields(fields, message);
       },
     }),
   };
@@ -122,7 +154,10 @@ interface Creatable<M> {
   create(init?: Partial<M>): M;
 }
 
-export function record<M>(type: Creatable<M>, fields: readonly Field<M>[]): Codec<M> {
+export function record<M, const Fields extends readonly AnyField<M>[]>(
+  type: Creatable<M>,
+  fields: Fields,
+): Codec<M, ObjectOf<Fields>> {
   return {
     wants: 'an object',
     wantsMany: 'objects',
@@ -132,16 +167,16 @@ export function record<M>(type: Creatable<M>, fields: readonly Field<M>[]): Code
       for (const field of fields) field.decode(input, path, init);
       return type.create(init);
     },
-    encode: (message) => {
-      const value: Record<string, unknown> = {};
-      for (const field of fields) field.encode(message, value);
-      return value;
-    },
+    encode: (message) => encodeFields(fields, message) as ObjectOf<Fields>,
     isEmpty: () => false,
   };
 }
 
 /** Encodes a message that may be absent; an absent one is the empty message. */
-export function encodeOrEmpty<M>(type: Creatable<M>, codec: Codec<M>, message: M | undefined) {
+export function encodeOrEmpty<M, J>(
+  type: Creatable<M>,
+  codec: Codec<M, J>,
+  message: M | undefined,
+): J {
   return codec.encode(message ?? type.create());
 }

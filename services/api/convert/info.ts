@@ -120,7 +120,7 @@ function registriesJson({ insecure, mirrors }: RegistrySettings) {
 export function infoJson(
   machine: EngineInfo,
   runtime: RuntimeInfo,
-  swarm: unknown,
+  swarm: ReturnType<typeof swarmInfoJson>,
   now: { readonly text: string; readonly eventListeners: number },
 ) {
   const { running = 0, paused = 0, stopped = 0 } = runtime.containers ?? {};

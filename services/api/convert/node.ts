@@ -41,7 +41,7 @@ const specFields = record(NodeSpec, [
 ]);
 
 /** The JSON has no membership: a node whose spec users may change is accepted. */
-export const nodeSpec: Codec<NodeSpec> = {
+export const nodeSpec: typeof specFields = {
   ...specFields,
   decode: (value, path) => ({
     ...specFields.decode(value, path),
@@ -63,7 +63,7 @@ const engine = record(EngineDescription, [
 ]);
 
 const ofTls = fieldsOf<NodeTLSInfo>();
-export const tlsInfo: Codec<NodeTLSInfo> = record(NodeTLSInfo, [
+export const tlsInfo = record(NodeTLSInfo, [
   ofTls.field('TrustRoot', 'trustRoot', textBytes),
   ofTls.field('CertIssuerSubject', 'certIssuerSubject', bytes),
   ofTls.field('CertIssuerPublicKey', 'certIssuerPublicKey', bytes),
@@ -81,7 +81,10 @@ const description = record(NodeDescription, [
 ]);
 
 /** Shows absent parts as empty objects, because clients read their fields without a check. */
-function present<M>(type: { create(init?: Partial<M>): M }, codec: Codec<M>): Codec<M | undefined> {
+function present<M, J>(
+  type: { create(init?: Partial<M>): M },
+  codec: Codec<M, J>,
+): Codec<M | undefined, J> {
   return { ...optional(codec), encode: (message) => encodeOrEmpty(type, codec, message) };
 }
 

@@ -1,7 +1,6 @@
 /** Services as the API shows them. */
 import {
   type Endpoint,
-  EndpointSpec,
   type JobSchedule,
   type JobStatus,
   type Service,
@@ -32,8 +31,7 @@ function endpointJson(endpoint: Endpoint | undefined) {
   const ports = endpoint?.ports ?? [];
   const addresses = endpoint?.virtualIps ?? [];
   return {
-    Spec:
-      endpoint?.spec === undefined ? {} : encodeOrEmpty(EndpointSpec, endpointSpec, endpoint.spec),
+    Spec: endpoint?.spec === undefined ? {} : endpointSpec.encode(endpoint.spec),
     ...(ports.length === 0 ? {} : { Ports: ports.map((entry) => port.encode(entry)) }),
     ...(addresses.length === 0
       ? {}

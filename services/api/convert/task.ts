@@ -30,8 +30,8 @@ function statusJson(task: Task, status: TaskStatus | undefined) {
   };
 }
 
-function listed<K extends string>(key: K, values: readonly unknown[]) {
-  return values.length === 0 ? {} : { [key]: values };
+function listed<K extends string, V>(key: K, values: readonly V[]) {
+  return ifSet(key, values.length === 0 ? undefined : values);
 }
 
 export function taskJson(task: Task) {

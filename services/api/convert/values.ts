@@ -6,7 +6,7 @@ import type { Duration } from '#proto/gen/google';
 import { durationOfNs, nsOfDuration } from '#proto/model/time';
 import { type Codec, invalidJson, isObject, mismatch, pathOf } from './codec.ts';
 
-export const text: Codec<string> = {
+export const text: Codec<string, string> = {
   wants: 'a string',
   wantsMany: 'strings',
   decode: (value, path) => {
@@ -17,7 +17,7 @@ export const text: Codec<string> = {
   isEmpty: (value) => value === '',
 };
 
-export const flag: Codec<boolean> = {
+export const flag: Codec<boolean, boolean> = {
   wants: 'a boolean',
   wantsMany: 'booleans',
   decode: (value, path) => {
@@ -29,7 +29,7 @@ export const flag: Codec<boolean> = {
 };
 
 /** Whole numbers from `min` to `max`, inclusive. */
-function integer(wants: string, min: number, max: number): Codec<number> {
+function integer(wants: string, min: number, max: number): Codec<number, number> {
   return {
     wants,
     wantsMany: 'whole numbers',
@@ -65,7 +65,7 @@ function shortestFloat32(value: number): number {
 }
 
 /** A fraction that messages carry as a 32-bit float, so all nodes use the rounded value. */
-export const float32: Codec<number> = {
+export const float32: Codec<number, number> = {
   wants: 'a number',
   wantsMany: 'numbers',
   decode: (value, path) => {
@@ -77,7 +77,7 @@ export const float32: Codec<number> = {
 };
 
 /** A duration for which zero and absent mean the same. */
-export const plainDuration: Codec<Duration | undefined> = {
+export const plainDuration: Codec<Duration | undefined, number> = {
   wants: 'a duration in nanoseconds',
   wantsMany: 'durations',
   decode: (value, path) => durationOfNs(int64.decode(value, path)),
@@ -86,14 +86,14 @@ export const plainDuration: Codec<Duration | undefined> = {
 };
 
 /** A duration for which zero and absent differ. */
-export const duration: Codec<Duration | undefined> = {
+export const duration: Codec<Duration | undefined, number> = {
   ...plainDuration,
   isEmpty: (value) => value === undefined,
 };
 
 const base64Pattern = /^[A-Za-z0-9+/]*={0,2}$/;
 
-export const bytes: Codec<Uint8Array> = {
+export const bytes: Codec<Uint8Array, string> = {
   wants: 'base64 text',
   wantsMany: 'base64 texts',
   decode: (value, path) => {
@@ -109,7 +109,7 @@ export const bytes: Codec<Uint8Array> = {
 };
 
 /** Bytes that the JSON shows as text, such as PEM. */
-export const textBytes: Codec<Uint8Array> = {
+export const textBytes: Codec<Uint8Array, string> = {
   wants: 'a string',
   wantsMany: 'strings',
   decode: (value, path) => new Uint8Array(Buffer.from(text.decode(value, path), 'utf8')),
@@ -118,7 +118,10 @@ export const textBytes: Codec<Uint8Array> = {
 };
 
 /** `countMax` is for lists whose items cause work before the spec is validated. */
-export function list<T>(items: Codec<T>, countMax: number = Infinity): Codec<readonly T[]> {
+export function list<T, J>(
+  items: Codec<T, J>,
+  countMax: number = Infinity,
+): Codec<readonly T[], readonly J[]> {
   const wants = `a list of ${items.wantsMany}`;
   return {
     wants,
@@ -137,8 +140,10 @@ export function list<T>(items: Codec<T>, countMax: number = Infinity): Codec<rea
 
 const mapWants = 'an object of strings';
 
+type TextMap = Readonly<Record<string, string>>;
+
 /** A map of strings. A null value is an empty string, as in Go. */
-export const textMap: Codec<Readonly<Record<string, string>>> = {
+export const textMap: Codec<TextMap, TextMap> = {
   wants: mapWants,
   wantsMany: 'objects of strings',
   decode: (value, path) => {
@@ -155,7 +160,7 @@ export const textMap: Codec<Readonly<Record<string, string>>> = {
 };
 
 /** A value that may be absent. */
-export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
+export function optional<T, J>(codec: Codec<T, J>): Codec<T | undefined, J | null> {
   return {
     wants: codec.wants,
     wantsMany: codec.wantsMany,
@@ -176,7 +181,7 @@ interface WordOptions<E> {
 export function word<E extends number>(
   words: Readonly<Record<string, E>>,
   options: WordOptions<E> = {},
-): Codec<E> {
+): Codec<E, string> {
   const names = Object.keys(words);
   const wants = `one of ${names.join(', ')}`;
   const byName = new Map(Object.entries(words));
@@ -198,10 +203,10 @@ export function word<E extends number>(
 }
 
 /** A message that wraps a single value, so that zero and absent differ. */
-export function wrapped<V, M extends { readonly value: V }>(
+export function wrapped<V, J, M extends { readonly value: V }>(
   type: { create(init?: Partial<{ readonly value: V }>): M },
-  codec: Codec<V>,
-): Codec<M | undefined> {
+  codec: Codec<V, J>,
+): Codec<M | undefined, J | null> {
   return {
     wants: codec.wants,
     wantsMany: codec.wantsMany,

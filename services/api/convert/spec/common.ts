@@ -11,7 +11,7 @@ import {
   PortConfigPublishMode,
   Resources,
 } from '#proto/gen/swarm';
-import { type Codec, type Field, fieldsOf, record } from '../codec.ts';
+import { type Field, fieldsOf, record } from '../codec.ts';
 import { int64, list, optional, text, textMap, uint32, word } from '../values.ts';
 
 interface Annotated {
@@ -23,7 +23,10 @@ const name = ofAnnotations.field('Name', 'name', text);
 const labels = ofAnnotations.field('Labels', 'labels', textMap, 'always');
 
 /** `Name` and `Labels`, which the JSON of a spec has beside its other fields. */
-export function annotationFields<M extends Annotated>(): Field<M> {
+export function annotationFields<M extends Annotated>(): Field<
+  M,
+  { Name?: string; Labels: Annotations['labels'] }
+> {
   return {
     decode: (input, path, into) => {
       const init: { name?: string; labels?: Readonly<Record<string, string>> } = {};
@@ -85,7 +88,7 @@ export const platform = record(Platform, [
 ]);
 
 const ofPort = fieldsOf<PortConfig>();
-export const port: Codec<PortConfig> = record(PortConfig, [
+export const port = record(PortConfig, [
   ofPort.field('Name', 'name', text),
   ofPort.field(
     'Protocol',

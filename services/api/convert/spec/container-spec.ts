@@ -11,7 +11,7 @@ import {
   ContainerSpecIsolation as Isolation,
 } from '#proto/gen/swarm';
 import { referencesMax } from '#proto/model/limits';
-import { type Codec, fieldsOf, record } from '../codec.ts';
+import { fieldsOf, record } from '../codec.ts';
 import {
   duration,
   flag,
@@ -65,7 +65,7 @@ const isolation = word(
 );
 
 const of = fieldsOf<ContainerSpec>();
-export const containerSpec: Codec<ContainerSpec> = record(ContainerSpec, [
+export const containerSpec = record(ContainerSpec, [
   of.field('Image', 'image', text),
   of.field('Labels', 'labels', textMap),
   of.field('Command', 'command', texts),

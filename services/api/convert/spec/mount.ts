@@ -47,7 +47,7 @@ const volumeOptions = record(MountVolumeOptions, [
 const optionPairs = list(list(text));
 
 /** The message has one string for the options. As in Docker, it holds the list of lists as JSON. */
-const tmpfsFlags: Codec<string> = {
+const tmpfsFlags: Codec<string, readonly (readonly string[])[]> = {
   wants: optionPairs.wants,
   wantsMany: optionPairs.wantsMany,
   decode: (value, path) => JSON.stringify(optionPairs.decode(value, path)),
@@ -67,7 +67,7 @@ const imageOptions = record(MountImageOptions, [
 ]);
 
 const ofMount = fieldsOf<Mount>();
-export const mount: Codec<Mount> = record(Mount, [
+export const mount = record(Mount, [
   ofMount.field(
     'Type',
     'type',

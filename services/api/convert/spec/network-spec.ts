@@ -9,7 +9,7 @@ import {
   IPAMOptions,
   NetworkSpec,
 } from '#proto/gen/swarm';
-import { type Codec, type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
+import { type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
 import { flag, list, optional, text, textMap } from '../values.ts';
 import { annotationFields } from './common.ts';
 
@@ -22,7 +22,7 @@ const poolFields = record(IPAMConfig, [
 ]);
 
 /** The message has a field for the address family, which follows from the subnet. */
-export const ipamConfig: Codec<IPAMConfig> = {
+export const ipamConfig: typeof poolFields = {
   ...poolFields,
   decode: (value, path) => {
     const pool = poolFields.decode(value, path);
@@ -36,14 +36,14 @@ export const ipamConfig: Codec<IPAMConfig> = {
 };
 
 /** A driver whose name and options are fields of the surrounding object. */
-function driverFields<M>(nameKey: string, key: keyof M): Field<M> {
+function driverFields<M>(key: keyof M): Field<M, { Driver?: string; Options?: Driver['options'] }> {
   return {
     decode: (input, path, into) => {
-      const name = input.get(nameKey.toLowerCase());
+      const name = input.get('driver');
       const options = input.get('options');
       if (name === undefined && options === undefined) return;
       const driver = Driver.create({
-        name: name === undefined ? '' : text.decode(name, pathOf(path, nameKey)),
+        name: name === undefined ? '' : text.decode(name, pathOf(path, 'Driver')),
         options: options === undefined ? {} : textMap.decode(options, pathOf(path, 'Options')),
       });
       if (driver.name === '' && Object.keys(driver.options).length === 0) return;
@@ -52,20 +52,20 @@ function driverFields<M>(nameKey: string, key: keyof M): Field<M> {
     encode: (message, into) => {
       const driver = message[key] as Driver | undefined;
       if (driver === undefined) return;
-      into[nameKey] = driver.name;
+      into.Driver = driver.name;
       if (!textMap.isEmpty(driver.options)) into.Options = driver.options;
     },
   };
 }
 
 const ofIpam = fieldsOf<IPAMOptions>();
-export const ipamOptions: Codec<IPAMOptions> = record(IPAMOptions, [
-  driverFields<IPAMOptions>('Driver', 'driver'),
+export const ipamOptions = record(IPAMOptions, [
+  driverFields<IPAMOptions>('driver'),
   ofIpam.field('Config', 'configs', list(ipamConfig)),
 ]);
 
 /** `ConfigFrom.Network`. An empty name means none. */
-const configFrom: Field<NetworkSpec> = {
+const configFrom: Field<NetworkSpec, { ConfigFrom?: { Network: string } }> = {
   decode: (input, path, into) => {
     const value = input.get('configfrom');
     if (value === undefined) return;
@@ -80,9 +80,9 @@ const configFrom: Field<NetworkSpec> = {
 };
 
 const of = fieldsOf<NetworkSpec>();
-export const networkSpec: Codec<NetworkSpec> = record(NetworkSpec, [
+export const networkSpec = record(NetworkSpec, [
   annotationFields<NetworkSpec>(),
-  driverFields<NetworkSpec>('Driver', 'driverConfig'),
+  driverFields<NetworkSpec>('driverConfig'),
   of.field('EnableIPv6', 'ipv6Enabled', flag),
   of.field('Internal', 'internal', flag),
   of.field('Attachable', 'attachable', flag),

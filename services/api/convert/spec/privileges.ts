@@ -12,7 +12,7 @@ import { type Codec, fieldsOf, record } from '../codec.ts';
 import { bytes, flag, optional, text, word } from '../values.ts';
 
 /** Go clients send all three fields; those that were not chosen are empty. */
-const credentialSource: Codec<string | undefined> = {
+const credentialSource: Codec<string | undefined, string | null> = {
   ...optional(text),
   decode: (value, path) => text.decode(value, path) || undefined,
 };
@@ -63,7 +63,7 @@ const appArmor = record(PrivilegesAppArmorOpts, [
 ]);
 
 const ofPrivileges = fieldsOf<Privileges>();
-export const privileges: Codec<Privileges> = record(Privileges, [
+export const privileges = record(Privileges, [
   ofPrivileges.field('CredentialSpec', 'credentialSpec', optional(credentialSpec), 'always'),
   ofPrivileges.field('SELinuxContext', 'selinuxContext', optional(selinuxContext), 'always'),
   ofPrivileges.field('Seccomp', 'seccomp', optional(seccomp)),

@@ -1,6 +1,6 @@
 /** References of a container to secrets and configs. */
 import { ConfigReference, FileTarget, RuntimeTarget, SecretReference } from '#proto/gen/swarm';
-import { type Codec, fieldsOf, record } from '../codec.ts';
+import { fieldsOf, record } from '../codec.ts';
 import { optional, text, uint32 } from '../values.ts';
 
 const ofFile = fieldsOf<FileTarget>();
@@ -12,14 +12,14 @@ const fileTarget = record(FileTarget, [
 ]);
 
 const ofSecret = fieldsOf<SecretReference>();
-export const secretReference: Codec<SecretReference> = record(SecretReference, [
+export const secretReference = record(SecretReference, [
   ofSecret.field('File', 'file', optional(fileTarget)),
   ofSecret.field('SecretID', 'secretId', text, 'always'),
   ofSecret.field('SecretName', 'secretName', text, 'always'),
 ]);
 
 const ofConfig = fieldsOf<ConfigReference>();
-export const configReference: Codec<ConfigReference> = record(ConfigReference, [
+export const configReference = record(ConfigReference, [
   ofConfig.field('File', 'file', optional(fileTarget)),
   ofConfig.field('Runtime', 'runtime', optional(record(RuntimeTarget, []))),
   ofConfig.field('ConfigID', 'configId', text, 'always'),

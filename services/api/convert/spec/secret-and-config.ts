@@ -1,21 +1,21 @@
 /** Secrets and configs. Their data is base64 in JSON; the data of a secret is never in an answer. */
 import { type Config, ConfigSpec, type Secret, SecretSpec } from '#proto/gen/swarm';
-import { type Codec, encodeOrEmpty, fieldsOf, record } from '../codec.ts';
+import { encodeOrEmpty, fieldsOf, record } from '../codec.ts';
 import { metaJson } from '../meta.ts';
 import { bytes, optional } from '../values.ts';
 import { annotationFields, driver } from './common.ts';
 
 const ofSecret = fieldsOf<SecretSpec>();
-export const secretSpec: Codec<SecretSpec> = record(SecretSpec, [
-  annotationFields(),
+export const secretSpec = record(SecretSpec, [
+  annotationFields<SecretSpec>(),
   ofSecret.field('Data', 'data', bytes),
   ofSecret.field('Driver', 'driver', optional(driver)),
   ofSecret.field('Templating', 'templating', optional(driver)),
 ]);
 
 const ofConfig = fieldsOf<ConfigSpec>();
-export const configSpec: Codec<ConfigSpec> = record(ConfigSpec, [
-  annotationFields(),
+export const configSpec = record(ConfigSpec, [
+  annotationFields<ConfigSpec>(),
   ofConfig.field('Data', 'data', bytes),
   ofConfig.field('Templating', 'templating', optional(driver)),
 ]);

@@ -15,7 +15,7 @@ import {
 import { networksMax } from '#proto/model/limits';
 import { defaultReplicas } from '#proto/model/spec-defaults';
 import { validateSize } from '#proto/model/validate/common';
-import { type Codec, type Field, fieldsOf, inputOf, record } from '../codec.ts';
+import { fieldsOf, inputOf, record } from '../codec.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';
 import { annotationFields, port } from './common.ts';
 import { networkAttachment, taskTemplate } from './task-spec.ts';
@@ -49,7 +49,7 @@ const updateConfig = record(UpdateConfig, [
 ]);
 
 const ofEndpoint = fieldsOf<EndpointSpec>();
-export const endpointSpec: Codec<EndpointSpec> = record(EndpointSpec, [
+export const endpointSpec = record(EndpointSpec, [
   ofEndpoint.field(
     'Mode',
     'mode',
@@ -64,7 +64,7 @@ const replicatedFields = record(ReplicatedService, [
 ]);
 
 /** If the number of replicas is absent, it is one; zero means zero. */
-const replicated: Codec<ReplicatedService> = {
+const replicated: typeof replicatedFields = {
   ...replicatedFields,
   decode: (value, path) =>
     inputOf(value, path).has('replicas')
@@ -79,7 +79,7 @@ const replicatedJobFields = record(ReplicatedJob, [
 ]);
 
 /** By default one task runs at a time, and there are as many completions as tasks run at a time. */
-const replicatedJob: Codec<ReplicatedJob> = {
+const replicatedJob: typeof replicatedJobFields = {
   ...replicatedJobFields,
   decode: (value, path) => {
     const job = replicatedJobFields.decode(value, path);
@@ -91,17 +91,17 @@ const replicatedJob: Codec<ReplicatedJob> = {
 };
 
 const of = fieldsOf<ServiceSpec>();
-const modeFields: readonly Field<ServiceSpec>[] = [
+const modeFields = [
   of.field('Replicated', 'replicated', optional(replicated)),
   of.field('Global', 'global', optional(record(GlobalService, []))),
   of.field('ReplicatedJob', 'replicatedJob', optional(replicatedJob)),
   of.field('GlobalJob', 'globalJob', optional(record(GlobalJob, []))),
-];
+] as const;
 
 const fields = record(ServiceSpec, [
   annotationFields<ServiceSpec>(),
   of.field('TaskTemplate', 'task', optional(taskTemplate)),
-  of.group('Mode', modeFields, 'always'),
+  of.group('Mode', modeFields),
   of.field('UpdateConfig', 'update', optional(updateConfig)),
   of.field('RollbackConfig', 'rollback', optional(updateConfig)),
   of.field('Networks', 'networks', list(networkAttachment, networksMax)),
@@ -109,7 +109,7 @@ const fields = record(ServiceSpec, [
 ]);
 
 /** A spec without a mode is stored as a replicated service with one replica. */
-export const serviceSpec: Codec<ServiceSpec> = {
+export const serviceSpec: typeof fields = {
   ...fields,
   decode: (value, path) => {
     const spec = fields.decode(value, path);

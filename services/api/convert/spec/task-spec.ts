@@ -20,7 +20,7 @@ import {
   TaskSpec,
 } from '#proto/gen/swarm';
 import { networksMax } from '#proto/model/limits';
-import { type Codec, type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
+import { type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
 import {
   duration,
   int64,
@@ -51,7 +51,7 @@ const restartPolicyFields = record(RestartPolicy, [
 ]);
 
 /** A policy without a condition means `any`, but the message's zero value means `none`. */
-const restartPolicy: Codec<RestartPolicy> = {
+const restartPolicy: typeof restartPolicyFields = {
   ...restartPolicyFields,
   decode: (value, path) => {
     const policy = restartPolicyFields.decode(value, path);
@@ -81,7 +81,7 @@ const placement = record(Placement, [
 ]);
 
 const ofAttachment = fieldsOf<NetworkAttachmentConfig>();
-export const networkAttachment: Codec<NetworkAttachmentConfig> = record(NetworkAttachmentConfig, [
+export const networkAttachment = record(NetworkAttachmentConfig, [
   ofAttachment.field('Target', 'target', text),
   ofAttachment.field('Aliases', 'aliases', list(text)),
   ofAttachment.field('DriverOpts', 'driverAttachmentOpts', textMap),
@@ -96,7 +96,7 @@ const requirements = record(ResourceRequirements, [
 ]);
 
 /** `Resources.Limits.Pids` is `pidsLimit` of the container. */
-const pidsLimit: Field<TaskSpec> = {
+const pidsLimit: Field<TaskSpec, { Resources?: { Limits?: { Pids?: number } } }> = {
   decode: (input, path, into) => {
     const inner = pathOf(path, 'Resources');
     const given = input.get('resources');
@@ -112,19 +112,15 @@ const pidsLimit: Field<TaskSpec> = {
     if (pids === 0) return;
     const limits = resources.encode(message.resources?.limits ?? Resources.create());
     const rest = requirements.encode(message.resources ?? ResourceRequirements.create());
-    into.Resources = { ...asRecord(rest), Limits: { ...asRecord(limits), Pids: pids } };
+    into.Resources = { ...rest, Limits: { ...limits, Pids: pids } };
   },
 };
-
-function asRecord(value: unknown): Readonly<Record<string, unknown>> {
-  return value as Readonly<Record<string, unknown>>;
-}
 
 const runtimeContainer = 'container';
 const runtimeAttachment = 'attachment';
 
 /** `Runtime` names the part that is set. Plugins are not supported. */
-const runtime: Field<TaskSpec> = {
+const runtime: Field<TaskSpec, { Runtime?: string }> = {
   decode: (input, path) => {
     const value = input.get('runtime');
     const name = value === undefined ? '' : text.decode(value, pathOf(path, 'Runtime'));
@@ -152,7 +148,7 @@ const attachmentSpec = record(NetworkAttachmentSpec, [
 ]);
 
 const of = fieldsOf<TaskSpec>();
-const commonFields: readonly Field<TaskSpec>[] = [
+const commonFields = [
   of.field('ContainerSpec', 'container', optional(containerSpec)),
   of.field('NetworkAttachmentSpec', 'attachment', optional(attachmentSpec)),
   of.field('Resources', 'resources', optional(requirements)),
@@ -162,10 +158,10 @@ const commonFields: readonly Field<TaskSpec>[] = [
   of.field('Networks', 'networks', list(networkAttachment, networksMax)),
   of.field('LogDriver', 'logDriver', optional(driver)),
   of.field('ForceUpdate', 'forceUpdate', uint64, 'always'),
-];
+] as const;
 
 /** The template in a service. */
-export const taskTemplate: Codec<TaskSpec> = record(TaskSpec, [...commonFields, runtime]);
+export const taskTemplate = record(TaskSpec, [...commonFields, runtime]);
 
 /** The spec in a task, where Docker does not repeat the runtime. */
-export const taskSpec: Codec<TaskSpec> = record(TaskSpec, commonFields);
+export const taskSpec = record(TaskSpec, commonFields);
