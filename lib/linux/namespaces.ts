@@ -18,7 +18,8 @@ import { tryCallsOn } from './threads.ts';
 const newNetwork = 0x4000_0000;
 const mountFlag = { bind: 0x1000, recursive: 0x4000, shared: 0x10_0000 } as const;
 const detach = 2;
-const lockExclusive = 2;
+/** LOCK_EX and LOCK_NB. */
+const lockWithoutWaiting = 2 | 4;
 const threadNamespace = '/proc/thread-self/ns/net';
 
 let homeFd: number | undefined;
@@ -76,17 +77,16 @@ export async function withNamespaceFd<T>(
 /**
  * Makes the directory a shared mount, so that a deletion reaches all mount namespaces. An empty
  * directory gets a tmpfs: bound onto itself, it would hold each namespace twice, and runc copies
- * all mounts of the node for each container.
+ * all mounts of the node for each container. Errors: EAGAIN while `ip netns add` does the same.
  */
-async function shareDirectory(directory: string): Promise<void> {
+export function shareDirectory(directory: string): void {
   const share: Call = ['mount', '', directory, 'none', mountFlag.shared, ''];
   if (tryCall(...share) === 0) return;
   mkdirSync(directory, { recursive: true, mode: 0o755 });
   const purpose = `mount the directory ${directory}`;
   const fd = openSync(directory, 'r');
   try {
-    // `ip netns add` takes the same lock.
-    checked(purpose, await tryCallsOn('quick', ['flock', fd, lockExclusive]));
+    call(purpose, 'flock', fd, lockWithoutWaiting);
     if (tryCall(...share) === 0) return;
     const isEmpty = readdirSync(directory).length === 0;
     if (!isEmpty || tryCall('mount', 'netns', directory, 'tmpfs', 0, 'mode=755') < 0)
@@ -108,7 +108,7 @@ async function shareDirectory(directory: string): Promise<void> {
 /** Creates a namespace that lives as long as its file. Errors: EEXIST if the file exists. */
 export async function createNamespace(netnsPath: string): Promise<void> {
   const leave: Call = ['setns', home(), newNetwork];
-  await shareDirectory(dirname(netnsPath));
+  shareDirectory(dirname(netnsPath));
   closeSync(openSync(netnsPath, constants.O_CREAT | constants.O_EXCL, 0));
   try {
     const keep: Call = ['mount', threadNamespace, netnsPath, 'none', mountFlag.bind, ''];

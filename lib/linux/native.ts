@@ -44,8 +44,10 @@ export type Call =
 
 export type NativeFunction = (...args: readonly unknown[]) => number;
 
+type PollEvents = Partial<Record<'readable' | 'writable', boolean>>;
+
 export interface PollHandle {
-  start(callback: (status: number) => void): void;
+  start(events: PollEvents, callback: (status: number) => void): void;
   close(): void;
   unref(): void;
 }
@@ -55,11 +57,7 @@ export interface Koffi {
   load(library: string): { func(declaration: string): NativeFunction };
   errno(): number;
   readonly node: {
-    poll(
-      fd: number,
-      events: { readonly readable?: boolean; readonly writable?: boolean },
-      callback: (status: number) => void,
-    ): PollHandle;
+    poll(fd: number, events: PollEvents, callback: (status: number) => void): PollHandle;
   };
 }
 

@@ -7,7 +7,9 @@ import { constants } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ignoreRejection } from '../signal.ts';
 import { inNamespace } from './namespaces.ts';
-import { call, checked, native, SystemError, tryCall } from './native.ts';
+import { call, checked, SystemError, tryCall } from './native.ts';
+import { Attributes, aligned, headerBytes } from './netlink-format.ts';
+import { onReady } from './poll.ts';
 import { type Thread, tryCallsOn } from './threads.ts';
 
 const protocols = { route: 0, netfilter: 12, generic: 16 } as const;
@@ -26,11 +28,12 @@ const option = {
   errorTexts: [270, 11],
 } as const;
 const messageType = { error: 2, done: 3 } as const;
-const messageFlag = { dumpInterrupted: 0x10, capped: 0x100, hasAttributes: 0x200 } as const;
+const messageFlag = { dumpInterrupted: 0x10, capped: 0x100 } as const;
 /** MSG_TRUNC: `recv` returns the full length of a datagram that does not fit. */
 const fullLength = 0x20;
 const getDeviceIndex = 0x8933;
-const headerBytes = 16;
+const getDeviceName = 0x8910;
+const errorTextAttribute = 1;
 const deviceNameBytes = 16;
 
 /** The kernel fills datagrams of at most 32 KiB, unless a single message is longer. */
@@ -43,9 +46,11 @@ const receiveBufferBytes = 4 * 1024 * 1024;
 const dumpAttemptsMax = 10;
 /** Other work gets a turn after this many datagrams of a subscription. */
 const datagramsPerTurnMax = 256;
-/** Closing a netfilter socket waits until replaced rules are freed, so it waits for a pause. */
-const closePauseMs = 100;
-const unclosedSocketsMax = 64;
+/**
+ * Closing a netfilter socket blocks until replaced rules are freed. It is therefore closed after
+ * this delay, and on a worker if changes go on.
+ */
+const closeDelayMs = 100;
 
 export interface NetlinkMessage {
   readonly type: number;
@@ -67,8 +72,6 @@ export interface NetlinkReply {
   readonly messages: readonly NetlinkMessage[];
   readonly failures: readonly NetlinkFailure[];
 }
-
-const aligned = (length: number): number => (length + 3) & ~3;
 
 /** Copies the messages out of a datagram. `length` is what `recv` returned. */
 function messagesIn(buffer: Uint8Array, length: number): NetlinkMessage[] {
@@ -95,10 +98,7 @@ function failureIn({ type, flags, index, body }: NetlinkMessage): NetlinkFailure
   let at = 4;
   if (type === messageType.error)
     at += flags & messageFlag.capped ? headerBytes : aligned(body.readUInt32LE(4));
-  // The text is the first attribute, and has type 1.
-  const hasText = flags & messageFlag.hasAttributes && body.readUInt16LE(at + 2) === 1;
-  const text = hasText ? body.toString('utf8', at + 4, at + body.readUInt16LE(at) - 1) : '';
-  return { index, errno, text };
+  return { index, errno, text: new Attributes(body, at).text(errorTextAttribute) ?? '' };
 }
 
 function setOption(fd: number, name: keyof typeof option, value: number): number {
@@ -144,6 +144,14 @@ export class NetlinkSocket {
     return request.readInt32LE(deviceNameBytes);
   }
 
+  /** The name of the device with an index; undefined if there is none. */
+  nameOf(index: number): string | undefined {
+    const request = Buffer.alloc(40);
+    request.writeInt32LE(index, deviceNameBytes);
+    if (tryCall('ioctl', this.#fd, getDeviceName, request) < 0) return undefined;
+    return request.toString('utf8', 0, request.indexOf(0));
+  }
+
   /**
    * Sends whole messages in one datagram, and numbers them. The kernel handles them during the
    * call, so a message without a failure has succeeded and needs no NLM_F_ACK. The routing
@@ -182,6 +190,8 @@ export class NetlinkSocket {
       let isConsistent = true;
       let last: NetlinkMessage | undefined;
       while (last === undefined) {
+        // A repeated dump takes no breaks, in which the table would change again.
+        if (attempt === 0) await nextTurn();
         for (const message of await this.#read(thread)) {
           if (message.flags & messageFlag.dumpInterrupted) isConsistent = false;
           if (message.type <= messageType.done) last = message;
@@ -212,7 +222,6 @@ export class NetlinkSocket {
   /** Reads a part of a dump. The kernel prepares the next part during this call. */
   async #read(thread: Thread): Promise<NetlinkMessage[]> {
     if (thread === 'main') {
-      await nextTurn();
       const received = receive(this.#fd);
       if (typeof received === 'number') throw new SystemError('read from netlink', -received);
       return received;
@@ -225,17 +234,21 @@ export class NetlinkSocket {
 }
 
 const unclosed: number[] = [];
-let closeTimer: NodeJS.Timeout | undefined;
+let lastUseMs = 0;
 
-function closeLater(fd: number): void {
+function closeSocket(protocol: NetlinkProtocol, fd: number): void {
+  if (protocol !== 'netfilter') {
+    closeSync(fd);
+    return;
+  }
   unclosed.push(fd);
-  if (unclosed.length > unclosedSocketsMax)
+  lastUseMs = performance.now();
+  if (unclosed.length > 1) return;
+  setTimeout(() => {
+    const thread = performance.now() - lastUseMs > closeDelayMs / 2 ? 'main' : 'slow';
     for (const each of unclosed.splice(0))
-      void ignoreRejection(tryCallsOn('slow', ['close', each]));
-  closeTimer ??= setTimeout(() => {
-    for (const each of unclosed.splice(0)) closeSync(each);
-  }, closePauseMs).unref();
-  closeTimer.refresh();
+      void ignoreRejection(tryCallsOn(thread, ['close', each]));
+  }, closeDelayMs).unref();
 }
 
 /** Runs `work` with a new socket in a namespace, or in that of this process without a path. */
@@ -248,13 +261,12 @@ export async function withNetlink<T>(
   try {
     return await work(new NetlinkSocket(fd));
   } finally {
-    if (protocol === 'netfilter') closeLater(fd);
-    else closeSync(fd);
+    closeSocket(protocol, fd);
   }
 }
 
 export interface NetlinkListener {
-  onMessage(message: NetlinkMessage): void;
+  onMessage(message: NetlinkMessage, socket: Pick<NetlinkSocket, 'nameOf'>): void;
   /** Messages were lost, usually because too many came at once. The subscription goes on. */
   onLoss(): void;
 }
@@ -270,20 +282,15 @@ export function subscribe(
   listener: NetlinkListener,
 ): () => void {
   const fd = openSocket(protocol, netnsPath);
+  const socket = new NetlinkSocket(fd);
   let isOpen = true;
   const drain = (): void => {
     for (let count = 0; isOpen && count < datagramsPerTurnMax; count++) {
       const received = receive(fd);
       if (received === -EAGAIN) return;
       if (typeof received === 'number') listener.onLoss();
-      else for (const message of received) if (isOpen) listener.onMessage(message);
+      else for (const message of received) if (isOpen) listener.onMessage(message, socket);
     }
-  };
-  // koffi calls this outside Node's callback scope, where promises would not continue.
-  const wake = (status: number): void => {
-    // libuv stops polling a socket that has an error, such as ENOBUFS.
-    if (status < 0) setImmediate(() => isOpen && poll.start(wake));
-    setImmediate(drain);
   };
   try {
     const address = Buffer.alloc(12);
@@ -295,17 +302,11 @@ export function subscribe(
     closeSync(fd);
     throw error;
   }
-  const poll = native().koffi.node.poll(fd, { readable: true }, wake);
-  poll.unref();
-  polls.add(poll);
+  const stop = onReady(fd, 'readable', drain);
   return () => {
     if (!isOpen) return;
     isOpen = false;
-    polls.delete(poll);
-    poll.close();
-    closeSync(fd);
+    stop();
+    closeSocket(protocol, fd);
   };
 }
-
-/** koffi closes a handle that is collected as garbage. */
-const polls = new Set<unknown>();

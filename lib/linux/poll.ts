@@ -1,0 +1,32 @@
+/** Lets the event loop watch a descriptor that Node.js does not know. */
+import { native, type PollHandle } from './native.ts';
+
+/** koffi closes a handle that is collected as garbage. */
+const handles = new Set<PollHandle>();
+
+/**
+ * Calls `callback` whenever the descriptor is ready or has an error. Call the returned function
+ * before the descriptor is closed. Only waiting to write keeps the process alive.
+ */
+export function onReady(
+  fd: number,
+  event: 'readable' | 'writable',
+  callback: () => void,
+): () => void {
+  const events = { [event]: true };
+  // koffi calls this outside Node's callback scope, where promises would not continue.
+  const wake = (status: number): void => {
+    setImmediate(() => {
+      if (!handles.has(handle)) return;
+      // libuv stops polling a socket that has an error, such as ENOBUFS.
+      if (status < 0) handle.start(events, wake);
+      callback();
+    });
+  };
+  const handle = native().koffi.node.poll(fd, events, wake);
+  if (event === 'readable') handle.unref();
+  handles.add(handle);
+  return () => {
+    if (handles.delete(handle)) handle.close();
+  };
+}

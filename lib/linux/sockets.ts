@@ -1,0 +1,100 @@
+/** Sockets that Node.js cannot open or ask. All functions throw `SystemError`. */
+import { closeSync } from 'node:fs';
+import { constants } from 'node:os';
+import { inNamespace } from './namespaces.ts';
+import { call, SystemError, tryCall } from './native.ts';
+import { addressBytes, inet } from './netlink-format.ts';
+import { onReady } from './poll.ts';
+
+const unixFamily = 1;
+/** With SOCK_NONBLOCK and SOCK_CLOEXEC. */
+const socketTypes = { tcp: 1 | 0x8_0800, udp: 2 | 0x8_0800 } as const;
+const socketLevel = 1;
+const option = { reuseAddress: 2, peerCredentials: 17 } as const;
+const unixPathBytesMax = 107;
+const noSignal = 0x4000;
+
+/** Returns `fd` after `prepare`, and closes it if that fails. */
+function prepared(fd: number, prepare: () => void): number {
+  try {
+    prepare();
+    return fd;
+  } catch (error) {
+    closeSync(fd);
+    throw error;
+  }
+}
+
+export interface SocketAddress {
+  readonly protocol: keyof typeof socketTypes;
+  /** An IPv4 address. */
+  readonly address: string;
+  readonly port: number;
+}
+
+/** Returns the descriptor of a bound socket in a namespace, for `bind` or `listen` of Node.js. */
+export function openSocket(
+  netnsPath: string | undefined,
+  { protocol, address, port }: SocketAddress,
+): number {
+  const purpose = `bind a ${protocol.toUpperCase()} socket`;
+  const bytes = addressBytes(address);
+  if (bytes?.length !== 4) throw new SystemError(purpose, constants.errno.EAFNOSUPPORT);
+  const name = Buffer.alloc(16);
+  name.writeUInt16LE(inet);
+  name.writeUInt16BE(port, 2);
+  name.set(bytes, 4);
+  const fd = inNamespace(netnsPath, () => call(purpose, 'socket', inet, socketTypes[protocol], 0));
+  return prepared(fd, () => {
+    if (protocol === 'tcp')
+      call(purpose, 'setsockopt', fd, socketLevel, option.reuseAddress, Int32Array.of(1), 4);
+    call(purpose, 'bind', fd, name, name.length);
+  });
+}
+
+/** The process at the other end of a unix socket, as the kernel recorded it when it connected. */
+export function peerOf(fd: number): { readonly pid: number; readonly uid: number } {
+  const credentials = new Int32Array(3);
+  const size = Int32Array.of(credentials.byteLength);
+  const request = [fd, socketLevel, option.peerCredentials, credentials, size] as const;
+  call('identify the client', 'getsockopt', ...request);
+  const [pid = 0, uid = 0] = credentials;
+  return { pid, uid: uid >>> 0 };
+}
+
+/** Returns the descriptor of a datagram socket that is connected to a path such as /dev/log. */
+export function connectUnixDatagrams(path: string): number {
+  const purpose = `connect to ${path}`;
+  if (Buffer.byteLength(path) > unixPathBytesMax)
+    throw new SystemError(purpose, constants.errno.ENAMETOOLONG);
+  const name = Buffer.from(`\0\0${path}\0`);
+  name.writeUInt16LE(unixFamily);
+  const fd = call(purpose, 'socket', unixFamily, socketTypes.udp, 0);
+  return prepared(fd, () => call(purpose, 'connect', fd, name, name.length));
+}
+
+/**
+ * Sends a datagram, and waits while the receiver's queue is full. Only one call may wait on a
+ * descriptor. After `signal` aborts, the descriptor is not used again.
+ */
+export async function sendDatagram(
+  fd: number,
+  data: Uint8Array,
+  signal: AbortSignal,
+): Promise<void> {
+  for (;;) {
+    signal.throwIfAborted();
+    const result = tryCall('send', fd, data, data.length, noSignal);
+    if (result >= 0) return;
+    if (result !== -constants.errno.EAGAIN) throw new SystemError('send a datagram', -result);
+    await new Promise<void>((resolve) => {
+      const done = (): void => {
+        stop();
+        signal.removeEventListener('abort', done);
+        resolve();
+      };
+      const stop = onReady(fd, 'writable', done);
+      signal.addEventListener('abort', done);
+    });
+  }
+}
