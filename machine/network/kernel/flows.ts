@@ -1,0 +1,101 @@
+/** Deletes tracked connections, see linux/netfilter/nfnetlink_conntrack.h. */
+import { constants } from 'node:os';
+import { must } from '#lib/assert';
+import { readSysctl } from '#lib/linux/namespaces';
+import { isErrno, SystemError } from '#lib/linux/native';
+import { type NetlinkSocket, withNetlink } from '#lib/linux/netlink';
+import {
+  Attributes,
+  addressBytes,
+  attribute,
+  dumpFlag,
+  inet,
+  message,
+  nested,
+} from '#lib/linux/netlink-format';
+
+const command = { get: 0x101, delete: 0x102 } as const;
+const cta = { original: 1, reply: 2, id: 12, zone: 18, filter: 25 } as const;
+const tuple = { ip: 1, source4: 1, source6: 3 } as const;
+const filter = { replyFields: 2, source: 1 } as const;
+const headerBytes = 4;
+
+/** Each address is a walk through the kernel's table. For more, one list costs less. */
+const flushedAddressesMax = 8;
+/** The errors of this many deletions fit the default receive buffer. */
+const deletionsPerBatchMax = 128;
+
+const header = (family: number): Buffer => Buffer.of(family, 0, 0, 0);
+
+/** Deletes the connections whose replies come from one of the addresses. Errors: `SystemError`. */
+export async function deleteFlows(
+  netnsPath: string | undefined,
+  addresses: readonly string[],
+): Promise<void> {
+  // Even for an empty list, the kernel would walk the table that all namespaces share.
+  if (addresses.length === 0 || !hasFlows(netnsPath)) return;
+  const targets = addresses.map((text) => must(addressBytes(text), `${text} is an address`));
+  await withNetlink('netfilter', netnsPath, async (socket) => {
+    if (targets.length <= flushedAddressesMax && targets.every(({ length }) => length === 4)) {
+      const { failures } = await socket.send(targets.map(flush), 'slow');
+      if (failures.length === 0) return;
+    }
+    await deleteListed(socket, new Set(targets.map((target) => target.toString('hex'))));
+  });
+}
+
+function hasFlows(netnsPath: string | undefined): boolean {
+  try {
+    return readSysctl(netnsPath, 'net.netfilter.nf_conntrack_count') !== '0';
+  } catch (error) {
+    // The namespace is gone, or the kernel has not loaded connection tracking.
+    if (isErrno(error, 'ENOENT')) return false;
+    throw error;
+  }
+}
+
+/**
+ * Deletes the entries whose replies come from an IPv4 address. This is much faster than a list,
+ * which locks even the empty buckets of the table. Kernels that cannot filter a deletion take the
+ * address for an incomplete connection, and refuse it.
+ */
+function flush(address: Buffer): Buffer {
+  const reply = nested(cta.reply, nested(tuple.ip, attribute(tuple.source4, address)));
+  const fields = attribute(filter.replyFields, Buffer.of(filter.source, 0, 0, 0));
+  return message(command.delete, 0, header(inet), reply, nested(cta.filter, fields));
+}
+
+/** `targets` are addresses in hexadecimal. */
+async function deleteListed(socket: NetlinkSocket, targets: ReadonlySet<string>): Promise<void> {
+  // One request for all families, so that the kernel walks its table once.
+  const listed = await socket.dump(
+    message(command.get, dumpFlag, header(0)),
+    'slow',
+    ({ body }) => {
+      const reply = new Attributes(body, headerBytes).nested(cta.reply).nested(tuple.ip);
+      const source = reply.bytes(tuple.source4) ?? reply.bytes(tuple.source6);
+      return targets.has(source?.toString('hex') ?? '');
+    },
+  );
+  for (let at = 0; at < listed.length; at += deletionsPerBatchMax) {
+    const batch = listed.slice(at, at + deletionsPerBatchMax).map(({ body }) => deletion(body));
+    const { failures } = await socket.send(batch, 'slow');
+    // ENOENT: the connection has ended since it was listed.
+    const failure = failures.find(({ errno }) => errno !== constants.errno.ENOENT);
+    if (failure !== undefined)
+      throw new SystemError('delete a tracked connection', failure.errno, failure.text);
+  }
+}
+
+function deletion(entry: Buffer): Buffer {
+  const attributes = new Attributes(entry, headerBytes);
+  // Without this attribute, the message would delete all connections.
+  const original = must(attributes.bytes(cta.original), 'a connection has addresses');
+  // With the id, the kernel spares a newer connection between the same ports.
+  const identity = [cta.id, cta.zone].flatMap((type) => {
+    const data = attributes.bytes(type);
+    return data === undefined ? [] : [attribute(type, data)];
+  });
+  const family = header(entry.readUInt8(0));
+  return message(command.delete, 0, family, nested(cta.original, original), ...identity);
+}
