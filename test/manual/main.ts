@@ -1,0 +1,9 @@
+/** `npm run docs`: writes the references of commands, daemon options, labels and routes. */
+import { writeFileSync } from 'node:fs';
+import { referencePages } from './pages.ts';
+
+for (const { path, stored, current } of referencePages()) {
+  if (current === stored) continue;
+  writeFileSync(path, current);
+  process.stdout.write(`wrote ${path}\n`);
+}
