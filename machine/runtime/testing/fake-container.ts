@@ -45,11 +45,12 @@ const endingSignals = new Set(
 
 export class FakeContainerState {
   readonly request: ContainerRequest;
-  readonly program: FakeProgram;
+  program: FakeProgram;
   startedAt: string | undefined;
   exit: ExitStatus | undefined;
   readonly #clock: Clock;
-  readonly #createdAt: string;
+  #createdAt: string;
+  #pid = pidBase;
   readonly #onExit: (exit: ExitStatus) => void;
   #end = deferred<ExitStatus>();
   readonly #lines: (LogLine & { readonly timeMs: number })[] = [];
@@ -60,6 +61,8 @@ export class FakeContainerState {
   readonly input = new FakeInput();
   readonly sizes: TerminalSize[] = [];
   isPaused = false;
+  /** The size of what the program has written to its file system. */
+  writtenBytes = 0;
   /** Set by a rename. */
   name: string | undefined;
   resources: ResourceRequest;
@@ -80,6 +83,18 @@ export class FakeContainerState {
     this.#createdAt = new Date(clock.now()).toISOString();
   }
 
+  /** Puts a new container into the state that `info` describes, without events. */
+  restore({ state, pid, createdAt, startedAt, exit }: ContainerInfo): void {
+    this.#createdAt = createdAt;
+    this.#pid = pid;
+    if (state === 'created') return;
+    this.startedAt = startedAt;
+    this.isPaused = state === 'paused';
+    if (state === 'exited')
+      this.exit = exit ?? { code: 0, exitedAt: this.#now(), oomKilled: false };
+    else this.#attachments.begin('');
+  }
+
   /** Resolves when the current run ends. */
   get ended(): Promise<ExitStatus> {
     return this.#end.promise;
@@ -92,7 +107,7 @@ export class FakeContainerState {
   }
 
   start(): { pid: number } {
-    if (this.state === 'running') return { pid: pidBase };
+    if (this.state === 'running') return { pid: this.#pid };
     const { name } = this.request;
     const isRepeatable = this.request.isRestartable === true || this.exit?.isUnknown === true;
     if (this.exit !== undefined && isRepeatable) {
@@ -117,7 +132,7 @@ export class FakeContainerState {
     if (exitAfterMs !== undefined) {
       this.#timer = this.#clock.schedule(exitAfterMs, () => this.end(code, oomKilled));
     }
-    return { pid: pidBase };
+    return { pid: this.#pid };
   }
 
   /** Writes a line to the log. `text` includes the line feed. */
@@ -192,7 +207,7 @@ export class FakeContainerState {
       labels: request.labels,
       image: request.image,
       state,
-      pid: state === 'running' ? pidBase : 0,
+      pid: state === 'running' ? this.#pid : 0,
       createdAt: this.#createdAt,
       startedAt,
       exit,

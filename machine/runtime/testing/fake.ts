@@ -10,10 +10,11 @@ import { ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
 import { MemoryContent } from '../../images/content/testing/memory-content.ts';
-import { fullName, matchImages } from '../../images/match.ts';
+import { fullName, isIdOf, matchImages } from '../../images/match.ts';
 import { parseReference, referenceName } from '../../images/registry-client/reference.ts';
 import { sha256Digest } from '../../images/registry-client/registry.ts';
 import type {
+  ContainerInfo,
   ContainerRequest,
   Containers,
   ExecResult,
@@ -58,7 +59,7 @@ interface FakeFile {
 
 export class FakeRuntime implements Runtime {
   readonly content = new MemoryContent();
-  readonly features: RuntimeFeatures = {
+  features: RuntimeFeatures = {
     cgroupVersion: 2,
     controllers: new Set(['cpu', 'cpuset', 'io', 'memory', 'pids']),
     hasSwapLimit: true,
@@ -89,6 +90,34 @@ export class FakeRuntime implements Runtime {
     for (const name of options.registryImages ?? []) this.publish(name);
     this.images = this.#createImages();
     this.containers = this.#createContainers();
+  }
+
+  /** The local images. Tests assign it to begin with certain images. */
+  get imageFacts(): readonly ImageInfo[] {
+    return [...this.#images.values()];
+  }
+
+  set imageFacts(images: readonly ImageInfo[]) {
+    this.#images.clear();
+    for (const image of images) this.#images.set(image.name, image);
+  }
+
+  /** The containers. Tests assign it to begin with containers in certain states; no event is sent. */
+  get containerFacts(): readonly ContainerInfo[] {
+    return [...this.#containers.values()].map((container) => container.info());
+  }
+
+  set containerFacts(containers: readonly ContainerInfo[]) {
+    this.#containers.clear();
+    this.addContainers(...containers);
+  }
+
+  /** Adds containers in the states that `containers` describe, without events. */
+  addContainers(...containers: readonly ContainerInfo[]): void {
+    for (const info of containers) {
+      const { id, name, labels, image } = info;
+      this.#add({ ...info.request, id, name, labels, image }).restore(info);
+    }
   }
 
   /** Adds an image to its registry. */
@@ -133,7 +162,7 @@ export class FakeRuntime implements Runtime {
 
   /** Ends a running container, like a crash of its program. */
   end(id: string, code: number, oomKilled = false): void {
-    this.#get(id).end(code, oomKilled);
+    this.container(id).end(code, oomKilled);
   }
 
   /** The machine loses power: all containers end, with unknown exit codes. */
@@ -152,7 +181,7 @@ export class FakeRuntime implements Runtime {
   }
 
   devices(): Promise<readonly string[]> {
-    return Promise.resolve([]);
+    return Promise.resolve(['example.com/gpu=0']);
   }
 
   versions(): Promise<{ containerd: string; runc: string }> {
@@ -163,7 +192,8 @@ export class FakeRuntime implements Runtime {
     for (const listener of [...this.#listeners]) listener(event);
   }
 
-  #get(id: string): FakeContainerState {
+  /** Returns a container, so that a test can play its program. Throws `not_found`. */
+  container(id: string): FakeContainerState {
     const container = this.#containers.get(id);
     if (container === undefined) throw new ShoalError('not_found', `No such container: ${id}`);
     return container;
@@ -171,13 +201,13 @@ export class FakeRuntime implements Runtime {
 
   #find(reference: string): ImageInfo | undefined {
     const byName = this.#images.get(fullName(reference) ?? '');
-    return byName ?? matchImages(reference, [...this.#images.values()])[0];
+    return byName ?? matchImages(reference, this.imageFacts)[0];
   }
 
   #createImages(): Images {
     return {
       find: async (reference) => this.#find(reference),
-      list: async () => [...this.#images.values()],
+      list: async () => this.imageFacts,
       damaged: () => [],
       pull: async (reference, _auth, signal, onProgress) => {
         signal.throwIfAborted();
@@ -209,8 +239,12 @@ export class FakeRuntime implements Runtime {
         if (info === undefined) {
           throw new ShoalError('not_found', `No such image: ${reference}`);
         }
-        this.#images.delete(info.name);
-        return { untagged: [info.name], deleted: [info.configDigest] };
+        const all = this.imageFacts.filter(
+          ({ configDigest }) => configDigest === info.configDigest,
+        );
+        const untagged = (isIdOf(info, reference) ? all : [info]).map(({ name }) => name);
+        for (const name of untagged) this.#images.delete(name);
+        return { untagged, deleted: untagged.length === all.length ? [info.configDigest] : [] };
       },
     };
   }
@@ -253,14 +287,20 @@ export class FakeRuntime implements Runtime {
       const why = `image ${request.image} is not on this node: pull it first`;
       throw new ShoalError('not_found', `container ${request.name}: ${why}`);
     }
-    const program = this.#options.program?.(request) ?? {};
-    const onExit = (exit: ExitStatus): void => this.emit({ kind: 'exit', id: request.id, exit });
-    this.#containers.set(request.id, new FakeContainerState(request, program, this.#clock, onExit));
+    this.#add(request);
     this.emit({ kind: 'create', id: request.id });
   }
 
+  #add(request: ContainerRequest): FakeContainerState {
+    const program = this.#options.program?.(request) ?? {};
+    const onExit = (exit: ExitStatus): void => this.emit({ kind: 'exit', id: request.id, exit });
+    const container = new FakeContainerState(request, program, this.#clock, onExit);
+    this.#containers.set(request.id, container);
+    return container;
+  }
+
   #start(id: string): { pid: number } {
-    const container = this.#get(id);
+    const container = this.container(id);
     const isNew = container.state !== 'running';
     const started = container.start();
     if (isNew) this.emit({ kind: 'start', id });
@@ -268,7 +308,7 @@ export class FakeRuntime implements Runtime {
   }
 
   async #stop(id: string, graceMs: number): Promise<ExitStatus> {
-    const container = this.#get(id);
+    const container = this.container(id);
     if (container.exit !== undefined) return container.exit;
     if (container.startedAt === undefined) {
       const exitedAt = new Date(this.#clock.now()).toISOString();
@@ -281,7 +321,7 @@ export class FakeRuntime implements Runtime {
   }
 
   async #exec(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    const container = this.#get(id);
+    const container = this.container(id);
     if (container.state !== 'running') throw notRunning(id);
     const {
       afterMs = 0,
@@ -301,13 +341,13 @@ export class FakeRuntime implements Runtime {
       start: async (id) => this.#start(id),
       wait: async (id, signal) => {
         signal.throwIfAborted();
-        const container = this.#get(id);
+        const container = this.container(id);
         return container.exit ?? abortable(container.ended, signal);
       },
       stop: (id, graceMs) => this.#stop(id, graceMs),
       kill: async (id, signal) => {
         const number = signalNumber(signal);
-        const container = this.#get(id);
+        const container = this.container(id);
         if (container.state !== 'running') throw notRunning(id);
         this.emit({ kind: 'kill', id, signal: number });
         container.signal(number);
@@ -319,8 +359,8 @@ export class FakeRuntime implements Runtime {
         this.#containers.delete(id);
       },
       inspect: async (id) => this.#containers.get(id)?.info(),
-      list: async () => [...this.#containers.values()].map((container) => container.info()),
-      writtenBytes: async () => 0,
+      list: async () => this.containerFacts,
+      writtenBytes: async (id) => this.#containers.get(id)?.writtenBytes ?? 0,
       logs: (id, query, signal) => this.#logs(id, query, signal),
       logAttributes: async (id) => {
         const request = this.#containers.get(id)?.request;
@@ -328,33 +368,33 @@ export class FakeRuntime implements Runtime {
       },
       exec: (id, command, timeoutMs) => this.#exec(id, command, timeoutMs),
       startProcess: async (id, request) => {
-        const { state, program } = this.#get(id);
+        const { state, program } = this.container(id);
         if (state !== 'running') throw notRunning(id);
         const process = new FakeProcess(request);
         program.process?.(process);
         return process;
       },
-      attach: async (id) => this.#get(id).attach(),
+      attach: async (id) => this.container(id).attach(),
       resize: async (id, size) => {
-        this.#get(id).sizes.push(size);
+        this.container(id).sizes.push(size);
       },
       pause: async (id) => {
-        const container = this.#get(id);
+        const container = this.container(id);
         if (container.state !== 'running') throw notRunning(id);
         container.isPaused = true;
       },
       resume: async (id) => {
-        this.#get(id).isPaused = false;
+        this.container(id).isPaused = false;
       },
       processIds: async (id) => {
-        const { pid } = this.#get(id).info();
+        const { pid } = this.container(id).info();
         return pid === 0 ? [] : [pid];
       },
       rename: async (id, name) => {
-        this.#get(id).name = name;
+        this.container(id).name = name;
       },
       update: async (id, resources) => {
-        this.#get(id).resources = resources;
+        this.container(id).resources = resources;
       },
       cgroup: async (id) => ({ version: 2, directoryOf: () => `/sys/fs/cgroup/${id}` }),
       openRoot: async () => openFakeRoot(this.rootDirectory),
@@ -368,6 +408,6 @@ export class FakeRuntime implements Runtime {
     query: LogQuery,
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogLine[]> {
-    yield* this.#get(id).logs(query, signal);
+    yield* this.container(id).logs(query, signal);
   }
 }
