@@ -348,11 +348,14 @@ describe('starting and stopping the API server', () => {
 });
 
 describe('answers that never wait', () => {
-  test('info and version: the runtime hangs → answered without its information', async () => {
+  test('info and version: the runtime hangs → answered without its information', async (t) => {
     const clock = new FakeClock();
     const harness = await Harness.start(clock);
     try {
-      harness.backend.runtime.hangs = true;
+      const { runtime } = harness.backend;
+      const hang = () => deferred<never>().promise;
+      for (const call of ['versions', 'devices'] as const) t.mock.method(runtime, call, hang);
+      for (const part of [runtime.images, runtime.containers]) t.mock.method(part, 'list', hang);
       for (const path of ['/info', '/version']) {
         const pending = clock.pendingCount;
         const reply = harness.call('GET', path);

@@ -86,9 +86,7 @@ describe('docker client', { skip }, () => {
     const { runtime } = harness.backend;
     runtime.imageFacts = [makeImage('docker.io/library/busybox:latest')];
     runtime.containerFacts = [makeContainer('c'.repeat(64), 'web.1.t1')];
-    runtime.logLines = [
-      { stream: 'stdout', timestamp: '2026-01-01T00:00:00Z', data: Buffer.from('hello\n') },
-    ];
+    runtime.container('c'.repeat(64)).write('stdout', 'hello\n');
     stopPlaying = playCluster(harness);
   });
   after(async () => {

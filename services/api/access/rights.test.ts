@@ -57,7 +57,12 @@ function namesFor({ pattern }: Route): readonly string[] {
 function state(): unknown {
   const { view } = backend.store;
   const tables = [view.service, view.network, view.secret, view.config, view.node, view.cluster];
-  return [...tables.map((table) => table.all()), view.resource.all(), [...backend.runtime.calls]];
+  return [
+    ...tables.map((table) => table.all()),
+    view.resource.all(),
+    backend.runtime.containerFacts,
+    backend.runtime.imageFacts,
+  ];
 }
 
 describe('rights', () => {

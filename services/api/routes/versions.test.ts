@@ -4,9 +4,8 @@ import { parsePlatform } from '#machine/images/registry-client/platform';
 import { requestOf } from '#machine/network/bridge/testing/fake-bridges';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { isObject } from '../convert/codec.ts';
-import { busybox, fillRuntime } from '../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../testing/harness.ts';
-import { makeImage } from '../testing/objects.ts';
+import { busybox, fillRuntime, makeImage } from '../testing/objects.ts';
 import { filters } from '../testing/reading.ts';
 import { statusJson } from './network/status.ts';
 
@@ -21,7 +20,7 @@ function useHarness(): void {
       blobs: [{ digest: 'sha256:1', size: 700 }],
       manifest: { digest: 'sha256:2', size: 30 },
     };
-    runtime.imageFacts[0] = makeImage(busybox, 'a', stored);
+    runtime.imageFacts = runtime.imageFacts.with(0, makeImage(busybox, 'a', stored));
     await harness.call('POST', '/networks/create', { body: { Name: 'lan' } });
   });
   afterEach(() => harness.stop());
@@ -95,9 +94,9 @@ describe('images of API 1.52', () => {
 
   test('another platform → inspect, history, save and rm find no image', async () => {
     const [arm, amd] = [platform('arm64'), platform('amd64')];
-    const { imageFacts } = harness.backend.runtime;
+    const { runtime } = harness.backend;
     const config = { ...plainImageConfig, platform: parsePlatform('amd64') };
-    imageFacts[1] = makeImage('localhost:5000/team/app:1.2', 'd', { config });
+    runtime.addImage('localhost:5000/team/app:1.2', { config });
     const app = '/v1.52/images/localhost:5000/team/app:1.2';
     for (const [method, start] of [
       ['GET', `${app}/json?platform`],
@@ -130,7 +129,7 @@ describe('images of API 1.52', () => {
 
   test('df → unused objects are reclaimable, and only the wanted types are summed', async () => {
     const { runtime } = harness.backend;
-    for (const { id } of runtime.containerFacts) runtime.written.set(id, 10);
+    for (const { id } of runtime.containerFacts) runtime.container(id).writtenBytes = 10;
     const usage = await harness.get('/v1.52/system/df?type=image&type=container');
     assert.deepEqual(
       [usage.ImageUsage, usage.ContainerUsage, usage.VolumeUsage],

@@ -12,6 +12,7 @@ import { NodeContainers } from '#machine/containers/containers';
 import type { Requester } from '#machine/containers/exec-record';
 import { registrySettings } from '#machine/images/registry-client/settings';
 import { fakeBridges } from '#machine/network/bridge/testing/fake-bridges';
+import { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { Registries } from '#machine/runtime/types';
 import { allocateNetwork } from '#manager/allocator/network/allocate';
 import { Releases } from '#manager/allocator/releases';
@@ -39,7 +40,6 @@ import type {
   VolumeInfo,
 } from '../backend.ts';
 import { FakeImageTransfers } from './fake-image-transfers.ts';
-import { FakeRuntime } from './fake-runtime.ts';
 import { FakeStandalone } from './fake-standalone.ts';
 import { fakeVolumes } from './fake-volumes.ts';
 import { clusterId, managerId } from './objects.ts';
@@ -111,7 +111,7 @@ export type SwarmRole = 'manager' | 'worker' | 'outside';
 
 export class FakeBackend implements Backend {
   swarmRole: SwarmRole = 'manager';
-  readonly runtime = new FakeRuntime();
+  readonly runtime: FakeRuntime;
   readonly #events: EventLog;
   readonly #controlDeps: ReturnType<typeof controlDeps>;
   readonly store: MemoryStore;
@@ -157,6 +157,7 @@ export class FakeBackend implements Backend {
   control: Client<typeof ControlService>;
 
   constructor(clock: Clock) {
+    this.runtime = new FakeRuntime({}, { clock });
     this.#events = new EventLog({ laneBytesMax: 100_000 }, { clock, catchUp: async () => {} });
     this.store = createTestStore(clock, {}, nullLogger, this.#events);
     this.#controlDeps = controlDeps(this.store, clock);

@@ -1,5 +1,6 @@
 /** Creates complete nodes, tasks, images and containers for tests. */
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
+import type { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { ContainerInfo, ContainerRequest, ImageInfo } from '#machine/runtime/types';
 import {
   Annotations,
@@ -133,4 +134,20 @@ export function webSpec(overrides: Readonly<Record<string, unknown>> = {}) {
     Mode: { Replicated: { Replicas: 2 } },
     ...overrides,
   };
+}
+
+export const busybox = 'docker.io/library/busybox:latest';
+
+/** Adds two images, two running containers and one that has exited. */
+export function fillRuntime(runtime: FakeRuntime): void {
+  runtime.imageFacts = [makeImage(busybox), makeImage('localhost:5000/team/app:1.2', 'd')];
+  runtime.containerFacts = [
+    makeContainer('abc1'.padEnd(64, '0'), 'web.1.t1'),
+    makeContainer('abc2'.padEnd(64, '0'), 'web.2.t2', {
+      state: 'exited',
+      exit: { code: 3, exitedAt: '2025-12-31T23:59:00Z', oomKilled: false },
+      createdAt: '2025-12-31T23:50:00Z',
+    }),
+    makeContainer('def3'.padEnd(64, '0'), 'db.1.t3', { labels: { tier: 'back' } }),
+  ];
 }

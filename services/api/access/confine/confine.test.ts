@@ -321,7 +321,7 @@ describe('confinement', () => {
     const { Id } = await site.post(path, { Cmd: ['sh', 'hunter2'], Privileged: true });
     for (const action of ['start', 'resize'])
       await olga.refused(404, /No such exec/, `POST /exec/${Id}/${action}`, {});
-    runtime.containerFacts.push(
+    runtime.addContainers(
       makeContainer('d'.repeat(64), 'alone', { labels: named('shop', '').Labels }),
     );
     await olga.refused(404, /No such container/, 'GET /containers/alone/json');

@@ -136,9 +136,7 @@ export class Site {
     await store.update((tx) => tx.create('task', task));
     assigned.push(task);
     const id = String(assigned.length).padStart(64, 'c');
-    runtime.containerFacts.push(
-      makeContainer(id, spec.Name, { labels: { [taskIdLabel]: task.id } }),
-    );
+    runtime.addContainers(makeContainer(id, spec.Name, { labels: { [taskIdLabel]: task.id } }));
     return task.id;
   }
 

@@ -6,9 +6,9 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import type { Registries } from '#machine/runtime/types';
 import { NodeDescription, NodeVolume, Service, TaskState } from '#proto/gen/swarm';
 import { renderUnlockKey } from '#proto/model/unlock-key';
-import { busybox } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import {
+  busybox,
   clusterId,
   makeImage,
   makeTask,

@@ -3,8 +3,8 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pack } from 'tar-stream';
-import { fillRuntime } from '../../testing/fake-runtime.ts';
-import { Harness, type Reply } from '../../testing/harness.ts';
+import { Harness, type Loose, type Reply } from '../../testing/harness.ts';
+import { fillRuntime } from '../../testing/objects.ts';
 
 const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
 let harness: Harness;
@@ -51,18 +51,18 @@ test('archive: PUT → the files are there', async () => {
   assert.equal(await readFile(join(root, 'srv/new'), 'utf8'), 'text');
 });
 
-test('export and changes → all files, and what differs from the image', async () => {
+test('export and changes → all files, and what differs from the image', async (t) => {
   const { text, status } = await harness.call('GET', '/containers/abc1/export');
   assert.equal(status, 200);
   assert.match(text, /^srv\/\0.*srv\/page\0/s);
   const list = async (): Promise<unknown> =>
     (await harness.call('GET', '/containers/abc1/changes')).value;
   assert.equal(await list(), null);
-  harness.backend.runtime.changes = [
+  t.mock.method(harness.backend.runtime.containers, 'changes', async () => [
     { path: '/etc', kind: 'changed' },
     { path: '/etc/new', kind: 'added' },
     { path: '/old', kind: 'deleted' },
-  ];
+  ]);
   assert.deepEqual(await list(), [
     { Path: '/etc', Kind: 0 },
     { Path: '/etc/new', Kind: 1 },
@@ -84,16 +84,18 @@ test('archive: wrong requests → status and text of Docker', async () => {
   assert.equal(await outcome('PUT', url('/srv/page')), '400 extraction point is not a directory');
 });
 
-test('commit → an image with the changed configuration; the container waits meanwhile', async () => {
+test('commit → an image with the changed configuration; the container waits meanwhile', async (t) => {
   const { runtime } = harness.backend;
-  runtime.calls.length = 0;
+  const container = runtime.container('abc1'.padEnd(64, '0'));
+  const commit = t.mock.method(runtime.containers, 'commit', async () => {
+    assert.equal(container.state, 'paused');
+    return 'sha256:new';
+  });
   const query = '?container=abc1&repo=me/app&tag=2&comment=c&changes=ENV%20A=1&changes=CMD%20x';
   const { status, value } = await harness.call('POST', `/commit${query}`);
   assert.deepEqual([status, value], [201, { Id: 'sha256:new' }]);
-  const id = 'abc1'.padEnd(64, '0');
-  const [pause, commit = '', resume] = runtime.calls;
-  assert.deepEqual([pause, resume], [`pause ${id}`, `resume ${id}`]);
-  const request = JSON.parse(commit.replace(`commit ${id} `, ''));
+  assert.equal(container.state, 'running');
+  const request: Loose = commit.mock.calls[0]?.arguments[1];
   assert.equal(request.name, 'docker.io/me/app:2');
   assert.equal(request.comment, 'c');
   assert.ok(request.config.Env.includes('A=1'));

@@ -5,9 +5,8 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import { Duration } from '#proto/gen/google';
 import { ContainerSpec, Mount, MountType, Task, TaskSpec } from '#proto/gen/swarm';
-import { busybox, fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
-import { makeContainer, makeImage } from '../../testing/objects.ts';
+import { busybox, fillRuntime, makeContainer, makeImage } from '../../testing/objects.ts';
 import { chunk, filters, runPending } from '../../testing/reading.ts';
 
 let harness: Harness;
@@ -260,7 +259,7 @@ describe('containers', () => {
   test('size: requested → bytes written by the container, and the same plus its image', async () => {
     const { runtime } = harness.backend;
     const id = 'abc1'.padEnd(64, '0');
-    runtime.written.set(id, 1_000);
+    runtime.container(id).writtenBytes = 1_000;
     const sizeOf = ({ SizeRw, SizeRootFs }: Loose) => [SizeRw, SizeRootFs];
     const query = filters({ id: [id] });
     for (const [path, expected] of [
@@ -273,8 +272,12 @@ describe('containers', () => {
     }
   });
 
-  test('kill and stop: running → done; not running → 409, 304', async () => {
-    const { calls } = harness.backend.runtime;
+  test('kill and stop: running → done; not running → 409, 304', async (t) => {
+    const { runtime } = harness.backend;
+    const kills = t.mock.method(runtime.containers, 'kill', async () => undefined);
+    // The container keeps running, so that it can be stopped several times.
+    const exit = { code: 0, exitedAt: '2026-01-01T00:00:00Z', oomKilled: false };
+    const stops = t.mock.method(runtime.containers, 'stop', async () => exit);
     const id = 'abc1'.padEnd(64, '0');
     const kill = await harness.call('POST', '/containers/abc1/kill?signal=HUP');
     assert.equal(kill.status, 204);
@@ -282,16 +285,22 @@ describe('containers', () => {
     assert.equal((await harness.call('POST', '/containers/abc1/stop?t=0')).status, 204);
     // Without a limit, the container may take any time.
     assert.equal((await harness.call('POST', '/containers/abc1/stop?t=-1')).status, 204);
-    const stops = ['3000', '0', 'Infinity'].map((grace) => `stop ${id} ${grace}`);
-    assert.deepEqual(calls, [`kill ${id} HUP`, ...stops]);
+    const calls = [...kills.mock.calls, ...stops.mock.calls].map((call) =>
+      call.arguments.join(' '),
+    );
+    assert.deepEqual(
+      calls,
+      ['HUP', 3000, 0, Infinity].map((argument) => `${id} ${argument}`),
+    );
     const dead = await harness.call('POST', '/containers/abc2/kill');
     assert.equal(dead.status, 409);
     assert.match(dead.text, /is not running/);
     assert.equal((await harness.call('POST', '/containers/abc2/stop')).status, 304);
   });
 
-  test('stop: no time given → the grace period in the current spec of its service', async () => {
+  test('stop: no time given → the grace period in the current spec of its service', async (t) => {
     const { backend } = harness;
+    const stops = t.mock.method(backend.runtime.containers, 'stop');
     const [first, second, ...others] = backend.runtime.containerFacts;
     const [web, db] = [must(first, 'one'), must(others[0] ?? second, 'another')];
     const labels = { 'com.docker.swarm.task.id': 't1' };
@@ -308,7 +317,13 @@ describe('containers', () => {
     } finally {
       backend.assigned = [];
     }
-    assert.deepEqual(backend.runtime.calls, [`stop ${web.id} 45000`, `stop ${db.id} 20000`]);
+    assert.deepEqual(
+      stops.mock.calls.map((call) => call.arguments),
+      [
+        [web.id, 45_000],
+        [db.id, 20_000],
+      ],
+    );
   });
 
   test('inspect: the container of a task → the DNS settings, hosts and mounts of its spec', async (t) => {
@@ -340,8 +355,7 @@ describe('containers', () => {
     assert.equal(response.statusCode, 200);
     const body = chunk(response);
     await runPending();
-    const exit = { code: 7, exitedAt: '2026-01-01T00:00:00Z', oomKilled: false };
-    harness.backend.runtime.emit({ kind: 'exit', id: 'abc1'.padEnd(64, '0'), exit });
+    harness.backend.runtime.end('abc1'.padEnd(64, '0'), 7);
     assert.deepEqual(JSON.parse(await body), { StatusCode: 7 });
     assert.deepEqual(
       (await harness.call('POST', '/containers/abc2/wait')).text,
@@ -350,11 +364,13 @@ describe('containers', () => {
     assert.equal((await harness.call('POST', '/containers/abc2/wait?condition=x')).status, 400);
   });
 
-  test('logs: both streams with times → one frame per line', async () => {
-    harness.backend.runtime.logLines = [
-      { stream: 'stdout', timestamp: '2026-01-01T00:00:00.000000001Z', data: Buffer.from('a\n') },
-      { stream: 'stderr', timestamp: '2026-01-01T00:00:01Z', data: Buffer.from('b\n') },
-    ];
+  test('logs: both streams with times → one frame per line', async (t) => {
+    const logs = t.mock.method(harness.backend.runtime.containers, 'logs', async function* () {
+      yield [
+        { stream: 'stdout', timestamp: '2026-01-01T00:00:00.000000001Z', data: Buffer.from('a\n') },
+        { stream: 'stderr', timestamp: '2026-01-01T00:00:01Z', data: Buffer.from('b\n') },
+      ];
+    });
     const query =
       'stdout=1&stderr=1&timestamps=1&tail=5&since=1767225600.5&until=2026-01-02T00:00:00Z';
     const { text, headers } = await harness.call('GET', `/containers/abc1/logs?${query}`);
@@ -366,7 +382,7 @@ describe('containers', () => {
       `\x01\0\0\0\0\0\0${String.fromCharCode(first.length)}${first}` +
         `\x02\0\0\0\0\0\0${String.fromCharCode(second.length)}${second}`,
     );
-    assert.deepEqual(harness.backend.runtime.lastLogQuery, {
+    assert.deepEqual(logs.mock.calls[0]?.arguments[1], {
       stdout: true,
       stderr: true,
       follow: false,
@@ -377,14 +393,15 @@ describe('containers', () => {
     });
   });
 
-  test('logs: details → before each text; the driver keeps no cache → refused', async () => {
+  test('logs: details → before each text; the driver keeps no cache → refused', async (t) => {
     const { runtime } = harness.backend;
-    runtime.logLines = [{ stream: 'stdout', timestamp: '', data: Buffer.from('a\n') }];
+    runtime.container('abc1'.padEnd(64, '0')).write('stdout', 'a\n');
+    t.mock.method(runtime.containers, 'logAttributes', async () => ({ tag: 'a b', label: '1,2' }));
     const { text } = await harness.call('GET', '/containers/abc1/logs?stdout=1&details=1');
     assert.equal(text.slice(8), 'label=1%2C2,tag=a+b a\n');
     const log = { driver: 'syslog', options: { 'cache-disabled': 'true' } };
     const sent = makeContainer('fff2'.padEnd(64, '0'), 'sent');
-    runtime.containerFacts.push({ ...sent, request: { ...sent.request, log } });
+    runtime.addContainers({ ...sent, request: { ...sent.request, log } });
     const refused = await harness.call('GET', '/containers/sent/logs?stdout=1');
     assert.equal(refused.status, 501);
     assert.match(refused.text, /configured logging driver does not support reading/);
@@ -393,8 +410,8 @@ describe('containers', () => {
   test('logs: of a terminal → raw; no stream chosen, invalid times → 400', async () => {
     const { runtime } = harness.backend;
     const tty = makeContainer('fff1'.padEnd(64, '0'), 'tty');
-    runtime.containerFacts.push({ ...tty, request: { ...tty.request, tty: true } });
-    runtime.logLines = [{ stream: 'stdout', timestamp: '', data: Buffer.from('raw') }];
+    runtime.addContainers({ ...tty, request: { ...tty.request, tty: true } });
+    runtime.container(tty.id).write('stdout', 'raw');
     const { text, headers } = await harness.call('GET', '/containers/tty/logs?stdout=1');
     assert.equal(text, 'raw');
     assert.equal(headers['content-type'], 'application/vnd.docker.raw-stream');

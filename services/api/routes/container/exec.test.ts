@@ -5,10 +5,11 @@ import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { type FakeProcess, writeUntilFull } from '#machine/runtime/testing/fake-process';
-import { fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
+import { fillRuntime } from '../../testing/objects.ts';
 
 const container = '/containers/web.1.t1';
+const containerId = 'abc1'.padEnd(64, '0');
 const upgrade = 'Connection: Upgrade\r\nUpgrade: tcp\r\n';
 
 describe('commands in containers', async () => {
@@ -19,8 +20,10 @@ describe('commands in containers', async () => {
   beforeEach(() => {
     fillRuntime(runtime);
     process = undefined;
-    runtime.onProcess = (started) => {
-      process = started;
+    runtime.container(containerId).program = {
+      process: (started) => {
+        process = started;
+      },
     };
   });
 
@@ -137,8 +140,13 @@ describe('commands in containers', async () => {
   });
 
   test('start fails → the reason as output, exit code 127; detached → an error', async () => {
-    runtime.onProcess = () => {
-      throw new ShoalError('failed_precondition', 'exec: "ls": executable file not found in $PATH');
+    runtime.container(containerId).program = {
+      process: () => {
+        throw new ShoalError(
+          'failed_precondition',
+          'exec: "ls": executable file not found in $PATH',
+        );
+      },
     };
     const id = await create();
     const client = new RawClient(harness.socketPath, `/exec/${id}/start`, '{}', upgrade);
@@ -188,7 +196,7 @@ test('the daemon stops during a command → the client reads why, and the termin
   const { runtime } = harness.backend;
   fillRuntime(runtime);
   const starting = new Promise<FakeProcess>((resolve) => {
-    runtime.onProcess = resolve;
+    runtime.container(containerId).program = { process: resolve };
   });
   const body = { Cmd: ['sh'], Tty: true, AttachStdin: true, AttachStdout: true };
   const { value } = await harness.call('POST', `${container}/exec`, { body });

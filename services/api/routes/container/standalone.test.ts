@@ -4,9 +4,8 @@ import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { plainRecord } from '#machine/containers/standalone/testing/records';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
-import { busybox } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
-import { makeContainer, makeImage } from '../../testing/objects.ts';
+import { busybox, makeContainer, makeImage } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';
 
 const tasks = 'b'.repeat(64);
@@ -27,8 +26,9 @@ describe('standalone containers', () => {
     standalone.isChanged = true;
     standalone.refusal = undefined;
     const labels = { 'com.docker.swarm.service.name': 'web' };
+    const exit = { code: 1, exitedAt: '2025-12-31T01:00:00Z', oomKilled: false };
     backend.runtime.containerFacts = [
-      makeContainer(mine, 'debug', { state: 'exited', createdAt: '2025-12-31T00:00:00Z' }),
+      makeContainer(mine, 'debug', { state: 'exited', exit, createdAt: '2025-12-31T00:00:00Z' }),
       makeContainer(tasks, 'web.1.t1', { labels }),
     ];
     const record = plainRecord({ id: mine, hasStarted: true, restarts: 2, error: 'no manager' });
@@ -156,7 +156,7 @@ describe('standalone containers', () => {
   });
 
   test('prune → removes stopped standalone containers only, and returns the freed space', async () => {
-    harness.backend.runtime.written.set(mine, 5);
+    harness.backend.runtime.container(mine).writtenBytes = 5;
     assert.equal(
       await call('POST', '/containers/prune'),
       `200 {"ContainersDeleted":["${mine}"],"SpaceReclaimed":5}`,
@@ -189,7 +189,7 @@ describe('standalone containers', () => {
     assert.deepEqual(shown.HostConfig.RestartPolicy, { Name: 'on-failure', MaximumRetryCount: 5 });
     assert.deepEqual(Object.keys(shown.NetworkSettings.Networks), ['bridge']);
     const [first]: Loose = await harness.get(`/containers/json?${filters({ name: ['debug'] })}`);
-    assert.match(first.Status, /^Restarting \(0\)/);
+    assert.match(first.Status, /^Restarting \(1\)/);
   });
 
   test('logs: log driver none → refused', async () => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, beforeEach, describe, test } from 'node:test';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import { fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose, type Reply } from '../../testing/harness.ts';
+import { fillRuntime } from '../../testing/objects.ts';
 import { chunk } from '../../testing/reading.ts';
 
+const cgroup = `/sys/fs/cgroup/${'abc1'.padEnd(64, '0')}`;
 const path = '/containers/web.1.t1/stats';
 
 describe('statistics of containers', async () => {
@@ -21,8 +22,8 @@ describe('statistics of containers', async () => {
     kernelFiles.clear();
     kernelFiles.set('/proc/4711/net/dev', 'eth0: 1 2 3 4 0 0 0 0 5 6 7 8');
     kernelFiles.set('/proc/stat', 'cpu 1 0 0 0 0 0 0\ncpu0 1\n');
-    kernelFiles.set('/cgroup/cpu.stat', 'usage_usec 20\n');
-    kernelFiles.set('/cgroup/memory.current', '10');
+    kernelFiles.set(`${cgroup}/cpu.stat`, 'usage_usec 20\n');
+    kernelFiles.set(`${cgroup}/memory.current`, '10');
     kernelFiles.set('/proc/meminfo', 'MemTotal: 1 kB');
   });
 

@@ -1,18 +1,17 @@
 import assert from 'node:assert/strict';
-import { after, before, beforeEach, describe, test } from 'node:test';
+import { after, before, beforeEach, describe, type TestContext, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { parseImageConfig } from '#machine/images/registry-client/image-config';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
-import type { Registries } from '#machine/runtime/types';
+import type { Images, Registries } from '#machine/runtime/types';
 import { ImageLocation, NodeImage } from '#proto/gen/shoal';
 import { ContainerSpec, Mount, MountType, Task, TaskSpec } from '#proto/gen/swarm';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { silentRegistries } from '../../testing/fake-backend.ts';
-import { busybox, fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
-import { makeContainer, makeImage } from '../../testing/objects.ts';
+import { busybox, fillRuntime, makeContainer, makeImage } from '../../testing/objects.ts';
 import { filters, lines, runPending } from '../../testing/reading.ts';
 import { checkPlatform } from './find-image.ts';
 
@@ -28,6 +27,11 @@ after(() => harness.stop());
 function refill(): void {
   fillRuntime(harness.backend.runtime);
   harness.backend.registries = silentRegistries;
+}
+
+/** Plays the registry until the test ends. */
+function onPull(t: TestContext, pull: Images['pull']): void {
+  t.mock.method(harness.backend.runtime.images, 'pull', pull);
 }
 
 describe('images', () => {
@@ -110,7 +114,7 @@ describe('images', () => {
     );
   });
 
-  test('platform: the local image has another one → 404, so that the client pulls', async () => {
+  test('platform: the local image has another one → 404, so that the client pulls', async (t) => {
     const { backend } = harness;
     const config = parseImageConfig(Buffer.from('{"os":"linux","architecture":"amd64"}'), 'image');
     backend.runtime.imageFacts = [makeImage(busybox, 'a', { config })];
@@ -123,10 +127,10 @@ describe('images', () => {
       code: 'invalid_argument',
     });
     let requested: unknown;
-    backend.runtime.onPull = async (reference, _auth, _progress, options) => {
+    onPull(t, async (reference, _auth, _signal, _progress, options) => {
       requested = options;
       return makeImage(reference);
-    };
+    });
     await harness.call('POST', '/images/create?fromImage=busybox&platform=linux%2Farm64');
     assert.deepEqual(requested, { platform: 'linux/arm64' });
   });
@@ -143,40 +147,29 @@ describe('images', () => {
   });
 
   test('load: an archive larger than any JSON body → streamed', async () => {
-    const raw = Buffer.alloc(6_000_000);
+    // An archive of the fake runtime is a list of names. This one has its only name at the end.
+    const raw = 'loaded'.padStart(6_000_000, '\n');
     const headers = { 'content-type': 'application/x-tar' };
     const { status, text } = await harness.call('POST', '/images/load', { raw, headers });
     assert.equal(status, 200);
     assert.deepEqual(lines(text), [{ stream: 'Loaded image: loaded:latest\n' }]);
-    assert.deepEqual(harness.backend.runtime.calls, ['import 6000000']);
   });
 
-  test('load: the archive names no image → its id', async () => {
-    const { runtime } = harness.backend;
-    const before = runtime.importedName;
-    runtime.importedName = `sha256:${'c'.repeat(64)}`;
-    try {
-      const { text } = await harness.call('POST', '/images/load', { raw: Buffer.alloc(1) });
-      assert.deepEqual(lines(text), [{ stream: `Loaded image ID: ${runtime.importedName}\n` }]);
-    } finally {
-      runtime.importedName = before;
-    }
+  test('load: the archive names no image → its id', async (t) => {
+    const id = `sha256:${'c'.repeat(64)}`;
+    t.mock.method(harness.backend.runtime.images, 'importArchive', async () => [id]);
+    const { text } = await harness.call('POST', '/images/load', { raw: Buffer.alloc(1) });
+    assert.deepEqual(lines(text), [{ stream: `Loaded image ID: ${id}\n` }]);
   });
 
-  test('load: invalid archive → an error line, as in Docker', async () => {
-    const { runtime } = harness.backend;
-    runtime.importError = new ShoalError('invalid_argument', 'not an image archive');
-    try {
-      const raw = Buffer.from('abc');
-      const { status, text } = await harness.call('POST', '/images/load', { raw });
-      const message = 'not an image archive';
-      assert.deepEqual(
-        [status, lines(text)],
-        [200, [{ errorDetail: { message }, error: message }]],
-      );
-    } finally {
-      runtime.importError = undefined;
-    }
+  test('load: invalid archive → an error line, as in Docker', async (t) => {
+    t.mock.method(harness.backend.runtime.images, 'importArchive', async () => {
+      throw new ShoalError('invalid_argument', 'not an image archive');
+    });
+    const raw = Buffer.from('abc');
+    const { status, text } = await harness.call('POST', '/images/load', { raw });
+    const message = 'not an image archive';
+    assert.deepEqual([status, lines(text)], [200, [{ errorDetail: { message }, error: message }]]);
   });
 
   test('delete: in use → 409; unused → what was removed', async () => {
@@ -280,14 +273,13 @@ describe('images', () => {
     assert.deepEqual(cache.value, { CachesDeleted: null, SpaceReclaimed: 0 });
   });
 
-  test('pull: progress and credentials → a line each, the result last', async () => {
-    const { runtime } = harness.backend;
+  test('pull: progress and credentials → a line each, the result last', async (t) => {
     let seen: unknown;
-    runtime.onPull = async (reference, credentials, progress) => {
+    onPull(t, async (reference, credentials, _signal, progress) => {
       seen = { reference, credentials };
-      progress({ id: 'layer1', status: 'Downloading', current: 1, total: 2 });
+      progress?.({ id: 'layer1', status: 'Downloading', current: 1, total: 2 });
       return makeImage(reference, 'e');
-    };
+    });
     const headers = { 'x-registry-auth': auth };
     const path = '/images/create?fromImage=alpine&tag=3.20';
     const { status, text } = await harness.call('POST', path, { headers });
@@ -304,36 +296,34 @@ describe('images', () => {
     ]);
   });
 
-  test('pull: a digest as tag → pulled by digest', async () => {
-    const { runtime } = harness.backend;
+  test('pull: a digest as tag → pulled by digest', async (t) => {
     let requested = '';
-    runtime.onPull = async (reference) => {
+    onPull(t, async (reference) => {
       requested = reference;
       return makeImage(reference);
-    };
+    });
     const digest = `sha256:${'1'.repeat(64)}`;
     await harness.call('POST', `/images/create?fromImage=alpine&tag=${digest}`);
     assert.equal(requested, `docker.io/library/alpine@${digest}`);
   });
 
-  test('pull: fails before any progress → HTTP error; later → an error line', async () => {
-    const { runtime } = harness.backend;
-    runtime.onPull = async () => {
+  test('pull: fails before any progress → HTTP error; later → an error line', async (t) => {
+    onPull(t, async () => {
       throw new ShoalError('not_found', 'alpine not found: manifest unknown');
-    };
+    });
     const early = await harness.call('POST', '/images/create?fromImage=alpine');
     assert.equal(early.status, 404);
-    runtime.onPull = async () => {
+    onPull(t, async () => {
       throw new ShoalError('unauthenticated', 'registry: wrong password');
-    };
+    });
     const denied = await harness.call('POST', '/images/create?fromImage=alpine');
     assert.equal(denied.status, 404, 'a 401 would make the client ask for a password');
     assert.match(denied.text, /pull access denied for alpine.*wrong password/);
-    runtime.onPull = async (_reference, _auth, progress) => {
-      progress({ id: 'layer1', status: 'Downloading' });
+    onPull(t, async (_reference, _auth, _signal, progress) => {
+      progress?.({ id: 'layer1', status: 'Downloading' });
       await new Promise((resolve) => setImmediate(resolve));
       throw new ShoalError('unavailable', 'registry went away');
-    };
+    });
     const late = await harness.call('POST', '/images/create?fromImage=alpine');
     assert.equal(late.status, 200);
     assert.deepEqual(lines(late.text).at(-1), {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
 import { Harness } from '../../testing/harness.ts';
 import { makeImage } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';
@@ -10,7 +11,11 @@ test('prune: built images → those that a service names stay, and all while the
   t.after(() => harness.stop());
   const { backend } = harness;
   const built = (name: string) =>
-    makeImage(name, 'a', { digest: '', configDigest: name, targetDigest: `digest of ${name}` });
+    makeImage(name, 'a', {
+      digest: '',
+      configDigest: `sha256:${sha256Hex(name)}`,
+      targetDigest: `digest of ${name}`,
+    });
   const prune = async (): Promise<string[]> => {
     backend.runtime.imageFacts = [built('previous'), built('older'), makeImage('pulled')];
     await harness.call('POST', `/images/prune?${filters({ dangling: ['false'] })}`);

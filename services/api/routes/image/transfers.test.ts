@@ -42,9 +42,9 @@ describe('image transfers', () => {
     assert.match(lines(missing.text).at(-1).error, /does not exist locally.*a:3/);
   });
 
-  test('pull: no tag → all tags that the registry lists', async () => {
+  test('pull: no tag → all tags that the registry lists', async (t) => {
     transfers.remoteTags = ['x', 'y'];
-    harness.backend.runtime.onPull = async (name) => makeImage(name);
+    t.mock.method(harness.backend.runtime.images, 'pull', async (name: string) => makeImage(name));
     const { text } = await harness.call('POST', '/images/create?fromImage=r.io/c');
     assert.deepEqual(
       lines(text).flatMap((line: Loose) => line.id ?? []),

@@ -3,9 +3,8 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
-import { busybox, fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
-import { makeImage } from '../../testing/objects.ts';
+import { busybox, fillRuntime, makeImage } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';
 
 let harness: Harness;
@@ -80,7 +79,7 @@ describe('volumes, networks and disk usage', () => {
     const place = { source: '/v', target: '/data', options: [], volume: 'data' };
     const request = { ...web.request, mounts: [{ type: 'bind' as const, ...place }] };
     runtime.containerFacts = [{ ...web, request }, ...others];
-    runtime.written.set(web.id, 7);
+    runtime.container(web.id).writtenBytes = 7;
     backend.volumeFacts = ['data', 'other'].map((name) => {
       return { name, driver: 'local', mountpoint: '/', createdAt: '', labels: {}, options: {} };
     });

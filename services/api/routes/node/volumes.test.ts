@@ -9,8 +9,8 @@ import {
   createTaskSpec,
   MountType,
 } from '#proto/gen/swarm';
-import { fillRuntime } from '../../testing/fake-runtime.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
+import { fillRuntime } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';
 
 describe('volumes', () => {

@@ -44,7 +44,7 @@ describe('stack deploy with builds', () => {
       const images = tags.map((tag) =>
         makeImage(tag, 'a', { ...facts, targetDigest: digestOf(version) }),
       );
-      backend.runtime.imageFacts = [...images, ...backend.runtime.imageFacts];
+      backend.runtime.imageFacts = [...backend.runtime.imageFacts, ...images];
       return facts.configDigest;
     };
   });
