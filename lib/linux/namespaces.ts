@@ -12,14 +12,13 @@ import {
 } from 'node:fs';
 import { constants as os } from 'node:os';
 import { dirname } from 'node:path';
-import { type Call, call, checked, tryCall } from './native.ts';
+import { tryLock } from './files.ts';
+import { type Call, call, checked, SystemError, tryCall } from './native.ts';
 import { tryCallsOn } from './threads.ts';
 
 const newNetwork = 0x4000_0000;
 const mountFlag = { bind: 0x1000, recursive: 0x4000, shared: 0x10_0000 } as const;
 const detach = 2;
-/** LOCK_EX and LOCK_NB. */
-const lockWithoutWaiting = 2 | 4;
 const threadNamespace = '/proc/thread-self/ns/net';
 
 let homeFd: number | undefined;
@@ -86,7 +85,7 @@ export function shareDirectory(directory: string): void {
   const purpose = `mount the directory ${directory}`;
   const fd = openSync(directory, 'r');
   try {
-    call(purpose, 'flock', fd, lockWithoutWaiting);
+    if (!tryLock(fd)) throw new SystemError(purpose, os.errno.EAGAIN);
     if (tryCall(...share) === 0) return;
     const isEmpty = readdirSync(directory).length === 0;
     if (!isEmpty || tryCall('mount', 'netns', directory, 'tmpfs', 0, 'mode=755') < 0)
@@ -105,15 +104,20 @@ export function shareDirectory(directory: string): void {
   }
 }
 
-/** Creates a namespace that lives as long as its file. Errors: EEXIST if the file exists. */
-export async function createNamespace(netnsPath: string): Promise<void> {
+/**
+ * Creates a namespace that lives as long as its file. With `pid`, the file names the namespace of
+ * that process instead. Errors: EEXIST if the file exists.
+ */
+export async function createNamespace(netnsPath: string, pid?: number): Promise<void> {
   const leave: Call = ['setns', home(), newNetwork];
   shareDirectory(dirname(netnsPath));
   closeSync(openSync(netnsPath, constants.O_CREAT | constants.O_EXCL, 0));
   try {
-    const keep: Call = ['mount', threadNamespace, netnsPath, 'none', mountFlag.bind, ''];
+    const source = pid === undefined ? threadNamespace : `/proc/${pid}/ns/net`;
+    const keep: Call = ['mount', source, netnsPath, 'none', mountFlag.bind, ''];
     // If the worker stays in the namespace, it only keeps it alive until its next use or its end.
-    const result = await tryCallsOn('quick', ['unshare', newNetwork], keep, leave);
+    const calls: Call[] = pid === undefined ? [['unshare', newNetwork], keep, leave] : [keep];
+    const result = await tryCallsOn('quick', ...calls);
     checked(`create the network namespace ${netnsPath}`, result);
   } catch (error) {
     tryCall('umount2', netnsPath, detach);

@@ -7,7 +7,7 @@ import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { ShoalError } from '../errors.ts';
 
-/** Linux passes the variable arguments of `fcntl` and `ioctl` like fixed ones. */
+/** Linux passes the variable arguments of `fcntl`, `ioctl` and `syscall` like fixed ones. */
 export const declarations = {
   bind: 'int bind(int, const void *, unsigned int)',
   close: 'int close(int)',
@@ -23,6 +23,7 @@ export const declarations = {
   setns: 'int setns(int, int)',
   setsockopt: 'int setsockopt(int, int, int, const void *, unsigned int)',
   socket: 'int socket(int, int, int)',
+  syscall: 'long syscall(long, long, long, long)',
   umount2: 'int umount2(const char *, int)',
   unshare: 'int unshare(int)',
 } as const;
@@ -40,6 +41,7 @@ export type Call =
   | readonly ['recv' | 'send', fd: number, data: Uint8Array, length: number, flags: number]
   | readonly ['setsockopt', fd: number, level: number, name: number, Int32Array, length: number]
   | readonly ['socket', family: number, type: number, protocol: number]
+  | readonly ['syscall', call: number, number, number, number]
   | readonly ['unshare', flags: number];
 
 export type NativeFunction = (...args: readonly unknown[]) => number;
@@ -72,10 +74,10 @@ export interface Native {
 
 let loaded: Native | undefined;
 
-/** A bundle is dist/services/NAME/main.js, and has the binaries in dist/native. */
+/** A program is dist/services/NAME/main.js. Sources and tests use the npm package. */
 function binaryPath(): string {
   const { url } = import.meta;
-  if (!url.endsWith('.ts'))
+  if (url.endsWith('/main.js'))
     return fileURLToPath(new URL(`../../native/koffi-${process.arch}.node`, url));
   const file = `@koromix/koffi-linux-${process.arch}/linux_${process.arch}/koffi.node`;
   return createRequire(url).resolve(file);

@@ -302,7 +302,7 @@ export function subscribe(
     closeSync(fd);
     throw error;
   }
-  const stop = onReady(fd, 'readable', drain);
+  const stop = onReady(fd, 'readable', drain, { keepsProcessAlive: false });
   return () => {
     if (!isOpen) return;
     isOpen = false;

@@ -6,12 +6,13 @@ const handles = new Set<PollHandle>();
 
 /**
  * Calls `callback` whenever the descriptor is ready or has an error. Call the returned function
- * before the descriptor is closed. Only waiting to write keeps the process alive.
+ * before the descriptor is closed.
  */
 export function onReady(
   fd: number,
   event: 'readable' | 'writable',
   callback: () => void,
+  { keepsProcessAlive = true } = {},
 ): () => void {
   const events = { [event]: true };
   // koffi calls this outside Node's callback scope, where promises would not continue.
@@ -24,7 +25,7 @@ export function onReady(
     });
   };
   const handle = native().koffi.node.poll(fd, events, wake);
-  if (event === 'readable') handle.unref();
+  if (!keepsProcessAlive) handle.unref();
   handles.add(handle);
   return () => {
     if (handles.delete(handle)) handle.close();

@@ -29,7 +29,6 @@ import { createImageTransfers, type ImageTransfers } from '../images/transfer/tr
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
 import { sharedLookup } from '../logs/drivers/links/shared-lookup.ts';
-import { UnixDatagrams } from '../logs/drivers/links/unix-datagrams.ts';
 import { findLogOrigin } from '../logs/drivers/origin.ts';
 import { type LogLimits, logLimits } from '../logs/limits.ts';
 import { LogCollector, watchFolder } from '../logs/log-collector.ts';
@@ -387,12 +386,12 @@ function feedListenerOf(
 const journalSocket = '/run/systemd/journal/socket';
 
 function createForwarders(
-  deps: Omit<ForwardersDeps, 'lookup' | 'unixDatagrams' | 'journalSocket'>,
+  deps: Omit<ForwardersDeps, 'lookup' | 'journalSocket'>,
   signal: AbortSignal,
 ): LogForwarders {
   // A name server that is away blocks at most one thread.
   const lookup = sharedLookup(new LookupLimiter(1).lookup(() => signal));
-  return new LogForwarders({ ...deps, lookup, unixDatagrams: new UnixDatagrams(), journalSocket });
+  return new LogForwarders({ ...deps, lookup, journalSocket });
 }
 
 async function ensureNamespace(connection: Connection): Promise<void> {

@@ -9,7 +9,7 @@
 import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
-import { createFifos } from '#lib/linux/system-calls';
+import { createFifos } from '#lib/linux/files';
 import { isFifo, PipeEnds } from '../containerd/processes/fifo.ts';
 import type { OutputChunk } from '../runtime/process.ts';
 import type { FrameStream } from './frame.ts';

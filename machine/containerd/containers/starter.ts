@@ -4,7 +4,7 @@
  * created, so that after a power failure the container counts as one that ran.
  */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { createFifos } from '#lib/linux/system-calls';
+import { createFifos } from '#lib/linux/files';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { noLogDriver } from '#proto/model/logging/log-driver';

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { createFifos, resizeFifo } from '#lib/linux/system-calls';
+import { createFifos, resizeFifo } from '#lib/linux/files';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
@@ -292,7 +292,7 @@ export class ExecProcesses {
       stderr: pathOf('stderr', streams.stderr && !hasTerminal),
     };
     const used = Object.values(pipes).filter((path) => path !== '');
-    await createFifos(used);
+    await createFifos(used, 'main');
     // The shim opens the files of all streams or of none, and needs one for every terminal.
     if (used.length === 0 && !hasTerminal) return pipes;
     return {

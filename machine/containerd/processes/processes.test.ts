@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import type { Clock } from '#lib/clock';
-import { createFifos, resizeFifo } from '#lib/linux/system-calls';
+import { createFifos, resizeFifo } from '#lib/linux/files';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { ProcessOutput } from '../../runtime/process.ts';
 import { Attachments } from './attachments.ts';

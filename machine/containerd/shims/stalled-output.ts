@@ -1,28 +1,22 @@
 /**
  * Keeps containers from blocking on their output after a full or read-only disk. A shim stops
  * copying a stream for good at its first failed write, but keeps the pipe open, so the container
- * would hang once the pipe is full. A small shell loop then takes the shim's place.
+ * would hang once the pipe is full. The process `shoal-output` then takes the shim's place.
  */
-import { spawn } from 'node:child_process';
-import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
-import { type HeldTerminal, readingTerminal } from '#lib/linux/read-terminal';
+import { isErrno } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { type StalledStream, sourceOf, terminalSource } from '../../logs/copy-output.ts';
 
 /** A look costs one system call for each stream. A pipe holds 64 KiB meanwhile. */
 const lookPeriodMs = 5_000;
-
-/**
- * Appends standard input to the file `$1`, and discards it for a second after each failure. It
- * outlives the daemon and ends with the container. The lock on the pipe keeps out a second copy.
- */
-const copyScript = `flock -n 0 || exit
-until { printf '\\n[output was lost: the disk took no writes]\\n' && cat; } >>"$1"; do
-  timeout 1 cat >/dev/null && break
-done`;
 
 /** A running container whose shim writes its output to files. */
 export interface OutputFiles {
@@ -47,6 +41,7 @@ export class StalledOutput {
   readonly #loop: ReconcileLoop;
   /** By process id and file. */
   #streams = new Map<string, Stream>();
+  #copier: ChildProcess | undefined;
 
   constructor(deps: StalledOutputDeps) {
     this.#deps = deps;
@@ -56,7 +51,8 @@ export class StalledOutput {
   /** Looks at the containers until the signal aborts. */
   start(signal: AbortSignal): void {
     if (signal.aborted) return;
-    signal.addEventListener('abort', () => void this.#loop.stop(), { once: true });
+    const stop = (): void => void this.#loop.stop().then(() => this.#releaseCopier());
+    signal.addEventListener('abort', stop, { once: true });
     this.#loop.start();
   }
 
@@ -81,6 +77,7 @@ export class StalledOutput {
       }
     }
     this.#streams = streams;
+    if (![...streams.values()].includes('given up')) this.#releaseCopier();
     return this.#deps.clock.now() + lookPeriodMs;
   }
 
@@ -95,66 +92,74 @@ export class StalledOutput {
     const links = linksOfParent(pid);
     const copied = links.find(isFile);
     if (copied !== undefined) return { copied };
-    // The container may have replaced its descriptor, so only a pipe of the shim counts.
-    const pipe = targetOf(`/proc/${pid}/fd/${descriptor}`);
-    const source = links.find((link) => pipe.startsWith('pipe:') && targetOf(link) === pipe);
-    const terminal = masterOf(pipe, links);
-    const copy = ['sh', '-c', copyScript, 'shoal-output', path];
-    if (terminal !== undefined) this.#takeOver(readingTerminal(terminal, path, copy), path);
-    else if (source !== undefined) {
-      const input = openSync(source, 'r');
-      try {
-        this.#takeOver(copy, path, input);
-      } finally {
-        closeSync(input);
-      }
-    }
+    // The container may have replaced its descriptor, so only a pipe or terminal of the shim counts.
+    const target = targetOf(`/proc/${pid}/fd/${descriptor}`);
+    const terminal = /^\/dev\/pts\/(\d+)$/.exec(target)?.[1];
+    if (terminal === undefined && !target.startsWith('pipe:')) return 'given up';
+    const source = terminal === undefined ? target : terminalSource(terminal);
+    const link = links.find((each) => targetOf(each) === source);
+    if (link === undefined) return 'given up';
+    const [shim, fd] = [basename(dirname(dirname(link))), basename(link)];
+    this.#takeOver({ pid: Number(shim), fd: Number(fd), source, path });
     return 'given up';
   }
 
-  #takeOver([program = '', ...args]: readonly string[], path: string, input?: number): void {
-    const { logger } = this.#deps;
-    const child = spawn(program, args, {
+  #takeOver(stream: StalledStream): void {
+    this.#copier ??= this.#startCopier();
+    this.#copier.stdin?.write(`${JSON.stringify(stream)}\n`);
+    const { path } = stream;
+    this.#deps.logger.warn('the disk refused output of a container; copying continues', { path });
+  }
+
+  /** One process copies all streams, because each process takes about 10 MB. */
+  #startCopier(): ChildProcess {
+    const child = spawn(process.execPath, copierArguments(), {
       detached: true,
-      stdio: [input ?? 'ignore', 'ignore', 'ignore'],
+      stdio: ['pipe', 'pipe', 'ignore'],
       cwd: '/',
     });
-    const onFailure = (reason: string): void =>
-      logger.error('a container may block on its output', { path, reason });
-    child.on('error', (error) => {
-      onFailure(explain(error));
+    const report = (reason: string): void =>
+      this.#deps.logger.error('a container may block on its output', { reason });
+    const onEnd = (reason: string): void => {
+      if (this.#copier !== child) return;
+      this.#copier = undefined;
+      report(reason);
       // The next look tries again.
       this.#streams.clear();
-    });
-    child.on('exit', (code) => {
-      if (input === undefined && code !== 0) onFailure('its terminal cannot be read');
-    });
+    };
+    child.on('error', (error) => onEnd(explain(error)));
+    child.on('exit', (code, signal) => onEnd(`shoal-output ended with ${signal ?? code}`));
+    // When no file descriptor is free, `spawn` creates no streams.
+    child.stdin?.on('error', () => undefined);
+    child.stdout?.on('data', (text: Buffer) => report(text.toString().trim()));
+    for (const stream of [child.stdin, child.stdout]) if (stream instanceof Socket) stream.unref();
     child.unref();
-    logger.warn('the disk refused output of a container; copying continues', { path });
+    return child;
+  }
+
+  /** The process ends after its last stream. */
+  #releaseCopier(): void {
+    this.#copier?.stdin?.end();
+    this.#copier = undefined;
   }
 }
 
-/** The shim's end of the terminal `/dev/pts/N`; undefined for any other file. */
-function masterOf(target: string, links: readonly string[]): HeldTerminal | undefined {
-  const index = /^\/dev\/pts\/(\d+)$/.exec(target)?.[1];
-  if (index === undefined) return undefined;
-  for (const link of links.filter((each) => targetOf(each).endsWith('/ptmx'))) {
-    const info = readFileSync(link.replace('/fd/', '/fdinfo/'), 'latin1');
-    if (/^tty-index:\s*(\d+)/m.exec(info)?.[1] !== index) continue;
-    return { pid: Number(basename(dirname(dirname(link)))), fd: Number(basename(link)) };
-  }
-  return undefined;
+/** The program is beside the daemon's bundle. The sources need the daemon's loader. */
+function copierArguments(): string[] {
+  const { url } = import.meta;
+  if (!url.endsWith('.ts')) return [fileURLToPath(new URL('../output/main.js', url))];
+  const main = fileURLToPath(new URL('../../../services/output/main.ts', url));
+  return ['--conditions=source', '--import', import.meta.resolve('tsx'), main];
 }
 
 function hasEnded(error: unknown): boolean {
-  const { code } = error as NodeJS.ErrnoException;
-  return code === 'ENOENT' || code === 'ESRCH';
+  return isErrno(error, 'ENOENT', 'ESRCH');
 }
 
 /** Empty if the descriptor is closed. Reading /proc does not block. */
 function targetOf(link: string): string {
   try {
-    return readlinkSync(link);
+    return sourceOf(link);
   } catch (error) {
     if (hasEnded(error)) return '';
     throw error;

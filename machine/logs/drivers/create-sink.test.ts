@@ -7,7 +7,6 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import { createSink, type SinkDeps } from './create-sink.ts';
-import { UnixDatagrams } from './links/unix-datagrams.ts';
 import { parseMessagePack } from './testing/message-pack.ts';
 import type { SentLine } from './types.ts';
 
@@ -26,8 +25,7 @@ const origin: LogOrigin = {
 const lookup: LookupFunction = () => assert.fail('addresses need no name server');
 
 function depsOf(clock: FakeClock): SinkDeps {
-  const unixDatagrams = new UnixDatagrams();
-  return { clock, random: seededRandom(1), lookup, unixDatagrams, journalSocket: '/none' };
+  return { clock, random: seededRandom(1), lookup, journalSocket: '/none' };
 }
 
 const line: SentLine = {

@@ -13,7 +13,7 @@ import { parseSyslogOptions, type SyslogSettings } from '#proto/model/logging/sy
 import { FluentdSink } from './fluentd-sink.ts';
 import { StreamLink } from './links/stream-link.ts';
 import { UdpLink } from './links/udp-link.ts';
-import type { UnixDatagrams } from './links/unix-datagrams.ts';
+import { UnixLink } from './links/unix-datagrams.ts';
 import { compressGelf, gelfDatagrams, gelfMessage } from './protocols/gelf.ts';
 import { journalEntry, journalFieldName, journalFields } from './protocols/journald.ts';
 import { syslogFrame, syslogMessage } from './protocols/syslog.ts';
@@ -23,7 +23,6 @@ export interface SinkDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly lookup: LookupFunction;
-  readonly unixDatagrams: UnixDatagrams;
   /** Where systemd's journal takes entries. */
   readonly journalSocket: string;
 }
@@ -95,7 +94,7 @@ function syslogSink(options: LogOptions, origin: LogOrigin, deps: SinkDeps): Log
       .filter(({ text }) => text.length > 0)
       .map((line) => syslogFrame(syslogMessage(line, source), format, target.kind));
   if (target.kind === 'udp') return sinkOf(new UdpLink(target, deps.lookup), render);
-  if (target.kind === 'unixgram') return sinkOf(deps.unixDatagrams.open(target.path), render);
+  if (target.kind === 'unixgram') return sinkOf(new UnixLink(target.path), render);
   const tls = target.kind === 'tls' ? { tls: () => tlsOptions(settings) } : {};
   return sinkOf(new StreamLink({ target, ...tls }, deps), render);
 }
@@ -162,7 +161,7 @@ function journaldSink(options: LogOptions, origin: LogOrigin, deps: SinkDeps): L
     SYSLOG_IDENTIFIER: tag,
     ...Object.fromEntries(attributes),
   });
-  return sinkOf(deps.unixDatagrams.open(deps.journalSocket), (lines) =>
+  return sinkOf(new UnixLink(deps.journalSocket), (lines) =>
     lines.map((line) => journalEntry(line, fields)),
   );
 }

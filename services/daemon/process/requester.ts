@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
-import { isShoalError } from '#lib/errors';
-import { peerOf } from '#lib/linux/system-calls';
+import { SystemError } from '#lib/linux/native';
+import { peerOf } from '#lib/linux/sockets';
 import type { Requester } from '#machine/containers/exec-record';
 
 /** The kernel's value for processes that no user's login has started. */
@@ -17,11 +17,11 @@ export async function requesterOf(socket: Duplex): Promise<Requester> {
   const fd = handle?.fd ?? -1;
   if (fd < 0) return {};
   try {
-    const peer = await peerOf(fd);
+    const peer = peerOf(fd);
     const loginUid = loginUidOf(peer.pid);
     return { ...peer, ...(loginUid === noLogin ? {} : { loginUid }) };
   } catch (error) {
-    if (isShoalError(error)) return {};
+    if (error instanceof SystemError) return {};
     throw error;
   }
 }

@@ -1,17 +1,19 @@
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { closeSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer, type LookupFunction, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { call, tryCall } from '#lib/linux/native';
 import { deferred } from '#lib/signal';
-import { FakeClock } from '#lib/testing/fake-clock';
+import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { sharedLookup } from './shared-lookup.ts';
 import { StreamLink } from './stream-link.ts';
 import { UdpLink } from './udp-link.ts';
-import { UnixDatagrams } from './unix-datagrams.ts';
+import { UnixLink } from './unix-datagrams.ts';
 
 /** Only servers of this file, which listen on loopback. */
 const lookup: LookupFunction = (_name, { all }, callback) => {
@@ -126,40 +128,35 @@ test('names: many links ask for the same one → one lookup, and an answer for e
   assert.equal(asked.length, 3);
 });
 
-/** Node.js cannot receive unix datagrams, so Perl prints them, one a line. */
-const receiver = `
-use strict; use Socket; $| = 1;
-socket(my $s, AF_UNIX, SOCK_DGRAM, 0); bind($s, pack_sockaddr_un($ARGV[0])) or die $!;
-print "ready\\n";
-while (defined(recv($s, my $data, 65536, 0))) { print length($data), " $data\\n" }
-`;
-
-test('unix datagrams: two links share a program; the socket is missing → an error that says so', async () => {
-  const { spawn } = await import('node:child_process');
+test('unix datagrams: no socket, a slow reader, a closed link → an error, no loss, an error', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-datagrams-'));
+  t.after(() => rm(folder, { recursive: true }));
   const path = join(folder, 'log');
-  const datagrams = new UnixDatagrams();
-  const [first, second] = [datagrams.open(path), datagrams.open(path)];
-  await assert.rejects(first.send([Buffer.from('x')]), (error: Error) => {
-    return /No such file or directory/.test(String(error.cause));
-  });
-  const child = spawn('perl', ['-e', receiver, path], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const lines = child.stdout.iterator();
-  const text = async (length: number): Promise<string> => {
-    let all = '';
-    while (all.length < length) all += String((await lines.next()).value);
-    return all;
-  };
-  assert.equal(await text(6), 'ready\n');
-  const long = 'y'.repeat(20_000);
-  await first.send([Buffer.from('one'), Buffer.from(''), Buffer.from(long)]);
-  await second.send([Buffer.from('two')]);
-  const expected = `3 one\n20000 ${long}\n3 two\n`;
-  assert.equal(await text(expected.length), expected);
-  first.close();
-  await assert.rejects(first.send([Buffer.from('late')]), /datagrams to socket/);
-  await second.send([Buffer.from('end')]);
-  second.close();
-  child.kill();
-  await rm(folder, { recursive: true });
+  const link = new UnixLink(path);
+  t.after(() => link.close());
+  await assert.rejects(link.send([Buffer.from('x')]), (error: Error) =>
+    /No such file or directory/.test(String(error.cause)),
+  );
+  const [unixFamily, datagramsWithoutWaiting] = [1, 0x802];
+  const reader = call('open a socket', 'socket', unixFamily, datagramsWithoutWaiting, 0);
+  t.after(() => closeSync(reader));
+  const address = Buffer.from(`\x01\0${path}\0`);
+  call('bind', 'bind', reader, address, address.length);
+  // Together they exceed the socket's buffer.
+  const texts = Array.from({ length: 600 }, (_, index) => `${index}`.padEnd(20_000));
+  const datagrams = ['', ...texts].map((text) => Buffer.from(text));
+  const sent = link.send(datagrams);
+  await settle();
+  const buffer = Buffer.alloc(65_536);
+  for (let index = 0; index < texts.length; ) {
+    const length = tryCall('recv', reader, buffer, buffer.length, 0);
+    if (length < 0) await settle();
+    else assert.equal(buffer.toString('utf8', 0, length), texts[index++]);
+  }
+  await sent;
+  const blocked = link.send(datagrams);
+  await settle();
+  link.close();
+  await assert.rejects(blocked, /datagrams to socket/);
+  await assert.rejects(link.send(datagrams), /datagrams to socket/);
 });

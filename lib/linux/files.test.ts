@@ -4,9 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createFifos, resizeFifo } from './system-calls.ts';
+import { createFifos, resizeFifo } from './files.ts';
 
-test('system calls: an odd name, a failed call → each call gets its own answer', async (t) => {
+test('pipes: an odd name, a failed call → each call gets its own answer', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-calls-'));
   t.after(() => rm(folder, { recursive: true }));
   const path = join(folder, 'two wörds\n$x');
