@@ -41,7 +41,7 @@ function licenseOf(folder: string): string {
 const { outputFiles, metafile } = await build({
   ...bundleOptions,
   absWorkingDir: root,
-  entryPoints: ['services/daemon/main.ts', 'services/cli/main.ts', 'services/resolver/main.ts'],
+  entryPoints: ['daemon', 'cli', 'resolver', 'output'].map((name) => `services/${name}/main.ts`),
   outbase: root,
   outdir: dist,
   metafile: true,

@@ -60,6 +60,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   agent: [...shared, 'machine', 'machine/*', 'agent', 'agent/*', 'node'],
   services: ['*'],
   'services/daemon': ['*'],
+  'services/output': ['lib', 'machine/logs', 'node'],
   'services/resolver': ['lib', 'machine/network', 'services/node'],
   'services/api': [
     ...shared,
