@@ -2,7 +2,8 @@
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
 import type { ReadTx } from '#manager/store/types';
-import { parsePrometheus } from '#proto/model/scaling/prometheus';
+import { read } from '#proto/model/settings/read';
+import { settings } from '#proto/model/settings/table';
 
 /** One number takes about 150 bytes. */
 const answerBytesMax = 64 * 1024;
@@ -26,23 +27,25 @@ export async function queryPrometheus(
   fetch: Fetch,
   signal: AbortSignal,
 ): Promise<number> {
-  const server = parsePrometheus(view.cluster.all()[0]?.spec?.annotations?.labels);
-  if (server === undefined) {
+  const labels = view.cluster.all()[0]?.spec?.annotations?.labels;
+  const url = read(labels, settings.prometheusUrl);
+  const secret = read(labels, settings.prometheusSecret);
+  if (url === '') {
     throw failure(
       'the swarm has no Prometheus server: run "shoal swarm update --prometheus-url URL"',
     );
   }
-  const headers = server.secret === '' ? {} : { authorization: authorization(view, server.secret) };
+  const headers = secret === '' ? {} : { authorization: authorization(view, secret) };
   const body = new URLSearchParams({ query });
   try {
     const init: RequestInit = { method: 'POST', headers, body, signal, redirect: 'manual' };
-    const response = await fetch(`${server.url}/api/v1/query`, init);
+    const response = await fetch(`${url}/api/v1/query`, init);
     return numberIn(response.status, await readAnswer(response));
   } catch (error) {
     if (isShoalError(error)) throw error;
     const cause = (error as Error).cause as NodeJS.ErrnoException | undefined;
     const reason = cause?.code ?? explain(cause ?? error);
-    throw failure(`cannot reach Prometheus at ${server.url}: ${reason}`);
+    throw failure(`cannot reach Prometheus at ${url}: ${reason}`);
   }
 }
 

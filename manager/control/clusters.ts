@@ -59,7 +59,7 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
   const { spec, rotation } = request;
   const id = requireId('cluster', request.clusterId);
   const meta = requireVersion('cluster', request.clusterVersion);
-  validateClusterSpec(spec);
+  validateClusterSpec(spec, deps.store.view.cluster.get(id)?.spec);
   return deps.store.update((tx) => {
     const cluster = requireObject('cluster', id, tx.cluster.get(id));
     refuseRename(cluster, spec);

@@ -16,7 +16,7 @@ import {
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
 import { allowedIn } from '#proto/model/host-access/policy';
-import type { Labels } from '#proto/model/host-access/settings';
+import type { Labels } from '#proto/model/settings/table';
 import {
   addCluster,
   addNode,

@@ -5,13 +5,12 @@ import { type ClusterSpec, NodeRole, type ServiceSpec } from '#proto/gen/swarm';
 import {
   allowedBy,
   allowedIn,
-  allowLabel,
   neededBy,
   policyObjection,
   predatesPolicy,
 } from '#proto/model/host-access/policy';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { prometheusLabels } from '#proto/model/scaling/labels';
+import { settingsOn } from '#proto/model/settings/table';
 
 /**
  * After a permission was withdrawn, a service can still be changed in ways that keep the containers
@@ -26,13 +25,13 @@ export function refuseAgainstPolicy(view: ReadTx, spec: ServiceSpec, before?: Se
 }
 
 /**
- * Keeps the policy and the Prometheus settings if the new spec does not mention them, because some
+ * Keeps the cluster's settings if the new spec does not mention them, because some
  * clients send no labels at all. An empty value removes a setting.
  */
 export function withStoredPolicy(spec: ClusterSpec, stored: ClusterSpec | undefined): ClusterSpec {
   if (spec.annotations === undefined) return spec;
   const labels = { ...spec.annotations.labels };
-  for (const label of [allowLabel, ...Object.values(prometheusLabels)]) {
+  for (const { name: label } of settingsOn('cluster')) {
     labels[label] ??= stored?.annotations?.labels[label] ?? '';
     if (labels[label] === '') delete labels[label];
   }

@@ -185,7 +185,7 @@ test('schedule: whatever happens to clocks and leaders → never two runs for on
         /** Each run is for the due times after the first number, up to the second. */
         let ranUntilMs = createdMs;
         const schedule = scheduleOf(service.spec);
-        assert(schedule !== undefined && !(schedule instanceof Error));
+        assert(schedule !== undefined);
         for (const { kind, ms } of events) {
           if (kind === 'pass') nowMs += ms;
           if (kind === 'finish') service = finished(service, nowMs);

@@ -2,7 +2,6 @@
  * Decides whether a scheduled job runs now. Every due time is decided once: the service stores the
  * time up to which that has happened, so a new leader continues where the old one stopped.
  */
-import { ShoalError } from '#lib/errors';
 import type { Service } from '#proto/gen/swarm';
 import { scheduleOf } from '#proto/model/schedule/schedule';
 import { decidedUntilMs, isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
@@ -35,7 +34,7 @@ export function decide(service: Service, nowMs: number, leadsSinceMs: number): D
   const schedule = scheduleOf(service.spec);
   const dueMs = nextDueMs(service);
   const never: Decision = { kind: 'wait', untilMs: Number.POSITIVE_INFINITY };
-  if (schedule === undefined || schedule instanceof ShoalError) return never;
+  if (schedule === undefined) return never;
   // The leader notices a step of the clock up to a minute late. Runs of that minute are made up.
   if (decidedUntilMs(service) > nowMs + aheadMsMax) {
     return { kind: 'rewind', untilMs: nowMs - lookMs };

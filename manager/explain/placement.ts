@@ -8,7 +8,7 @@ import { hostnameOf } from '#manager/scheduler/volumes/places';
 import { type AwaitedVolume, awaitedVolume } from '#manager/scheduler/volumes/volume-plan';
 import { type Node, Task } from '#proto/gen/swarm';
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { awayLabel } from '#proto/model/volumes/away';
+import { settings } from '#proto/model/settings/table';
 import { conditionsOf } from './conditions.ts';
 import { type Finding, hint, type Scope, sliceSize, updateHint } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
@@ -95,8 +95,11 @@ function volumeFinding(scope: Scope, task: Task, volume: AwaitedVolume, home: Ve
   const { refusals, hints } = home;
   if (isBrief) return { kind: 'volume', needsAction: false, reason };
   // The label of the container wins over that of the service.
-  const isOwn = task.spec?.container?.labels[awayLabel] !== undefined;
-  const flags = [isOwn ? '--container-label-add' : '--label-add', `${awayLabel}=move`];
+  const isOwn = task.spec?.container?.labels[settings.volumesAway.name] !== undefined;
+  const flags = [
+    isOwn ? '--container-label-add' : '--label-add',
+    `${settings.volumesAway.name}=move`,
+  ];
   const move = updateHint(scope, 'Run on another node, without the data of the volume', ...flags);
   return { kind: 'volume', needsAction: true, reason, refusals, hints: [...hints, move] };
 }

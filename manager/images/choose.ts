@@ -1,7 +1,8 @@
 /** Decides which of the nodes' images a tag stands for, and which node supplies it. Pure. */
 import type { NodeImage } from '#proto/gen/shoal';
 import { type Node, NodeRole } from '#proto/gen/swarm';
-import { tagTrustLabel, tagTrustOf } from '#proto/model/images/tag-trust';
+import { tagTrustOf } from '#proto/model/images/tag-trust';
+import { settings } from '#proto/model/settings/table';
 
 /** A node that has an image. */
 export interface Holder {
@@ -52,7 +53,7 @@ export function tagWarnings(
     warnings.push(
       `image ${name} is taken from ${source}, although worker ${hostnameOf(newer.node)} has a ` +
         `newer one: deploy ${name}@${newer.image.digest}, or give that node the label ` +
-        `${tagTrustLabel}=trusted`,
+        `${settings.imageTags.name}=trusted`,
     );
   }
   const missed = silent.find((node) => !isTrusted || tagTrustOf(node) === 'trusted');

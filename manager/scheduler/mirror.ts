@@ -5,7 +5,7 @@
 
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { awayLabel } from '#proto/model/volumes/away';
+import { settings } from '#proto/model/settings/table';
 import { NodeSet } from './node-set.ts';
 import { revisionOf } from './plan.ts';
 
@@ -30,7 +30,7 @@ function hasFailed(task: Task): boolean {
 
 /** The service's label for tasks that wait for the node with their volumes. */
 function movesOf(service: Service | undefined): string | undefined {
-  return service?.spec?.annotations?.labels[awayLabel];
+  return service?.spec?.annotations?.labels[settings.volumesAway.name];
 }
 
 export class Mirror {

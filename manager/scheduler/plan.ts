@@ -4,7 +4,8 @@
  * assignment is counted in the node set at once, so that the next decision sees it.
  */
 import type { Task } from '#proto/gen/swarm';
-import { neededBy, type Permission, policyObjection } from '#proto/model/host-access/policy';
+import { neededBy, policyObjection } from '#proto/model/host-access/policy';
+import type { Permission } from '#proto/model/settings/table';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Group } from './candidates.ts';
 import { assign, type Decision } from './decision.ts';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Annotations, GlobalJob, ServiceSpec } from '#proto/gen/swarm';
-import { dependenciesOf, formatDependencies, validateDependsOn } from './depends-on.ts';
+import { dependenciesOf, validateDependsOn } from './depends-on.ts';
+import { formatDependencies } from './settings/dependencies.ts';
 
 function spec(text: string): ServiceSpec {
   const labels = { 'shoal.depends-on': text };

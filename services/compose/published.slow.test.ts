@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, test } from 'node:test';
-import { dependsOnLabel } from '#proto/model/depends-on';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '../parse/json.ts';
 import { loadCompose } from './load.ts';
 import { stackSpecs } from './specs/stack-specs.ts';
@@ -49,7 +49,7 @@ function essential(value: unknown, key = ''): unknown {
 
 /** The stock client drops `depends_on`. */
 function withoutDependencies(spec: ServiceSpecJson): ServiceSpecJson {
-  const { [dependsOnLabel]: _, ...Labels } = spec.Labels ?? {};
+  const { [settings.dependsOn.name]: _, ...Labels } = spec.Labels ?? {};
   return { ...spec, Labels };
 }
 

@@ -19,12 +19,13 @@ import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
-import { entriesOf, namespacesLabel } from '#proto/model/host-access/settings';
 import {
   effectiveLogSettings,
   fileLogDriver,
   type LogSettings,
 } from '#proto/model/logging/log-driver';
+import { settings } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import type { TemplateContext } from '#proto/model/template';
@@ -60,7 +61,7 @@ export function containerIdOf(taskId: string): string {
 export function hostnameOf(task: Task, spec: ContainerSpec, context: TemplateContext): string {
   const [wanted = ''] = expandNames([spec.hostname], context);
   if (wanted !== '') return wanted;
-  const sharesUts = entriesOf(spec.labels[namespacesLabel]).includes('uts');
+  const sharesUts = entriesOf(spec.labels[settings.namespaces.name]).includes('uts');
   const ofNode = sharesUts || networkingOf(task).kind === 'host' ? context.Node.Hostname : '';
   return ofNode || containerIdOf(task.id).slice(0, 12);
 }

@@ -6,8 +6,8 @@
 import { must } from '#lib/assert';
 import { type Random, seededRandom } from '#lib/random';
 import { Annotations, ServiceSpec } from '#proto/gen/swarm';
-import { scaleLabels } from '#proto/model/scaling/labels';
 import { parseScalePolicy, type ScalePolicy } from '#proto/model/scaling/scale-policy';
+import { settings } from '#proto/model/settings/table';
 import { type Damping, decide, defaultDamping, newTrend, periodMs } from '../damping.ts';
 import { type CpuSample, cpuDemand } from '../demand.ts';
 
@@ -16,7 +16,7 @@ const durationS = 3_600;
 const periodS = periodMs / 1_000;
 const target = { percent: 70, baseNanoCpus: nanosPerCpu, limitNanoCpus: nanosPerCpu };
 
-const labels = { [scaleLabels.max]: '100', [scaleLabels.cpu]: `${target.percent}%` };
+const labels = { [settings.scaleMax.name]: '100', [settings.scaleCpu.name]: `${target.percent}%` };
 export const defaultPolicy: ScalePolicy = must(
   parseScalePolicy(ServiceSpec.create({ annotations: Annotations.create({ labels }) })),
   'the labels ask for autoscaling',

@@ -1,12 +1,14 @@
 /** What secrets and configs have in common, for one of the two kinds. */
+
 import { ShoalError } from '#lib/errors';
 import type { Objects, ReadTx, Store, TableView } from '#manager/store/types';
 import type { Version } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { validateSettings } from '#proto/model/settings/validate';
 import { type CommonFilters, hasLabels, matchesFilters } from '../filters.ts';
 import { isCurrent, requireId, requireObject, requireVersion } from '../request.ts';
 import { type DataKind, type DataSpec, refuseUsed, withNewLabels } from './changes.ts';
-import { refuseVersionLabel, replaceData } from './replace.ts';
+import { inheritedLabels, replaceData } from './replace.ts';
 
 function isInternal(object: Objects[DataKind]): boolean {
   return 'internal' in object && object.internal;
@@ -60,7 +62,8 @@ export class DataObjects<K extends DataKind> {
   async create(object: Objects[K], mayReplace: boolean): Promise<Objects[K]> {
     const name = object.spec?.annotations?.name ?? '';
     const stored = await this.#store.update((tx) => {
-      refuseVersionLabel(undefined, object.spec);
+      const earlier = mayReplace ? inheritedLabels(tx[this.#kind], name) : [];
+      validateSettings(this.#kind, object.spec?.annotations?.labels, [{}, ...earlier]);
       const holder = this.#byName(tx, name);
       if (holder === undefined) return tx.create(this.#kind, object);
       // Names are unique ignoring case, but services look for the exact name.
@@ -80,7 +83,7 @@ export class DataObjects<K extends DataKind> {
     const meta = requireVersion(this.#kind, version);
     return this.#store.update((tx) => {
       const stored = this.#find(tx, id);
-      refuseVersionLabel(stored.spec, spec);
+      validateSettings(this.#kind, spec?.annotations?.labels, [stored.spec?.annotations?.labels]);
       const next = stored.spec && withNewLabels(stored.spec, spec);
       if (isCurrent(stored, meta) && deepEqual(next, stored.spec)) return stored;
       return tx.update(this.#kind, { ...stored, meta, spec: next });

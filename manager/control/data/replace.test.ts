@@ -16,7 +16,8 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { versionLabel, versionName } from '#proto/model/revision/data-version';
+import { versionName } from '#proto/model/revision/data-version';
+import { settings } from '#proto/model/settings/table';
 import { runs } from '#test/support/runs';
 import {
   context,
@@ -62,7 +63,7 @@ describe('control: create with replace', () => {
     assert.deepEqual(contents(fixture), { c: 'two', 'c.v1': 'one' });
     const old = fixture.store.view.config.get(first?.id ?? '')?.spec?.annotations;
     assert.equal(old?.name, 'c.v1');
-    assert.deepEqual(old?.labels, { a: 'b', [versionLabel]: 'c' });
+    assert.deepEqual(old?.labels, { a: 'b', [settings.versionOf.name]: 'c' });
   });
 
   it('the same data → the same object, written only if its labels differ', async () => {
@@ -140,7 +141,10 @@ describe('control: create with replace', () => {
   it('the label of versions → clients can neither set nor remove it', async () => {
     const fixture = createFixture();
     const refused = errorWith('invalid_argument', 'cannot be set, changed or removed');
-    await assert.rejects(put(fixture, specOf('d', 'x', { [versionLabel]: 'c' }), false), refused);
+    await assert.rejects(
+      put(fixture, specOf('d', 'x', { [settings.versionOf.name]: 'c' }), false),
+      refused,
+    );
     await put(fixture, specOf('c', 'one'));
     await put(fixture, specOf('c', 'two'));
     const old = fixture.store.view.config.where('name', 'c.v1')[0];
@@ -150,7 +154,7 @@ describe('control: create with replace', () => {
       return fixture.control.updateConfig(UpdateConfigRequest.create(request), context);
     };
     await assert.rejects(update({}), refused);
-    await update({ [versionLabel]: 'c', a: 'b' });
+    await update({ [settings.versionOf.name]: 'c', a: 'b' });
   });
 
   it('any updates → each name has its last data, and no earlier data is lost', async () => {

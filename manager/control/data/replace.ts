@@ -6,23 +6,24 @@ import { ShoalError } from '#lib/errors';
 import type { Objects, TableView, WriteTx } from '#manager/store/types';
 import { deepEqual } from '#proto/model/equal';
 import {
+  answersTo,
   replacedName,
-  versionLabel,
   versionName,
   versionNumber,
 } from '#proto/model/revision/data-version';
+import { type Labels, settings } from '#proto/model/settings/table';
 import type { DataKind, DataSpec } from './changes.ts';
 
 /** The data of two objects in one transaction. Labels and the rest fit into the same log entry. */
 const dataBytesPerTransactionMax = 1024 * 1024;
 
-/** Throws `invalid_argument` if a client sets or removes the label of replaced objects. */
-export function refuseVersionLabel(stored: DataSpec | undefined, next: DataSpec | undefined): void {
-  if (replacedName({ spec: stored }) === replacedName({ spec: next })) return;
-  throw new ShoalError(
-    'invalid_argument',
-    `Labels: ${versionLabel} marks a replaced version: it cannot be set, changed or removed`,
-  );
+/** The labels that new data may take over from the holder of the name and its replaced versions. */
+export function inheritedLabels<K extends DataKind>(table: TableView<K>, name: string): Labels[] {
+  return table.all().flatMap((object) => {
+    if (!answersTo(object, name)) return [];
+    const { [settings.versionOf.name]: _, ...labels } = object.spec?.annotations?.labels ?? {};
+    return [labels];
+  });
 }
 
 function hasSameData(a: DataSpec | undefined, b: DataSpec | undefined): boolean {
@@ -62,7 +63,7 @@ export function replaceData<K extends DataKind>(
     if (deepEqual(holder.spec?.annotations?.labels, labels)) return holder;
     return tx.update(kind, withAnnotations(holder, name, labels));
   }
-  const oldLabels = { ...holder.spec?.annotations?.labels, [versionLabel]: name };
+  const oldLabels = { ...holder.spec?.annotations?.labels, [settings.versionOf.name]: name };
   tx.update(kind, withAnnotations(holder, freeVersionName(tx[kind], name), oldLabels));
   const bytes = (holder.spec?.data.length ?? 0) + (next.spec?.data.length ?? 0);
   return bytes > dataBytesPerTransactionMax ? undefined : tx.create(kind, next);

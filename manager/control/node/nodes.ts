@@ -82,7 +82,7 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
   const { spec } = request;
   const id = requireId('node', request.nodeId);
   const version = requireVersion('node', request.nodeVersion);
-  validateNodeSpec(spec);
+  validateNodeSpec(spec, deps.store.view.node.get(id)?.spec);
   return deps.store.update((tx) => {
     const node = requireObject('node', id, tx.node.get(id));
     const isDemotion =

@@ -6,7 +6,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
-import { recordChange } from '#manager/history/revisions';
+import { listRevisions, recordChange } from '#manager/history/revisions';
 import {
   ContainerSpecPullOptions,
   type Meta,
@@ -60,9 +60,12 @@ async function replaceSpec(
   request: UpdateServiceRequest,
 ): Promise<Service> {
   const { spec, restoredRevision: restored } = request;
-  const stored = deps.store.view.service.get(id)?.spec;
-  validateServiceSpec(spec, stored);
-  await awaitVolumeReports(deps, spec, stored);
+  const { view } = deps.store;
+  const stored = view.service.get(id);
+  const revisions = stored && restored !== 0 ? listRevisions(view, stored) : [];
+  const target = revisions.find(({ number }) => number === restored);
+  validateServiceSpec(spec, stored?.spec, target?.spec);
+  await awaitVolumeReports(deps, spec, stored?.spec);
   return deps.store.update((tx) => {
     const service = requireObject('service', id, tx.service.get(id));
     refuseIdentityChange(service, spec);

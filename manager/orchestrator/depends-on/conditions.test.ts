@@ -12,7 +12,7 @@ import {
   ServiceSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import type { Condition } from '#proto/model/depends-on';
+import type { Condition } from '#proto/model/settings/dependencies';
 import { makeTask, type TaskFacts } from '../testing/tasks.ts';
 import { isMet } from './conditions.ts';
 

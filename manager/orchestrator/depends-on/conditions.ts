@@ -1,9 +1,9 @@
 /** Decides whether a dependency is met: a pure function of the other service and its tasks. */
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
-import type { Dependency } from '#proto/model/depends-on';
 import { makesSameContainer } from '#proto/model/revision/container-identity';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
+import type { Dependency } from '#proto/model/settings/dependencies';
 import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import { groupSlots, representatives, type Slot } from '../slot.ts';

@@ -4,9 +4,11 @@
  * job waits before each run, and an update until jobs have completed.
  */
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { type Dependency, dependenciesOf, dependsOnLabel } from '#proto/model/depends-on';
+import { dependenciesOf } from '#proto/model/depends-on';
 import { isOfIteration } from '#proto/model/revision/iteration';
 import { isScheduled } from '#proto/model/schedule/status';
+import type { Dependency } from '#proto/model/settings/dependencies';
+import { settings } from '#proto/model/settings/table';
 import { observedState } from '#proto/model/task-state';
 import { isActive, type NodeLookup } from '../task.ts';
 import { isMet, type Target } from './conditions.ts';
@@ -46,7 +48,7 @@ export function awaitedBy(service: Service, others: ServiceLookup): string {
   const cycle = findCycle(service, others);
   if (cycle === undefined) return textOf(first, others);
   const names = cycle.map(nameOf).join(' → ');
-  return `itself: ${names}: change the label ${dependsOnLabel} of one of them`;
+  return `itself: ${names}: change the label ${settings.dependsOn.name} of one of them`;
 }
 
 /**

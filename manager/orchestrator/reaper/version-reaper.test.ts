@@ -20,12 +20,15 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { versionLabel } from '#proto/model/revision/data-version';
+import { settings } from '#proto/model/settings/table';
 import { unusedVersionPeriodMs } from '../limits.ts';
 import { VersionReaper } from './version-reaper.ts';
 
 const annotationsOf = (name: string): Annotations =>
-  Annotations.create({ name, labels: name.includes('.v') ? { [versionLabel]: 'c' } : {} });
+  Annotations.create({
+    name,
+    labels: name.includes('.v') ? { [settings.versionOf.name]: 'c' } : {},
+  });
 
 function config(id: string, name: string): Config {
   return Config.create({ id, spec: ConfigSpec.create({ annotations: annotationsOf(name) }) });

@@ -34,8 +34,8 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { settings } from '#proto/model/settings/table';
 import { timestampOfMs } from '#proto/model/time';
-import { awayLabel } from '#proto/model/volumes/away';
 import { runs } from '#test/support/runs';
 import { NodeSet } from '../node-set.ts';
 import { planSchedule } from '../plan.ts';
@@ -380,7 +380,7 @@ test('scheduler: the node with the data is down → the task waits; the service 
     }
     await store.update((tx) => {
       const service = tx.service.get('web') ?? Service.create();
-      tx.update('service', { ...service, spec: labelled({ [awayLabel]: 'move' }) });
+      tx.update('service', { ...service, spec: labelled({ [settings.volumesAway.name]: 'move' }) });
     });
     await settle();
     assert.equal(store.view.task.get('t')?.nodeId, 'b');

@@ -10,7 +10,7 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { awayLabel } from '#proto/model/volumes/away';
+import { settings } from '#proto/model/settings/table';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { assign, type Decision } from '../decision.ts';
 import { unmetConstraint } from '../filters/constraint.ts';
@@ -104,7 +104,7 @@ function join(task: Task, found: Found, { pipeline, nodes }: VolumeFinderInput):
   return isBeingLeft(info, task) ? wait(task, found, beingStopped) : assign(task, info, nodes);
 }
 
-const remedy = `: the task waits for its data; to start without it, set the label ${awayLabel}=move`;
+const remedy = `: the task waits for its data; to start without it, set the label ${settings.volumesAway.name}=move`;
 
 function wait(task: Task, { info, name }: Found, reason: string): Decision {
   const text = `no suitable node (volume "${name}" is on node ${hostnameOf(info.node)}, ${reason})`;

@@ -1,7 +1,6 @@
 /** The roles of users, and the stacks to which a role applies. */
 import { ShoalError } from '#lib/errors';
 import type { Annotations, UserSpec } from '#proto/gen/swarm';
-import { wordOf } from '../host-access/settings.ts';
 
 /** Each role has the rights of those before it. */
 export const roles = ['viewer', 'operator', 'admin'] as const;
@@ -59,7 +58,10 @@ export function validateUserSpec({ name, role, stacks, shared }: UserSpec): void
     `invalid user name ${JSON.stringify(name)}: want up to 64 lower-case letters, digits and ` +
       '_.@-, beginning with a letter or digit',
   );
-  wordOf('role', roles, role);
+  check(
+    roles.some((known) => known === role),
+    `invalid role ${JSON.stringify(role)}: want one of ${roles.join(', ')}`,
+  );
   check(
     Math.max(stacks.length, shared.length) <= entriesMax,
     `user ${name}: a user has at most ${entriesMax} stacks and ${entriesMax} shared objects`,

@@ -8,20 +8,13 @@
 import { ShoalError } from '#lib/errors';
 import type { Cluster, Node, Service, TaskSpec } from '#proto/gen/swarm';
 import {
-  devicesLabel,
-  entriesOf,
-  gpusLabel,
   type Labels,
-  namespacesLabel,
-  privilegedLabel,
-  wordOf,
-} from './settings.ts';
-
-/** Any of `permissions`, separated by commas. */
-export const allowLabel = 'shoal.allow';
-
-export const permissions = ['privileged', 'devices', 'host-namespaces'] as const;
-export type Permission = (typeof permissions)[number];
+  type Permission,
+  permissions,
+  settings,
+  settingsOn,
+} from '../settings/table.ts';
+import { entriesOf } from '../settings/values.ts';
 
 /** The part of the cluster's state that the policy concerns. */
 export interface PolicyView {
@@ -29,15 +22,9 @@ export interface PolicyView {
   readonly service: { all(): readonly Service[] };
 }
 
-/** Throws `invalid_argument` for an unknown permission. */
-export function parsePermissions(text: string | undefined): Permission[] {
-  const named = entriesOf(text).map((entry) => wordOf('permission', permissions, entry));
-  return permissions.filter((permission) => named.includes(permission));
-}
-
 /** Reads the labels of a cluster. Unknown words allow nothing. */
 export function allowedBy(labels: Labels | undefined): Permission[] {
-  const named = entriesOf(labels?.[allowLabel]);
+  const named = entriesOf(labels?.[settings.allow.name]);
   return permissions.filter((permission) => named.includes(permission));
 }
 
@@ -45,13 +32,14 @@ export function allowedIn(view: PolicyView): Permission[] {
   return allowedBy(view.cluster.all()[0]?.spec?.annotations?.labels);
 }
 
+const containerSettings = settingsOn('container');
+
 /** Reads the labels of a container. Never throws: a malformed setting needs its permission, too. */
 export function neededBy(labels: Labels | undefined): Permission[] {
-  const needed: Permission[] = [];
-  if ((labels?.[privilegedLabel] ?? 'false') !== 'false') needed.push('privileged');
-  if (labels?.[devicesLabel] || labels?.[gpusLabel]) needed.push('devices');
-  if (labels?.[namespacesLabel]) needed.push('host-namespaces');
-  return needed;
+  const used = containerSettings.filter(
+    ({ name, initial }) => (labels?.[name] ?? initial) !== initial,
+  );
+  return permissions.filter((needed) => used.some(({ permission }) => permission === needed));
 }
 
 export function needsHostAccess(spec: TaskSpec | undefined): boolean {

@@ -23,12 +23,12 @@ describe('host access', () => {
   test('wrong or contradicting settings → refused with the field', () => {
     const shared = { 'shoal.host-namespaces': 'uts,ipc' };
     const cases: [Partial<ContainerSpec>, RegExp][] = [
-      [{ labels: { 'shoal.privileged': 'yes' } }, /true, false.*Labels\[shoal\.privileged\]/],
+      [{ labels: { 'shoal.privileged': 'yes' } }, /true or false.*Labels\.shoal\.privileged/],
       [{ labels: { 'shoal.devices': 'zero' } }, /invalid device "zero"/],
       [{ labels: { 'shoal.devices': '/dev/zero:/dev/a,/dev/null:/dev/a' } }, /duplicate device/],
       [{ labels: { 'shoal.gpus': '2,device=0' } }, /either a count or devices/],
       [{ labels: { 'shoal.gpus': 'many' } }, /all or a number/],
-      [{ labels: { 'shoal.host-namespaces': 'mnt' } }, /pid, ipc, uts, cgroup/],
+      [{ labels: { 'shoal.host-namespaces': 'mnt' } }, /pid, ipc, uts or cgroup/],
       [{ labels: shared, hostname: 'a' }, /Spec\.Hostname/],
       [{ labels: shared, sysctls: { 'kernel.shmmax': '1' } }, /would change the node/],
     ];

@@ -2,16 +2,14 @@
 import { isShoalError } from '#lib/errors';
 import { type Node, NodeRole } from '#proto/gen/swarm';
 import { parseImageReference } from '../image-reference.ts';
-
-/** A label in the spec of a node, which only managers can write. */
-export const tagTrustLabel = 'shoal.image-tags';
+import { settings } from '../settings/table.ts';
 
 /** The tags of a `fallback` node count only if no `trusted` node has them. */
 export type TagTrust = 'trusted' | 'fallback' | 'ignored';
 
 /** A mistyped value must not trust a node that the operator wanted to ignore. */
 export function tagTrustOf({ role, spec }: Node): TagTrust {
-  const label = spec?.annotations?.labels[tagTrustLabel];
+  const label = spec?.annotations?.labels[settings.imageTags.name];
   if (label !== undefined) return label === 'trusted' ? 'trusted' : 'ignored';
   return role === NodeRole.MANAGER ? 'trusted' : 'fallback';
 }

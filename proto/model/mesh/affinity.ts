@@ -1,14 +1,8 @@
-/**
- * Session affinity: whether a client always reaches the same backend. Docker's clients have no
- * option for it, so it is a label of the service.
- */
+/** Session affinity: whether a client always reaches the same backend. */
 import type { ServiceSpec } from '#proto/gen/swarm';
+import { settings } from '../settings/table.ts';
 
-export const affinityLabel = 'shoal.affinity';
-
-/** `client` chooses the backend by the client's address, in the same way on every node. */
-export const affinities = ['none', 'client'] as const;
-
+/** Whether the client's address chooses the backend, in the same way on every node. */
 export function hasAffinity(spec: ServiceSpec | undefined): boolean {
-  return spec?.annotations?.labels[affinityLabel] === 'client';
+  return spec?.annotations?.labels[settings.affinity.name] === 'client';
 }

@@ -4,9 +4,7 @@
  */
 import type { Annotations } from '#proto/gen/swarm';
 import { dataNameLengthMax } from '../limits.ts';
-
-/** A label of replaced objects: the name that they had. */
-export const versionLabel = 'shoal.version-of';
+import { settings } from '../settings/table.ts';
 
 interface Named {
   readonly spec?: { readonly annotations: Annotations | undefined } | undefined;
@@ -14,7 +12,7 @@ interface Named {
 
 /** The name of the object before it was replaced; undefined if it was not. */
 export function replacedName({ spec }: Named): string | undefined {
-  return spec?.annotations?.labels[versionLabel];
+  return spec?.annotations?.labels[settings.versionOf.name];
 }
 
 /**

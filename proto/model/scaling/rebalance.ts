@@ -6,18 +6,11 @@ import {
   type ServiceSpec,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { forStored, invalidLabel, read } from '../settings/read.ts';
+import { settings } from '../settings/table.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
 import { timestampOfMs } from '../time.ts';
 import { nodeBoundSources } from '../volumes/node-bound.ts';
-import {
-  delayMsOf,
-  firstLabel,
-  forStoredSpecs,
-  invalidLabel,
-  rebalanceDelayDefault,
-  rebalanceLabels,
-  rebalanceModes,
-} from './labels.ts';
 
 /** Moves at a time in the whole cluster, so that a node that returns is not flooded with starts. */
 export const movesMax = 16;
@@ -36,24 +29,15 @@ export interface RebalancePolicy {
 
 /** Undefined unless the service rebalances by itself. Throws `invalid_argument` with the label. */
 export function parseRebalancePolicy(spec: ServiceSpec): RebalancePolicy | undefined {
-  const labels = spec.annotations?.labels ?? {};
-  if (firstLabel(labels, rebalanceLabels.mode, rebalanceLabels) === undefined) return undefined;
-  const mode = labels[rebalanceLabels.mode] ?? 'manual';
-  if (!rebalanceModes.some((known) => known === mode)) {
-    throw invalidLabel(rebalanceLabels.mode, `"${mode}" is not ${rebalanceModes.join(' or ')}`);
-  }
-  if (mode === 'manual') {
-    if (labels[rebalanceLabels.delay] === undefined) return undefined;
-    const reason = `it has no effect without ${rebalanceLabels.mode}=auto`;
-    throw invalidLabel(rebalanceLabels.delay, reason);
-  }
+  const labels = spec.annotations?.labels;
+  if (read(labels, settings.rebalance) === 'manual') return undefined;
   const reason = whyImmovable(spec);
-  if (reason !== undefined) throw invalidLabel(rebalanceLabels.mode, reason);
-  return { delayMs: delayMsOf(labels, rebalanceLabels.delay, rebalanceDelayDefault) };
+  if (reason !== undefined) throw invalidLabel(settings.rebalance.name, reason);
+  return { delayMs: read(labels, settings.rebalanceDelay) };
 }
 
 export const rebalancePolicyOf: (spec: ServiceSpec | undefined) => RebalancePolicy | undefined =
-  forStoredSpecs(parseRebalancePolicy);
+  forStored(parseRebalancePolicy);
 
 function whyImmovable(spec: ServiceSpec | undefined): string | undefined {
   const mode = serviceModeOf(spec);

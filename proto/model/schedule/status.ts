@@ -2,11 +2,11 @@
  * The status of a job over its runs. A job without a schedule runs when it is created and at each
  * update. A job with one runs when it is due, or when an update forces it to.
  */
-import { ShoalError } from '#lib/errors';
 import { JobSchedule, JobStatus, type Service, type ServiceSpec } from '#proto/gen/swarm';
 import { firstIteration, isJob, nextIteration } from '../revision/iteration.ts';
+import { settings } from '../settings/table.ts';
 import { msOfTimestamp, timestampOfMs } from '../time.ts';
-import { hasSchedule, scheduleLabel, scheduleOf, timezoneLabel } from './schedule.ts';
+import { hasSchedule, scheduleOf } from './schedule.ts';
 
 export function newJobStatus(spec: ServiceSpec, nowMs: number): JobStatus | undefined {
   if (!isJob(spec)) return undefined;
@@ -28,7 +28,7 @@ export function updatedJobStatus(
   if (!hasSchedule(spec) && (isForced || !hasSchedule(before))) {
     return nextIteration(jobStatus, nowMs);
   }
-  const isSame = [scheduleLabel, timezoneLabel].every(
+  const isSame = [settings.schedule.name, settings.timezone.name].every(
     (label) => before?.annotations?.labels[label] === spec.annotations?.labels[label],
   );
   const schedule = {
@@ -121,9 +121,7 @@ export function decidedUntilMs({ jobStatus, meta }: Service): number {
 
 /** The first due time that is not decided. It is in the past while a run waits in the queue. */
 export function nextDueMs(service: Service): number | undefined {
-  const schedule = scheduleOf(service.spec);
-  if (schedule === undefined || schedule instanceof ShoalError) return undefined;
-  return schedule.times.next(decidedUntilMs(service));
+  return scheduleOf(service.spec)?.times.next(decidedUntilMs(service));
 }
 
 function scheduleFrom(nowMs: number): JobSchedule {

@@ -1,11 +1,10 @@
 /** Validates the cluster spec: refuses settings that would stop the managers from working. */
 
 import type { ClusterSpec, ExternalCA } from '#proto/gen/swarm';
-import { allowLabel, parsePermissions } from '../host-access/policy.ts';
 import { encryptedTunnelPort } from '../mesh/tunnel-ports.ts';
-import { parsePrometheus } from '../scaling/prometheus.ts';
+import { validateSettings } from '../settings/validate.ts';
 import { msOfDuration } from '../time.ts';
-import { invalid, validateAnnotations, validateCount, validateDuration, within } from './common.ts';
+import { invalid, validateAnnotations, validateCount, validateDuration } from './common.ts';
 
 /** Certificates are renewed at half of their lifetime, which must leave enough time to do so. */
 const certificateExpiryMsMin = 60 * 60 * 1000;
@@ -17,12 +16,14 @@ const externalCasMax = 10;
 const dataPathPortMin = 1024;
 const dataPathPortMax = 49151;
 
-/** Throws `invalid_argument` with the name of the field. */
-export function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec is ClusterSpec {
+/** Throws `invalid_argument` with the name of the field. `before` is the stored spec. */
+export function validateClusterSpec(
+  spec: ClusterSpec | undefined,
+  before?: ClusterSpec,
+): asserts spec is ClusterSpec {
   if (spec === undefined) throw invalid('Spec', 'a cluster needs a spec');
   validateAnnotations('', spec.annotations);
-  within(`Labels[${allowLabel}]`, () => parsePermissions(spec.annotations?.labels[allowLabel]));
-  parsePrometheus(spec.annotations?.labels);
+  validateSettings('cluster', spec.annotations?.labels, [before?.annotations?.labels]);
   validateRaft(spec);
   validateHeartbeat(spec);
   validateCa(spec);

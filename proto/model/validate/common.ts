@@ -2,7 +2,7 @@
  * Checks for all kinds of specs: names, labels, durations, counts. Errors name the reason and the
  * field, in the spelling of the HTTP API.
  */
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { Duration } from '#proto/gen/google';
 import type { Annotations } from '#proto/gen/swarm';
 import { labelsBytesMax, labelsMax, nameLengthMax, specBytesMax } from '../limits.ts';
@@ -112,5 +112,15 @@ export function refuseNew(refusals: Iterable<ShoalError>, before: Iterable<Shoal
   const known = new Set([...before].map(({ message }) => message));
   for (const refusal of refusals) {
     if (!known.has(refusal.message)) throw refusal;
+  }
+}
+
+/** Yields the error that `check` throws, if any. */
+export function* refusalOf(check: () => unknown): Generator<ShoalError> {
+  try {
+    check();
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    yield error;
   }
 }

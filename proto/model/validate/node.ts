@@ -5,12 +5,17 @@ import {
   NodeSpecAvailability,
   NodeSpecMembership,
 } from '#proto/gen/swarm';
+import { validateSettings } from '../settings/validate.ts';
 import { invalid, validateLabels } from './common.ts';
 
 /** Throws `invalid_argument` with the name of the field. A node needs no name. */
-export function validateNodeSpec(spec: NodeSpec | undefined): asserts spec is NodeSpec {
+export function validateNodeSpec(
+  spec: NodeSpec | undefined,
+  before?: NodeSpec,
+): asserts spec is NodeSpec {
   if (spec === undefined) throw invalid('Spec', 'a node needs a spec');
   validateLabels('Labels', spec.annotations?.labels ?? {});
+  validateSettings('node', spec.annotations?.labels, [before?.annotations?.labels]);
   if (!Object.values(NodeRole).includes(spec.desiredRole)) {
     throw invalid('Role', 'the role is worker or manager');
   }

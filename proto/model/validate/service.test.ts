@@ -349,7 +349,7 @@ const refused: readonly (readonly [string, ServiceSpec | undefined, string])[] =
   [
     'session affinity',
     service({ annotations: { name: 'web', labels: { 'shoal.affinity': 'sticky' }, indices: [] } }),
-    '"sticky" is not a session affinity: none or client (Labels.shoal.affinity)',
+    '"sticky" is not none or client (Labels.shoal.affinity)',
   ],
   [
     'published port',

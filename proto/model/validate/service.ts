@@ -15,14 +15,15 @@ import {
 } from '#proto/gen/swarm';
 import { validateDependsOn } from '../depends-on.ts';
 import { completionsMax, portMax, portsMax, replicasMax } from '../limits.ts';
-import { affinities, affinityLabel } from '../mesh/affinity.ts';
 import { parseRebalancePolicy } from '../scaling/rebalance.ts';
 import { parseScalePolicy } from '../scaling/scale-policy.ts';
-import { validateSchedule } from '../schedule/schedule.ts';
+import { parseSchedule } from '../schedule/schedule.ts';
+import { type Labels, settings } from '../settings/table.ts';
+import { hasSameTopic, validateSettings } from '../settings/validate.ts';
 import { checkServiceTemplates } from '../templates/check.ts';
-import { validateAway } from '../volumes/away.ts';
 import {
   invalid,
+  refusalOf,
   refuseNew,
   validateAnnotations,
   validateCount,
@@ -36,11 +37,13 @@ import { unsupportedSettings } from './unsupported.ts';
 
 /**
  * Throws `invalid_argument` with the name of the field. `before` is the spec to be replaced:
- * settings that no node supports are refused only if they are new.
+ * settings that no node supports are refused only if they are new. `restored` is the revision that
+ * a rollback returns to.
  */
 export function validateServiceSpec(
   spec: ServiceSpec | undefined,
   before?: ServiceSpec,
+  restored?: ServiceSpec,
 ): asserts spec is ServiceSpec {
   if (spec === undefined) throw invalid('Spec', 'a service needs a spec');
   validateSize(ServiceSpec.encode(spec));
@@ -52,13 +55,32 @@ export function validateServiceSpec(
   if (spec.update !== undefined) validateUpdate('UpdateConfig', 'update', spec.update);
   if (spec.rollback !== undefined) validateRollback(spec.rollback);
   validateEndpoint(spec);
-  validateAffinity(spec);
-  validateSchedule(spec);
-  parseScalePolicy(spec);
-  parseRebalancePolicy(spec);
-  validateAway(spec);
-  validateDependsOn(spec);
+  validateServiceSettings(spec, restored ? [before, restored] : [before]);
   checkServiceTemplates(spec);
+}
+
+/** For the topic of a setting, the check that it fits the other settings and the rest of the spec. */
+const topicChecks = [
+  [settings.schedule, parseSchedule],
+  [settings.scaleMax, parseScalePolicy],
+  [settings.rebalance, parseRebalancePolicy],
+  [settings.dependsOn, validateDependsOn],
+] as const;
+
+function validateServiceSettings(spec: ServiceSpec, earlier: (ServiceSpec | undefined)[]): void {
+  const own = (one?: ServiceSpec): Labels | undefined => one?.annotations?.labels;
+  const inner = (one?: ServiceSpec): Labels | undefined => one?.task?.container?.labels;
+  validateSettings('service', own(spec), earlier.map(own));
+  validateSettings('container', inner(spec), earlier.map(inner));
+  for (const [setting, check] of topicChecks) {
+    for (const refusal of refusalOf(() => check(spec))) {
+      const alike = earlier.filter((one) => hasSameTopic(setting, own(spec), own(one)));
+      refuseNew(
+        [refusal],
+        alike.flatMap((one) => [...refusalOf(() => one && check(one))]),
+      );
+    }
+  }
 }
 
 function unsupportedIn({ task }: ServiceSpec): Iterable<ShoalError> {
@@ -137,14 +159,6 @@ function validateHostIp(path: string, hostIp: string): void {
   const plain = formatIp(ip);
   // Accept one spelling only, because the address is compared with the kernel's.
   if (hostIp !== plain) throw invalid(path, `write ${hostIp} as ${plain}`);
-}
-
-/** An unknown value would have no effect, so refuse it. */
-function validateAffinity({ annotations }: ServiceSpec): void {
-  const requested = annotations?.labels[affinityLabel];
-  if (requested === undefined || affinities.some((known) => known === requested)) return;
-  const words = affinities.join(' or ');
-  throw invalid(`Labels.${affinityLabel}`, `"${requested}" is not a session affinity: ${words}`);
 }
 
 function portKey({ publishedPort, protocol }: PortConfig): string {

@@ -2,13 +2,13 @@
  * Finds container settings that no node supports. Earlier versions accepted them, and the tasks
  * failed on their nodes.
  */
-import { isShoalError, type ShoalError } from '#lib/errors';
+import type { ShoalError } from '#lib/errors';
 import type { ContainerSpec } from '#proto/gen/swarm';
 import { validateHostAccess } from '../host-access/validate.ts';
 import { capabilityName, sysctlOwner, ulimitNames } from '../kernel/names.ts';
 import { signalNumber } from '../kernel/signals.ts';
 import { hostnameBytesMax, pathBytesMax } from '../limits.ts';
-import { invalid, validateLine, within } from './common.ts';
+import { invalid, refusalOf, validateLine, within } from './common.ts';
 
 /** Yields an `invalid_argument` error with the name of the field for each such setting. */
 export function* unsupportedSettings(path: string, spec: ContainerSpec): Generator<ShoalError> {
@@ -73,14 +73,5 @@ function* inLines(path: string, spec: ContainerSpec): Generator<ShoalError> {
   ];
   for (const [field, what, texts] of lines) {
     for (const text of texts) yield* refusalOf(() => validateLine(`${path}.${field}`, what, text));
-  }
-}
-
-function* refusalOf(check: () => unknown): Generator<ShoalError> {
-  try {
-    check();
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-    yield error;
   }
 }

@@ -2,14 +2,12 @@
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { parseInteger } from '#lib/text/units';
-import { allowLabel, parsePermissions, permissions } from '#proto/model/host-access/policy';
-import { prometheusLabels } from '#proto/model/scaling/labels';
+import { permissions, settings, settingsOn } from '#proto/model/settings/table';
 import { collect } from '../collect.ts';
+import { flaggedLabels } from './setting-flags.ts';
 
 export interface ClusterFlags {
   readonly allow?: readonly string[];
-  readonly prometheusUrl?: string;
-  readonly prometheusSecret?: string;
   readonly autolock?: boolean;
   readonly taskHistoryLimit?: string;
   readonly dispatcherHeartbeat?: string;
@@ -31,14 +29,12 @@ type Section = Exclude<keyof ClusterSpecJson, 'Labels'>;
 
 export function addClusterFlags(command: Command): void {
   command
-    .option(
-      '--allow <list>',
-      `All that services may use of their nodes: ${permissions.join(', ')}, or none`,
-      collect,
-    )
-    .option('--autolock', 'Require an unlock key to start a stopped manager')
-    .option('--prometheus-url <url>', 'Prometheus server for --scale-query of services')
-    .option('--prometheus-secret <name>', 'Secret with USER:PASSWORD or a token for that server')
+    .option(settings.allow.flag, settings.allow.help, collect)
+    .option('--autolock', 'Require an unlock key to start a stopped manager');
+  for (const { flag, help } of settingsOn('cluster')) {
+    if (flag !== undefined && flag !== settings.allow.flag) command.option(flag, help);
+  }
+  command
     .option('--task-history-limit <int>', 'Number of ended tasks to retain per slot')
     .option('--cert-expiry <duration>', 'Validity period for node certificates')
     .option('--dispatcher-heartbeat <duration>', 'Heartbeat period; a node is down after three')
@@ -75,15 +71,14 @@ export function applyClusterFlags(before: ClusterSpecJson, flags: ClusterFlags):
   if (flags.autolock !== undefined) {
     changed.EncryptionConfig = { ...before.EncryptionConfig, AutoLockManagers: flags.autolock };
   }
-  const labels = [
-    [allowLabel, flags.allow && policyOf(flags.allow.join(','))],
-    [prometheusLabels.url, flags.prometheusUrl],
-    [prometheusLabels.secret, flags.prometheusSecret],
-  ].filter(([, value]) => value !== undefined);
-  if (labels.length === 0) return { ...before, ...changed };
-  return { ...before, ...changed, Labels: { ...before.Labels, ...Object.fromEntries(labels) } };
+  // Empty values are sent, because managers keep the settings that a request does not mention.
+  const allow = flags.allow && policyOf(flags.allow.join(','));
+  const labels = flaggedLabels(settingsOn('cluster'), { ...flags, allow });
+  if (Object.keys(labels).length === 0) return { ...before, ...changed };
+  return { ...before, ...changed, Labels: { ...before.Labels, ...labels } };
 }
 
-function policyOf(named: string): string {
-  return named === 'none' ? '' : parsePermissions(named).join(',');
+function policyOf(text: string): string {
+  const named = text === 'none' ? [] : settings.allow.type.parse(text);
+  return permissions.filter((permission) => named.includes(permission)).join(',');
 }

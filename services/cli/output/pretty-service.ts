@@ -1,15 +1,8 @@
 /** `service inspect --pretty`, with docker's fields and headings. */
 
 import { durationText } from '#lib/text/units';
-import {
-  devicesLabel,
-  entriesOf,
-  gpusLabel,
-  namespacesLabel,
-  privilegedLabel,
-} from '#proto/model/host-access/settings';
-import { affinityLabel } from '#proto/model/mesh/affinity';
-import { scheduleLabel, timezoneDefault, timezoneLabel } from '#proto/model/schedule/schedule';
+import { settings } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
 import { zeroTimeText } from '#proto/model/time';
 import type {
   ContainerSpecJson,
@@ -86,13 +79,13 @@ function schedule({ Spec, JobStatus }: ServiceJson, nowMs: number): string {
   const { LastExecution = zeroTimeText, Schedule } = JobStatus;
   const { NextExecution, SkippedAt, SkipReason } = Schedule;
   const hasRun = LastExecution !== zeroTimeText;
-  const times = Spec.Labels?.[scheduleLabel];
+  const times = Spec.Labels?.[settings.schedule.name];
   const never = times === undefined ? 'never: the schedule was removed' : 'never: it is invalid';
   const isQueued = NextExecution !== undefined && Date.parse(NextExecution) < nowMs;
   const body = lines(
     [
       ['Times', times],
-      ['Timezone', Spec.Labels?.[timezoneLabel] ?? timezoneDefault],
+      ['Timezone', Spec.Labels?.[settings.timezone.name] ?? settings.timezone.initial],
       ['Next run', isQueued ? 'when the present one has ended' : (NextExecution ?? never)],
       ['Last run', hasRun ? ago(nowMs, LastExecution) : 'none'],
       ['Result', hasRun ? runResult(Schedule) : undefined],
@@ -153,10 +146,10 @@ function container(spec: ContainerSpecJson): string {
       ['Dir', spec.Dir],
       ['User', spec.User],
       ['Init', spec.Init],
-      ['Privileged', spec.Labels?.[privilegedLabel]],
-      ['Devices', words(entriesOf(spec.Labels?.[devicesLabel]))],
-      ['GPUs', spec.Labels?.[gpusLabel]],
-      ['Host namespaces', words(entriesOf(spec.Labels?.[namespacesLabel]))],
+      ['Privileged', spec.Labels?.[settings.privileged.name]],
+      ['Devices', words(entriesOf(spec.Labels?.[settings.devices.name]))],
+      ['GPUs', spec.Labels?.[settings.gpus.name]],
+      ['Host namespaces', words(entriesOf(spec.Labels?.[settings.namespaces.name]))],
       ['Shm size', shmBytes ? humanMemory(shmBytes) : undefined],
       ['Capabilities added', words(spec.CapabilityAdd)],
       ['Capabilities dropped', words(spec.CapabilityDrop)],
@@ -295,7 +288,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     lines([
       ['Networks', (Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target).join(' ')],
       ['Endpoint Mode', Spec.EndpointSpec?.Mode],
-      ['Session Affinity', Spec.Labels?.[affinityLabel]],
+      ['Session Affinity', Spec.Labels?.[settings.affinity.name]],
     ]),
     section('Ports', ports(service)),
     health(ContainerSpec),

@@ -1,5 +1,7 @@
 /** Watches the services outside a request for which its services wait, directly or through others. */
-import { type Dependency, dependenciesIn } from '#proto/model/depends-on';
+
+import { dependenciesIn } from '#proto/model/depends-on';
+import type { Dependency } from '#proto/model/settings/dependencies';
 import type { ServiceJson } from '../../parse/json.ts';
 import { ApiError } from '../client.ts';
 import type { Observation, Observer } from './observe.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { dependsOnLabel } from '#proto/model/depends-on';
+import { settings } from '#proto/model/settings/table';
 import { ApiError, type Client } from '../client.ts';
 import type { Context } from '../context.ts';
 import { stalledMsMax, type Target, type WaitFlags, waitFor } from './wait.ts';
@@ -37,7 +37,7 @@ const nodes = ['n1', 'n2'].map((ID) => ({
 
 function serviceJson(Name: string, service: Service): object {
   const { Mode, RestartPolicy, Image = 'a', update, dependsOn } = service;
-  const Labels = dependsOn === undefined ? {} : { [dependsOnLabel]: dependsOn };
+  const Labels = dependsOn === undefined ? {} : { [settings.dependsOn.name]: dependsOn };
   return {
     ID: Name,
     Spec: { Name, Labels, Mode, TaskTemplate: { ContainerSpec: { Image }, RestartPolicy } },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type Permission, permissions } from '#proto/model/host-access/policy';
+import { type Permission, permissions } from '#proto/model/settings/table';
 import { shmMount } from '../../parse/mount.ts';
 import type { Loaded } from '../load.ts';
 import { renderProject } from '../render.ts';

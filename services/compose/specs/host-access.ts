@@ -2,21 +2,21 @@
  * Turns privileges, devices and host namespaces into container labels. What the swarm's policy does
  * not allow is left out with a warning, so that every file deploys that `docker stack` deploys.
  */
+
 import { isShoalError } from '#lib/errors';
-import { neededBy, type Permission, policyObjection } from '#proto/model/host-access/policy';
+import { neededBy, policyObjection } from '#proto/model/host-access/policy';
+import { hostAccessOf } from '#proto/model/host-access/settings';
 import {
-  devicesLabel,
-  gpusLabel,
-  hostAccessOf,
   hostNamespaces,
-  namespacesLabel,
-  privilegedLabel,
-} from '#proto/model/host-access/settings';
+  type Permission,
+  type Setting,
+  settings,
+} from '#proto/model/settings/table';
 import type { Project, ProjectService } from '../load.ts';
 import type { DeviceRequest } from '../model/host-access.ts';
 import type { Scope } from './scope.ts';
 
-interface Setting {
+interface Access {
   /** The keys of the file that it stands for. */
   readonly keys: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -34,7 +34,11 @@ function gpusText({ driver, count, device_ids = [], capabilities = [] }: DeviceR
   return set.map(([key, value]) => `${key}=${value}`).join(',');
 }
 
-function settingsOf(service: ProjectService): Setting[] {
+function accessBy({ name, type, compose = [] }: Setting, entries: readonly string[]): Access {
+  return { keys: compose.join(', '), labels: { [name]: entries.join(type.separator) } };
+}
+
+function settingsOf(service: ProjectService): Access[] {
   const { privileged, devices = [], gpus = [], deploy } = service;
   const requests = [...gpus, ...(deploy?.resources?.reservations?.devices ?? [])];
   const cdi = requests.flatMap(({ driver, device_ids = [] }) =>
@@ -42,16 +46,16 @@ function settingsOf(service: ProjectService): Setting[] {
   );
   const cards = requests.filter(({ driver, count }) => driver !== 'cdi' && count !== '0');
   const shared = hostNamespaces.filter((kind) => service[kind] === 'host');
-  const settings: Setting[] = [
-    { keys: 'privileged', labels: { [privilegedLabel]: String(privileged === true) } },
-    { keys: 'devices', labels: { [devicesLabel]: [...new Set([...devices, ...cdi])].join(',') } },
-    { keys: 'gpus', labels: { [gpusLabel]: cards.map(gpusText).join(';') } },
-    { keys: shared.join(', '), labels: { [namespacesLabel]: shared.join(',') } },
+  const asked = [
+    accessBy(settings.privileged, [String(privileged === true)]),
+    accessBy(settings.devices, [...new Set([...devices, ...cdi])]),
+    accessBy(settings.gpus, cards.map(gpusText)),
+    { ...accessBy(settings.namespaces, shared), keys: shared.join(', ') },
   ];
-  return settings.filter(({ labels }) => neededBy(labels).length > 0);
+  return asked.filter(({ labels }) => neededBy(labels).length > 0);
 }
 
-function isAllowed({ labels }: Setting, allowed: readonly Permission[]): boolean {
+function isAllowed({ labels }: Access, allowed: readonly Permission[]): boolean {
   return neededBy(labels).every((permission) => allowed.includes(permission));
 }
 
@@ -60,17 +64,17 @@ export function asksForHostAccess({ services }: Project): boolean {
 }
 
 export function hostAccessLabels(service: ProjectService, scope: Scope): Record<string, string> {
-  const settings = settingsOf(service).filter((setting) => isAllowed(setting, scope.allowed));
-  for (const { keys, labels } of settings) {
+  const granted = settingsOf(service).filter((setting) => isAllowed(setting, scope.allowed));
+  for (const { keys, labels } of granted) {
     try {
       hostAccessOf(labels);
     } catch (error) {
       if (!isShoalError(error)) throw error;
-      const reason = error.cause instanceof Error ? error.cause.message : error.message;
+      const reason = error.message.replace(` (${error.details.field})`, '');
       throw scope.errorIn(keys, `is wrong: ${reason}`);
     }
   }
-  return Object.fromEntries(settings.flatMap(({ labels }) => Object.entries(labels)));
+  return Object.fromEntries(granted.flatMap(({ labels }) => Object.entries(labels)));
 }
 
 /** Names the settings that are left out; undefined if there are none. */

@@ -1,6 +1,6 @@
 /** Names and labels of the objects of one stack, and the place of errors. */
 
-import type { Permission } from '#proto/model/host-access/policy';
+import type { Permission } from '#proto/model/settings/table';
 import type { Project } from '../load.ts';
 
 export { imageLabel, stackLabel } from '#services/parse/stack-labels';

@@ -1,6 +1,6 @@
 /** Makes the API's specs of all objects of a stack, as `docker stack deploy` sends them. */
 
-import type { Permission } from '#proto/model/host-access/policy';
+import type { Permission } from '#proto/model/settings/table';
 import type { ServiceSpecJson } from '../../parse/json.ts';
 import type { Loaded, Project } from '../load.ts';
 import type { Network, StackData } from '../model/objects.ts';

@@ -1,5 +1,6 @@
 /** Turns `depends_on` into the label that managers obey, and into the order of deployment. */
-import { type Dependency, dependsOnLabel, formatDependencies } from '#proto/model/depends-on';
+import { type Dependency, formatDependencies } from '#proto/model/settings/dependencies';
+import { settings } from '#proto/model/settings/table';
 import type { Loaded, ProjectService } from '../load.ts';
 import { conditionOf } from '../model/depends-on.ts';
 import { own, type Scope } from './scope.ts';
@@ -16,7 +17,9 @@ export function dependencyLabels(
       restarts: restart,
     }),
   );
-  return dependencies.length === 0 ? {} : { [dependsOnLabel]: formatDependencies(dependencies) };
+  return dependencies.length === 0
+    ? {}
+    : { [settings.dependsOn.name]: formatDependencies(dependencies) };
 }
 
 /**

@@ -13,8 +13,12 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { conditions, type Dependency, formatDependencies } from '#proto/model/depends-on';
 import { isOfIteration } from '#proto/model/revision/iteration';
+import {
+  conditions,
+  type Dependency,
+  formatDependencies,
+} from '#proto/model/settings/dependencies';
 import { observedState } from '#proto/model/task-state';
 import { type Behaviour, type ServiceChange, TestCluster } from '../../testing/test-cluster.ts';
 

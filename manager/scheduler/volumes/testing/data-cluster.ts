@@ -37,9 +37,9 @@ import {
 } from '#proto/gen/swarm';
 import { clusterName } from '#proto/model/cluster-defaults';
 import { newJobStatus, updatedJobStatus } from '#proto/model/schedule/status';
+import { settings as labelSettings } from '#proto/model/settings/table';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { durationOfMs, timestampOfMs } from '#proto/model/time';
-import { awayLabel } from '#proto/model/volumes/away';
 import { Scheduler } from '../../scheduler.ts';
 import { namesOn } from '../places.ts';
 
@@ -82,7 +82,10 @@ function specOf(name: string, settings: Settings): ServiceSpec {
     Mount.create({ type: MountType.VOLUME, source, target: `/${index}` }),
   );
   return ServiceSpec.create({
-    annotations: Annotations.create({ name, labels: moves ? { [awayLabel]: 'move' } : {} }),
+    annotations: Annotations.create({
+      name,
+      labels: moves ? { [labelSettings.volumesAway.name]: 'move' } : {},
+    }),
     replicated: mode === 'replicated' ? { replicas } : undefined,
     global: mode === 'global' ? {} : undefined,
     replicatedJob: mode === 'job' ? { maxConcurrent: 1, totalCompletions: replicas } : undefined,

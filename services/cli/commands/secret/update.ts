@@ -3,8 +3,8 @@
  * services that refer to this name and still have the old data.
  */
 
-import { versionLabel, versionNumber } from '#proto/model/revision/data-version';
-import { scheduleLabel } from '#proto/model/schedule/schedule';
+import { versionNumber } from '#proto/model/revision/data-version';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ApiError, type Client, filtersParameter, path } from '../../client.ts';
@@ -31,7 +31,7 @@ async function findSpec(
     return (await client.get<DataJson>(path`/${`${kind}s`}/${name}`)).Spec;
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    const filters = filtersParameter([`label=${versionLabel}=${name}`]);
+    const filters = filtersParameter([`label=${settings.versionOf.name}=${name}`]);
     const versions = await client.get<DataJson[]>(`/${kind}s`, { filters });
     const numberOf = ({ Spec }: DataJson): number => versionNumber(Spec.Name);
     const newest = versions.sort((a, b) => numberOf(a) - numberOf(b)).at(-1);
@@ -47,7 +47,7 @@ async function replace(
   { Name, Labels, Templating }: DataJson['Spec'],
   Data: string,
 ): Promise<string> {
-  const { [versionLabel]: _, ...labels } = Labels ?? {};
+  const { [settings.versionOf.name]: _, ...labels } = Labels ?? {};
   const body = { Name, Labels: labels, Templating, Data };
   const query = { replace: 'true' };
   return (await client.post<{ ID: string }>(`/${kind}s/create`, { query, body })).ID;
@@ -55,7 +55,7 @@ async function replace(
 
 /** Whether an update starts the service again. A job with a schedule waits for its time. */
 function runsOnUpdate(service: ServiceJson): boolean {
-  return isJob(service) && service.Spec.Labels?.[scheduleLabel] === undefined;
+  return isJob(service) && service.Spec.Labels?.[settings.schedule.name] === undefined;
 }
 
 /** Prints the name of the object and of each service that was updated. */

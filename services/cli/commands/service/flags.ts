@@ -1,20 +1,18 @@
 /** Reads the flags of `service create` and `service update` from the parsed command line. */
 import type { Command } from 'commander';
 import type { WaitFlags } from '../../wait/wait.ts';
+import { camel } from '../setting-flags.ts';
 import { type ListName, listFlagName, listNames } from './options.ts';
-import type { ScalingFlags } from './scaling/flags.ts';
 
-/** Values as typed: undefined when the flag was not given. */
-export interface ServiceFlags extends ScalingFlags, WaitFlags {
+/** Values as typed: undefined when the flag was not given. `flaggedLabels` reads those of settings. */
+export interface ServiceFlags extends WaitFlags {
   readonly name?: string;
   readonly mode?: string;
   readonly replicas?: string;
   readonly replicasMaxPerNode?: string;
   readonly maxConcurrent?: string;
-  readonly schedule?: string;
-  readonly scheduleTimezone?: string;
-  readonly scheduleOverlap?: string;
-  readonly scheduleDeadline?: string;
+  /** `--no-autoscale` makes it false. */
+  readonly autoscale?: boolean;
   readonly image?: string;
   readonly args?: string;
   readonly force?: boolean;
@@ -26,8 +24,6 @@ export interface ServiceFlags extends ScalingFlags, WaitFlags {
   readonly tty?: boolean;
   readonly readOnly?: boolean;
   readonly init?: boolean;
-  readonly privileged?: boolean;
-  readonly gpus?: readonly string[];
   readonly pid?: string;
   readonly ipc?: string;
   readonly uts?: string;
@@ -68,7 +64,6 @@ export interface ServiceFlags extends ScalingFlags, WaitFlags {
   /** `--no-healthcheck` makes it false. */
   readonly healthcheck?: boolean;
   readonly endpointMode?: string;
-  readonly affinity?: string;
   readonly capAdd?: readonly string[];
   readonly capDrop?: readonly string[];
   readonly envFile?: readonly string[];
@@ -80,10 +75,6 @@ export interface ServiceFlags extends ScalingFlags, WaitFlags {
   readonly lists: Readonly<Record<ListName, readonly string[]>>;
   /** Values of the `-rm` flags, which only `update` has. */
   readonly removed: Readonly<Record<ListName, readonly string[]>>;
-}
-
-function camel(name: string): string {
-  return name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
 /** The flags as typed, from commander's options. */

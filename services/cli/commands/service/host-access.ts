@@ -1,31 +1,23 @@
 /** Applies the flags for privileges, GPUs, host namespaces and /dev/shm to a container's spec. */
 
 import { parseBytes } from '#lib/text/units';
-import {
-  entriesOf,
-  gpusLabel,
-  hostNamespaces,
-  namespacesLabel,
-  privilegedLabel,
-} from '#proto/model/host-access/settings';
+import { hostNamespaces, settings, settingsOn } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
 import type { ContainerSpecJson } from '../../../parse/json.ts';
 import { shmMount, shmPath } from '../../../parse/mount.ts';
+import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
-
-/** An empty value removes the label. */
-export function setLabel(container: ContainerSpecJson, label: string, value: string): void {
-  const { [label]: _before, ...others } = container.Labels ?? {};
-  container.Labels = value === '' ? others : { ...others, [label]: value };
-}
 
 function applyNamespaces(container: ContainerSpecJson, flags: ServiceFlags): void {
   const modes = { pid: flags.pid, ipc: flags.ipc, uts: flags.uts, cgroup: flags.cgroupns };
   if (Object.values(modes).every((mode) => mode === undefined)) return;
-  const before = entriesOf(container.Labels?.[namespacesLabel]);
+  const before = entriesOf(container.Labels?.[settings.namespaces.name]);
   const after = hostNamespaces.filter((kind) =>
     modes[kind] === undefined ? before.includes(kind) : modes[kind] === 'host',
   );
-  setLabel(container, namespacesLabel, after.join(','));
+  container.Labels = changedLabels(container.Labels, {
+    [settings.namespaces.name]: after.join(','),
+  });
 }
 
 /** Zero returns to the default size. */
@@ -35,7 +27,7 @@ function applyShmSize(container: ContainerSpecJson, bytes: number): void {
   if (before !== undefined && before.Type !== 'tmpfs') {
     throw new Error(`--shm-size conflicts with the ${before.Type} mount at ${shmPath}`);
   }
-  if (bytes > 0 && entriesOf(container.Labels?.[namespacesLabel]).includes('ipc')) {
+  if (bytes > 0 && entriesOf(container.Labels?.[settings.namespaces.name]).includes('ipc')) {
     throw new Error(`--shm-size conflicts with --ipc host, which shares the node's ${shmPath}`);
   }
   if (bytes === 0) container.Mounts = mounts.filter((mount) => mount !== before);
@@ -44,9 +36,8 @@ function applyShmSize(container: ContainerSpecJson, bytes: number): void {
 }
 
 export function applyHostAccess(container: ContainerSpecJson, flags: ServiceFlags): void {
-  const { privileged, gpus, shmSize } = flags;
-  if (privileged !== undefined) setLabel(container, privilegedLabel, privileged ? 'true' : '');
-  if (gpus !== undefined) setLabel(container, gpusLabel, gpus.join(';'));
+  const changes = flaggedLabels(settingsOn('container'), flags);
+  if (Object.keys(changes).length > 0) container.Labels = changedLabels(container.Labels, changes);
   applyNamespaces(container, flags);
-  if (shmSize !== undefined) applyShmSize(container, parseBytes(shmSize));
+  if (flags.shmSize !== undefined) applyShmSize(container, parseBytes(flags.shmSize));
 }

@@ -4,15 +4,17 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { parseInteger, parsePairs } from '#lib/text/units';
-import { deviceKey, devicesLabel, entriesOf } from '#proto/model/host-access/settings';
+import { deviceKey } from '#proto/model/kernel/devices';
+import { settings } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
 import type { ServiceSpecJson } from '../../../parse/json.ts';
 import { type MountJson, parseMount } from '../../../parse/mount.ts';
 import { type NetworkAttachmentJson, parseNetwork } from '../../../parse/network.ts';
 import { type PortJson, parsePublish } from '../../../parse/port.ts';
 import { parseReferences, type ReferenceFileJson } from '../../../parse/reference.ts';
 import { parseUlimit } from '../../../parse/ulimit.ts';
+import { changedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
-import { setLabel } from './host-access.ts';
 import type { ListName } from './options.ts';
 
 /** Returns `before` without removed and replaced entries, followed by the added ones. */
@@ -110,9 +112,10 @@ const appliers: Readonly<Record<ListName, Apply>> = {
     container(spec).Labels = mergedLabels(container(spec).Labels, added, removed);
   },
   device: (spec, added, removed) => {
-    const before = entriesOf(container(spec).Labels?.[devicesLabel]);
+    const before = entriesOf(container(spec).Labels?.[settings.devices.name]);
     const gone = (item: string): boolean => removed.map(deviceKey).includes(deviceKey(item));
-    setLabel(container(spec), devicesLabel, merged(before, added, deviceKey, gone).join(','));
+    const changes = { [settings.devices.name]: merged(before, added, deviceKey, gone).join(',') };
+    container(spec).Labels = changedLabels(container(spec).Labels, changes);
   },
   mount: (spec, added, removed) => {
     const before = container(spec).Mounts;

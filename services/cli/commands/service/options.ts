@@ -1,14 +1,7 @@
 /** The options of `service create` and `service update`, grouped by topic as their help shows them. */
 import { type Command, Option } from 'commander';
-import { affinities } from '#proto/model/mesh/affinity';
-import {
-  deadlineDefault,
-  overlapDefault,
-  overlaps,
-  timezoneDefault,
-} from '#proto/model/schedule/schedule';
+import { type Setting, settings, topicOf } from '#proto/model/settings/table';
 import { collect } from '../../collect.ts';
-import { scalingOptions } from './scaling/flags.ts';
 
 /** Options that may be repeated. `update` has an `-add` and an `-rm` option for each. */
 export const listNames = [
@@ -48,18 +41,30 @@ interface ListOption {
 interface PlainOption {
   readonly flags: string;
   readonly text: string;
-  readonly choices?: readonly string[];
+  readonly choices?: readonly string[] | undefined;
   /** What a new service has without the option; `update` leaves the present value. */
-  readonly initial?: string;
+  readonly initial?: string | undefined;
   readonly isRepeatable?: boolean;
   /** The only command that has this option; both if absent. */
   readonly only?: 'create' | 'update';
 }
 
-export interface Group {
+interface Group {
   readonly heading: string;
   readonly options: readonly (PlainOption | ListOption)[];
 }
+
+/** The options for rows of the table of settings. The help names no default for a switch or a list. */
+function optionsOf(...rows: readonly Setting[]): PlainOption[] {
+  return rows.flatMap(({ flag: flags, help: text, initial, type }): PlainOption[] => {
+    if (flags === undefined) return [];
+    if (!flags.includes('<')) return [{ flags, text }];
+    if (type.separator !== undefined) return [{ flags, text, isRepeatable: true }];
+    return [{ flags, text, choices: type.choices, initial }];
+  });
+}
+
+const { schedule } = settings;
 
 const general: Group = {
   heading: 'Options:',
@@ -75,32 +80,9 @@ const general: Group = {
     { flags: '--args <command>', text: 'Service command args', only: 'update' },
     { flags: '--replicas <uint>', text: 'Number of tasks', initial: '1' },
     { flags: '--max-concurrent <uint>', text: 'Number of job tasks to run at the same time' },
-    {
-      flags: '--schedule <cron>',
-      text: 'Run a job at these times ("0 3 * * *")',
-      only: 'create',
-    },
-    {
-      flags: '--schedule <cron>',
-      text: 'Run a job at these times ("0 3 * * *"); "" removes the schedule',
-      only: 'update',
-    },
-    {
-      flags: '--schedule-timezone <string>',
-      text: 'Time zone of the schedule (Europe/Berlin)',
-      initial: timezoneDefault,
-    },
-    {
-      flags: '--schedule-overlap <string>',
-      text: 'What to do if the previous run is still under way',
-      choices: overlaps,
-      initial: overlapDefault,
-    },
-    {
-      flags: '--schedule-deadline <duration>',
-      text: 'How late a run may begin',
-      initial: deadlineDefault,
-    },
+    { flags: schedule.flag, text: schedule.help, only: 'create' },
+    { flags: schedule.flag, text: `${schedule.help}; "" removes the schedule`, only: 'update' },
+    ...optionsOf(...topicOf(schedule).filter((row) => row !== schedule)),
     {
       name: 'label',
       short: '-l',
@@ -207,18 +189,14 @@ const namespaceModes = ['host', 'private'];
 const hostAccess: Group = {
   heading: 'Host access options (see "swarm update --allow"):',
   options: [
-    { flags: '--privileged', text: 'Give the containers all capabilities and devices' },
+    ...optionsOf(settings.privileged),
     {
       name: 'device',
-      create: 'Devices of the node (/PATH[:/PATH][:rwm], or a CDI name)',
+      create: settings.devices.help,
       add: 'Add or update a device',
       remove: 'Remove a device by its path in the container',
     },
-    {
-      flags: '--gpus <gpu-request>',
-      text: 'GPUs of the node (all, 2, device=0; "" for none)',
-      isRepeatable: true,
-    },
+    ...optionsOf(...topicOf(settings.gpus).filter((row) => row !== settings.privileged)),
     { flags: '--pid <string>', text: 'PID namespace', choices: namespaceModes },
     { flags: '--ipc <string>', text: 'IPC namespace', choices: namespaceModes },
     { flags: '--uts <string>', text: 'UTS namespace', choices: namespaceModes },
@@ -250,12 +228,7 @@ const networking: Group = {
       choices: ['vip', 'dnsrr'],
       initial: 'vip',
     },
-    {
-      flags: '--affinity <string>',
-      text: 'Connect a client to the same task each time',
-      choices: affinities,
-      initial: 'none',
-    },
+    ...optionsOf(...topicOf(settings.affinity)),
     {
       name: 'host',
       create: 'Custom host-to-IP mappings (host:ip)',
@@ -323,6 +296,15 @@ const placement: Group = {
       remove: 'Remove a generic resource',
     },
     { flags: '--oom-score-adj <int>', text: "Tune host's OOM preferences (-1000 to 1000)" },
+  ],
+};
+
+const scaling: Group = {
+  heading: 'Scaling options:',
+  options: [
+    ...optionsOf(...topicOf(settings.scaleMax)),
+    { flags: '--no-autoscale', text: 'Stop autoscaling and keep the replicas', only: 'update' },
+    ...optionsOf(...topicOf(settings.rebalance)),
   ],
 };
 
@@ -409,7 +391,7 @@ const groups: readonly Group[] = [
   hostAccess,
   networking,
   placement,
-  scalingOptions,
+  scaling,
   restartAndHealth,
   rollout('update', ['pause', 'continue', 'rollback']),
   rollout('rollback', ['pause', 'continue']),

@@ -1,5 +1,7 @@
 /** Asks the daemon for the swarm's policy: which kinds of host access services may have. */
-import { neededBy, type Permission } from '#proto/model/host-access/policy';
+
+import { neededBy } from '#proto/model/host-access/policy';
+import type { Permission } from '#proto/model/settings/table';
 import type { ServiceJson } from '../../../parse/json.ts';
 import { ApiError, type Client } from '../../client.ts';
 import type { Context } from '../../context.ts';

@@ -2,14 +2,7 @@
 
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes, parseCpus, parseInteger, parsePairs, parseRatio } from '#lib/text/units';
-import { affinityLabel } from '#proto/model/mesh/affinity';
-import {
-  deadlineLabel,
-  overlapLabel,
-  scheduleLabel,
-  scheduleLabels,
-  timezoneLabel,
-} from '#proto/model/schedule/schedule';
+import { settings, settingsOn, topicOf } from '#proto/model/settings/table';
 import { mergeCapabilities } from '../../../parse/capabilities.ts';
 import { splitCommand } from '../../../parse/command-line.ts';
 import type {
@@ -19,11 +12,11 @@ import type {
   UpdateConfigJson,
 } from '../../../parse/json.ts';
 import { isJob } from '../../output/convergence.ts';
+import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
 import { applyHostAccess } from './host-access.ts';
 import { applyLists } from './lists.ts';
 import { modeAfter } from './mode.ts';
-import { applyScaling } from './scaling/flags.ts';
 
 function given<T>(text: T | undefined, apply: (value: T) => void): void {
   if (text !== undefined) apply(text);
@@ -272,22 +265,13 @@ function applyCapabilities(container: ContainerSpecJson, flags: ServiceFlags): v
   container.CapabilityDrop = [...after.drop];
 }
 
-/** An empty `--schedule` removes the whole schedule. */
-function applySchedule(spec: ServiceSpecJson, flags: ServiceFlags): void {
-  const labels: (readonly [string, string | undefined])[] = [
-    [scheduleLabel, flags.schedule],
-    [timezoneLabel, flags.scheduleTimezone],
-    [overlapLabel, flags.scheduleOverlap],
-    [deadlineLabel, flags.scheduleDeadline],
-  ];
-  const given = labels.flatMap(([label, value]) => (value === undefined ? [] : [[label, value]]));
-  if (given.length === 0) return;
-  const before = Object.entries(spec.Labels ?? {});
-  const kept =
-    flags.schedule === ''
-      ? before.filter(([label]) => !scheduleLabels.some((known) => known === label))
-      : before;
-  spec.Labels = Object.fromEntries([...kept, ...given.filter(([, value]) => value !== '')]);
+function applySettings(spec: ServiceSpecJson, flags: ServiceFlags): void {
+  const changes = flaggedLabels(settingsOn('service'), flags);
+  for (const { name } of flags.autoscale === false ? topicOf(settings.scaleMax) : []) {
+    if (changes[name]) throw new Error('--no-autoscale conflicts with other autoscaling flags');
+    changes[name] = '';
+  }
+  if (Object.keys(changes).length > 0) spec.Labels = changedLabels(spec.Labels, changes);
 }
 
 /** Returns a copy of `before` with the flags applied. Throws for invalid values. */
@@ -307,11 +291,7 @@ export function applyServiceFlags(before: ServiceSpecJson, flags: ServiceFlags):
   });
   applyLists(spec, flags);
   applyHostAccess(spec.TaskTemplate.ContainerSpec, flags);
-  given(flags.affinity, (kind) => {
-    spec.Labels = { ...spec.Labels, [affinityLabel]: kind };
-  });
-  applySchedule(spec, flags);
-  applyScaling(spec, flags);
+  applySettings(spec, flags);
   if (flags.force === true) {
     spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
   }

@@ -1,6 +1,6 @@
 /** `stack deploy --prune`: removes objects of the stack that the files no longer contain. */
 
-import { versionLabel } from '#proto/model/revision/data-version';
+import { settings } from '#proto/model/settings/table';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import type { ServiceJson } from '../../../parse/json.ts';
 import { path } from '../../client.ts';
@@ -25,7 +25,7 @@ export function leftoversOf(found: StackObjects, specs: StackSpecs): Leftover[] 
       .sort((a, b) => compareNatural(a.name, b.name));
   const data = (kind: 'secret' | 'config', list: readonly DataJson[]): Leftover[] =>
     list
-      .filter(({ Spec }) => Spec.Labels?.[versionLabel] === undefined)
+      .filter(({ Spec }) => Spec.Labels?.[settings.versionOf.name] === undefined)
       .map(({ ID, Spec }) => ({ kind, id: ID, name: Spec.Name }));
   const services = found.services.map(({ ID, Spec }) => ({ id: ID, name: Spec.Name }));
   const networks = found.networks.map(({ Id, Name }) => ({ id: Id, name: Name }));

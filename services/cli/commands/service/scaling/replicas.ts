@@ -1,10 +1,12 @@
 /** The managers ignore the number of replicas in an update of a service that stays autoscaled. */
-import { scaleLabels } from '#proto/model/scaling/labels';
+import { settings } from '#proto/model/settings/table';
 import type { ServiceJson, ServiceSpecJson } from '../../../../parse/json.ts';
 
 function staysAutoscaled(before: ServiceJson, { Labels, Mode }: ServiceSpecJson): boolean {
   const runs = Mode?.Replicated !== undefined && Mode.Replicated.Replicas !== 0;
-  return before.AutoscaleStatus !== undefined && runs && Labels?.[scaleLabels.max] !== undefined;
+  return (
+    before.AutoscaleStatus !== undefined && runs && Labels?.[settings.scaleMax.name] !== undefined
+  );
 }
 
 /** Throws if the update asks for a number of replicas that it would not get. */
