@@ -9,6 +9,7 @@ import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { RunCommand } from '#machine/network/command';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
+import { openBareMachine } from '#machine/testing/bare-machine';
 import type { Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -28,6 +29,7 @@ import { Agent } from './agent.ts';
 import { noCopies } from './images/testing/no-copies.ts';
 import { add, FakeManager } from './session/testing/fake-manager.ts';
 import { FakeTables } from './tables/testing/fake-tables.ts';
+import type { AgentMachine } from './types.ts';
 
 const roundsMax = 20_000;
 /** Limit for operations on real files, which a busy machine can delay. */
@@ -79,24 +81,45 @@ class Bench {
     this.runtime.addImage('web:1');
   }
 
-  agent(addresses: readonly string[]): Agent {
+  /** The machine of the last agent. */
+  machine!: AgentMachine;
+
+  /** Starts another run of the daemon, and returns its agent. */
+  async agent(addresses: readonly string[]): Promise<Agent> {
+    const places = {
+      dataRoot: join(this.directory, 'data'),
+      execRoot: join(this.directory, 'run'),
+      netnsDirectory: join(this.directory, 'netns'),
+      namespacePrefix: 'shoal-',
+    };
+    const runCommand: RunCommand = (...command) => {
+      this.programs++;
+      return this.runCommand(...command);
+    };
+    const shared = { clock: this.clock, random: seededRandom(1), log: nullLogger, runCommand };
+    this.machine = await openBareMachine(places, {
+      ...shared,
+      runtime: this.runtime,
+      watchCommand: () => ({ stop: () => {}, ended: new Promise(() => {}) }),
+      startDetached: async () => {
+        this.programs++;
+        return process.pid;
+      },
+      readProcNet: async () => '',
+      readResolvConf: () => '',
+    });
     return new Agent(
       {
+        ...places,
         nodeId: 'node1',
-        dataRoot: join(this.directory, 'data'),
-        execRoot: join(this.directory, 'run'),
-        netnsDirectory: join(this.directory, 'netns'),
-        namespacePrefix: 'shoal-',
-        mtuBytes: 1500,
         dataPathAddress: '',
         engine: { version: '0.1.0', labels: {} },
         managers: addresses.map((address) => ({ nodeId: address, address })),
       },
       {
-        clock: this.clock,
-        random: seededRandom(1),
-        log: nullLogger,
-        runtime: this.runtime,
+        ...shared,
+        machine: this.machine,
+        attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
         sealing: { seal: (plain) => plain, open: (sealed) => sealed },
         connect: (address) => add(this.connections, new FakeManager(address)).client(),
         connectTables: () => {
@@ -105,18 +128,7 @@ class Bench {
         },
         copier: noCopies,
         connectRelay: () => assert.fail('no manager calls this agent'),
-        runCommand: (...command) => {
-          this.programs++;
-          return this.runCommand(...command);
-        },
-        watchCommand: () => ({ stop: () => {}, ended: new Promise(() => {}) }),
-        startDetached: async () => {
-          this.programs++;
-          return process.pid;
-        },
-        readProcNet: async () => '',
         readKernelFile: () => '',
-        readResolvConf: () => '',
         tunnelAddress: () => '',
         readMachine: () => ({
           hostname: this.hostname,
@@ -169,7 +181,7 @@ async function stop(bench: Bench, agent: Agent): Promise<void> {
 
 /** An agent that is connected to a leader and runs one task. */
 async function withTask(bench: Bench): Promise<Agent> {
-  const agent = bench.agent(['m1']);
+  const agent = await bench.agent(['m1']);
   await agent.start();
   await bench.until('connected', () => bench.connections.length > 0);
   const [manager] = bench.connections;
@@ -186,21 +198,22 @@ test('agent: the leader assigns a task → it runs, and the leader gets its stat
     const agent = await withTask(bench);
     assert.equal(agent.session.manager, 'm1');
     assert.equal(agent.tasks()[0]?.task.id, 'task1');
-    assert.equal((await agent.containers()).length, 1);
+    assert.equal((await bench.runtime.containers.list()).length, 1);
     assert.match(agent.networks?.gateway.attachments()[0]?.address.v4 ?? '', /^10\.240\.[45]\./);
-    const [container] = await agent.containers();
-    const { health, network } = agent.containerStatus(container?.id ?? '');
-    assert.equal(health, undefined, 'nothing is checked');
+    const [container] = await bench.runtime.containers.list();
+    const { networks } = bench.machine;
+    const network = networks.status(container?.id ?? '');
+    assert.equal(networks.swarm?.health(container?.id ?? ''), undefined, 'nothing is checked');
     assert.match(network?.address ?? '', /^10\.240\.[45]\./);
     assert.equal(network?.gateway, '169.254.200.1');
-    assert.deepEqual(agent.containerStatus('unknown'), { health: undefined, network: undefined });
+    assert.equal(networks.status('unknown'), undefined);
     await stop(bench, agent);
     assert.equal((await bench.runtime.containers.list())[0]?.state, 'running', 'it keeps running');
   }));
 
 test('agent: restarted without managers → resumes its tasks and keeps its address block', () =>
   withBench(async (bench) => {
-    const first = bench.agent(['m1']);
+    const first = await bench.agent(['m1']);
     await first.start();
     await bench.until('connected', () => bench.connections.length > 0);
     const [manager] = bench.connections;
@@ -211,7 +224,7 @@ test('agent: restarted without managers → resumes its tasks and keeps its addr
     await stop(bench, first);
     for (const { id } of await bench.runtime.containers.list()) bench.runtime.end(id, 3);
 
-    const second = bench.agent([]);
+    const second = await bench.agent([]);
     await second.start();
     const isFailed = () => second.tasks()[0]?.status.state === TaskState.FAILED;
     await bench.until('noticed that it ended', isFailed);
@@ -229,7 +242,7 @@ test('agent: cleaning up old networks takes long → the leader knows the node, 
       if (program === 'ip' && args.includes('-batch') && args.includes('-json')) await gate.promise;
       return obedient(program, args, input);
     };
-    const agent = bench.agent(['m1']);
+    const agent = await bench.agent(['m1']);
     const started = agent.start();
     await bench.until('connected', () => bench.connections.length > 0);
     const [manager] = bench.connections;
@@ -238,7 +251,7 @@ test('agent: cleaning up old networks takes long → the leader knows the node, 
     manager?.assignments[0]?.push(complete);
     await bench.until('beating', () => (manager?.heartbeats ?? 0) > 2);
     assert.equal(manager?.statuses.size, 0);
-    assert.equal((await agent.containers()).length, 0);
+    assert.equal((await bench.runtime.containers.list()).length, 0);
     assert.equal(bench.tablesAsked, 0, 'a report would say that the node has no networks');
     gate.resolve();
     await started;
@@ -261,7 +274,7 @@ test('agent: the networks cannot be created → the start fails, and the node ge
       }
       return obedient(program, args, input);
     };
-    const agent = bench.agent(['m1']);
+    const agent = await bench.agent(['m1']);
     await assert.rejects(agent.start(), /no such luck/);
     assert.equal(agent.session.manager, undefined);
     const tries = bench.connections.length;
@@ -273,7 +286,7 @@ test('agent: the networks cannot be created → the start fails, and the node ge
 
 test('agent: the hostname changes → the leader gets it within the session', () =>
   withBench(async (bench) => {
-    const agent = bench.agent(['m1']);
+    const agent = await bench.agent(['m1']);
     await agent.start();
     await bench.until('connected', () => bench.connections.length > 0);
     const [manager] = bench.connections;

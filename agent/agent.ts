@@ -1,33 +1,21 @@
 /**
- * The agent of a node. It keeps a session with the leader, runs the tasks assigned to the node, and
- * manages the node's volumes and networks. Tasks keep running while no manager is reachable.
+ * The agent of a node. It keeps a session with the leader, runs the assigned tasks on the machine,
+ * and gives the machine's networks their tables. Tasks keep running while no manager is reachable.
  */
 
-import { mkdir } from 'node:fs/promises';
-import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable, deferred } from '#lib/signal';
-import { loadClusterBlock, saveClusterBlock } from '#machine/network/addresses/cluster-block';
-import { ContainerNetworks } from '#machine/network/container-networks';
-import { type ContainerStatus, networkStatus } from '#machine/network/local/container-status';
-import { loadLocalBlock } from '#machine/network/local/saved-block';
-import { openProbe } from '#machine/network/mesh/probe-socket';
-import type { NodeNetwork } from '#machine/network/network';
-import { readUnderlayMtu } from '#machine/network/overlay/underlay';
-import { NodeProbe } from '#machine/network/probe/node-probe';
-import type { ProbeReport } from '#machine/network/probe/probe';
-import { NodeResolver } from '#machine/network/resolver/node-resolver';
-import { planDns } from '#machine/network/resolver/render-dns';
-import { keyPath, loadKey, type WireguardKey } from '#machine/network/wireguard/key';
-import { wireguardLink } from '#machine/network/wireguard/numbers';
-import type { ContainerInfo } from '#machine/runtime/types';
-import { LocalVolumes } from '#machine/volumes/volumes';
+import type { ContainerNetworks } from '#machine/network/container-networks';
+import type { NetworkAbilities } from '#machine/network/networks';
+import type { NodeResolver } from '#machine/network/resolver/node-resolver';
+import type { SwarmSource } from '#machine/network/table-source';
+import type { Runtime } from '#machine/runtime/types';
+import type { LocalVolumes } from '#machine/volumes/volumes';
 import { AgentService, type CallNotice } from '#proto/gen/shoal';
 import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
 import { AssignmentsMessageType } from '#proto/gen/swarm';
-import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
@@ -56,9 +44,6 @@ import { Worker } from './worker/worker.ts';
 /** Containers without a task only appear after failures, and those wake the loop anyway. */
 const orphanPeriodMs = 60_000;
 
-/** Bytes that a tunnel adds to each packet, by the IP version between the nodes. */
-const tunnelOverheadBytes = { ipv4: 50, ipv6: 70 };
-
 const nothingToReport = {
   applied: new Map(),
   gatewayAddresses: new Map(),
@@ -68,7 +53,6 @@ const nothingToReport = {
 
 interface Parts {
   readonly networks: ContainerNetworks;
-  readonly names: NodeResolver;
   readonly executor: ContainerExecutor;
   readonly reporter: Reporter;
   readonly worker: Worker;
@@ -76,19 +60,14 @@ interface Parts {
 
 export class Agent {
   readonly #options: AgentOptions;
-  readonly #deps: AgentDeps;
+  readonly #deps: AgentDeps & { readonly runtime: Runtime; readonly volumes: LocalVolumes };
   readonly #stop = new AbortController();
   readonly #session: Session;
-  readonly #volumes: LocalVolumes;
   readonly #orphans: ReconcileLoop;
   readonly #describer: Describer;
   readonly #dependencies: DependencyStore;
-  readonly #probe: NodeProbe;
-  #underlayMtu = 0;
-  #hasIpv6 = false;
-  #hasMacvlan = false;
-  /** Undefined until loaded, and on a node that cannot encrypt. */
-  #wireguardKey: WireguardKey | undefined;
+  /** Undefined until `start` has probed the machine. */
+  #abilities: NetworkAbilities | undefined;
   readonly #tables: NodeTables;
   readonly #relay: Relay<typeof AgentService>;
   #parts: Parts | undefined;
@@ -96,22 +75,16 @@ export class Agent {
   readonly #started = deferred<void>();
   /** This node as the managers last described it. */
   #node: Node | undefined;
-  #blockSaved: Promise<void> = Promise.resolve();
   #reporting: Promise<void> | undefined;
   #stopWatching: () => void = () => undefined;
-  /** Whether the endpoints that an earlier run left behind were cleaned up. */
-  #hasRemovedLeftovers = false;
 
-  constructor(options: AgentOptions, deps: AgentDeps) {
+  constructor(options: AgentOptions, given: AgentDeps) {
+    const deps = { ...given, runtime: given.machine.runtime, volumes: given.machine.volumes };
     this.#options = options;
     this.#deps = deps;
-    this.#probe = new NodeProbe(options, deps);
     this.#dependencies = new DependencyStore(new SavedDependencies(options.dataRoot, deps));
-    const directory = join(options.dataRoot, 'volumes');
-    this.#volumes = deps.volumes ?? new LocalVolumes({ directory }, deps);
     this.#describer = new Describer({
       ...deps,
-      volumes: this.#volumes,
       describe: () => this.#describe(),
       onChange: (description) => this.#session.describe(description),
     });
@@ -130,29 +103,20 @@ export class Agent {
    * resumed; throws if the node's disk or kernel prevents the agent from working.
    */
   async start(): Promise<void> {
-    const { dataRoot, execRoot } = this.#options;
-    await mkdir(dataRoot, { recursive: true, mode: 0o711 });
-    await mkdir(execRoot, { recursive: true, mode: 0o711 });
-    const { runCommand } = this.#deps;
-    const [probe, underlayMtu] = await Promise.all([
-      this.#probe.start(),
-      readUnderlayMtu(runCommand, this.#options.dataPathAddress),
+    const { networks } = this.#deps.machine;
+    const [abilities] = await Promise.all([
+      networks.probe(this.#options.dataPathAddress),
       this.#tables.start(),
       this.#describer.readVolumes(),
     ]);
-    this.#hasIpv6 = probe.hasIpv6;
-    this.#hasMacvlan = probe.hasMacvlan;
-    this.#underlayMtu = underlayMtu;
-    for (const warning of probe.warnings) this.#deps.log.warn(warning);
-    if (probe.wireguard.kind !== 'none') {
-      this.#wireguardKey = await loadKey(keyPath(dataRoot), this.#deps.log);
-    }
+    this.#abilities = abilities;
     // Everything that decides which tasks can come here is known, so the node can register now.
     // Assignments wait in `onAssignments` until the rest is ready.
     this.#session.start(this.#describer.refresh());
     this.#relay.start();
     try {
-      await this.#resume(probe);
+      await networks.join(this.#source(), abilities, (joined) => this.#resume(joined));
+      if (this.#node !== undefined) networks.setBlock(this.#node.gatewaySubnet);
     } catch (error) {
       // A node that cannot run tasks must not be registered as ready.
       this.#started.resolve();
@@ -162,37 +126,30 @@ export class Agent {
     this.#started.resolve();
   }
 
-  #makeNetworks(probe: ProbeReport, clusterBlock: string | undefined): ContainerNetworks {
-    const { dataPathAddress, dataRoot, execRoot } = this.#options;
-    const managers = this.managers.map(({ address }) => address);
-    // Until a manager announces an MTU that fits all nodes, use one that fits this node's own link.
-    const overhead = tunnelOverheadBytes[isIPv6(dataPathAddress) ? 'ipv6' : 'ipv4'];
-    const mtuBytes = Math.min(this.#options.mtuBytes, this.#underlayMtu - overhead);
-    return new ContainerNetworks(
-      {
-        ...this.#options,
-        ...probe,
-        clusterBlock,
-        chooseLocalBlock: () => loadLocalBlock(dataRoot, this.#deps, managers),
-        mtuBytes,
-        tunnelPort: defaultTunnelPort,
-        planContainer: planDns,
-        encryption: {
-          mode: probe.wireguard,
-          key: this.#wireguardKey,
-          link: wireguardLink,
-          underlayMtuBytes: this.#underlayMtu,
-          pidFile: join(execRoot, 'wireguard.pid'),
-        },
+  /** What the machine's networks get from this agent. */
+  #source(): SwarmSource {
+    return {
+      nodeId: this.#options.nodeId,
+      tables: this.#tables,
+      attachments: this.#deps.attachments,
+      managers: this.managers.map(({ address }) => address),
+      tasks: () => this.tasks(),
+      containerIdOf,
+      inUse: () => {
+        const tasks = this.tasks().filter(({ status }) => !isTerminal(status.state));
+        const attached = tasks.filter(
+          ({ task }) => isAttachment(task) && isActive(task.desiredState),
+        );
+        return {
+          containerIds: tasks.map(({ containerId }) => containerId),
+          links: attached.map(({ task }) => connectionOf(task)),
+        };
       },
-      { ...this.#deps, run: this.#deps.runCommand, tables: this.#tables, openProbe },
-    );
+      health: (containerId) => this.#parts?.executor.health(containerId),
+    };
   }
 
-  async #resume(probe: ProbeReport): Promise<void> {
-    const clusterBlock = await loadClusterBlock(this.#blockPath(), this.#deps.log);
-    const networks = this.#makeNetworks(probe, clusterBlock);
-    await networks.start();
+  async #resume(networks: ContainerNetworks): Promise<void> {
     const parts = await this.#startWorker(networks);
     this.#parts = parts;
     this.#stopWatching = this.#deps.runtime.watch((event) => {
@@ -203,7 +160,6 @@ export class Agent {
     this.#reporting = parts.reporter.run(this.#stop.signal).catch(this.#deps.onBroken);
     this.#orphans.start();
     this.#describer.start();
-    if (this.#node !== undefined) this.#applyBlock(this.#node);
     if (this.#session.state.manager !== undefined) this.#reportToSession(parts);
   }
 
@@ -222,13 +178,12 @@ export class Agent {
   async stop(): Promise<void> {
     this.#stop.abort(new ShoalError('cancelled', 'the agent stops'));
     this.#stopWatching();
-    await Promise.all([this.#relay.stop(), this.#probe.stop()]);
+    await this.#relay.stop();
     await this.#session.stop();
     await Promise.all([this.#orphans.stop(), this.#describer.stop(), this.#reporting]);
     await this.#parts?.worker.stop();
-    await this.#parts?.names.stop();
-    await this.#parts?.networks.stop();
-    await Promise.all([this.#tables.stop(), this.#blockSaved]);
+    await this.#deps.machine.networks.suspend();
+    await this.#tables.stop();
   }
 
   get session(): SessionState {
@@ -245,16 +200,12 @@ export class Agent {
 
   /** What this node's kernel lacks, for `docker info`. */
   get warnings(): readonly string[] {
-    return [...this.#probe.warnings, ...(this.#parts?.networks.warnings ?? [])];
-  }
-
-  get volumes(): LocalVolumes {
-    return this.#volumes;
+    return this.#deps.machine.networks.warnings;
   }
 
   /** Undefined until `start` has created it. */
   get resolver(): NodeResolver | undefined {
-    return this.#parts?.names;
+    return this.#deps.machine.networks.resolver;
   }
 
   /** The networks of all containers; undefined until `start` has created them. */
@@ -266,21 +217,8 @@ export class Agent {
     return this.#tables;
   }
 
-  containerStatus(containerId: string): ContainerStatus {
-    const attachment = this.#parts?.networks.find(containerId);
-    return {
-      health: this.#parts?.executor.health(containerId),
-      network: attachment && networkStatus(attachment),
-    };
-  }
-
   tasks(): readonly AssignedTask[] {
     return this.#parts?.worker.tasks() ?? [];
-  }
-
-  /** All containers of the runtime, including those without a task. */
-  containers(): Promise<readonly ContainerInfo[]> {
-    return this.#deps.runtime.containers.list();
   }
 
   async #startWorker(networks: ContainerNetworks): Promise<Parts> {
@@ -289,7 +227,6 @@ export class Agent {
     const executor = new ContainerExecutor(this.#options, {
       ...deps,
       network: networks,
-      volumes: this.#volumes,
       dependencies: this.#dependencies,
       describeNode: () => this.description,
     });
@@ -298,7 +235,11 @@ export class Agent {
       send: (updates, signal) => this.#session.report(updates, signal),
     });
     const dependencies = this.#dependencies;
-    const attachments = new AttachmentExecutor({ ...deps, network: networks });
+    const attachments = new AttachmentExecutor({
+      ...deps,
+      network: networks,
+      standalone: deps.machine.standalone.presence,
+    });
     const executorOf = (task: Task) => (isAttachment(task) ? attachments : executor);
     const tables = this.#tables;
     const isRefused = (): boolean => this.#session.wasRefused;
@@ -312,15 +253,9 @@ export class Agent {
       isRefused,
     };
     const worker = new Worker({ ...deps, ...parts });
-    const tasks = (): Task[] => worker.tasks().map(({ task }) => task);
-    const names = new NodeResolver(
-      {},
-      { ...deps, networks: networks.forResolver, tasks, containerIdOf, tables },
-    );
     await dependencies.load();
     worker.start();
-    names.start();
-    return { networks, names, executor, reporter, worker };
+    return { networks, executor, reporter, worker };
   }
 
   #listener(): ConstructorParameters<typeof Session>[1]['listener'] {
@@ -353,51 +288,13 @@ export class Agent {
 
   #applyNode(node: Node): void {
     this.#node = node;
-    this.#applyBlock(node);
+    this.#deps.machine.networks.setBlock(node.gatewaySubnet);
     this.#deps.onNode(node);
   }
 
-  #applyBlock(node: Node): void {
-    const network = this.#parts?.networks.gateway;
-    const isNew = node.gatewaySubnet !== '' && node.gatewaySubnet !== network?.block;
-    if (isNew && network !== undefined) {
-      this.#setBlock(network, node.gatewaySubnet);
-      this.#blockSaved = saveClusterBlock(this.#blockPath(), node.gatewaySubnet, this.#deps.log);
-    }
-  }
-
-  /** Logs an unusable block instead of failing: containers wait and report the reason. */
-  #setBlock(network: NodeNetwork, block: string): void {
-    try {
-      network.setBlock(block);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      this.#deps.log.error('the address block is unusable', { err: explain(error) });
-    }
-  }
-
   async #orphanRound(): Promise<number> {
-    const parts = this.#parts;
-    if (parts !== undefined) {
-      await parts.worker.removeOrphans();
-      if (!this.#hasRemovedLeftovers) await this.#removeLeftovers(parts);
-    }
+    await this.#parts?.worker.removeOrphans();
     return this.#deps.clock.now() + orphanPeriodMs;
-  }
-
-  /** Removes endpoints of containers that are gone, once, as soon as the runtime answers. */
-  async #removeLeftovers({ networks, worker }: Parts): Promise<void> {
-    const containers = await this.#deps.runtime.containers.list();
-    // Ended containers do not attach again: `retain` would wait for them and keep all leftovers.
-    const alive = containers.filter(({ state }) => state !== 'exited');
-    const tasks = worker.tasks().filter(({ status }) => !isTerminal(status.state));
-    const assigned = tasks.map(({ containerId }) => containerId);
-    const attached = tasks.filter(({ task }) => isAttachment(task) && isActive(task.desiredState));
-    const links = attached.map(({ task }) => connectionOf(task));
-    // A standalone container that is about to be restarted reuses its endpoint.
-    const standalone = this.#deps.standalone?.ids() ?? [];
-    await networks.retain([...alive.map(({ id }) => id), ...assigned, ...standalone], links);
-    this.#hasRemovedLeftovers = true;
   }
 
   #makeTables(): NodeTables {
@@ -407,8 +304,8 @@ export class Agent {
       // Without the networks, the report would be empty and withdraw what this node has reported.
       leader: () => (this.#parts === undefined ? undefined : this.#session.state.manager),
       describe: () => ({
-        wireguardKey: this.#wireguardKey?.publicKey ?? '',
-        underlayMtu: this.#underlayMtu,
+        wireguardKey: this.#abilities?.wireguardKey?.publicKey ?? '',
+        underlayMtu: this.#abilities?.underlayMtuBytes ?? 0,
         lacks: this.warnings,
       }),
       report: () => this.#parts?.networks.report() ?? nothingToReport,
@@ -429,7 +326,6 @@ export class Agent {
       service: AgentService,
       handlers: managerCalls(this.#options.nodeId, {
         ...this.#deps,
-        volumes: this.#volumes,
         tables: this.#tables,
         networks: () => this.networks,
         tasks: () => this.tasks(),
@@ -440,14 +336,14 @@ export class Agent {
 
   #describe(): NodeDescription {
     const abilities = {
-      canEncrypt: this.#wireguardKey !== undefined,
-      hasMacvlan: this.#hasMacvlan,
+      canEncrypt: this.#abilities?.wireguardKey !== undefined,
+      hasMacvlan: this.#abilities?.probe.hasMacvlan === true,
     };
     const machine = { ...this.#deps.readMachine(), generic: this.#deps.defaults?.genericResources };
     const description = describeNode(machine, this.#options.engine, abilities, {
       lacks: this.warnings,
       dataPathAddress: this.#deps.tunnelAddress(),
-      gatewayIpv6: this.#hasIpv6,
+      gatewayIpv6: this.#abilities?.probe.hasIpv6 === true,
     });
     const { cgroupVersion } = this.#deps.runtime.features;
     return { ...description, cgroupVersion, tlsInfo: this.#deps.tlsInfo?.() };
@@ -457,9 +353,5 @@ export class Agent {
   identityRenewed(): void {
     this.#describer.wake();
     if (!this.#stop.signal.aborted) void this.#dependencies.saveAgain();
-  }
-
-  #blockPath(): string {
-    return join(this.#options.dataRoot, 'network', 'block');
   }
 }

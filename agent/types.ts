@@ -1,15 +1,16 @@
 /** What an agent needs from the program that runs it. */
 import type { Clock } from '#lib/clock';
+import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
-import type { StartDetached, WatchCommand } from '#machine/network/command';
-import type { ReadProcNet } from '#machine/network/listeners';
-import type { SavedBlockDeps } from '#machine/network/local/saved-block';
-import type { ResolverProcessSettings } from '#machine/network/resolver/process/placement';
+import type { ContainerFiles } from '#machine/containers/container-files';
+import type { DefaultsDeps } from '#machine/containers/defaults';
+import type { Machine } from '#machine/machine';
+import type { RunCommand } from '#machine/network/command';
+import type { NetworkAttachments } from '#machine/network/table-source';
 import type { Runtime } from '#machine/runtime/types';
-import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { AgentService } from '#proto/gen/shoal';
 import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
 import type { RelayClient } from './calls/relay.ts';
@@ -30,7 +31,6 @@ export interface AgentOptions {
   /** The directory of `ip netns`: `/run/netns`. */
   readonly netnsDirectory: string;
   readonly namespacePrefix: string;
-  readonly mtuBytes: number;
   /** This node's address for overlay tunnels; empty while unknown. */
   readonly dataPathAddress: string;
   readonly engine: EngineSettings;
@@ -38,19 +38,23 @@ export interface AgentOptions {
   readonly managers: readonly ManagerAddress[];
 }
 
-export interface AgentDeps extends SavedBlockDeps {
+/** The parts of the machine that an agent uses. */
+export interface AgentMachine extends Pick<Machine, 'networks' | 'volumes' | 'volumeArchives'> {
+  readonly runtime: Runtime;
+  readonly containers: { readonly files: ContainerFiles };
+  readonly standalone: { readonly presence: Presence };
+}
+
+export interface AgentDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
-  readonly runtime: Runtime;
+  readonly log: Logger;
+  readonly machine: AgentMachine;
   /** What is wrong on this node; it becomes part of the node's description. */
   readonly conditions?: NodeConditions;
   readonly disk?: NodeDisk;
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
-  /** Shared with the other code that creates volumes on this node. */
-  readonly volumes?: LocalVolumes;
-  /** Standalone containers (`docker run`) of this node; absent if it has none. */
-  readonly standalone?: Presence & { ids(): readonly string[] };
   readonly connect: Connect;
   /** Encrypts the secrets and configs that the agent keeps on disk. */
   readonly sealing: Sealing;
@@ -59,13 +63,9 @@ export interface AgentDeps extends SavedBlockDeps {
   /** Connects to the manager with this node id, to serve its call. */
   readonly connectRelay: (address: string, managerId: string) => RelayClient;
   readonly copier: Pick<ImageCopier, 'locate' | 'copy'>;
-  /** Starts the userspace WireGuard program if the kernel has no WireGuard. */
-  readonly startDetached: StartDetached;
-  /** Reports changes of the node's network; without it, the agent polls more often. */
-  readonly watchCommand?: WatchCommand;
-  /** The process that resolves names while the daemon is away; without it, the agent does. */
-  readonly resolverProcess?: ResolverProcessSettings;
-  readonly readProcNet: ReadProcNet;
+  /** Asks the leader to attach standalone containers to networks. */
+  readonly attachments: NetworkAttachments;
+  readonly runCommand: RunCommand;
   readMachine(): MachineResources;
   /** The address where this node's tunnels end; empty if it is the one that managers see. */
   tunnelAddress(): string;

@@ -1,12 +1,9 @@
 /** The calls that a node answers for managers: archives, images, logs, exec and verification. */
 
-import { syncFileSystem } from '#lib/files/sync';
 import type { Handlers } from '#lib/rpc/types';
 import { fileCalls } from '#machine/containers/archive/file-calls';
-import { ContainerFiles } from '#machine/containers/container-files';
 import type { ContainerNetworks } from '#machine/network/container-networks';
-import { VolumeArchives } from '#machine/volumes/volume-archives';
-import type { LocalVolumes } from '#machine/volumes/volumes';
+import type { Runtime } from '#machine/runtime/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { isTerminal } from '#proto/model/task-state';
 import { imageCalls } from '../images/image-calls.ts';
@@ -20,7 +17,7 @@ import { verifyCalls } from './verify-calls.ts';
 import { archiveCalls } from './volume-calls.ts';
 
 export interface ManagerCallsDeps extends AgentDeps {
-  readonly volumes: LocalVolumes;
+  readonly runtime: Runtime;
   readonly tables: NodeTables;
   readonly networks: () => ContainerNetworks | undefined;
   readonly tasks: () => readonly AssignedTask[];
@@ -32,21 +29,16 @@ export function managerCalls(
   nodeId: string,
   deps: ManagerCallsDeps,
 ): Handlers<typeof AgentService> {
-  const archives = new VolumeArchives({
-    ...deps,
-    tasks: () => deps.tasks().map(({ task }) => task),
-    sync: syncFileSystem,
-  });
-  const files = new ContainerFiles({ ...deps, holdVolumes: (names) => deps.volumes.hold(names) });
+  const { volumeArchives, containers } = deps.machine;
   const isActive = (taskId: string): boolean =>
     deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
   return {
     ...deps.daemonCalls,
-    ...archiveCalls(archives),
+    ...archiveCalls(volumeArchives),
     ...imageCalls(deps.runtime.content, deps.clock),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
     ...taskCalls({ ...deps, containerIdOf, nodeId }),
-    ...fileCalls({ ...deps, containerIdOf, files }),
+    ...fileCalls({ ...deps, containerIdOf, files: containers.files }),
     ...verifyCalls(deps),
   };
 }

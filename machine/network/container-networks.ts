@@ -3,7 +3,6 @@
  * LANs. Applies the managers' tables, repairs what breaks and reports the result.
  */
 
-import type { NetworkReport } from '#agent/tables/tables';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
@@ -28,6 +27,7 @@ import { Overlays } from './overlay/overlays.ts';
 import type { ResolverNetworks } from './resolver/node-resolver.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
+import type { NetworkReport } from './table-source.ts';
 import type { AddressPair, PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';

@@ -1,5 +1,8 @@
-/** Read access to the newest network tables of this node. Tables are immutable. */
+/** What a swarm gives to the networks of a machine: its tables, which are immutable, and its tasks. */
 import type { NetworkTable } from '#proto/gen/shoal';
+import type { Task, TaskStatus } from '#proto/gen/swarm';
+import type { HealthReport } from '../containers/health.ts';
+import type { ContainerLink } from './overlay/overlays.ts';
 
 export interface NetworkTablesView {
   table(networkId: string): NetworkTable | undefined;
@@ -11,12 +14,71 @@ export interface NetworkTablesView {
   onChange(listener: (networkIds: readonly string[]) => void): () => void;
 }
 
-/** For a node outside a cluster. */
-export const noTables = {
+export interface TableSource extends NetworkTablesView {
+  /** Whether no node sends new connections to the task any more. */
+  isDrained(taskId: string): boolean;
+  /** Called when the task is gone. */
+  forgetDrained(taskId: string): void;
+  /** Called when the `NetworkReport` has changed. */
+  reportChanged(): void;
+}
+
+/** The tables of a machine outside a swarm. */
+export const noTables: TableSource = {
   table: () => undefined,
   tables: () => [],
   onChange: () => () => undefined,
   isDrained: () => true,
   forgetDrained: () => undefined,
   reportChanged: () => undefined,
-} as const;
+};
+
+/** What the managers need to know about the networks of a machine. */
+export interface NetworkReport {
+  /** The version that the kernel has of each table. */
+  readonly applied: ReadonlyMap<string, number>;
+  /** By task id. */
+  readonly gatewayAddresses: ReadonlyMap<string, string>;
+  readonly silentNodes: readonly string[];
+  /** Differences between kernel and table, by network id; empty text if they agree. */
+  readonly verifications: ReadonlyMap<string, string>;
+}
+
+export interface NodeTask {
+  readonly task: Task;
+  readonly status: TaskStatus;
+  readonly containerId: string;
+}
+
+export interface AttachmentRequest {
+  readonly containerId: string;
+  /** Set if the container does not belong to a task. */
+  readonly containerName?: string;
+  /** The id, the name or an id prefix of a network. */
+  readonly target: string;
+  readonly aliases: readonly string[];
+  /** Requested addresses; empty for any. */
+  readonly addresses: readonly string[];
+}
+
+/** Attaches containers to networks of the swarm other than those of their services. */
+export interface NetworkAttachments {
+  /** Resolves when the container has its interface. Rejects with the managers' reason. */
+  attach(request: AttachmentRequest): Promise<void>;
+  /** `attachmentId` is the id of the attachment's task. */
+  detach(attachmentId: string): Promise<void>;
+}
+
+export interface SwarmSource {
+  readonly nodeId: string;
+  readonly tables: TableSource;
+  readonly attachments: NetworkAttachments;
+  /** `host:port` of the managers, which no address block of the machine may hide. */
+  readonly managers: readonly string[];
+  tasks(): readonly NodeTask[];
+  containerIdOf(taskId: string): string;
+  /** The containers that tasks still need, and their links to networks beside their own. */
+  inUse(): { readonly containerIds: readonly string[]; readonly links: readonly ContainerLink[] };
+  /** The health of a task's container; undefined if it has no health check. */
+  health(containerId: string): HealthReport | undefined;
+}

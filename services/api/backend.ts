@@ -11,14 +11,14 @@ import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { NodeContainers } from '#machine/containers/containers';
 import type { NodeDefaults } from '#machine/containers/defaults';
 import type { Requester } from '#machine/containers/exec-record';
-import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
 import type { Standalone } from '#machine/containers/standalone/standalone';
-import type { StandaloneRecord } from '#machine/containers/standalone/types';
 import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import type { LocalRegistry } from '#machine/images/registry-server/local-registry';
 import type { ImageTransfers } from '#machine/images/transfer/transfers';
+import type { MachineContainerStatus } from '#machine/machine';
 import type { Bridges } from '#machine/network/bridge/bridges';
-import type { ContainerStatus } from '#machine/network/local/container-status';
+import type { BridgeAddresses } from '#machine/network/networks';
+import type { AttachmentRequest, NetworkAttachments } from '#machine/network/table-source';
 import type { Registries, Runtime } from '#machine/runtime/types';
 import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import type { LocalVolumes } from '#machine/volumes/volumes';
@@ -181,13 +181,8 @@ export interface EngineInfo {
   readonly warnings: readonly string[];
 }
 
-/** What the agent knows about a container but the runtime does not. */
-export interface AgentStatus extends ContainerStatus {
-  /** Set for standalone containers, which do not belong to a task. */
-  readonly standalone?: StandaloneRecord;
-  /** The bridge networks of a standalone container. */
-  readonly bridges?: readonly BridgeStatus[];
-}
+export type AgentStatus = MachineContainerStatus;
+export type { AttachmentRequest, BridgeAddresses, NetworkAttachments };
 
 /** Standalone containers: those that `docker run` and `docker create` make on this node. */
 export type StandaloneContainers = Pick<
@@ -222,33 +217,6 @@ export interface VolumeInfo {
 export interface NetworkReports {
   /** Every node's last verification of one network, or of all networks if the id is empty. */
   verifications(networkId: string, signal: AbortSignal): Promise<VerificationsResponse>;
-}
-
-/** Attaches containers of this node to networks other than those of their services. */
-export interface NetworkAttachments {
-  /**
-   * Resolves when the container has its interface. `target` is the id, the name or an id prefix of
-   * a network. Rejects with the managers' reason.
-   */
-  attach(request: AttachmentRequest): Promise<void>;
-  /** `attachmentId` is the id of the attachment's task. */
-  detach(attachmentId: string): Promise<void>;
-}
-
-export interface AttachmentRequest {
-  readonly containerId: string;
-  /** Set if the container does not belong to a task. */
-  readonly containerName?: string;
-  readonly target: string;
-  readonly aliases: readonly string[];
-  /** Requested addresses; empty for any. */
-  readonly addresses: readonly string[];
-}
-
-export interface BridgeAddresses {
-  readonly subnet: string;
-  /** Address at which containers reach the node. */
-  readonly gateway: string;
 }
 
 export interface Backend {

@@ -1,57 +1,27 @@
 /**
- * The daemon: a container runtime, the swarm membership and the API. `start` starts them in this
+ * The daemon: the machine, the swarm membership and the API. `start` starts them in this
  * order and `stop` stops them in reverse; containers and containerd keep running.
  */
 
 import { chown } from 'node:fs/promises';
-import { hostname } from 'node:os';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { systemDisks } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
-import { syncFileSystem } from '#lib/files/sync';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
-import { Builds } from '#machine/builds/builds';
-import { startProgram } from '#machine/builds/program';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
-import { ContainerdRuntime } from '#machine/containerd/containerd';
-import { NodeContainers } from '#machine/containers/containers';
-import type { NodeDefaults } from '#machine/containers/defaults';
-import { bridgesOf } from '#machine/containers/standalone/on-bridges';
-import { Standalone } from '#machine/containers/standalone/standalone';
-import { nodePlatform } from '#machine/images/registry-client/platform';
-import { LocalRegistry } from '#machine/images/registry-server/local-registry';
-import type { Bridges } from '#machine/network/bridge/bridges';
+import { Machine, type MachineDeps } from '#machine/machine';
 import { runCommand, startDetached, watchCommand } from '#machine/network/command';
-import { LocalNetworks } from '#machine/network/local/local-networks';
-import { openBridges } from '#machine/network/local/open-bridges';
-import {
-  loadLocalBlock,
-  type SavedBlockDeps,
-  savedLocalBlock,
-  updateLocalBlock,
-} from '#machine/network/local/saved-block';
-import { hostAddress } from '#machine/network/names';
-import { mountNetnsDirectory } from '#machine/network/probe/netns-directory';
 import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
-import { VolumeUnmounter } from '#machine/volumes/unmounter';
-import { VolumeArchives } from '#machine/volumes/volume-archives';
-import { LocalVolumes } from '#machine/volumes/volumes';
+import type { NetworkAttachments } from '#machine/network/table-source';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
-import type { Task } from '#proto/gen/swarm';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { ApiServer } from '#services/api/api';
-import type {
-  Backend,
-  BridgeAddresses,
-  EngineInfo,
-  NetworkAttachments,
-  VolumeInfo,
-} from '#services/api/backend';
+import type { Backend, EngineInfo, VolumeInfo } from '#services/api/backend';
 import { serveNodeEvents } from '#services/api/events/node-calls';
 import { listeningSockets } from '#services/api/http/unix-table';
 import type { NatsArchive } from '../nats/archive.ts';
@@ -83,24 +53,15 @@ export interface DaemonDeps {
 }
 
 /** What the daemon gives to all of its parts. */
-interface SharedDeps extends DaemonDeps, SavedBlockDeps {
-  readonly conditions: NodeConditions;
+interface SharedDeps extends DaemonDeps, MachineDeps {
   readonly disk: DiskWatch;
-  readonly defaults: NodeDefaults;
 }
 
 export class Daemon {
   readonly #flags: Flags;
   readonly #deps: SharedDeps;
-  /** Why the network `bridge` does not have the operator's subnet; empty if it has. */
-  #blockConflict = '';
-  #runtime: ContainerdRuntime | undefined;
-  #standalone: Standalone | undefined;
-  #unmounter: VolumeUnmounter | undefined;
-  #bridges: Bridges | undefined;
-  #localNetworks: LocalNetworks | undefined;
+  #machine: Machine | undefined;
   #swarm: SwarmBackend | undefined;
-  #localRegistry: LocalRegistry | undefined;
   #archive: NatsArchive | undefined;
   #api: ApiServer | undefined;
   #autoPrune: AutoPrune | undefined;
@@ -113,14 +74,10 @@ export class Daemon {
     const disk = new DiskWatch(flags, { ...deps, disks: systemDisks, reserve, conditions });
     this.#deps = {
       ...deps,
-      ...{ conditions, disk, runCommand, readResolvConf },
+      ...{ conditions, disk, runCommand, startDetached, watchCommand },
+      ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
-      bridgeSubnets: () =>
-        (this.#bridges?.list() ?? []).flatMap(({ pools }) => pools.map(({ subnet }) => subnet)),
-      onBlockConflict: (problem) => {
-        if (problem !== '' && problem !== this.#blockConflict) deps.log.warn(problem);
-        this.#blockConflict = problem;
-      },
+      resolverProcess: resolverProcessOf(flags.execRoot),
     };
   }
 
@@ -132,33 +89,19 @@ export class Daemon {
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
-    await mountNetnsDirectory(netnsDirectory, { run: runCommand, log });
     await disk.start();
     const version = await readVersion();
     const facts = await this.#readMachine(version);
-    const runtime = await ContainerdRuntime.open(
-      { dataRoot, execRoot, cgroupParent, registries, socketPath: containerd || undefined },
-      { clock, random, logger: log },
-    );
-    this.#runtime = runtime;
     const sockets = await this.#chooseSockets(groupId);
-    const volumes = new LocalVolumes(
-      { directory: `${dataRoot}/volumes`, apiSocket: sockets.forContainers },
+    const machine = await Machine.open(
+      {
+        ...this.#flags,
+        ...{ netnsDirectory, namespacePrefix, apiSocket: sockets.forContainers },
+        containerd: { cgroupParent, registries, socketPath: containerd || undefined },
+      },
       this.#deps,
     );
-    const { standalone, bridges } = await this.#openStandalone(runtime, volumes);
-    this.#unmounter = VolumeUnmounter.start({ clock, random, log, runtime, volumes });
-    const localNetworks = new LocalNetworks(
-      { dataRoot, execRoot, netnsDirectory, namespacePrefix },
-      {
-        ...this.#deps,
-        runtime,
-        standalone,
-        ...{ startDetached, watchCommand, readProcNet },
-        resolverProcess: resolverProcessOf(execRoot),
-      },
-    );
-    this.#localNetworks = localNetworks;
+    this.#machine = machine;
     const lock = new NodeLock(paths.lock, random);
     const swarm = new SwarmBackend(
       {
@@ -169,22 +112,15 @@ export class Daemon {
       },
       {
         ...this.#deps,
-        runtime,
-        volumes,
-        standalone,
-        localNetworks,
+        machine,
         files: new IdentityFiles(dataRoot, lock),
         lock,
         daemonCalls: this.#calls,
       },
     );
     this.#swarm = swarm;
-    const localRegistry = new LocalRegistry({ ...this.#deps, content: runtime.content });
-    this.#localRegistry = localRegistry;
-    const parts = { ...this.#deps, runtime, standalone, bridges, localRegistry };
-    const builds = openBuilds(this.#flags, parts);
-    const machine = (): EngineInfo => this.#withWarnings(facts);
-    const backend = makeBackend(swarm, parts, machine, volumes, localNetworks, builds);
+    const parts = { ...this.#deps, runtime: machine.runtime };
+    const backend = makeBackend(swarm, machine, () => this.#withWarnings(facts, machine, swarm));
     this.#archive = await openArchive(this.#flags.nats, swarm, parts);
     this.#api = new ApiServer(
       {
@@ -195,26 +131,21 @@ export class Daemon {
       },
       { backend: { ...backend, archive: this.#archive, conditions, disk }, clock, random, log },
     );
-    await this.#serveMetrics(version, runtime, swarm);
+    await this.#serveMetrics(version, machine, swarm);
     await this.#api.start();
     this.#archive?.start();
     await swarm.resume();
     const pruning = {
       ...parts,
-      disk,
       swarm,
-      builds,
+      builds: machine.builds,
       tasks: backend.tasks,
       events: this.#api.events,
     };
     this.#autoPrune = startAutoPrune(this.#flags, pruning);
   }
 
-  async #serveMetrics(
-    version: string,
-    runtime: ContainerdRuntime,
-    swarm: SwarmBackend,
-  ): Promise<void> {
+  async #serveMetrics(version: string, { runtime }: Machine, swarm: SwarmBackend): Promise<void> {
     const address = this.#flags.metricsAddr;
     if (address === undefined) return;
     const { serveMetrics } = await import('../metrics/metrics.ts');
@@ -248,33 +179,18 @@ export class Daemon {
     );
   }
 
-  #withWarnings(machine: EngineInfo): EngineInfo {
+  #withWarnings(facts: EngineInfo, { networks }: Machine, swarm: SwarmBackend): EngineInfo {
     const problems = [
       ...this.#deps.conditions.all.map(({ message }) => message),
-      this.#blockConflict,
+      networks.blockConflict,
     ];
-    const warnings = [
+    // A member's warnings include those of its networks.
+    const warnings = new Set([
       ...problems.flatMap((problem) => (problem === '' ? [] : `WARNING: ${problem}`)),
-      ...(this.#localNetworks?.warnings ?? []),
-      ...(this.#swarm?.membership().warnings ?? []),
-    ];
-    return { ...machine, warnings };
-  }
-
-  async #openStandalone(
-    runtime: ContainerdRuntime,
-    volumes: LocalVolumes,
-  ): Promise<Pick<ContainerParts, 'standalone' | 'bridges'>> {
-    const options = { dataRoot: this.#flags.dataRoot, netnsDirectory, namespacePrefix };
-    const isUp = (id: string): boolean => this.#standalone?.presence.isUp(id) ?? true;
-    const bridges = await openBridges(options, { ...this.#deps, isUp });
-    this.#bridges = bridges;
-    await updateLocalBlock(options.dataRoot, this.#deps);
-    this.#standalone = await Standalone.open(
-      { ...options, nodeHostname: hostname },
-      { ...this.#deps, runtime, volumes, bridges },
-    );
-    return { standalone: this.#standalone, bridges };
+      ...networks.warnings,
+      ...swarm.membership().warnings,
+    ]);
+    return { ...facts, warnings: [...warnings] };
   }
 
   async #chooseSockets(groupId: number | undefined): Promise<ApiSockets> {
@@ -311,20 +227,17 @@ export class Daemon {
     await this.#autoPrune?.stop();
     await this.#stopMetrics?.();
     await this.#api?.stop();
-    await this.#localRegistry?.close();
     this.#archive?.detach();
     await this.#swarm?.stop();
-    await this.#localNetworks?.close();
-    await this.#standalone?.stop();
-    await this.#bridges?.stop();
-    await this.#unmounter?.stop();
-    if (containersEndWithinMs !== undefined && this.#runtime !== undefined) {
+    await this.#machine?.stop();
+    const runtime = this.#machine?.runtime;
+    if (containersEndWithinMs !== undefined && runtime !== undefined) {
       const options = { limitMs: containersEndWithinMs, graceMs: (id: string) => graces.get(id) };
-      await stopContainers(options, { runtime: this.#runtime, log: this.#deps.log });
+      await stopContainers(options, { runtime, log: this.#deps.log });
       await endResolverProcess(resolverFiles(this.#flags.execRoot), this.#deps.clock);
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
-    await this.#runtime?.close();
+    await runtime?.close();
     await this.#deps.disk.stop();
   }
 
@@ -334,8 +247,9 @@ export class Daemon {
     for (const { containerId, task } of this.#swarm?.node?.agent.tasks() ?? []) {
       graces.set(containerId, stopGraceMs(task.spec));
     }
-    for (const id of this.#standalone?.presence.ids() ?? []) {
-      graces.set(id, this.#standalone?.find(id)?.stopGraceMs ?? stopGraceMs(undefined));
+    const standalone = this.#machine?.standalone;
+    for (const id of standalone?.presence.ids() ?? []) {
+      graces.set(id, standalone?.find(id)?.stopGraceMs ?? stopGraceMs(undefined));
     }
     return graces;
   }
@@ -350,52 +264,15 @@ function labelsOf(labels: readonly string[]): Record<string, string> {
   );
 }
 
-interface ContainerParts extends SharedDeps {
-  readonly runtime: ContainerdRuntime;
-  readonly standalone: Standalone;
-  readonly bridges: Bridges;
-  readonly localRegistry: LocalRegistry;
-}
-
-function openBuilds(flags: Flags, parts: ContainerParts): Builds {
-  const { images, imageTransfers } = parts.runtime;
-  const builds = new Builds(
-    { ...flags, platform: nodePlatform(process.arch), cgroupRoot: '/sys/fs/cgroup' },
-    { ...parts, images, download: imageTransfers.download, startProgram },
-  );
-  void builds.sweep();
-  return builds;
-}
-
-function makeBackend(
-  swarm: SwarmBackend,
-  parts: ContainerParts,
-  machine: () => EngineInfo,
-  volumes: LocalVolumes,
-  localNetworks: LocalNetworks,
-  builds: Builds,
-): Backend {
-  const { runtime, standalone, bridges, localRegistry, clock, random, log } = parts;
-  const tasks = (): readonly Task[] => swarm.node?.agent.tasks().map(({ task }) => task) ?? [];
+function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineInfo): Backend {
+  const { runtime, containers, standalone, networks, volumes, volumeArchives } = machine;
   return {
-    swarm,
-    runtime,
-    containers: new NodeContainers({
-      clock,
-      random,
-      log,
-      runtime,
-      runCommand,
-      readKernelFile,
-      holdVolumes: (names) => volumes.hold(names),
-      own: standalone,
-    }),
-    standalone,
-    bridges,
+    ...{ swarm, runtime, containers, standalone, volumeArchives },
+    bridges: networks.bridges,
     registries: runtime.registries,
     imageTransfers: runtime.imageTransfers,
-    localRegistry,
-    builds,
+    localRegistry: machine.localRegistry,
+    builds: machine.builds,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),
       detach: (id) => attachmentsOf(swarm).detach(id),
@@ -407,33 +284,14 @@ function makeBackend(
     findUnusedImages: (images, signal) => findUnused(swarm, images, signal),
     gatewayTable: () => swarm.node?.agent.tables.tables().find(({ gateway }) => gateway),
     requesterOf,
-    tasks,
-    agentStatus: (id) => {
-      const around = swarm.node?.agent.containerStatus(id);
-      const own = standalone.find(id);
-      return {
-        health: own === undefined ? around?.health : standalone.health(id),
-        network: around?.network ?? localNetworks.networkStatus(id),
-        ...(own === undefined ? {} : { standalone: own, bridges: bridgesOf(own, bridges) }),
-      };
-    },
-    machine,
-    bridge: () => bridgeAddressesOf(machine().dataRoot, parts),
+    tasks: () => machine.tasks(),
+    agentStatus: (id) => machine.containerStatus(id),
+    machine: info,
+    bridge: () => networks.bridgeAddresses(),
     volumes: async (): Promise<readonly VolumeInfo[]> =>
       (await volumes.list()).map((volume) => ({ ...volume, driver: 'local' })),
     localVolumes: volumes,
-    volumeArchives: new VolumeArchives({ volumes, runtime, tasks, sync: syncFileSystem }),
   };
-}
-
-async function bridgeAddressesOf(
-  dataRoot: string,
-  deps: SharedDeps,
-): Promise<BridgeAddresses | undefined> {
-  const subnet = (await savedLocalBlock(dataRoot)) ?? (await loadLocalBlock(dataRoot, deps));
-  if (subnet === undefined) return undefined;
-  const { bridge } = deps.defaults.addressing;
-  return { subnet, gateway: bridge?.subnet === subnet ? bridge.gateway : hostAddress };
 }
 
 async function verificationsOf(

@@ -9,9 +9,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import type { Standalone } from '#machine/containers/standalone/standalone';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
-import type { LocalVolumes } from '#machine/volumes/volumes';
 import { createClusterSecurity } from '#manager/ca/cluster-security';
 import { IdentityFiles } from './identity/files.ts';
 import { NodeLock } from './lock/node-lock.ts';
@@ -60,10 +58,7 @@ async function settled<T>(clock: FakeClock, promise: Promise<T>): Promise<T> {
 /** A daemon outside a swarm, in a temporary directory. */
 async function withBackend(
   body: (backend: SwarmBackend, clock: FakeClock, directory: string) => Promise<void>,
-  localNetworks: SwarmBackendDeps['localNetworks'] = {
-    open: async () => {},
-    close: async () => {},
-  },
+  calls: string[] = [],
 ): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-init-'));
   try {
@@ -77,14 +72,18 @@ async function withBackend(
         clock,
         random,
         log: nullLogger,
-        runtime: new FakeRuntime({}, { clock }),
-        volumes: {} as LocalVolumes,
-        standalone: {
-          presence: {},
-          offline: async () => {},
-          settled: () => {},
-        } as unknown as Standalone,
-        localNetworks,
+        machine: {
+          runtime: new FakeRuntime({}, { clock }),
+          containers: {},
+          networks: {
+            warnings: [],
+            suspend: async () => void calls.push('suspend'),
+            settle: async () => void calls.push('settle'),
+            leave: async () => void calls.push('leave'),
+          },
+        } as unknown as SwarmBackendDeps['machine'],
+        runCommand: () => assert.fail('no program runs'),
+        readKernelFile: () => '',
         files: new FullFiles(directory, lock),
         lock,
         onBroken: (error) => {
@@ -100,13 +99,9 @@ async function withBackend(
   }
 }
 
-test('first start, outside a swarm → containers get local networks', async () => {
+test('first start, outside a swarm → the networks learn that there are no tables', async () => {
   const calls: string[] = [];
-  const localNetworks = {
-    open: async () => void calls.push('open'),
-    close: async () => void calls.push('close'),
-  };
-  await withBackend(async () => assert.deepEqual(calls, ['open']), localNetworks);
+  await withBackend(async () => assert.deepEqual(calls, ['leave']), calls);
 });
 
 test('swarm init: the identity cannot be saved → files and port are released', async () => {

@@ -81,7 +81,7 @@ export class SwarmBackend implements Swarm {
   constructor(options: SwarmBackendOptions, deps: SwarmBackendDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#changes = new MembershipChanges(deps.clock, () => this.#openLocalNetworks());
+    this.#changes = new MembershipChanges(deps.clock, () => this.#settleNetworks());
     this.#addressWatch = new AddressWatch({ ...deps, follow: () => this.#followAddress() });
   }
 
@@ -107,12 +107,11 @@ export class SwarmBackend implements Swarm {
     await this.#changes.startFinished();
   }
 
-  /** Opens the local networks, unless the node has a membership, resumed or not. */
-  async #openLocalNetworks(): Promise<void> {
-    if (this.#node === undefined && this.#notMemberReason() === undefined) {
-      await this.#deps.localNetworks.open();
-    }
-    this.#deps.standalone.settled();
+  /** A membership that is not resumed has unknown tables, so its networks stay as they are. */
+  #settleNetworks(): Promise<void> {
+    const { networks } = this.#deps.machine;
+    const hasMembership = this.#node !== undefined || this.#notMemberReason() !== undefined;
+    return hasMembership ? networks.settle() : networks.leave();
   }
 
   /**
@@ -474,13 +473,13 @@ export class SwarmBackend implements Swarm {
   }
 
   async #leaveUnresumed(force: boolean): Promise<void> {
-    const { lock } = this.#deps;
+    const { lock, log, machine } = this.#deps;
     if (this.#notMemberReason() === undefined) {
       throw new ShoalError('unavailable', 'This node is not part of a swarm');
     }
     if (lock.isLocked && !force) throw new ShoalError('unavailable', leaveLockedNeedsForce);
-    await this.#deps.standalone.leave();
-    await removeTaskContainers(this.#deps);
+    await machine.standalone.leave();
+    await removeTaskContainers({ runtime: machine.runtime, log });
     await removeMembership(this.#options.paths, lock);
     this.#problem = '';
   }

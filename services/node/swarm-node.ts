@@ -8,6 +8,7 @@ import { Agent } from '#agent/agent';
 import { readMachine } from '#agent/description/node-description';
 import { imageCalls } from '#agent/images/image-calls';
 import { ImageCopier } from '#agent/images/image-copier';
+import type { AgentMachine } from '#agent/types';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { systemDisks } from '#lib/disk/space';
@@ -19,18 +20,15 @@ import type { Handlers } from '#lib/rpc/types';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { DefaultsDeps } from '#machine/containers/defaults';
-import type { Standalone } from '#machine/containers/standalone/standalone';
 import { nodePlatform, platformText } from '#machine/images/registry-client/platform';
-import { runCommand, startDetached, watchCommand } from '#machine/network/command';
-import type { LocalNetworks } from '#machine/network/local/local-networks';
-import type { Runtime } from '#machine/runtime/types';
-import type { LocalVolumes } from '#machine/volumes/volumes';
+import type { Machine } from '#machine/machine';
+import type { RunCommand } from '#machine/network/command';
+import type { NetworkAttachments } from '#machine/network/table-source';
 import type { StartMode } from '#manager/raft/types';
 import type { AgentService } from '#proto/gen/shoal';
 import { NetworkTablesService, RelayService, type VerificationsResponse } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import { IssuanceStatusState, NodeRole, ResourceAllocatorService } from '#proto/gen/swarm';
-import type { NetworkAttachments } from '#services/api/backend';
 import { localAddressOf } from './address.ts';
 import { networkAttachments } from './attachments.ts';
 import { Connections } from './connections.ts';
@@ -39,7 +37,6 @@ import { expiryProblem, type Material, tlsInfoOf } from './identity/material.ts'
 import { nodeSealing } from './identity/node-sealing.ts';
 import { ownAuthority } from './identity/own-authority.ts';
 import { CertificateRenewer } from './identity/renewer.ts';
-import { readKernelFile, readProcNet, readResolvConf } from './kernel-files.ts';
 import {
   announceLeave,
   fetchLockSettings,
@@ -55,11 +52,8 @@ import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import { namespacePrefix, netnsDirectory, type Paths } from './paths.ts';
 import { ManagerResumer } from './recovery/manager-resumer.ts';
-import { resolverProcessOf } from './resolver-program.ts';
 import { sessionClients } from './session-clients.ts';
 
-/** The gateway network does not leave the machine, so it can use Ethernet's standard MTU. */
-const gatewayMtuBytes = 1_500;
 /** The leader waits up to 10 s for the nodes. */
 const verificationsDeadlineMs = 15_000;
 
@@ -73,16 +67,13 @@ export interface SwarmNodeDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly runtime: Runtime;
+  readonly machine: AgentMachine & Pick<Machine, 'standalone'>;
+  readonly runCommand: RunCommand;
+  readKernelFile(path: string): string;
   readonly conditions?: NodeConditions;
   readonly disk?: NodeDisk;
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
-  readonly volumes: LocalVolumes;
-  /** Containers of `docker run`. They can use the swarm's networks while the node is a member. */
-  readonly standalone: Standalone;
-  /** The networks of those containers while the node is not in a swarm. */
-  readonly localNetworks: Pick<LocalNetworks, 'open' | 'close'>;
   readonly files: IdentityFiles;
   readonly lock: NodeLock;
   /** Called for an unexpected error: the process must exit. */
@@ -264,23 +255,13 @@ export class SwarmNode {
       });
     });
     this.#roles.follow();
-    await this.#deps.localNetworks.close();
     await this.#agent.start();
-    const { attachments } = this;
-    this.#deps.standalone.online({
-      isMember: true,
-      network: must(this.#agent.networks, 'an agent that has started has its networks'),
-      attach: (requested) => attachments.attach(requested),
-      detach: (id) => attachments.detach(id),
-      tasks: () => this.#agent.tasks(),
-    });
   }
 
   /** Stops all parts of the node; containers keep running. */
   async stop(): Promise<void> {
     this.#unwatch?.();
     await this.#roles.stop();
-    await this.#deps.standalone.offline();
     await this.#agent.stop();
     await this.#localManager?.stop();
     this.#resumer.reset();
@@ -299,7 +280,8 @@ export class SwarmNode {
    * With `force`, containers that cannot be stopped do not keep the node in the swarm.
    */
   async leave(force = false): Promise<void> {
-    const { log, standalone } = this.#deps;
+    const { log } = this.#deps;
+    const { runtime, standalone, networks } = this.#deps.machine;
     const leaveBehind = (error: unknown): void => {
       if (!isShoalError(error)) throw error;
       log.error('containers of the swarm may still run on this node', { reason: explain(error) });
@@ -316,8 +298,8 @@ export class SwarmNode {
     }
     await this.stop();
     // The node has stopped, so there is no way back.
-    await removeTaskContainers(this.#deps).catch(leaveBehind);
-    await this.#agent.networks?.clear(new Set(standalone.presence.idsOutsideSwarm()));
+    await removeTaskContainers({ runtime, log }).catch(leaveBehind);
+    await networks.leave();
     await removeMembership(this.#options.paths, this.#deps.lock);
     log.info('this node has left the swarm');
   }
@@ -340,15 +322,13 @@ export class SwarmNode {
       execRoot: paths.execRoot,
       netnsDirectory,
       namespacePrefix,
-      mtuBytes: gatewayMtuBytes,
       dataPathAddress: this.state.dataPathAddr,
       engine: { version, labels },
       managers: this.state.managers.map(({ nodeId: id, addr }) => ({ nodeId: id, address: addr })),
     };
-    const { standalone } = this.#deps;
     return new Agent(options, {
       ...this.#deps,
-      standalone: standalone.presence,
+      attachments: this.attachments,
       sealing: nodeSealing(() => this.material.keyPem, this.#deps.random),
       ...sessionClients(
         (address, options) => this.#connections.open(address, '', options),
@@ -356,21 +336,14 @@ export class SwarmNode {
       ),
       copier: new ImageCopier({
         ...this.#deps,
-        images: this.#deps.runtime.images,
+        images: this.#deps.machine.runtime.images,
         managers: this.images,
         platform: platformText(nodePlatform(arch())),
       }),
       connectRelay: (address, id) => this.#connections.transferClient(RelayService, address, id),
-      runCommand,
-      startDetached,
-      watchCommand,
-      resolverProcess: resolverProcessOf(paths.execRoot),
-      readProcNet,
       readMachine,
       tlsInfo: () => tlsInfoOf(this.material),
       tunnelAddress: () => tunnelAddressOf(this.state),
-      readKernelFile,
-      readResolvConf,
       saveManagers: (managers) =>
         this.#saveManagers(
           managers.map(({ nodeId: id, address }) => ({ nodeId: id, addr: address })),
@@ -475,7 +448,7 @@ export class SwarmNode {
       renewIdentity: () => this.#renewer.renewNow(),
       connections: this.#connections,
       material: () => this.#renewer.material,
-      ownImages: imageCalls(this.#deps.runtime.content, clock),
+      ownImages: imageCalls(this.#deps.machine.runtime.content, clock),
       notifyOwnAgent: (notice) => this.#agent.serveCall(notice),
       onFailed: (error) => {
         this.#resumer.failed(error);

@@ -22,4 +22,4 @@ export const containersMax = 4_096;
 /** The longest grace period while the node leaves a swarm. */
 export const leaveGraceMsMax = 10_000;
 /** A daemon that stops waits this long for running operations. Its next run completes them. */
-export const offlineWaitMs = 5_000;
+export const operationsWaitMs = 5_000;

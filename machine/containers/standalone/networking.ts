@@ -3,11 +3,10 @@
  * keeps them while it is up. For each overlay network it has an attachment from the managers.
  */
 
-import type { AssignedTask } from '#agent/worker/worker';
 import { type Clock, sleep, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { ignoreRejection } from '#lib/signal';
+import { abortable, ignoreRejection } from '#lib/signal';
 import type { Network } from '#proto/gen/swarm';
 import { networkName } from '#proto/model/network';
 import { isActive, isTerminal } from '#proto/model/task-state';
@@ -19,6 +18,7 @@ import {
   renderHostResolvConf,
   renderResolvConf,
 } from '../../network/resolver/resolv-conf.ts';
+import type { NodeTask, SwarmSource } from '../../network/table-source.ts';
 import type { Reach } from '../../network/types.ts';
 import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '../defaults.ts';
 import { readNodeResolvConf, replaceOwnAddress, writeEtcFiles } from '../etc-files.ts';
@@ -28,28 +28,20 @@ import { type BridgeStatus, bridgesOf, endpointRequestOf } from './on-bridges.ts
 import type { Records } from './records.ts';
 import { isOnBridge, type StandaloneRecord, type WantedNetwork } from './types.ts';
 
-export interface AttachmentRequest extends WantedNetwork {
-  readonly containerId: string;
-  readonly containerName: string;
-}
-
 /** The networks that this node has at the moment: its own, and in a swarm those of the swarm. */
 export interface NodeNetworking {
-  /** Whether the node is in a swarm, so that containers can use the swarm's networks. */
-  readonly isMember: boolean;
   readonly network: Pick<
     ContainerNetworks,
     'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'isConnected' | 'setReach'
-  > &
-    Partial<Pick<ContainerNetworks, 'onKernelChange'>>;
-  /** Resolves once the container is on the network. Rejects with the managers' reason. */
-  attach(requested: AttachmentRequest): Promise<void>;
-  /** Takes the id of the attachment's task. */
-  detach(attachmentId: string): Promise<void>;
-  tasks(): readonly AssignedTask[];
+  >;
+  /** Undefined outside a swarm. */
+  readonly swarm: Pick<SwarmSource, 'attachments' | 'tasks'> | undefined;
   /** Aborts when the node loses its networks. */
   readonly signal: AbortSignal;
 }
+
+/** `changing`: the networks will return soon. `unavailable`: they will not without the operator. */
+export type NetworksState = Omit<NodeNetworking, 'signal'> | 'changing' | 'unavailable';
 
 export interface NetworkingDeps extends DefaultsDeps {
   readonly clock: Clock;
@@ -60,17 +52,15 @@ export interface NetworkingDeps extends DefaultsDeps {
 
 /** The attachments of a container that have not ended yet. */
 export function attachmentsOf(
-  node: Pick<NodeNetworking, 'tasks'>,
+  node: Pick<NodeNetworking, 'swarm'>,
   id: string,
-): readonly AssignedTask[] {
-  return node
-    .tasks()
-    .filter(
-      ({ task, status }) => task.spec?.attachment?.containerId === id && !isTerminal(status.state),
-    );
+): readonly NodeTask[] {
+  return (node.swarm?.tasks() ?? []).filter(
+    ({ task, status }) => task.spec?.attachment?.containerId === id && !isTerminal(status.state),
+  );
 }
 
-function networkOf({ task }: AssignedTask): Network | undefined {
+function networkOf({ task }: NodeTask): Network | undefined {
   return task.networks[0]?.network;
 }
 
@@ -85,10 +75,10 @@ function matchesExactly(network: Network | undefined, target: string): boolean {
 
 /** An exact match goes first, because a name may be the beginning of another network's id. */
 function attachmentTo(
-  node: Pick<NodeNetworking, 'tasks'>,
+  node: Pick<NodeNetworking, 'swarm'>,
   id: string,
   target: string,
-): AssignedTask | undefined {
+): NodeTask | undefined {
   const active = attachmentsOf(node, id).filter(({ task }) => isActive(task.desiredState));
   return (
     active.find((assigned) => matchesExactly(networkOf(assigned), target)) ??
@@ -102,7 +92,7 @@ function attachmentTo(
  */
 export function isInternalOnly(
   record: StandaloneRecord,
-  node: Pick<NodeNetworking, 'tasks'>,
+  node: Pick<NodeNetworking, 'swarm'>,
 ): boolean {
   const { networks } = record.place;
   if (record.place.kind !== 'own' || isOnBridge(record.place)) return false;
@@ -115,7 +105,7 @@ export function isInternalOnly(
 /** The networks of the container for which there is no attachment yet. */
 export function missingNetworks(
   record: StandaloneRecord,
-  node: Pick<NodeNetworking, 'tasks'>,
+  node: Pick<NodeNetworking, 'swarm'>,
 ): readonly WantedNetwork[] {
   return record.place.networks.filter(
     (wanted) => attachmentTo(node, record.id, wanted.target) === undefined,
@@ -164,8 +154,13 @@ export class Networking {
     const { id, name } = record;
     const attachment = attachmentTo(node, id, wanted.target);
     if (attachment === undefined) {
-      await node.attach({ ...wanted, containerId: id, containerName: name });
-      return;
+      if (node.swarm === undefined) {
+        // Docker's text, followed by the reason.
+        const message = `network ${wanted.target} not found: this node is not in a swarm`;
+        throw new ShoalError('not_found', message);
+      }
+      const request = { ...wanted, containerId: id, containerName: name };
+      return abortable(node.swarm.attachments.attach(request), node.signal);
     }
     const networkId = networkOf(attachment)?.id ?? '';
     const endMs = this.#deps.clock.monotonic() + connectedWaitMs;
@@ -190,7 +185,7 @@ export class Networking {
   ): Promise<(name: string) => boolean> {
     const attachment = node && attachmentTo(node, id, target);
     if (node === undefined || attachment === undefined) return (name) => name === target;
-    await node.detach(attachment.task.id);
+    await detach(attachment.task.id, node);
     return (name) => name === target || matchesTarget(networkOf(attachment), name);
   }
 
@@ -224,7 +219,7 @@ export class Networking {
 
   /** Tells the managers at once, so that the address becomes free for others. */
   async #releaseAttachment(attachmentId: string, node: NodeNetworking): Promise<void> {
-    const asked = ignoreRejection(node.detach(attachmentId));
+    const asked = ignoreRejection(detach(attachmentId, node));
     try {
       await within(this.#deps.clock, leaveWaitMs, asked);
     } catch (error) {
@@ -325,6 +320,10 @@ export class Networking {
   }
 }
 
-function reasonOf({ status }: AssignedTask): string {
+async function detach(attachmentId: string, { swarm, signal }: NodeNetworking): Promise<void> {
+  if (swarm !== undefined) await abortable(swarm.attachments.detach(attachmentId), signal);
+}
+
+function reasonOf({ status }: NodeTask): string {
   return status.err === '' ? 'this node has not connected it yet' : status.err;
 }

@@ -99,7 +99,7 @@ export class ContainerReconciler {
       const step = nextStep({
         record: { ...record, restartAtMs: nowMs + this.#pauses.leftMs(record) },
         info,
-        hasNetwork: node !== undefined && (node.isMember || !needsSwarm(record.place)),
+        hasNetwork: node !== undefined && (node.swarm !== undefined || !needsSwarm(record.place)),
         isAttached: hasAddresses || node?.network.find(id) !== undefined,
         lacksNetwork: node !== undefined && missingNetworks(record, node).length > 0,
         nowMs,

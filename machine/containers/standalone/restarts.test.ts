@@ -136,7 +136,7 @@ describe('after a crash of the daemon', () => {
       await world.boot(false);
       await world.until('noted', () => world.standalone.find(id)?.seenExit !== '');
       assert.equal(await world.stateOf(id), 'exited');
-      world.standalone.online(world.node.networking);
+      await world.node.announce(world.node.networking);
       await world.until('back', async () => (await world.stateOf(id)) === 'running');
       assert.deepEqual([world.node.requests.length, world.node.names], [1, ['debug net']]);
     }));
@@ -154,10 +154,10 @@ describe('after a crash of the daemon', () => {
       const states = async () => (await Promise.all(ids.map((id) => world.stateOf(id)))).join();
       assert.equal(await states(), 'exited,exited,running');
       world.node.attached = [];
-      world.standalone.online({ ...world.node.networking, isMember: false });
+      await world.node.announce({ ...world.node.networking, swarm: undefined });
       for (let round = 0; round < 20; round++) await settle();
       assert.equal(await states(), 'exited,exited,running', 'there is no such network yet');
-      world.standalone.online(world.node.networking);
+      await world.node.announce(world.node.networking);
       await world.until('back', async () => (await states()) === 'running,exited,running');
     }));
 });

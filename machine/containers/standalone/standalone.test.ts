@@ -67,14 +67,21 @@ describe('standalone containers', () => {
       assert.match(await late, /^unavailable: the networks of this node/);
       const started = world.standalone.start(id);
       await world.clock.advanceAsync(networksWaitMs - 1);
-      world.standalone.online(world.node.networking);
+      await world.node.announce(world.node.networking);
       assert.equal(await started, true);
+    }));
+
+  test('a network of a swarm, outside a swarm → not found, with Docker’s text', () =>
+    inWorld(async (world) => {
+      await world.node.announce({ ...world.node.networking, swarm: undefined });
+      const id = await world.create({ place: onNetworks('net') });
+      assert.match(await refusal(world.standalone.start(id)), /^not_found: network net not found/);
     }));
 
   test('the node has no networks → created and removed, but not started, with the reason', () =>
     inWorld(async (world) => {
-      await world.standalone.offline();
-      world.standalone.settled();
+      await world.node.announce('changing');
+      await world.node.announce('unavailable');
       const id = await world.create();
       assert.match(
         await refusal(world.standalone.start(id)),
@@ -146,7 +153,9 @@ describe('standalone containers', () => {
       await start(() => undefined);
       world.node.network.refusal = new ShoalError('failed_precondition', 'port 80 is taken');
       await start(() => undefined);
-      await start(() => world.standalone.offline().then(() => world.standalone.settled()));
+      await start(() =>
+        world.node.announce('changing').then(() => world.node.announce('unavailable')),
+      );
     }));
 
   test('a failed start → its reason, and the exit code that shells have for it', () =>

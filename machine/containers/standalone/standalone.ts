@@ -11,10 +11,10 @@ import { explain, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { abortable } from '#lib/signal';
 import { signalNumber } from '#proto/model/kernel/signals';
 import { describeDamage, reportDamage } from '../../conditions/damaged-file.ts';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
+import type { Networks } from '../../network/networks.ts';
 import type { ProcessStreams } from '../../runtime/process.ts';
 import type { AttachOptions, ContainerInfo } from '../../runtime/types.ts';
 import type { WaitCondition } from '../containers.ts';
@@ -23,9 +23,9 @@ import { isKill, killContainer } from '../kill.ts';
 import { Connections } from './connections.ts';
 import { type CreationOptions, createContainer, recordOf, requireImage } from './creation.ts';
 import { lendNetwork } from './lend-network.ts';
-import { containersMax, leaveGraceMsMax, offlineWaitMs } from './limits.ts';
+import { containersMax, leaveGraceMsMax, operationsWaitMs } from './limits.ts';
 import { checkName, makeName, nameConflict } from './names.ts';
-import type { NodeNetworking } from './networking.ts';
+import type { NetworksState } from './networking.ts';
 import { NetworksWait } from './networks-wait.ts';
 import { afterDaemonStart, afterStartByUser, isRestarting, markStopped } from './next-step.ts';
 import { refuseBridgeSettings, withBridges } from './on-bridges.ts';
@@ -45,6 +45,7 @@ import {
 export interface StandaloneDeps extends ContainerReconcilerDeps {
   readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly random: Random;
+  readonly networks: Pick<Networks, 'watch'>;
 }
 
 /** Signals that are meant to end a container, besides its own stop signal. */
@@ -62,7 +63,7 @@ export class Standalone {
   readonly #reservedNames = new Set<string>();
   readonly #removalListeners = new Set<(info: ContainerInfo) => void>();
   /** Aborts all waits for the managers when the node loses its networks. */
-  #online = new AbortController();
+  #networksLost = new AbortController();
   #endWatch: () => void = () => undefined;
 
   private constructor(options: CreationOptions, deps: StandaloneDeps, records: Records) {
@@ -91,6 +92,7 @@ export class Standalone {
   }
 
   #startLoops(): void {
+    this.#deps.networks.watch((state) => this.#follow(state));
     this.#endWatch = this.#deps.runtime.watch((event) => {
       if (event.kind === 'reconnected') this.#wakeAll();
       else if (event.kind === 'exit') this.#loops.get(event.id)?.wake();
@@ -108,39 +110,31 @@ export class Standalone {
     this.#endWatch();
     this.#reconciler.health.stop();
     const loops = [...this.#loops.values()].map((loop) => loop.stop());
-    await this.offline();
-    await within(this.#deps.clock, offlineWaitMs, Promise.all(loops));
+    await this.#follow('changing');
+    await within(
+      this.#deps.clock,
+      operationsWaitMs,
+      Promise.all([...loops, this.#mutex.settled()]),
+    );
   }
 
-  /** Call when the node has its networks, in a swarm or alone. Idempotent. */
-  online(networking: Omit<NodeNetworking, 'signal'>): void {
-    const { signal } = this.#online;
-    networking.network.onKernelChange?.(() => this.#deps.bridges.checkSoon());
-    this.#reconciler.node = {
-      ...networking,
-      signal,
-      attach: (requested) => abortable(networking.attach(requested), signal),
-      detach: (id) => abortable(networking.detach(id), signal),
-    };
+  /** On `changing`, resolves when nothing uses the networks any more, or after a short time. */
+  async #follow(state: NetworksState): Promise<void> {
+    if (state === 'changing') {
+      this.#networksWait.begin();
+      if (this.#reconciler.node === undefined) return;
+      this.#reconciler.node = undefined;
+      this.#networksLost.abort(
+        new ShoalError('cancelled', 'this node has no networks at the moment'),
+      );
+      this.#networksLost = new AbortController();
+      await within(this.#deps.clock, operationsWaitMs, this.#mutex.settled());
+      return;
+    }
     this.#networksWait.end();
+    if (state === 'unavailable') return;
+    this.#reconciler.node = { ...state, signal: this.#networksLost.signal };
     this.#wakeAll();
-  }
-
-  /** Call when a start or a change of membership has ended. Without networks, requests now fail. */
-  settled(): void {
-    this.#networksWait.end();
-  }
-
-  /**
-   * Call when the node loses its networks. Resolves when nothing uses them any more, or after a
-   * short time. Containers keep running.
-   */
-  async offline(): Promise<void> {
-    this.#reconciler.node = undefined;
-    this.#networksWait.begin();
-    this.#online.abort(new ShoalError('cancelled', 'this node has no networks at the moment'));
-    this.#online = new AbortController();
-    await within(this.#deps.clock, offlineWaitMs, this.#mutex.settled());
   }
 
   /**
@@ -148,7 +142,7 @@ export class Standalone {
    * policy allows, they start again once the node is in a swarm. All others keep running.
    */
   async leave(): Promise<void> {
-    await this.offline();
+    await this.#follow('changing');
     const leaving = this.#reconciler.records.all().filter(({ place }) => needsSwarm(place));
     await Promise.all(
       leaving.map(({ id }) =>

@@ -1,9 +1,9 @@
 /** Waits until no node sends new connections to a container that is to stop. */
 
-import type { NodeTables } from '#agent/tables/tables';
 import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
+import type { TableSource } from '../table-source.ts';
 
 /**
  * Other nodes apply a change within tenths of a second; a change of the leader takes a second or
@@ -14,7 +14,7 @@ const drainMs = 10_000;
 
 export interface DrainDeps {
   readonly clock: Clock;
-  readonly tables: Pick<NodeTables, 'tables' | 'onChange' | 'isDrained'>;
+  readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isDrained'>;
 }
 
 /**

@@ -1,15 +1,18 @@
-/** What the networks of a node need from the agent. */
+/** What the networks of a machine need. */
 
-import type { NodeTables } from '#agent/tables/tables';
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
+import type { Presence } from '../../containers/standalone/presence.ts';
+import type { Runtime } from '../../runtime/types.ts';
 import type { RunCommand, StartDetached, WatchCommand } from '../command.ts';
 import type { ReadProcNet } from '../listeners.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import type { NodeNetworkOptions } from '../network.ts';
+import type { ResolverProcessSettings } from '../resolver/process/placement.ts';
+import type { TableSource } from '../table-source.ts';
 import type { WireguardOptions } from '../wireguard/wireguard.ts';
 
 export interface ContainerNetworksOptions extends NodeNetworkOptions {
@@ -18,11 +21,6 @@ export interface ContainerNetworksOptions extends NodeNetworkOptions {
   readonly encryption: WireguardOptions;
 }
 
-export type TablesClient = Pick<
-  NodeTables,
-  'table' | 'tables' | 'onChange' | 'isDrained' | 'forgetDrained' | 'reportChanged'
->;
-
 export interface ContainerNetworksDeps extends DefaultsDeps {
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
@@ -30,9 +28,30 @@ export interface ContainerNetworksDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly tables: TablesClient;
+  readonly tables: TableSource;
   readonly openProbe: OpenProbe;
-  readonly conditions?: Pick<NodeConditions, 'set'> | undefined;
+  readonly conditions?: Pick<NodeConditions, 'set'>;
   /** Without it, the networks are compared with the kernel more often. */
   readonly watchCommand?: WatchCommand;
+}
+
+export interface NetworksOptions {
+  /** For data that survives a reboot. */
+  readonly dataRoot: string;
+  /** On a tmpfs: for data that a reboot must clear. */
+  readonly execRoot: string;
+  /** The directory of `ip netns`: `/run/netns`. */
+  readonly netnsDirectory: string;
+  readonly namespacePrefix: string;
+}
+
+export interface NetworksDeps extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'openProbe'> {
+  readonly runCommand: RunCommand;
+  readonly runtime: Runtime;
+  /** The process that resolves names while the daemon is away; without it, the daemon does. */
+  readonly resolverProcess?: ResolverProcessSettings;
+  /** The standalone containers; undefined until their records are loaded. */
+  presence(): Presence | undefined;
+  /** The text of the machine's own resolv.conf. */
+  readResolvConf(): string;
 }

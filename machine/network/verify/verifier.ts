@@ -3,7 +3,6 @@
  * ask. Each part repairs itself and reports what was wrong; the findings are kept for the managers.
  */
 
-import type { NodeTables } from '#agent/tables/tables';
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -12,6 +11,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type Deferred, deferred } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { parseDifferences, renderDifferences } from '#proto/model/mesh/verification';
+import type { TableSource } from '../table-source.ts';
 import { firstCheckMs } from './change-monitor.ts';
 import { NextCheck } from './next-check.ts';
 
@@ -46,7 +46,7 @@ export interface VerifierDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly tables: Pick<NodeTables, 'table' | 'reportChanged'>;
+  readonly tables: Pick<TableSource, 'table' | 'reportChanged'>;
   /** Time between two periodic checks. */
   readonly checkPeriodMs: () => number;
 }

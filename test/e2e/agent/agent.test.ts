@@ -2,6 +2,7 @@
  * The whole agent with a real runtime and a real network; the test plays the manager. The node is a
  * network namespace. The test removes everything that it creates.
  */
+
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,12 +12,14 @@ import { readMachine } from '#agent/description/node-description';
 import { noCopies } from '#agent/images/testing/no-copies';
 import { add, FakeManager } from '#agent/session/testing/fake-manager';
 import { FakeTables } from '#agent/tables/testing/fake-tables';
+import type { AgentMachine } from '#agent/types';
 import { systemClock } from '#lib/clock';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import type { RunCommand } from '#machine/network/command';
 import { runCommand, startDetached } from '#machine/network/command';
+import { openBareMachine } from '#machine/testing/bare-machine';
 import type { Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -55,40 +58,47 @@ const onHost: RunCommand = (program, args, input) =>
 
 let fixture: Fixture;
 let runtime: ContainerdRuntime;
+let machine: AgentMachine;
 let agent: Agent;
 let manager: FakeManager;
 const connections: FakeManager[] = [];
 
-function newAgent(managers: readonly string[]): Agent {
+async function newAgent(managers: readonly string[]): Promise<Agent> {
+  const places = {
+    dataRoot: join(fixture.folder, 'data', 'agent'),
+    execRoot: join(fixture.folder, 'exec', 'agent'),
+    netnsDirectory: '/run/netns',
+    namespacePrefix: prefix,
+  };
+  const log = stderrLogger('error');
+  const shared = { clock: systemClock, random: systemRandom, log, runCommand: onHost };
+  machine ??= await openBareMachine(places, {
+    ...shared,
+    runtime,
+    readResolvConf: () => '',
+    startDetached: (program, args) =>
+      startDetached('nsenter', [`--net=/run/netns/${host}`, program, ...args]),
+    readProcNet: async (name) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
+  });
   return new Agent(
     {
+      ...places,
       nodeId: 'node1',
-      dataRoot: join(fixture.folder, 'data', 'agent'),
-      execRoot: join(fixture.folder, 'exec', 'agent'),
-      netnsDirectory: '/run/netns',
-      namespacePrefix: prefix,
-      mtuBytes: 1500,
       dataPathAddress: '',
       engine: { version: '0.1.0', labels: {} },
       managers: managers.map((address) => ({ nodeId: address, address })),
     },
     {
-      clock: systemClock,
-      random: systemRandom,
-      log: stderrLogger('error'),
-      runtime,
+      ...shared,
+      machine,
+      attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
       sealing: { seal: (plain) => plain, open: (sealed) => sealed },
       connect: (address) => add(connections, new FakeManager(address)).client(),
       connectTables: () => new FakeTables().client(),
       copier: noCopies,
       connectRelay: () => assert.fail('no manager calls this agent'),
       readKernelFile: () => '',
-      readResolvConf: () => '',
       tunnelAddress: () => '',
-      runCommand: onHost,
-      startDetached: (program, args) =>
-        startDetached('nsenter', [`--net=/run/netns/${host}`, program, ...args]),
-      readProcNet: async (name) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
       readMachine,
       saveManagers: async () => undefined,
       onNode: () => undefined,
@@ -174,7 +184,7 @@ before(async () => {
   fixture = await createFixture();
   runtime = await fixture.open();
   await load(runtime, [{ tags: [image] }]);
-  agent = newAgent(['m1']);
+  agent = await newAgent(['m1']);
   await agent.start();
   await until('the agent calls', () => connections.length > 0);
   manager = connections[0] as FakeManager;
@@ -185,6 +195,7 @@ before(async () => {
 after(async () => {
   if (options.skip !== false) return;
   await agent.stop();
+  await machine.networks.close();
   // The fixture is on a disk, so the agent has mounted a tmpfs for secrets.
   await runCommand('umount', [join(fixture.folder, 'exec', 'agent', 'secrets')], '');
   await fixture.close();
@@ -212,7 +223,7 @@ test('agent: task with port, secret and volume → runs and answers', options, a
   assert.match(hosts, /^10\.9\.9\.9\telsewhere$/m);
   assert.match(hosts, /^10\.240\.[45]\.\d+\tweb-1$/m);
   assert.deepEqual(
-    (await agent.volumes.list()).map(({ name }) => name),
+    (await machine.volumes.list()).map(({ name }) => name),
     ['data'],
   );
 });
@@ -220,7 +231,7 @@ test('agent: task with port, secret and volume → runs and answers', options, a
 test('agent: restarted without managers → the container keeps answering', options, async () => {
   await agent.stop();
   assert.equal(await page('/etc/hostname'), 'web-1\n');
-  agent = newAgent([]);
+  agent = await newAgent([]);
   await agent.start();
   await until('it is found', () => agent.tasks()[0]?.status.state === TaskState.RUNNING);
   assert.equal(await page('/etc/hostname'), 'web-1\n');
@@ -231,7 +242,7 @@ test('agent: restarted without managers → the container keeps answering', opti
 });
 
 test('agent: task shut down and removed → nothing left', options, async () => {
-  agent = newAgent(['m1']);
+  agent = await newAgent(['m1']);
   const known = connections.length;
   await agent.start();
   await until('the agent calls', () => connections.length > known);

@@ -1,7 +1,6 @@
 /** Records, requests and a node's networks for tests of standalone containers. */
 
 import { FakeNetwork } from '#agent/worker/testing/fake-network';
-import type { AssignedTask } from '#agent/worker/worker';
 import { must } from '#lib/assert';
 import type { ShoalError } from '#lib/errors';
 import {
@@ -15,7 +14,8 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import type { AttachmentRequest, NodeNetworking } from '../networking.ts';
+import type { AttachmentRequest, NodeTask } from '../../../network/table-source.ts';
+import type { NetworksState, NodeNetworking } from '../networking.ts';
 import type { NetworkSettings, StandaloneRecord, StandaloneRequest } from '../types.ts';
 
 const place: NetworkSettings = {
@@ -95,18 +95,28 @@ export class FakeNode {
   readonly requests: AttachmentRequest[] = [];
   /** Errors of the managers, by network. */
   readonly refusals = new Map<string, ShoalError>();
-  attached: AssignedTask[] = [];
+  attached: NodeTask[] = [];
   #count = 0;
 
   get networking(): Omit<NodeNetworking, 'signal'> {
     const { network } = this;
     return {
-      isMember: true,
       network,
-      attach: (requested) => this.#attach(requested),
-      detach: (id) => this.#detach(id),
-      tasks: () => this.attached,
+      swarm: {
+        attachments: {
+          attach: (request) => this.#attach(request),
+          detach: (id) => this.#detach(id),
+        },
+        tasks: () => this.attached,
+      },
     };
+  }
+
+  /** Tells the standalone containers the state of the networks. */
+  announce: (state: NetworksState) => Promise<void> = async () => undefined;
+
+  watch(listener: (state: NetworksState) => Promise<void>): void {
+    this.announce = listener;
   }
 
   /** `CONTAINER-NAME NETWORK` of each attachment. */
@@ -120,7 +130,7 @@ export class FakeNode {
     this.requests.push(requested);
     const refusal = this.refusals.get(requested.target);
     if (refusal !== undefined) throw refusal;
-    const { containerId, containerName, target } = requested;
+    const { containerId, containerName = '', target } = requested;
     const spec = createNetworkSpec({
       annotations: createAnnotations({ name: target }),
       internal: target.startsWith('internal'),

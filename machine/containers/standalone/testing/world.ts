@@ -46,9 +46,9 @@ export class World {
         namespacePrefix: 'shoal-',
         nodeHostname: () => 'n1',
       },
-      { ...this, random: seededRandom(1), log: nullLogger, volumes, runtime: this.runtime },
+      { ...this, random: seededRandom(1), log: nullLogger, volumes, networks: this.node },
     );
-    if (isOnline) this.standalone.online(this.node.networking);
+    if (isOnline) await this.node.announce(this.node.networking);
   }
 
   /** Starts another run of the daemon. The kernel keeps its state. */

@@ -7,16 +7,17 @@ import { type Logger, nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { Presence } from '../../containers/standalone/presence.ts';
-import type { Standalone } from '../../containers/standalone/standalone.ts';
-import { onNetworks, plainRecord } from '../../containers/standalone/testing/records.ts';
-import type { StandaloneRecord } from '../../containers/standalone/types.ts';
-import { FakeRuntime } from '../../runtime/testing/fake.ts';
-import type { RunCommand } from '../command.ts';
-import { linkName } from '../names.ts';
-import { LocalNetworks } from './local-networks.ts';
+import type { NodeNetworking } from '../containers/standalone/networking.ts';
+import { Presence } from '../containers/standalone/presence.ts';
+import { onNetworks, plainRecord } from '../containers/standalone/testing/records.ts';
+import type { StandaloneRecord } from '../containers/standalone/types.ts';
+import { FakeRuntime } from '../runtime/testing/fake.ts';
+import type { RunCommand } from './command.ts';
+import { linkName } from './names.ts';
+import { Networks } from './networks.ts';
+import { noTables, type SwarmSource } from './table-source.ts';
 
-type Networking = Parameters<Standalone['online']>[0];
+type Networking = Omit<NodeNetworking, 'signal'>;
 const roundsMax = 100;
 const place = {
   taskId: '',
@@ -40,7 +41,7 @@ class World {
   /** The standalone containers. */
   records: readonly StandaloneRecord[] = [];
   networking: Networking | undefined;
-  readonly networks: LocalNetworks;
+  networks!: Networks;
 
   /** Advances the clock, because the resolver cannot listen without a real namespace. */
   async attach(id: string) {
@@ -57,7 +58,7 @@ class World {
     return this.networking !== undefined;
   }
 
-  constructor(folder: string) {
+  async open(folder: string): Promise<void> {
     const runCommand: RunCommand = async (_program, args) => {
       this.commands++;
       if (this.complaint !== '') return { code: 1, stdout: '', stderr: this.complaint };
@@ -67,37 +68,34 @@ class World {
     };
     const log: Logger = { ...nullLogger, error: (message) => void this.errors.push(message) };
     const options = { dataRoot: folder, execRoot: folder, netnsDirectory: folder };
-    this.networks = new LocalNetworks(
+    this.networks = await Networks.open(
       { ...options, namespacePrefix: 'shoal-' },
       {
         clock: this.clock,
         runtime: this.runtime,
         random: seededRandom(1),
         log,
-        standalone: {
-          online: (networking) => {
-            this.networking = networking;
-          },
-          offline: async () => {
-            this.networking = undefined;
-          },
-          presence: new Presence(
+        presence: () =>
+          new Presence(
             (id) => this.records.find((record) => record.id === id),
             () => this.records,
           ),
-        },
         runCommand,
         startDetached: () => assert.fail('nothing is encrypted here'),
         readProcNet: async () => '',
         readResolvConf: () => '',
       },
     );
+    this.networks.watch(async (state) => {
+      this.networking = typeof state === 'string' ? undefined : state;
+    });
   }
 }
 
 async function inWorld(story: (world: World, folder: string) => Promise<void>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-local-'));
-  const world = new World(folder);
+  const world = new World();
+  await world.open(folder);
   try {
     await story(world, folder);
   } finally {
@@ -106,21 +104,21 @@ async function inWorld(story: (world: World, folder: string) => Promise<void>): 
   }
 }
 
-describe('networks of a node outside a swarm', () => {
+describe('networks of a machine', () => {
   test('no container → the kernel is unchanged until the first one, which gets an address', () =>
     inWorld(async (world) => {
-      await world.networks.open();
+      await world.networks.leave();
       assert.equal(world.commands, 0);
-      assert.equal(world.networking?.isMember, false);
+      assert.equal(world.networking?.swarm, undefined);
       const attachment = await world.attach('a'.repeat(64));
       assert.match(attachment?.address.v4 ?? '', /^172\.17\./);
-      assert.equal(world.networks.networkStatus('a'.repeat(64))?.kind, 'own');
+      assert.equal(world.networks.status('a'.repeat(64))?.kind, 'own');
     }));
 
   test('an earlier run left a network → it is taken over at once', () =>
     inWorld(async (world, folder) => {
       await mkdir(join(folder, 'shoal-gw'));
-      await world.networks.open();
+      await world.networks.leave();
       assert.ok(world.commands > 0);
     }));
 
@@ -137,7 +135,7 @@ describe('networks of a node outside a swarm', () => {
       world.leftRules =
         'table ip shoal {\n\tmap tcp_ports {\n\t\telements = { 8080 : 172.17.0.5 . 80 }\n\t}\n}\n';
       await mkdir(join(folder, 'shoal-gw'));
-      await world.networks.open();
+      await world.networks.leave();
       const hasLeft = () => world.networking?.network.has(waiting.id) === false;
       for (let round = 0; round < roundsMax && !hasLeft(); round++)
         await world.clock.advanceAsync(100);
@@ -146,20 +144,20 @@ describe('networks of a node outside a swarm', () => {
       assert.deepEqual(await world.networking?.network.publish('web', 'web', [port]), [port]);
     }));
 
-  test('the node joins a swarm → attaching fails until it leaves again', () =>
+  test('the tables become unknown → attaching fails until there are none again', () =>
     inWorld(async (world) => {
-      await world.networks.open();
+      await world.networks.leave();
       const before = world.networking;
-      await world.networks.close();
+      await world.networks.suspend();
       assert.ok(!world.isOnline);
       await assert.rejects(async () => before?.network.attach('b', place), { code: 'unavailable' });
-      await world.networks.open();
+      await world.networks.leave();
       assert.ok(await world.attach('b'));
     }));
 
   test('the kernel refuses networks → every container fails, and the log has one error', () =>
     inWorld(async (world) => {
-      await world.networks.open();
+      await world.networks.leave();
       world.complaint = 'Operation not permitted';
       for (const id of ['a', 'b']) await assert.rejects(async () => world.attach(id));
       assert.match(
@@ -172,19 +170,32 @@ describe('networks of a node outside a swarm', () => {
       assert.deepEqual(world.networks.warnings, []);
     }));
 
-  test('a network of a swarm → not found, with Docker’s text', () =>
+  test('tables unknown, as on a locked manager → the networks of an earlier run are not touched', () =>
+    inWorld(async (world, folder) => {
+      await mkdir(join(folder, 'shoal-gw'));
+      await mkdir(join(folder, 'shoal-n-overlay'));
+      await world.networks.settle();
+      await world.clock.advanceAsync(3_600_000);
+      assert.deepEqual([world.commands, world.isOnline], [0, false]);
+    }));
+
+  test('the machine joins a swarm → containers get its networks only after its tasks have resumed', () =>
     inWorld(async (world) => {
-      await world.networks.open();
-      const requested = {
-        target: 'net',
-        aliases: [],
-        addresses: [],
-        containerId: 'a',
-        containerName: 'a',
+      const swarm: SwarmSource = {
+        nodeId: 'a',
+        tables: noTables,
+        attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
+        managers: [],
+        tasks: () => [],
+        containerIdOf: (taskId) => taskId,
+        inUse: () => ({ containerIds: [], links: [] }),
+        health: () => undefined,
       };
-      await assert.rejects(
-        async () => world.networking?.attach(requested),
-        /^ShoalError: network net not found/,
-      );
+      await world.networks.leave();
+      const abilities = await world.networks.probe('');
+      await world.networks.join(swarm, abilities, async () => assert.ok(!world.isOnline));
+      assert.equal(world.networking?.swarm, swarm);
+      await world.networks.leave();
+      assert.deepEqual([world.isOnline, world.networks.swarm], [true, undefined]);
     }));
 });

@@ -5,17 +5,17 @@ import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
 import { reportDamage } from '../../conditions/damaged-file.ts';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { builtInDefaults } from '../../containers/defaults.ts';
-import { Bridges, type BridgesDeps } from '../bridge/bridges.ts';
-import { BridgeSandboxes, type SandboxesOptions } from '../bridge/sandboxes.ts';
-import type { BridgeNetwork } from '../bridge/types.ts';
-import { NetworkExecutor } from '../executor.ts';
-import { observeNamespace } from '../observe.ts';
 import {
   ensureLocalBlock,
   nameservers,
   type SavedBlockDeps,
   savedLocalBlock,
-} from './saved-block.ts';
+} from '../addresses/saved-block.ts';
+import { NetworkExecutor } from '../executor.ts';
+import { observeNamespace } from '../observe.ts';
+import { Bridges, type BridgesDeps } from './bridges.ts';
+import { BridgeSandboxes, type SandboxesOptions } from './sandboxes.ts';
+import type { BridgeNetwork } from './types.ts';
 
 const format: RecordFormat<BridgeNetwork> = {
   kind: 'network',
@@ -34,7 +34,9 @@ const damagedAdvice =
 export async function openBridges(
   options: SandboxesOptions & { readonly dataRoot: string },
   deps: SavedBlockDeps &
-    Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & { readonly conditions?: NodeConditions },
+    Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & {
+      readonly conditions?: Pick<NodeConditions, 'set'>;
+    },
 ): Promise<Bridges> {
   const { dataRoot } = options;
   const { runCommand: run, log } = deps;

@@ -1,10 +1,10 @@
-/** The part of a container's status that only the agent knows: health, addresses, ports. */
+/** The part of a container's status that the runtime does not know: health, addresses, ports. */
 
 import type { HealthReport } from '../../containers/health.ts';
-import type { ContainerNetwork } from '../attachment/container-networking.ts';
-import type { TaskAttachment } from '../attachment/task-attachment.ts';
 import { hostAddress } from '../names.ts';
 import type { PublishedPort } from '../types.ts';
+import type { ContainerNetwork } from './container-networking.ts';
+import type { TaskAttachment } from './task-attachment.ts';
 
 export interface ContainerStatus {
   /** Undefined if the container has no health check. */

@@ -9,10 +9,10 @@ import { explain, isShoalError } from '#lib/errors';
 import { parseIpBlock } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
 import { builtInDefaults, type DefaultsDeps } from '../../containers/defaults.ts';
-import { fixedBlockConflict, freeBlock, isFromPools } from '../addresses/local-block.ts';
 import type { RunCommand } from '../command.ts';
 import { observeNamespace } from '../observe.ts';
 import { parseResolvConf } from '../resolver/resolv-conf.ts';
+import { fixedBlockConflict, freeBlock, isFromPools } from './local-block.ts';
 
 export interface SavedBlockDeps extends DefaultsDeps {
   readonly runCommand: RunCommand;

@@ -1,0 +1,368 @@
+/**
+ * The one owner of a machine's networks. What they contain depends on their source of tables:
+ *
+ * - unknown, at first and after `suspend`: the kernel keeps what it has;
+ * - a swarm, after `join`: overlays, the routing mesh and LANs besides the machine's own networks;
+ * - none, after `leave`: only the machine's own networks, which start for the first container.
+ *
+ * With another source the reconcilers start again from the state in the kernel, as they do after a
+ * restart of the daemon, so containers keep their connections.
+ */
+import { isIPv6 } from 'node:net';
+import { join } from 'node:path';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import { ReconcileLoop } from '#lib/reconcile-loop';
+import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { builtInDefaults } from '../containers/defaults.ts';
+import type { NetworksState, NodeNetworking } from '../containers/standalone/networking.ts';
+import { loadClusterBlock, saveClusterBlock } from './addresses/cluster-block.ts';
+import {
+  ensureLocalBlock,
+  loadLocalBlock,
+  type SavedBlockDeps,
+  savedLocalBlock,
+  updateLocalBlock,
+} from './addresses/saved-block.ts';
+import { type ContainerStatus, networkStatus } from './attachment/container-status.ts';
+import type { NetworksDeps, NetworksOptions } from './attachment/networks-deps.ts';
+import type { Bridges } from './bridge/bridges.ts';
+import { openBridges } from './bridge/open-bridges.ts';
+import { ContainerNetworks } from './container-networks.ts';
+import { openProbe } from './mesh/probe-socket.ts';
+import { hostAddress, sandboxName } from './names.ts';
+import { listNamespaces } from './observe.ts';
+import { readUnderlayMtu } from './overlay/underlay.ts';
+import { NodeProbe } from './probe/node-probe.ts';
+import type { ProbeReport } from './probe/probe.ts';
+import { NodeResolver } from './resolver/node-resolver.ts';
+import { planDns } from './resolver/render-dns.ts';
+import { noTables, type SwarmSource } from './table-source.ts';
+import { keyPath, loadKey, type WireguardKey } from './wireguard/key.ts';
+import { wireguardLink } from './wireguard/numbers.ts';
+
+const ethernetMtuBytes = 1_500;
+/** Bytes that a tunnel adds to each packet, by the IP version between the nodes. */
+const tunnelOverheadBytes = { ipv4: 50, ipv6: 70 };
+
+/** What the kernel and the machine's link offer to the networks. */
+export interface NetworkAbilities {
+  readonly probe: ProbeReport;
+  /** MTU of the containers' links, until a manager announces one that fits all nodes. */
+  readonly mtuBytes: number;
+  /** MTU of the link that carries the tunnels. */
+  readonly underlayMtuBytes: number;
+  /** Undefined if the machine does not encrypt. */
+  readonly wireguardKey: WireguardKey | undefined;
+}
+
+export interface BridgeAddresses {
+  readonly subnet: string;
+  /** Address at which containers reach the node. */
+  readonly gateway: string;
+}
+
+interface Running {
+  readonly networks: ContainerNetworks;
+  readonly names: NodeResolver;
+  readonly tidying: ReconcileLoop;
+}
+
+export class Networks {
+  readonly #options: NetworksOptions;
+  readonly #deps: NetworksDeps & SavedBlockDeps;
+  /** Serializes the starts and stops of the reconcilers. */
+  readonly #turns = new Limiter(1);
+  #bridges!: Bridges;
+  #source: SwarmSource | 'none' | 'unknown' = 'unknown';
+  #probe: NodeProbe | undefined;
+  #running: Running | undefined;
+  /** The swarm's networks after `suspend`, which `leave` removes from the kernel. */
+  #suspended: ContainerNetworks | undefined;
+  #listener: (state: NetworksState) => Promise<void> = async () => undefined;
+  #blockSaved: Promise<void> = Promise.resolve();
+  /** Why the first container got no networks; empty if it got them. */
+  #problem = '';
+  /** Why the network `bridge` does not have the operator's subnet; empty if it has. */
+  #blockConflict = '';
+
+  private constructor(options: NetworksOptions, deps: NetworksDeps) {
+    this.#options = options;
+    this.#deps = {
+      ...deps,
+      bridgeSubnets: () => this.#bridges.list().flatMap(({ pools }) => pools.map((p) => p.subnet)),
+      onBlockConflict: (problem) => {
+        if (problem !== '' && problem !== this.#blockConflict) deps.log.warn(problem);
+        this.#blockConflict = problem;
+      },
+    };
+  }
+
+  /** Restores the bridge networks, which need no tables. All others wait for `join` or `leave`. */
+  static async open(options: NetworksOptions, deps: NetworksDeps): Promise<Networks> {
+    const networks = new Networks(options, deps);
+    const isUp = (id: string): boolean => deps.presence()?.isUp(id) ?? true;
+    networks.#bridges = await openBridges(options, { ...networks.#deps, isUp });
+    await updateLocalBlock(options.dataRoot, networks.#deps);
+    return networks;
+  }
+
+  /** Stops all work; the networks stay in the kernel. */
+  async close(): Promise<void> {
+    await this.suspend();
+    await this.#bridges.stop();
+  }
+
+  /** Prepares `join`: finds out what the machine offers to tunnels that end at this address. */
+  async probe(dataPathAddress: string): Promise<NetworkAbilities> {
+    const { runCommand, log } = this.#deps;
+    await this.suspend();
+    const [probe, underlayMtuBytes] = await Promise.all([
+      this.#startProbe(),
+      readUnderlayMtu(runCommand, dataPathAddress),
+    ]);
+    for (const warning of probe.warnings) log.warn(warning);
+    const overhead = tunnelOverheadBytes[isIPv6(dataPathAddress) ? 'ipv6' : 'ipv4'];
+    const mtuBytes = Math.min(ethernetMtuBytes, underlayMtuBytes - overhead);
+    const canEncrypt = probe.wireguard.kind !== 'none';
+    const wireguardKey = canEncrypt
+      ? await loadKey(keyPath(this.#options.dataRoot), log)
+      : undefined;
+    return { probe, mtuBytes, underlayMtuBytes, wireguardKey };
+  }
+
+  /**
+   * Follows the tables of a swarm, which must have loaded those of an earlier run. `resume` attaches
+   * the swarm's tasks: until they are known, no leftover is removed and no name is forgotten.
+   */
+  async join(
+    swarm: SwarmSource,
+    abilities: NetworkAbilities,
+    resume: (networks: ContainerNetworks) => Promise<void>,
+  ): Promise<void> {
+    await this.#turns.run(async () => {
+      this.#running = await this.#start(abilities, swarm, resume);
+      this.#source = swarm;
+      this.#suspended = undefined;
+    });
+    await this.settle();
+  }
+
+  /** Makes the tables unknown. Containers keep their networks, and no other one gets any. */
+  async suspend(): Promise<void> {
+    await this.#listener('changing');
+    await this.#turns.run(async () => {
+      const running = this.#running;
+      if (this.swarm !== undefined) this.#suspended = running?.networks;
+      this.#source = 'unknown';
+      this.#running = undefined;
+      this.#problem = '';
+      await this.#probe?.stop();
+      this.#probe = undefined;
+      await running?.tidying.stop();
+      await running?.names.stop();
+      await running?.networks.stop();
+      await this.#blockSaved;
+    });
+  }
+
+  /** Says that there are no tables, and removes the networks of a swarm. Idempotent. */
+  async leave(): Promise<void> {
+    if (this.#source !== 'none') {
+      await this.suspend();
+      await this.#suspended?.clear(new Set(this.#deps.presence()?.idsOutsideSwarm()));
+      this.#suspended = undefined;
+      this.#source = 'none';
+      const { netnsDirectory, namespacePrefix } = this.#options;
+      try {
+        // Containers may still run, and the rules of ended ones must be removed.
+        const names = await listNamespaces(netnsDirectory, namespacePrefix);
+        if (names.has(sandboxName(namespacePrefix))) await this.#require();
+      } catch (error) {
+        // `docker info` shows the reason, and the next start of a container fails with it.
+        if (!isShoalError(error)) throw error;
+      }
+    }
+    await this.settle();
+  }
+
+  /** Says that the source stays as it is for now, so that no request waits for another one. */
+  settle(): Promise<void> {
+    const { swarm } = this;
+    const isKnown = this.#source !== 'unknown';
+    return this.#listener(isKnown ? { network: this.#forContainers, swarm } : 'unavailable');
+  }
+
+  /** Sets the function that follows the state. Reconcilers stop only after it has resolved. */
+  watch(listener: (state: NetworksState) => Promise<void>): void {
+    this.#listener = listener;
+  }
+
+  /** The source of tables; undefined if there is none or it is unknown. */
+  get swarm(): SwarmSource | undefined {
+    return typeof this.#source === 'string' ? undefined : this.#source;
+  }
+
+  /** The networks that users have created on this machine alone. */
+  get bridges(): Bridges {
+    return this.#bridges;
+  }
+
+  get resolver(): NodeResolver | undefined {
+    return this.#running?.names;
+  }
+
+  /** What the kernel lacks, and problems that need a person. */
+  get warnings(): readonly string[] {
+    if (this.#problem !== '') return [this.#problem];
+    return [...(this.#probe?.warnings ?? []), ...(this.#running?.networks.warnings ?? [])];
+  }
+
+  get blockConflict(): string {
+    return this.#blockConflict;
+  }
+
+  /** Undefined for a container that is not attached. */
+  status(containerId: string): ContainerStatus['network'] {
+    const attachment = this.#running?.networks.find(containerId);
+    return attachment && networkStatus(attachment);
+  }
+
+  /** The addresses of the network `bridge`; undefined if no block is free. */
+  async bridgeAddresses(): Promise<BridgeAddresses | undefined> {
+    const { dataRoot } = this.#options;
+    const subnet =
+      (await savedLocalBlock(dataRoot)) ?? (await loadLocalBlock(dataRoot, this.#deps));
+    if (subnet === undefined) return undefined;
+    const { bridge } = (this.#deps.defaults ?? builtInDefaults).addressing;
+    return { subnet, gateway: bridge?.subnet === subnet ? bridge.gateway : hostAddress };
+  }
+
+  /** Sets and saves the managers' address block. If it is unusable, containers wait and say why. */
+  setBlock(block: string): void {
+    const { log } = this.#deps;
+    const gateway = this.swarm && this.#running?.networks.gateway;
+    if (gateway === undefined || block === '' || block === gateway.block) return;
+    try {
+      gateway.setBlock(block);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      log.error('the address block is unusable', { err: explain(error) });
+    }
+    this.#blockSaved = saveClusterBlock(this.#blockPath, block, log);
+  }
+
+  get #blockPath(): string {
+    return join(this.#options.dataRoot, 'network', 'block');
+  }
+
+  readonly #forContainers: NodeNetworking['network'] = {
+    attach: async (id, place) => (await this.#require()).attach(id, place),
+    publish: async (id, name, ports) => (await this.#require()).publish(id, name, ports),
+    // Networks that have not started have no containers.
+    detach: async (id) => this.#running?.networks.detach(id),
+    setReach: async (id, reach) => this.#running?.networks.setReach(id, reach),
+    started: (id, pid) => this.#running?.networks.started(id, pid),
+    find: (id) => this.#running?.networks.find(id),
+    has: (id) => this.#running?.networks.has(id) === true,
+    isConnected: (id, networkId) => this.#running?.networks.isConnected(id, networkId) === true,
+  };
+
+  /** Starts the networks if necessary. Throws while the tables are unknown or the kernel refuses. */
+  #require(): Promise<ContainerNetworks> {
+    return this.#turns.run(async () => {
+      if (this.#source === 'unknown') {
+        throw new ShoalError('unavailable', 'this node is joining or leaving a swarm: wait');
+      }
+      try {
+        this.#running ??= await this.#start(await this.#probeWithoutTunnels());
+        this.#problem = '';
+        return this.#running.networks;
+      } catch (error) {
+        if (!isShoalError(error)) throw error;
+        const problem = `Containers have no networks on this node: ${error.message}`;
+        // Running containers cause a new attempt every few seconds.
+        if (problem !== this.#problem) {
+          const reason = explain(error);
+          this.#deps.log.error('the networks of this node could not be created', { reason });
+        }
+        this.#problem = problem;
+        throw error;
+      }
+    });
+  }
+
+  async #startProbe(): Promise<ProbeReport> {
+    await this.#probe?.stop();
+    this.#probe = new NodeProbe(this.#options, this.#deps);
+    return this.#probe.start();
+  }
+
+  async #probeWithoutTunnels(): Promise<NetworkAbilities> {
+    const probe = await this.#startProbe();
+    // Not a warning: most of these features matter only in a swarm.
+    for (const warning of probe.warnings) this.#deps.log.info(warning);
+    const mtuBytes = Math.max(ethernetMtuBytes, this.#deps.defaults?.mtuBytes ?? 0);
+    return { probe, mtuBytes, underlayMtuBytes: mtuBytes, wireguardKey: undefined };
+  }
+
+  async #start(
+    { probe, mtuBytes, underlayMtuBytes, wireguardKey: key }: NetworkAbilities,
+    swarm?: SwarmSource,
+    resume?: (networks: ContainerNetworks) => Promise<void>,
+  ): Promise<Running> {
+    const deps = { ...this.#deps, tables: swarm?.tables ?? noTables };
+    const { dataRoot, execRoot } = this.#options;
+    const pidFile = join(execRoot, 'wireguard.pid');
+    const networks = new ContainerNetworks(
+      {
+        ...this.#options,
+        ...probe,
+        nodeId: swarm?.nodeId ?? '',
+        clusterBlock: swarm && (await loadClusterBlock(this.#blockPath, deps.log)),
+        // In a swarm, standalone containers can do without: they get addresses as tasks do.
+        chooseLocalBlock: () =>
+          swarm ? loadLocalBlock(dataRoot, deps, swarm.managers) : ensureLocalBlock(dataRoot, deps),
+        mtuBytes,
+        tunnelPort: defaultTunnelPort,
+        planContainer: planDns,
+        encryption: { mode: probe.wireguard, key, link: wireguardLink, underlayMtuBytes, pidFile },
+      },
+      { ...deps, run: deps.runCommand, openProbe },
+    );
+    networks.onKernelChange(() => this.#bridges.checkSoon());
+    try {
+      await networks.start();
+      await resume?.(networks);
+    } catch (error) {
+      await networks.stop();
+      throw error;
+    }
+    const names = new NodeResolver(
+      {},
+      {
+        ...deps,
+        networks: networks.forResolver,
+        tasks: () => swarm?.tasks().map(({ task }) => task) ?? [],
+        containerIdOf: (taskId) => swarm?.containerIdOf(taskId) ?? '',
+      },
+    );
+    names.start();
+    const tidying = new ReconcileLoop({ ...deps, round: () => this.#tidy(networks, swarm) });
+    tidying.start();
+    return { networks, names, tidying };
+  }
+
+  /** Removes the endpoints of containers that are gone, once, as soon as the runtime answers. */
+  async #tidy(networks: ContainerNetworks, swarm: SwarmSource | undefined): Promise<number> {
+    const containers = await this.#deps.runtime.containers.list();
+    // Ended containers do not attach again: `retain` would wait for them and keep all leftovers.
+    const alive = containers.filter(({ state }) => state !== 'exited').map(({ id }) => id);
+    // A standalone container that is about to be restarted reuses its endpoint.
+    const presence = this.#deps.presence();
+    const standalone = (swarm ? presence?.ids() : presence?.idsOutsideSwarm()) ?? [];
+    const { containerIds = [], links = [] } = swarm?.inUse() ?? {};
+    await networks.retain([...alive, ...standalone, ...containerIds], links);
+    return Number.POSITIVE_INFINITY;
+  }
+}
