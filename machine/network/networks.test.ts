@@ -62,6 +62,7 @@ class World {
     const runCommand: RunCommand = async (_program, args) => {
       this.commands++;
       if (this.complaint !== '') return { code: 1, stdout: '', stderr: this.complaint };
+      if (args.join(' ') === '-json address show') return { code: 0, stdout: '[]', stderr: '' };
       const routes = args.includes('-netns') ? this.leftRoutes : [];
       const stdout = args.includes('list') ? this.leftRules : `[]\n[]\n${JSON.stringify(routes)}\n`;
       return { code: 0, stdout, stderr: '' };
