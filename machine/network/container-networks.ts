@@ -24,6 +24,7 @@ import { connectedInterface, containerNamespace, shortId, shortIdOfNamespace } f
 import { type Attachment, NodeNetwork } from './network.ts';
 import type { ContainerLink } from './overlay/overlays.ts';
 import { Overlays } from './overlay/overlays.ts';
+import { RepairSchedule } from './repair-schedule.ts';
 import type { ResolverNetworks } from './resolver/node-resolver.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
@@ -110,6 +111,7 @@ export class ContainerNetworks {
       },
       {
         ...deps,
+        repairs: deps.repairs ?? new RepairSchedule(deps),
         checkPeriodMs: () =>
           this.#wireguard.needsFrequentChecks ? checkPeriodMs : this.#changeMonitor.periodMs,
       },

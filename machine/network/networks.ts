@@ -8,6 +8,7 @@
  * With another source the reconcilers start again from the state in the kernel, as they do after a
  * restart of the daemon, so containers keep their connections.
  */
+
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
@@ -35,6 +36,7 @@ import { listNamespaces } from './observe.ts';
 import { readUnderlayMtu } from './overlay/underlay.ts';
 import { NodeProbe } from './probe/node-probe.ts';
 import type { ProbeReport } from './probe/probe.ts';
+import { RepairSchedule } from './repair-schedule.ts';
 import { NodeResolver } from './resolver/node-resolver.ts';
 import { planDns } from './resolver/render-dns.ts';
 import { noTables, type SwarmSource } from './table-source.ts';
@@ -70,7 +72,7 @@ interface Running {
 
 export class Networks {
   readonly #options: NetworksOptions;
-  readonly #deps: NetworksDeps & SavedBlockDeps;
+  readonly #deps: NetworksDeps & SavedBlockDeps & { readonly repairs: RepairSchedule };
   /** Serializes the starts and stops of the reconcilers. */
   readonly #turns = new Limiter(1);
   #bridges!: Bridges;
@@ -90,6 +92,7 @@ export class Networks {
     this.#options = options;
     this.#deps = {
       ...deps,
+      repairs: new RepairSchedule(deps),
       bridgeSubnets: () => this.#bridges.list().flatMap(({ pools }) => pools.map((p) => p.subnet)),
       onBlockConflict: (problem) => {
         if (problem !== '' && problem !== this.#blockConflict) deps.log.warn(problem);
@@ -103,6 +106,7 @@ export class Networks {
     const networks = new Networks(options, deps);
     const isUp = (id: string): boolean => deps.presence()?.isUp(id) ?? true;
     networks.#bridges = await openBridges(options, { ...networks.#deps, isUp });
+    networks.#bridges.start(networks.#deps.repairs);
     await updateLocalBlock(options.dataRoot, networks.#deps);
     return networks;
   }

@@ -11,6 +11,7 @@ import type { RunCommand, StartDetached, WatchCommand } from '../command.ts';
 import type { ReadProcNet } from '../listeners.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import type { NodeNetworkOptions } from '../network.ts';
+import type { RepairSchedule } from '../repair-schedule.ts';
 import type { ResolverProcessSettings } from '../resolver/process/placement.ts';
 import type { TableSource } from '../table-source.ts';
 import type { WireguardOptions } from '../wireguard/wireguard.ts';
@@ -30,6 +31,8 @@ export interface ContainerNetworksDeps extends DefaultsDeps {
   readonly log: Logger;
   readonly tables: TableSource;
   readonly openProbe: OpenProbe;
+  /** The machine's schedule; without it, these networks have one of their own. */
+  readonly repairs?: RepairSchedule;
   readonly conditions?: Pick<NodeConditions, 'set'>;
   /** Without it, the networks are compared with the kernel more often. */
   readonly watchCommand?: WatchCommand;
@@ -45,7 +48,8 @@ export interface NetworksOptions {
   readonly namespacePrefix: string;
 }
 
-export interface NetworksDeps extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'openProbe'> {
+export interface NetworksDeps
+  extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'openProbe' | 'repairs'> {
   readonly runCommand: RunCommand;
   readonly runtime: Runtime;
   /** The process that resolves names while the daemon is away; without it, the daemon does. */

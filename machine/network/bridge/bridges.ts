@@ -9,9 +9,9 @@ import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NetworkSpec } from '#proto/gen/swarm';
 import { shortId } from '../names.ts';
+import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
 import { assignEndpoint, endpointOn } from './endpoints.ts';
 import { type NodeFacts, newNetwork } from './new-network.ts';
 import type { BridgeEvent, BridgeNetwork, EndpointRequest, Sandboxes } from './types.ts';
@@ -35,25 +35,25 @@ export class Bridges {
   /** Serializes changes of one network's record by its id, and creations by the empty key. */
   readonly #mutex = new KeyedMutex();
   readonly #listeners = new Set<(event: BridgeEvent) => void>();
-  readonly #repairLoop: ReconcileLoop;
+  /** Undefined until the start. */
+  #scheduled: ScheduledRepair | undefined;
 
   constructor(deps: BridgesDeps) {
     this.#deps = deps;
-    this.#repairLoop = new ReconcileLoop({ ...deps, round: () => this.#repair() });
   }
 
-  start(): void {
-    this.#repairLoop.start();
+  start(repairs: RepairSchedule): void {
+    this.#scheduled = repairs.add({ run: () => this.#repair(), periodMs: () => repairPeriodMs });
   }
 
   /** Compares the networks with the kernel as soon as possible. */
   checkSoon(): void {
-    this.#repairLoop.wake();
+    this.#scheduled?.wake();
   }
 
   /** The networks stay in the kernel. */
-  stop(): Promise<void> {
-    return this.#repairLoop.stop();
+  async stop(): Promise<void> {
+    await this.#scheduled?.remove();
   }
 
   /** Returns a function that removes the listener. */
@@ -193,13 +193,13 @@ export class Bridges {
     try {
       await change;
     } catch (error) {
-      this.#repairLoop.wake();
+      this.#scheduled?.wake();
       throw error;
     }
   }
 
-  async #repair(): Promise<number> {
-    const { sandboxes, clock, log } = this.#deps;
+  async #repair(): Promise<void> {
+    const { sandboxes, log } = this.#deps;
     await sandboxes.removeLeftovers();
     const failures: unknown[] = [];
     for (const { id, name } of this.list()) {
@@ -211,6 +211,5 @@ export class Bridges {
       }
     }
     if (failures.length > 0) throw failures[0];
-    return clock.now() + repairPeriodMs;
   }
 }

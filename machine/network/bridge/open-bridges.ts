@@ -30,7 +30,7 @@ const damagedAdvice =
   'running containers stay on its network, but others cannot join it; restore the file, or ' +
   'remove it and create the network again, and restart shoald';
 
-/** Loads the networks of an earlier run and starts to restore them. */
+/** Loads the networks of an earlier run. */
 export async function openBridges(
   options: SandboxesOptions & { readonly dataRoot: string },
   deps: SavedBlockDeps &
@@ -44,7 +44,7 @@ export async function openBridges(
   for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
   const executor = new NetworkExecutor(options, { ...deps, run });
-  const bridges = new Bridges({
+  return new Bridges({
     ...deps,
     records,
     sandboxes: new BridgeSandboxes(options, {
@@ -60,6 +60,4 @@ export async function openBridges(
       addressing,
     }),
   });
-  bridges.start();
-  return bridges;
 }

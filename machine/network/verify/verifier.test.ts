@@ -5,6 +5,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createNetworkTable } from '#proto/gen/shoal';
+import { RepairSchedule } from '../repair-schedule.ts';
 import { checkPeriodMs, firstCheckMs } from './change-monitor.ts';
 import { type Findings, type VerifiedParts, Verifier } from './verifier.ts';
 
@@ -43,7 +44,7 @@ async function withVerifier(
     },
     {
       clock,
-      random: seededRandom(1),
+      repairs: new RepairSchedule({ clock, random: seededRandom(1), log: nullLogger }),
       log: nullLogger,
       tables: {
         table: (id) =>

@@ -6,14 +6,12 @@
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
-import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type Deferred, deferred } from '#lib/signal';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { parseDifferences, renderDifferences } from '#proto/model/mesh/verification';
+import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
 import type { TableSource } from '../table-source.ts';
 import { firstCheckMs } from './change-monitor.ts';
-import { NextCheck } from './next-check.ts';
 
 /** A manager that asks within this time is told the repairs of other checks, too. */
 const unreportedMaxMs = 60_000;
@@ -44,7 +42,7 @@ export interface VerifiedParts {
 
 export interface VerifierDeps {
   readonly clock: Clock;
-  readonly random: Random;
+  readonly repairs: RepairSchedule;
   readonly log: Logger;
   readonly tables: Pick<TableSource, 'table' | 'reportChanged'>;
   /** Time between two periodic checks. */
@@ -54,7 +52,8 @@ export interface VerifierDeps {
 export class Verifier {
   readonly #parts: VerifiedParts;
   readonly #deps: VerifierDeps;
-  readonly #loop: ReconcileLoop;
+  /** Undefined until the start. */
+  #repair: ScheduledRepair | undefined;
   /** Shared by all requests that wait for the next check to begin. */
   #requested: Deferred<Findings> | undefined;
   /** Like `#requested`, for checks that the node itself asks for. */
@@ -65,38 +64,35 @@ export class Verifier {
   #isStopped = false;
   /** Findings of other checks that no requested check has reported yet. */
   #unreported: { readonly atMs: number; readonly findings: Findings }[] = [];
-  readonly #nextCheck: NextCheck;
 
   constructor(parts: VerifiedParts, deps: VerifierDeps) {
     this.#parts = parts;
     this.#deps = deps;
-    this.#nextCheck = new NextCheck(deps.clock);
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
   }
 
   start(): void {
-    this.#nextCheck.postpone(firstCheckMs);
-    this.#loop.start();
+    const { repairs, checkPeriodMs: periodMs } = this.#deps;
+    const isAsked = this.#requested !== undefined || this.#prompted !== undefined;
+    this.#repair = repairs.add({ run: () => this.#round(), periodMs }, isAsked ? 0 : firstCheckMs);
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#loop.stop();
+    await this.#repair?.remove();
     this.#prompted?.resolve(true);
     this.#requested?.reject(new ShoalError('unavailable', 'the agent stops'));
   }
 
   /** Checks as soon as possible. */
   wake(): void {
-    this.#nextCheck.makeDue();
-    this.#loop.wake();
+    this.#repair?.wake();
   }
 
   /** Runs a full check. Resolves to false if something could not be repaired. */
   async check(): Promise<boolean> {
     if (this.#isStopped) return true;
     this.#prompted ??= deferred();
-    this.#loop.wake();
+    this.#repair?.wake();
     return this.#prompted.promise;
   }
 
@@ -108,7 +104,7 @@ export class Verifier {
   /** For managers: the findings of a full check that begins after this call, and recent repairs. */
   async request(): Promise<Findings> {
     this.#requested ??= deferred();
-    this.#loop.wake();
+    this.#repair?.wake();
     const findings = await this.#requested.promise;
     // The probes need the tunnel, which the check may have restored.
     return this.#withWarnings(findings, await this.#parts.measurePaths());
@@ -153,14 +149,12 @@ export class Verifier {
     return this.findings;
   }
 
-  async #round(): Promise<number> {
-    const { clock, checkPeriodMs } = this.#deps;
+  async #round(): Promise<void> {
+    const { clock } = this.#deps;
     const [request, prompt] = [this.#requested, this.#prompted];
     this.#requested = undefined;
     this.#prompted = undefined;
     const isFull = request !== undefined || prompt !== undefined;
-    if (!isFull && !this.#nextCheck.isDue) return this.#nextCheck.dueAtMs;
-    this.#nextCheck.postpone(checkPeriodMs());
     await this.verify(isFull).catch((error: unknown) => {
       request?.reject(error);
       prompt?.resolve(false);
@@ -174,7 +168,6 @@ export class Verifier {
     }
     request?.resolve(this.#findings);
     prompt?.resolve(this.#isRepaired);
-    return this.#nextCheck.dueAtMs;
   }
 
   /** Adds recent unreported repairs: managers would miss one just before their request. */
