@@ -1,7 +1,6 @@
 /** Answers the managers' questions about the images of this node, and sends their blobs. */
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { withHeadroom } from '#lib/memory/headroom';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import { mediaTypeOf, partsOf } from '#machine/images/content/documents';
 import type { ImageContent } from '#machine/images/content/types';
@@ -57,7 +56,7 @@ async function* readImage(
   if (image === undefined || !(await contains(content, image.digest, digest))) {
     throw new ShoalError('not_found', `the node has no image ${reference} with the blob ${digest}`);
   }
-  for await (const data of withHeadroom(content.read(digest, offset, signal))) yield { data };
+  for await (const data of content.read(digest, offset, signal)) yield { data };
 }
 
 async function contains(content: ImageContent, root: string, digest: string): Promise<boolean> {

@@ -3,7 +3,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { createReadStream, type Stats } from 'node:fs';
 import { lstat, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { countSpentBuffer } from '../memory/spent-buffers.ts';
+import { countSpentBuffer } from '../memory/collector.ts';
 
 type Visit = (stats: Stats) => void;
 

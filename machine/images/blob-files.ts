@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { syncDirectory } from '#lib/disk/durable-file';
 import { ShoalError } from '#lib/errors';
 import { codeOf } from '#lib/files/walk';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { type Clients, callDeadlineMs } from '../containerd/connection.ts';
 
 /** Passes a blob through. Errors: data_loss at its end, if the content has another digest. */

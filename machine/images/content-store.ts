@@ -1,7 +1,6 @@
 /** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { withHeadroom } from '#lib/memory/headroom';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { ignoreRejection } from '#lib/signal';
 import {
   createInfo,
@@ -238,7 +237,7 @@ export class ContentStore {
     const source = await open(resumeAt);
     let offset = source.offset;
     // A write at offset 0 makes containerd drop the data of an earlier attempt.
-    for await (const data of withHeadroom(regroup(source.body))) {
+    for await (const data of regroup(source.body)) {
       if (write.size > 0 && offset + data.length > write.size) {
         throw new ShoalError('failed_precondition', `more than ${write.size} bytes arrived`);
       }

@@ -2,7 +2,6 @@
 import type { Clock, Timer } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import { withHeadroom } from '#lib/memory/headroom';
 import type { Client } from '#lib/rpc/types';
 import { deferred } from '#lib/signal';
 import type { Store } from '#manager/store/types';
@@ -46,7 +45,7 @@ export class BlobTransfers {
     let stall = watch();
     try {
       const chunks = agentOf(nodeId).readImage({ reference, digest, offset }, { signal });
-      for await (const chunk of withHeadroom(chunks)) {
+      for await (const chunk of chunks) {
         stall.cancel();
         stall = watch();
         yield chunk;

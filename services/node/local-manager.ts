@@ -10,7 +10,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { tryConnection } from '#lib/ip/reach';
 import type { Logger } from '#lib/log';
-import { keepHeapTight } from '#lib/memory/headroom';
+import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader-client';
 import { RpcServer } from '#lib/rpc/server';

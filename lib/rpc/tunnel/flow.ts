@@ -4,7 +4,7 @@
  * read the stream all the time, so that they notice at once when the call ends.
  */
 import { ShoalError } from '#lib/errors';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { Wakeup } from '#lib/signal';
 import { type Frame, frameOf } from './frame.ts';
 

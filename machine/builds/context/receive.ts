@@ -5,7 +5,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
 import { fromBytes } from '#lib/files/walk';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import { fileError } from '../../containers/archive/file-errors.ts';

@@ -4,7 +4,7 @@
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { type Clients, callDeadlineMs } from '../../containerd/connection.ts';
 import { BlobFiles } from '../blob-files.ts';
 

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { ShoalError } from '#lib/errors';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import type { ImageContent } from '../content/types.ts';
 import { checkDigest } from './protocol.ts';
 

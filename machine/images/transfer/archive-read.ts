@@ -8,7 +8,7 @@ import type { Readable } from 'node:stream';
 import { extract, type Header } from 'tar-stream';
 import { ShoalError } from '#lib/errors';
 import { compressionOf, decompress } from '#lib/files/decompress';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import type { ArchiveFiles, Compression, StoredFile } from '../archive-plan.ts';
 import type { BlobFiles } from '../blob-files.ts';
 import type { BlobSource, ContentStore } from '../content-store.ts';

@@ -1,5 +1,5 @@
 /** Writes lines of logs as the stock client expects them. */
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { nextTurn } from '#lib/slices';
 import { endOfLine, type LineRun, splitRun, timeOfLine } from '#proto/model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';

@@ -1,7 +1,7 @@
 /** gRPC messages on an HTTP/2 stream: a flag for compression, a length, and the bytes. */
 import type { Readable } from 'node:stream';
 import { ShoalError } from '#lib/errors';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 
 export const grpcContentType = 'application/grpc';
 /** The default of gRPC, for which clients cut their messages. */

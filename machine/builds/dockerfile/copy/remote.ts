@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { maskPassword } from '../../../images/registry-client/transport/proxy.ts';
 import { refusal } from '../errors.ts';
 import type { BuildHost, Repository } from '../host.ts';

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { ShoalError } from '#lib/errors';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { abortable, deferred } from '#lib/signal';
 import { Callbacks, type Question } from '#machine/builds/callbacks';
 import type { BuildClient, NamedContext } from '#machine/builds/types';

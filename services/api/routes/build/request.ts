@@ -1,7 +1,7 @@
 /** Reads the parameters, headers and body of `POST /build`. */
 
 import { ShoalError } from '#lib/errors';
-import { countSpentBuffer } from '#lib/memory/spent-buffers';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { fixedClient } from '#machine/builds/fixed-client';
 import type { BuildRequest, StepLimits } from '#machine/builds/types';
 import type { NetworkSettings } from '#machine/containers/standalone/types';

@@ -1,11 +1,36 @@
-/**
- * Lets the heap grow while blobs stream. Buffers that wait in a queue survive the collections of
- * spent-buffers.ts, and V8 would mark the whole heap after every 8 MiB of them.
- */
+/** All that Shoal changes about V8's garbage collector while it runs. */
 import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
-/** Of the live heap. V8 also collects after 64 MiB of buffers, whatever the size of the heap. */
-const growthPercent = 200;
+/** Data is often copied twice on its way, and V8 begins to mark after about 8 MiB. */
+const spentBytesMax = 2 * 1024 * 1024;
+/** Small buffers come with enough other objects to fill the young generation. */
+const countedBytesMin = 8 * 1024;
+
+type Collect = (options: { readonly type: 'minor' }) => void;
+
+let collect: Collect | undefined;
+let spentBytes = 0;
+
+function exposeCollector(): Collect {
+  setFlagsFromString('--expose-gc');
+  return runInNewContext('gc');
+}
+
+/**
+ * Keeps a long stream cheap; call it for each of its short-lived buffers. V8 counts their memory
+ * against the old generation and marks the whole heap every few megabytes. A collection of the young
+ * generation frees them in a fraction of a millisecond, so this function runs one first. With
+ * Node.js 24, that saves a third of the processor time of an image import.
+ */
+export function countSpentBuffer({ length }: Uint8Array): void {
+  if (length < countedBytesMin) return;
+  spentBytes += length;
+  if (spentBytes < spentBytesMax) return;
+  spentBytes = 0;
+  collect ??= exposeCollector();
+  collect({ type: 'minor' });
+}
 
 /** V8 itself lets a busy heap grow to four times its live size. */
 const tightGrowthPercent = 40;
@@ -30,29 +55,13 @@ const unsuitedFlags = [
   'allocation-site-pretenuring',
 ];
 
-let streams = 0;
 let isTight = false;
 
-function applyGrowth(): void {
-  const otherwise = isTight ? tightGrowthPercent : 0;
-  setFlagsFromString(`--heap-growing-percent=${streams > 0 ? growthPercent : otherwise}`);
-}
-
-/** For a process with a large live heap: collects more often, except while blobs stream. */
+/** For a manager of a large cluster: collects more often, in shorter steps. */
 export function keepHeapTight(isWanted: boolean): void {
   if (isTight === isWanted) return;
   isTight = isWanted;
   Buffer.poolSize = isTight ? tightPoolBytes : defaultPoolBytes;
   for (const flag of unsuitedFlags) setFlagsFromString(isTight ? `--no-${flag}` : `--${flag}`);
-  applyGrowth();
-}
-
-/** Yields the chunks. Afterwards, the heap grows as before. */
-export async function* withHeadroom<T>(chunks: AsyncIterable<T>): AsyncGenerator<T> {
-  if (streams++ === 0) applyGrowth();
-  try {
-    yield* chunks;
-  } finally {
-    if (--streams === 0) applyGrowth();
-  }
+  setFlagsFromString(`--heap-growing-percent=${isTight ? tightGrowthPercent : 0}`);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GCProfiler } from 'node:v8';
-import { countSpentBuffer } from './spent-buffers.ts';
+import { countSpentBuffer } from './collector.ts';
 
 test('spent buffers: 20 MiB in chunks → the young generation is collected every 2 MiB', () => {
   const chunk = new Uint8Array(64 * 1024);
