@@ -55,8 +55,6 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'manager/store': ['lib', 'proto/gen', 'proto/codec', 'proto/model'],
   manager: ['lib', 'proto/gen', 'proto/model', 'manager/*', 'node'],
   machine: [...shared, 'machine/*', 'node', 'npm'],
-  'machine/network': [...shared, 'machine/*', 'agent/tables', 'agent/task', 'node', 'npm'],
-  'machine/containers': [...shared, 'machine/*', 'agent/worker', 'node', 'npm'],
   agent: [...shared, 'machine', 'machine/*', 'agent', 'agent/*', 'node'],
   services: ['*'],
   'services/daemon': ['*'],
