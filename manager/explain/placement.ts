@@ -95,11 +95,9 @@ function volumeFinding(scope: Scope, task: Task, volume: AwaitedVolume, home: Ve
   const { refusals, hints } = home;
   if (isBrief) return { kind: 'volume', needsAction: false, reason };
   // The label of the container wins over that of the service.
-  const isOwn = task.spec?.container?.labels[settings.volumesAway.name] !== undefined;
-  const flags = [
-    isOwn ? '--container-label-add' : '--label-add',
-    `${settings.volumesAway.name}=move`,
-  ];
+  const { name } = settings.volumesAway;
+  const isOwn = task.spec?.container?.labels[name] !== undefined;
+  const flags = [isOwn ? '--container-label-add' : '--label-add', `${name}=move`];
   const move = updateHint(scope, 'Run on another node, without the data of the volume', ...flags);
   return { kind: 'volume', needsAction: true, reason, refusals, hints: [...hints, move] };
 }

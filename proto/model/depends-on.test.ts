@@ -29,7 +29,7 @@ test('depends on: the label → its dependencies, and back', () => {
 
 test('depends on: an invalid label → refused with the reason; if it is stored already, ignored', () => {
   const cases: readonly (readonly [string, RegExp])[] = [
-    ['', /"" names no service: write SERVICE:started\|healthy\|completed, separated by commas/],
+    ['', /"" names no service: write SERVICE:started\|healthy\|completed\[:optional\]/],
     ['db;cache', /"db;cache" names no service/],
     ['db,', /"" names no service/],
     ['db:up', /"up" is not a condition for db: started, healthy, completed/],

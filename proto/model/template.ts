@@ -3,6 +3,7 @@
  * `{{.Node.Hostname}}`, `{{index .Service.Labels "x"}}`, `{{if eq .Task.Slot "1"}}…{{end}}`. They
  * are Go templates with Swarm's fields.
  */
+
 import { Budget } from '#lib/budget';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { reasonOf, TemplateError } from '#lib/template/error';
@@ -11,10 +12,9 @@ import { parseTemplate } from '#lib/template/parse';
 import { type RenderOptions, renderTemplate } from '#lib/template/template';
 import type { NodeDescription, Task } from '#proto/gen/swarm';
 import { expandedDataBytesMax, templateLengthMax } from './limits.ts';
+import type { Labels } from './settings/table.ts';
 import { taskName } from './task-name.ts';
 import { dataTemplateLimits, nameTemplateLimits, specTemplateLimits } from './templates/budgets.ts';
-
-type Labels = Readonly<Record<string, string>>;
 
 /** The fields of the templates, with the names that templates use. */
 interface Fields {

@@ -4,8 +4,7 @@ import fc from 'fast-check';
 import { ContainerSpec } from '#proto/gen/swarm';
 import { parseGpus } from './gpus.ts';
 import { neededBy } from './policy.ts';
-import { hostAccessOf } from './settings.ts';
-import { validateHostAccess } from './validate.ts';
+import { hostAccessOf, validateHostAccess } from './settings.ts';
 
 describe('host access', () => {
   test('GPUs in the notations of --gpus → requests', () => {

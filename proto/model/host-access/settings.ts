@@ -2,10 +2,13 @@
  * What the containers of a service may use of their nodes: privileges, devices and namespaces. The
  * settings are container labels, so they roll out and roll back with the rest of the task's spec.
  */
+import type { ContainerSpec } from '#proto/gen/swarm';
 import { type DeviceMapping, isCdiName, parseDevice } from '../kernel/devices.ts';
+import { sysctlOwner } from '../kernel/names.ts';
 import { invalidLabel, read } from '../settings/read.ts';
 import { type hostNamespaces, type Labels, settings } from '../settings/table.ts';
 import { entriesOf } from '../settings/values.ts';
+import { invalid } from '../validate/common.ts';
 import type { GpuRequest } from './gpus.ts';
 
 export interface HostAccess {
@@ -29,4 +32,19 @@ export function hostAccessOf(labels: Labels): HostAccess {
     gpus: read(labels, settings.gpus),
     namespaces: read(labels, settings.namespaces),
   };
+}
+
+/** Refuses invalid host access, and settings that contradict it, with the name of the field. */
+export function validateHostAccess(path: string, spec: ContainerSpec): void {
+  const { namespaces } = hostAccessOf(spec.labels);
+  if (namespaces.includes('uts') && spec.hostname !== '') {
+    const reason = "a container in the host's UTS namespace has the node's hostname: remove one";
+    throw invalid(`${path}.Hostname`, `${reason} of the two settings`);
+  }
+  for (const name of Object.keys(spec.sysctls)) {
+    const namespace = namespaces.find((kind) => kind === sysctlOwner(name));
+    if (namespace === undefined) continue;
+    const reason = `sysctl ${name} would change the node, whose ${namespace} namespace is shared`;
+    throw invalid(`${path}.Sysctls`, `${reason}: set it there`);
+  }
 }

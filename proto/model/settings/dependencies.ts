@@ -1,15 +1,15 @@
 /** The notation of the services that another one waits for: `db:healthy,migrate:completed`. */
+import type { ValueType } from './values.ts';
 
 /** `started`: a container was started; `healthy`: a task runs, and its health check succeeded. */
 export const conditions = ['started', 'healthy', 'completed'] as const;
 export type Condition = (typeof conditions)[number];
-export const conditionDefault: Condition = 'started';
 
 /** Words after the condition. */
 const optionalWord = 'optional';
 const restartWord = 'restart';
 /** A change of any of these services looks up all of them. */
-export const dependenciesMax = 100;
+const dependenciesMax = 100;
 
 export interface Dependency {
   /** The full name, such as `shop_db`. */
@@ -21,11 +21,11 @@ export interface Dependency {
   readonly restarts: boolean;
 }
 
-const syntax = `write SERVICE:${conditions.join('|')}, separated by commas`;
+const syntax = `SERVICE:${conditions.join('|')}[:optional][:restart], separated by commas`;
 
 function parseDependency(text: string): Dependency {
-  const [service = '', word = conditionDefault, ...options] = text.trim().split(':');
-  if (!/^[\w-]+$/.test(service)) throw new Error(`"${text}" names no service: ${syntax}`);
+  const [service = '', word = 'started', ...options] = text.trim().split(':');
+  if (!/^[\w-]+$/.test(service)) throw new Error(`"${text}" names no service: write ${syntax}`);
   const condition = conditions.find((known) => known === word);
   if (condition === undefined) {
     throw new Error(`"${word}" is not a condition for ${service}: ${conditions.join(', ')}`);
@@ -43,7 +43,7 @@ function parseDependency(text: string): Dependency {
   return { service, condition, isOptional: options.includes(optionalWord), restarts };
 }
 
-export function parseDependencies(text: string): Dependency[] {
+function parseDependencies(text: string): Dependency[] {
   const items = text.split(',');
   if (items.length > dependenciesMax) {
     throw new Error(`${items.length} dependencies, ${dependenciesMax} are allowed`);
@@ -51,8 +51,10 @@ export function parseDependencies(text: string): Dependency[] {
   return items.map(parseDependency);
 }
 
-export function formatDependencies(dependencies: readonly Dependency[]): string {
-  return dependencies
+export const dependencies: ValueType<Dependency[]> = { syntax, parse: parseDependencies };
+
+export function formatDependencies(list: readonly Dependency[]): string {
+  return list
     .map(({ service, condition, isOptional, restarts }) => {
       const options = [...(isOptional ? [optionalWord] : []), ...(restarts ? [restartWord] : [])];
       return [service, condition, ...options].join(':');

@@ -6,7 +6,7 @@
 import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
-import { parseDependencies } from './dependencies.ts';
+import { dependencies } from './dependencies.ts';
 import * as values from './values.ts';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -68,10 +68,6 @@ const { count, duration, list, percentage, text, word } = values;
 const delay = duration('0s', '24h');
 const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey };
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
-const dependencies = {
-  syntax: 'SERVICE[:started|healthy|completed][:optional][:restart]; several are separated by ","',
-  parse: parseDependencies,
-};
 
 export const settings = {
   // `schedule/schedule.ts` parses these two together, which keeps the cron library out of `shoal`.

@@ -4,14 +4,8 @@
  */
 import { nearestWord } from '#lib/text/nearest-word';
 import { invalidLabel, read } from './read.ts';
-import {
-  allSettings,
-  type Carrier,
-  type Labels,
-  type Setting,
-  settingsOn,
-  topicOf,
-} from './table.ts';
+import type { Carrier, Labels, Setting } from './table.ts';
+import { allSettings, settingsOn, topicOf } from './table.ts';
 
 /** Whether the labels agree in all settings of the topic of `setting`. */
 export function hasSameTopic(setting: Setting, a: Labels = {}, b: Labels = {}): boolean {
@@ -43,24 +37,18 @@ export function validateSettings(
   }
 }
 
-const places: Readonly<Record<Carrier, string>> = {
+const places: Readonly<Partial<Record<Carrier, string>>> = {
   service: 'a service (--label, or deploy.labels in a Compose file)',
   container: "a service's containers (--container-label, or labels in a Compose file)",
-  node: 'a node',
   cluster: 'the swarm',
-  secret: 'a secret',
-  config: 'a config',
 };
 
 function adviceFor(name: string, carrier: Carrier): string {
   const settable = allSettings.filter(({ setBy }) => setBy !== 'shoal');
-  const nearest = nearestWord(
-    name,
-    settable.map((setting) => setting.name),
-  );
-  const meant = settable.find((setting) => setting.name === nearest);
+  const allNames = settable.map((setting) => setting.name);
+  const meant = settable[allNames.indexOf(nearestWord(name, allNames) ?? '')];
   if (meant?.on.includes(carrier)) return `did you mean ${meant.name}?`;
-  if (meant !== undefined) return `${meant.name} belongs on ${places[meant.on[0]]}`;
+  if (meant) return `${meant.name} belongs on ${places[meant.on[0]] ?? `a ${meant.on[0]}`}`;
   const names = settable.flatMap(({ name, on }) => (on.includes(carrier) ? [name] : []));
   const choices = names.length === 0 ? '' : `write one of ${names.join(', ')}, or `;
   return `${choices}use a name that does not begin with "shoal."`;

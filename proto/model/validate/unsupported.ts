@@ -4,7 +4,7 @@
  */
 import type { ShoalError } from '#lib/errors';
 import type { ContainerSpec } from '#proto/gen/swarm';
-import { validateHostAccess } from '../host-access/validate.ts';
+import { validateHostAccess } from '../host-access/settings.ts';
 import { capabilityName, sysctlOwner, ulimitNames } from '../kernel/names.ts';
 import { signalNumber } from '../kernel/signals.ts';
 import { hostnameBytesMax, pathBytesMax } from '../limits.ts';

@@ -17,9 +17,8 @@ export function dependencyLabels(
       restarts: restart,
     }),
   );
-  return dependencies.length === 0
-    ? {}
-    : { [settings.dependsOn.name]: formatDependencies(dependencies) };
+  if (dependencies.length === 0) return {};
+  return { [settings.dependsOn.name]: formatDependencies(dependencies) };
 }
 
 /**
