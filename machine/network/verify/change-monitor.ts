@@ -4,7 +4,7 @@
  * compares rarely.
  */
 import type { Timer } from '#lib/clock';
-import type { WatchCommand } from '../command.ts';
+import type { Watch } from '../kernel/watch.ts';
 import type { Change } from './changes.ts';
 import { KernelWatch, type KernelWatchDeps, type KernelWatchOptions } from './kernel-watch.ts';
 
@@ -21,9 +21,9 @@ const unhurriedMs = 5_000;
 /** A deletion that is reported this soon after a write of our own is probably part of it. */
 export const ownChangeMs = 500;
 
-export interface ChangeMonitorDeps extends Omit<KernelWatchDeps, 'watchCommand' | 'onChange'> {
+export interface ChangeMonitorDeps extends Omit<KernelWatchDeps, 'watch' | 'onChange'> {
   /** Without it, no change is reported. */
-  readonly watchCommand?: WatchCommand;
+  readonly kernel?: { readonly watch: Watch };
   /** Compares and repairs. Resolves to false if something could not be repaired. */
   check(): Promise<boolean>;
 }
@@ -48,12 +48,13 @@ export class ChangeMonitor {
   }
 
   start(): void {
-    const { watchCommand, clock } = this.#deps;
+    const { kernel, clock } = this.#deps;
     // Our own start makes changes, too.
     this.#checkedAtMs = clock.monotonic();
-    if (watchCommand === undefined) return;
+    if (kernel === undefined) return;
+    const { watch } = kernel;
     const onChange = (change: Change): void => this.#changed(change);
-    this.#watch = new KernelWatch(this.#options, { ...this.#deps, watchCommand, onChange });
+    this.#watch = new KernelWatch(this.#options, { ...this.#deps, watch, onChange });
   }
 
   stop(): void {

@@ -1,4 +1,6 @@
-/** Judges the output of `ip monitor` and `nft monitor`: what may it mean for our networks? Pure. */
+/** Judges the kernel's notifications: what may they mean for our networks? Pure. */
+import type { NamespaceName } from '../kernel/objects.ts';
+import type { KernelEvent } from '../kernel/watch.ts';
 
 /**
  * `broken`: something is gone that we do not delete while we need it, such as a table or a tunnel.
@@ -8,46 +10,44 @@ export type Change = 'broken' | 'deleted' | 'other';
 
 const worstFirst: readonly Change[] = ['broken', 'deleted', 'other'];
 
-function worstOf(changes: readonly (Change | undefined)[]): Change | undefined {
-  return worstFirst.find((change) => changes.includes(change));
-}
-
-/** A link's line: whether it was deleted, its name, and its flags. */
-const linkLine = /^(Deleted )?\d+: ([^:@\s]+)(?:@\S+)?: <([^>]*)>/;
 const lastingLink = /^(?:vx\d+|up0|upl|shoal-wg)$/;
-/** Our entries in the node's namespace. `ip` mixes up the devices of routes across namespaces. */
-const ownOnNode = /169\.254\.|fd73:686f:616c:|\b(?:up0|shoal-wg|br-[\da-f]{12})\b/;
+/** Our devices and addresses in the node's namespace. Everything in a sandbox is ours. */
+const ownDevice = /^(?:up0|shoal-wg|br-[\da-f]{12})$/;
+const ownAddress = /^(?:169\.254\.|fd73:686f:616c:)/;
 
-/**
- * For `ip -oneline monitor … all-nsid`. `sandboxIds` are the ids of our namespaces; lines about
- * other namespaces than these and the node's do not count.
- */
-export function judgeIpOutput(text: string, sandboxIds: ReadonlySet<number>): Change | undefined {
-  return worstOf(
-    text.split('\n').map((line): Change | undefined => {
-      const [, id = 'current', event = ''] = /^(?:\[nsid (\w+)\])?(.*)$/.exec(line) ?? [];
-      const isOnNode = id === 'current';
-      if (event === '' || !(isOnNode || sandboxIds.has(Number(id)))) return undefined;
-      const [, deleted, name = '', flags] = linkLine.exec(event) ?? [];
-      const isLost = event.startsWith('Deleted ') || flags?.split(',').includes('UP') === false;
-      if (!isLost || (isOnNode && !ownOnNode.test(event))) return isOnNode ? 'other' : undefined;
-      return deleted !== undefined && lastingLink.test(name) ? 'broken' : 'deleted';
-    }),
-  );
+/** Sums up the events of a short time. */
+export class ChangeGroup {
+  readonly #changes = new Set<Change | undefined>();
+  /** We replace a table by deleting and adding it, so only its last event counts. */
+  readonly #deletedTables = new Set<string>();
+
+  add(namespace: NamespaceName, event: KernelEvent): void {
+    const isOnNode = namespace === undefined;
+    if ('table' in event && isOnNode && !event.table.startsWith('shoal')) return;
+    if (event.kind !== 'table') {
+      this.#changes.add(judge(event, isOnNode));
+      return;
+    }
+    const key = `${namespace} ${event.family} ${event.table}`;
+    if (event.isDeleted) this.#deletedTables.add(key);
+    else this.#deletedTables.delete(key);
+  }
+
+  get worst(): Change | undefined {
+    if (this.#deletedTables.size > 0) return 'broken';
+    return worstFirst.find((change) => this.#changes.has(change));
+  }
 }
 
-/** For `nft monitor`. On the node, only the tables whose names begin with `shoal` are ours. */
-export function judgeNftOutput(text: string, isOnNode: boolean): Change | undefined {
-  /** Whether each table exists after its last line. We replace a table by deleting and adding it. */
-  const tables = new Map<string, boolean>();
-  const changes = text.split('\n').map((line): Change | undefined => {
-    const [, verb, kind, family, table] = /^(\w+) (\w+) (\w+) (\S+)/.exec(line) ?? [];
-    // `nft` also says so when it has lost events.
-    if (table === undefined) return line.startsWith('# ERROR') ? 'deleted' : undefined;
-    if (isOnNode && !table.startsWith('shoal')) return undefined;
-    if (kind !== 'table') return verb === 'delete' ? 'deleted' : 'other';
-    tables.set(`${family} ${table}`, verb !== 'delete');
-    return undefined;
-  });
-  return [...tables.values()].includes(false) ? 'broken' : worstOf(changes);
+function judge(event: KernelEvent, isOnNode: boolean): Change | undefined {
+  if (event.kind === 'overflow') return 'deleted';
+  if ('device' in event) {
+    const { kind, device = '' } = event;
+    const hasOwnAddress = 'addresses' in event && event.addresses.some((a) => ownAddress.test(a));
+    if (isOnNode && !ownDevice.test(device) && !hasOwnAddress) return 'other';
+    return kind === 'linkDeleted' && lastingLink.test(device) ? 'broken' : 'deleted';
+  }
+  // In a sandbox, we change rules and add entries all the time.
+  if (!isOnNode) return undefined;
+  return event.kind === 'tablePart' && event.isDeleted ? 'deleted' : 'other';
 }

@@ -1,166 +1,141 @@
-/**
- * Reports changes in the node's namespace and in our sandboxes, without polling. One `ip monitor`
- * sees all namespaces that have an id on the node; `nft monitor` sees only its own. The directory
- * of names tells which namespaces come and go.
- */
-import { type FSWatcher, mkdirSync, watch } from 'node:fs';
-import type { Timer } from '#lib/clock';
-import { explain, isShoalError } from '#lib/errors';
-import type { RunCommand } from '../command.ts';
+/** Reports changes in the node's namespace and in our sandboxes, without polling. */
+import type { Clock, Timer } from '#lib/clock';
+import { explain } from '#lib/errors';
+import { isErrno } from '#lib/linux/native';
+import type { Logger } from '#lib/log';
+import type { NamespaceName } from '../kernel/objects.ts';
+import type { KernelEvent, Watch } from '../kernel/watch.ts';
 import { bridgeNamespace, overlayNamespace, sandboxName } from '../names.ts';
-import { listNamespaces, splitArrays } from '../observe.ts';
-import { MergedWork } from '../sandbox/merged-work.ts';
-import { type Change, judgeIpOutput, judgeNftOutput } from './changes.ts';
-import { groupMs, MonitorProgram, type MonitorProgramDeps } from './monitor-program.ts';
+import { type Change, ChangeGroup } from './changes.ts';
 
-/** Sandboxes whose tables are watched. Each has a process, which takes about 1 MB. */
-export const tableMonitorsMax = 64;
+/** Changes come in groups: wait for the rest of them. */
+export const groupMs = 200;
+/** A watch that has failed is started again after this time. */
+export const retryMs = 2_000;
 
 export interface KernelWatchOptions {
-  readonly netnsDirectory: string;
   readonly namespacePrefix: string;
 }
 
-export interface KernelWatchDeps extends Omit<MonitorProgramDeps, 'onOutput' | 'onEnd'> {
-  readonly run: RunCommand;
+export interface KernelWatchDeps {
+  readonly watch: Watch;
+  readonly clock: Clock;
+  readonly log: Logger;
   /** Whether a container or an overlay with containers uses the namespace of this name. */
   isInUse(namespace: string): boolean;
   onChange(change: Change): void;
 }
 
 export class KernelWatch {
-  readonly #options: KernelWatchOptions;
+  readonly #prefix: string;
   readonly #deps: KernelWatchDeps;
-  readonly #onNode: readonly MonitorProgram[];
-  /** By the name of the sandbox. */
-  readonly #tableMonitors = new Map<string, MonitorProgram>();
-  readonly #sandboxIds = new Map<string, number>();
-  /** Names that were created or deleted since the directory was last read. */
-  readonly #changedNames = new Set<string>();
-  readonly #reading = new MergedWork(() => this.#readNames());
-  #directory: FSWatcher | undefined;
-  #timer: Timer | undefined;
-  #isStopped = false;
+  /** The function that stops each running watch. */
+  readonly #running = new Map<NamespaceName, () => void>();
+  /** The namespaces that should be watched, and are not. */
+  readonly #unwatched = new Set<NamespaceName>();
+  /** Our namespaces that were deleted during the current group. */
+  readonly #deleted = new Set<string>();
+  #group = new ChangeGroup();
+  #groupTimer: Timer | undefined;
+  #retryTimer: Timer | undefined;
+  #hasWarned = false;
 
   /** Starts to watch. */
-  constructor(options: KernelWatchOptions, deps: KernelWatchDeps) {
-    this.#options = options;
+  constructor({ namespacePrefix }: KernelWatchOptions, deps: KernelWatchDeps) {
+    this.#prefix = namespacePrefix;
     this.#deps = deps;
-    const objects = ['link', 'address', 'route', 'rule'];
-    this.#onNode = [
-      this.#monitor(['ip', '-oneline', 'monitor', ...objects, 'all-nsid'], (text) =>
-        judgeIpOutput(text, new Set(this.#sandboxIds.values())),
-      ),
-      // Without "ruleset" it would also print every traced packet.
-      this.#monitor(['nft', 'monitor', 'ruleset'], (text) => judgeNftOutput(text, true)),
-    ];
-    this.#watchDirectory();
-    this.#readNamesSoon();
+    this.#unwatched.add(undefined);
+    this.#start(undefined);
   }
 
-  /** False while a program or the watch of the directory has failed. */
+  /** False while a watch has failed. */
   get isComplete(): boolean {
-    const programs = [...this.#onNode, ...this.#tableMonitors.values()];
-    return this.#directory !== undefined && programs.every(({ isRunning }) => isRunning);
+    return this.#retryTimer === undefined;
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-    this.#directory?.close();
-    for (const program of [...this.#onNode, ...this.#tableMonitors.values()]) program.stop();
+    this.#groupTimer?.cancel();
+    this.#retryTimer?.cancel();
+    for (const namespace of this.#running.keys()) this.#end(namespace);
   }
 
-  #monitor(
-    command: readonly [string, ...string[]],
-    judge: (text: string) => Change | undefined,
-  ): MonitorProgram {
-    const { onChange } = this.#deps;
-    const onOutput = (text: string): void => {
-      const change = judge(text);
-      if (change !== undefined) onChange(change);
-    };
-    return new MonitorProgram(command, { ...this.#deps, onOutput, onEnd: () => onChange('other') });
-  }
-
-  #watchDirectory(): void {
-    const failed = (error: unknown): void => {
-      this.#directory = undefined;
-      const message = 'network namespaces cannot be watched: networks are checked more often';
-      this.#deps.log.warn(message, { reason: explain(error) });
-    };
+  #start(namespace: NamespaceName): boolean {
     try {
-      // `ip netns` creates it only with the first namespace.
-      mkdirSync(this.#options.netnsDirectory, { recursive: true });
-      this.#directory = watch(this.#options.netnsDirectory, { persistent: false }, (_, name) => {
-        if (name?.startsWith(this.#options.namespacePrefix) === true) this.#nameChanged(name);
-      }).on('error', failed);
+      const stop = this.#deps.watch(namespace, (event) => this.#receive(namespace, event));
+      this.#running.set(namespace, stop);
+      this.#unwatched.delete(namespace);
+      return true;
     } catch (error) {
-      failed(error);
+      this.#retryLater(namespace, error);
+      return false;
     }
   }
 
-  #nameChanged(name: string): void {
-    // A monitor would keep a deleted namespace alive, and with it the number of its tunnel.
-    this.#tableMonitors.get(name)?.stop();
-    this.#tableMonitors.delete(name);
-    this.#sandboxIds.delete(name);
-    this.#changedNames.add(name);
-    this.#readNamesSoon();
+  #end(namespace: NamespaceName): void {
+    this.#running.get(namespace)?.();
+    this.#running.delete(namespace);
   }
 
-  #readNamesSoon(): void {
-    this.#timer ??= this.#deps.clock.schedule(groupMs, () => {
-      this.#timer = undefined;
-      this.#reading.request().catch((error: unknown) => {
-        if (!isShoalError(error)) throw error;
-        this.#deps.log.warn('new networks are not watched yet', { reason: explain(error) });
-        if (!this.#isStopped) this.#deps.onChange('other');
-      });
+  #retryLater(namespace: NamespaceName, error: unknown): void {
+    // The file of a namespace appears a moment before the namespace.
+    const isEarly = namespace !== undefined && isErrno(error, 'ENOENT', 'EINVAL');
+    // Log only the first failure in a row: a watch that cannot run here would fill the log.
+    if (!isEarly && !this.#hasWarned) {
+      const message = 'network changes cannot be watched: networks are checked more often';
+      this.#deps.log.warn(message, { namespace, reason: explain(error) });
+      this.#hasWarned = true;
+    }
+    this.#retryTimer ??= this.#deps.clock.schedule(retryMs, () => {
+      this.#retryTimer = undefined;
+      this.#startUnwatched();
+      if (this.isComplete) this.#hasWarned = false;
     });
   }
 
-  async #readNames(): Promise<void> {
-    const { netnsDirectory, namespacePrefix: prefix } = this.#options;
-    const changed = [...this.#changedNames];
-    this.#changedNames.clear();
-    const names = await listNamespaces(netnsDirectory, prefix);
-    if (this.#isStopped) return;
-    const gateway = sandboxName(prefix);
-    const isBridge = (name: string): boolean => name.startsWith(bridgeNamespace(prefix, ''));
-    for (const name of changed.filter((each) => !names.has(each))) {
-      if (name === gateway || this.#deps.isInUse(name)) this.#deps.onChange('broken');
-      else if (isBridge(name)) this.#deps.onChange('deleted');
-    }
-    const overlays = [...names].filter((name) => name.startsWith(overlayNamespace(prefix, '')));
-    const withTables = [...(names.has(gateway) ? [gateway] : []), ...overlays];
-    const sandboxes = [...withTables, ...[...names].filter(isBridge)];
-    const added = sandboxes.filter((name) => !this.#sandboxIds.has(name));
-    if (added.length === 0) return;
-    await this.#assignIds(added);
-    for (const name of withTables) this.#watchTables(name);
-    // The new sandboxes were not watched until now.
-    if (!this.#isStopped) this.#deps.onChange('other');
+  #receive(namespace: NamespaceName, event: KernelEvent): void {
+    if (event.kind === 'failed') {
+      // Without the node's watch, the end of a sandbox would go unnoticed.
+      for (const each of this.#running.keys()) this.#end(each);
+      this.#unwatched.clear();
+      this.#unwatched.add(undefined);
+      this.#retryLater(namespace, event.error);
+    } else if (event.kind !== 'namespace') this.#group.add(namespace, event);
+    else if (event.name.startsWith(this.#prefix)) this.#nameChanged(event.name, event.exists);
+    this.#groupTimer ??= this.#deps.clock.schedule(groupMs, () => this.#report());
   }
 
-  async #assignIds(names: readonly string[]): Promise<void> {
-    // Setting an id fails for a namespace that has one already, which the list shows.
-    const input = `${names.map((name) => `netns set ${name} auto\n`).join('')}netns list\n`;
-    const { stdout } = await this.#deps.run('ip', ['-force', '-json', '-batch', '-'], input);
-    for (const { name, id } of splitArrays(stdout).flat() as { name: string; id?: number }[]) {
-      const isCurrent = names.includes(name) && !this.#changedNames.has(name);
-      if (isCurrent && id !== undefined) this.#sandboxIds.set(name, id);
-    }
+  #nameChanged(name: string, exists: boolean): void {
+    // A watch would keep a deleted namespace alive, and with it the number of its tunnel.
+    this.#end(name);
+    this.#unwatched.delete(name);
+    if (exists) this.#deleted.delete(name);
+    else this.#deleted.add(name);
+    const isOverlay = name.startsWith(overlayNamespace(this.#prefix, ''));
+    const isSandbox = isOverlay || this.#isBridge(name) || name === sandboxName(this.#prefix);
+    if (exists && isSandbox) this.#unwatched.add(name);
   }
 
-  #watchTables(name: string): void {
-    const isDue = this.#sandboxIds.has(name) && !this.#tableMonitors.has(name);
-    if (!isDue || this.#isStopped || this.#tableMonitors.size >= tableMonitorsMax) return;
-    const enter = `--net=${this.#options.netnsDirectory}/${name}`;
-    // Tables only: to follow rules, `nft` would parse each of our own changes.
-    const program = this.#monitor(['nsenter', enter, 'nft', 'monitor', 'tables'], (text) =>
-      judgeNftOutput(text, false),
-    );
-    this.#tableMonitors.set(name, program);
+  #isBridge(name: string): boolean {
+    return name.startsWith(bridgeNamespace(this.#prefix, ''));
+  }
+
+  #report(): void {
+    const { isInUse, onChange } = this.#deps;
+    const { worst } = this.#group;
+    this.#group = new ChangeGroup();
+    this.#groupTimer = undefined;
+    if (worst !== undefined) onChange(worst);
+    for (const name of this.#deleted) {
+      if (name === sandboxName(this.#prefix) || isInUse(name)) onChange('broken');
+      else if (this.#isBridge(name)) onChange('deleted');
+    }
+    this.#deleted.clear();
+    this.#startUnwatched();
+  }
+
+  #startUnwatched(): void {
+    const started = [...this.#unwatched].filter((namespace) => this.#start(namespace));
+    // Their changes until now were missed.
+    if (started.length > 0) this.#deps.onChange('other');
   }
 }

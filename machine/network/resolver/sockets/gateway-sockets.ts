@@ -3,7 +3,8 @@
  * not filter packets there, so queries of containers always arrive.
  */
 import { stat } from 'node:fs/promises';
-import { type OpenSockets, openInNamespace } from './open.ts';
+import { openSocket } from '#lib/linux/sockets';
+import { type OpenSockets, socketsBy } from './open.ts';
 
 export class GatewaySockets {
   readonly #netnsPath: string;
@@ -12,7 +13,7 @@ export class GatewaySockets {
 
   constructor(netnsPath: string) {
     this.#netnsPath = netnsPath;
-    this.open = openInNamespace(netnsPath);
+    this.open = socketsBy((address) => openSocket(netnsPath, address));
   }
 
   /** The inode of the namespace; undefined while it does not exist. */
