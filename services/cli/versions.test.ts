@@ -26,6 +26,13 @@ test('node ls: nodes with different versions → marks those that are not the ne
   assert.deepEqual(plain.out.split('\n').slice(0, 2), ['20.10.24', '0.9.0']);
 });
 
+test('node ls: a node that has not reported yet → listed without a name', async () => {
+  const body = [{ ...node('joining', ''), Description: {} }, ...nodes];
+  const given = { answers: { ...answers, 'GET /nodes': { body } } };
+  const { out } = await shoal(['node', 'ls', '--format', '[{{.Hostname}}]'], given);
+  assert.deepEqual(out.split('\n').slice(0, 2), ['[]', '[docker]']);
+});
+
 test('version: on a manager → the nodes of each version; on a worker → none', async () => {
   const { out, seen } = await shoal(['version'], { answers });
   assert.equal(

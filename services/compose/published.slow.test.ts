@@ -1,10 +1,11 @@
 /** Compares the specs with the requests that the stock client makes of published stack files. */
+
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, test } from 'node:test';
 import { settings } from '#proto/model/settings/table';
-import type { ServiceSpecJson } from '../parse/json.ts';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import { loadCompose } from './load.ts';
 import { stackSpecs } from './specs/stack-specs.ts';
 

@@ -1,8 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Compose files
 /** Texts that only Compose accepts, and texts that Compose and `docker stack` read differently. */
+
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ContainerSpecJson, ServiceSpecJson } from '../parse/json.ts';
+import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { noFindings, warningsOf } from './document/findings.ts';
 import { type Loaded, loadCompose } from './load.ts';
 import { renderProject } from './render.ts';

@@ -3,7 +3,7 @@
  * rows that change. Rows contain no environment, credentials or data. Times are in milliseconds
  * since 1970.
  */
-import type { AutoscaleStatusJson } from '#services/parse/scaling-json';
+import type { AutoscaleStatusJson } from '#services/api-types/scaling';
 
 export interface NamedRow {
   readonly ID: string;

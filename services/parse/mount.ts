@@ -1,28 +1,7 @@
 /** Parses `--mount type=volume,source=data,target=/data` into the API's Mount. */
-import { parseBytes, parsePairs } from '#lib/text/units';
 
-export interface MountJson {
-  Type: string;
-  Source?: string;
-  Target: string;
-  ReadOnly?: boolean;
-  Consistency?: string;
-  BindOptions?: {
-    Propagation?: string;
-    CreateMountpoint?: boolean;
-    NonRecursive?: boolean;
-    ReadOnlyNonRecursive?: boolean;
-    ReadOnlyForceRecursive?: boolean;
-  };
-  VolumeOptions?: {
-    NoCopy?: boolean;
-    Subpath?: string;
-    Labels?: Record<string, string>;
-    DriverConfig?: { Name?: string; Options?: Record<string, string> };
-  };
-  TmpfsOptions?: { SizeBytes?: number; Mode?: number; Options?: string[][] };
-  ImageOptions?: { Subpath?: string };
-}
+import { parseBytes, parsePairs } from '#lib/text/units';
+import type { MountJson } from '#services/api-types/specs';
 
 /** Splits at commas; fields may be quoted as in CSV. */
 export function splitFields(text: string): string[] {

@@ -1,13 +1,8 @@
 /** Parses `--network`: a name, or `name=backend,alias=db,driver-opt=key=value`. */
 
 import { parsePairs } from '#lib/text/units';
+import type { NetworkAttachmentJson } from '#services/api-types/specs';
 import { splitFields } from './mount.ts';
-
-export interface NetworkAttachmentJson {
-  Target: string;
-  Aliases?: string[];
-  DriverOpts?: Record<string, string>;
-}
 
 export function parseNetwork(text: string): NetworkAttachmentJson {
   if (!text.includes('=')) return { Target: text };

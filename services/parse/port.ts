@@ -2,18 +2,11 @@
  * Parses both forms of `--publish`: `8080:80/udp` and `published=8080,target=80,mode=host`. Either
  * may contain an address of a node: `192.0.2.1:8080:80` or `host_ip=192.0.2.1`.
  */
+
 import { formatIp, parseIp } from '#lib/ip/ip-block';
 import { portMax, portsMax } from '#proto/model/limits';
+import type { PortJson } from '#services/api-types/specs';
 import { splitFields } from './mount.ts';
-
-export interface PortJson {
-  Protocol: string;
-  TargetPort: number;
-  PublishedPort: number;
-  PublishMode: string;
-  /** Publishes on this address only. */
-  HostIP?: string;
-}
 
 function portNumber(text: string, where: string): number {
   const port = /^\d+$/.test(text) ? Number(text) : 0;

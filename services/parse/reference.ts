@@ -1,30 +1,8 @@
 /** Parses `--secret` and `--config`: a name, or `source=key,target=/etc/key,uid=1,gid=1,mode=0400`. */
+import type { ReferenceFileJson } from '#services/api-types/specs';
 import { splitFields } from './mount.ts';
 
 export type ReferenceKind = 'secret' | 'config';
-
-/** The file that a container sees. */
-export interface ReferenceFileJson {
-  Name: string;
-  UID: string;
-  GID: string;
-  Mode: number;
-}
-
-/** Without an id until the daemon was asked for it. */
-export interface SecretReferenceJson {
-  File?: ReferenceFileJson | null;
-  SecretID: string;
-  SecretName: string;
-}
-
-export interface ConfigReferenceJson {
-  File?: ReferenceFileJson | null;
-  /** Used by the runtime itself instead of a file. */
-  Runtime?: Record<string, never>;
-  ConfigID: string;
-  ConfigName: string;
-}
 
 export interface Reference {
   readonly source: string;

@@ -2,7 +2,9 @@
  * What the API reads from the archive: the logs, stats and events that nodes have sent to NATS.
  * `services/nats/archive.ts` implements it. Reads fail with `unavailable` while NATS is away.
  */
+
 import type { LogSelection } from '#proto/gen/shoal';
+import type { UsageJson } from '#services/api-types/tasks';
 import type { ApiEvent } from '../events/event.ts';
 import type { LogEntry, LogTask } from '../logs/types.ts';
 
@@ -47,7 +49,7 @@ export interface StatsSample {
   readonly Time: string;
   readonly Task: ArchivedTask;
   /** As in `/shoal/v1/services/{id}/stats`. The processor time is the mean of the interval. */
-  readonly Usage: Readonly<Record<string, number>>;
+  readonly Usage: UsageJson;
 }
 
 /** The field `NATS` of `/info`. */

@@ -90,7 +90,7 @@ const taskDefaults = record(TaskDefaults, [
 ]);
 
 const of = fieldsOf<ClusterSpec>();
-const clusterSpec = record(ClusterSpec, [
+export const clusterSpec = record(ClusterSpec, [
   annotationFields<ClusterSpec>(),
   of.field('Orchestration', 'orchestration', optional(orchestration)),
   of.field('Raft', 'raft', optional(raft)),

@@ -114,13 +114,9 @@ export interface LocalNetwork {
   readonly driver: string;
 }
 
-interface IpamConfigJson {
-  readonly Subnet: string;
-  readonly Gateway: string;
-}
-
 export function localNetworkJson(network: LocalNetwork, createdAt: string) {
-  const Config: readonly IpamConfigJson[] = [];
+  const Config: readonly { Subnet: string; Gateway: string }[] = [];
+  const none: Readonly<Record<string, string>> = {};
   return {
     Name: network.name,
     Id: network.id,
@@ -136,8 +132,8 @@ export function localNetworkJson(network: LocalNetwork, createdAt: string) {
     ConfigFrom: { Network: '' },
     ConfigOnly: false,
     Containers: {},
-    Options: {},
-    Labels: {},
+    Options: none,
+    Labels: none,
   };
 }
 

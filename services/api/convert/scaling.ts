@@ -1,4 +1,5 @@
 /** The autoscaling and rebalancing of a service as the API shows them. */
+
 import type { RebalanceStatus, Service, ServiceSpec, TaskMove } from '#proto/gen/swarm';
 import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
@@ -8,7 +9,7 @@ import type {
   AutoscaleStatusJson,
   RebalanceStatusJson,
   TaskMoveJson,
-} from '#services/parse/scaling-json';
+} from '#services/api-types/scaling';
 import { ifSet } from './meta.ts';
 
 /** Docker's clients wait until as many tasks run as the spec says, so it must have the live number. */

@@ -57,7 +57,7 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
   const dueMs = nextDueMs(service);
   const { finishedAt, skippedAt } = schedule ?? {};
   return {
-    ...ifSet('NextExecution', dueMs && rfc3339(timestampOfMs(dueMs))),
+    ...ifSet('NextExecution', dueMs ? rfc3339(timestampOfMs(dueMs)) : undefined),
     ...(finishedAt === undefined
       ? {}
       : {

@@ -26,7 +26,7 @@ function statusJson(task: Task, status: TaskStatus | undefined) {
             ExitCode: container.exitCode,
           },
         }),
-    PortStatus: ports.length === 0 ? {} : { Ports: ports.map((entry) => port.encode(entry)) },
+    PortStatus: listed('Ports', ports.map(port.encode)),
   };
 }
 

@@ -1,7 +1,9 @@
 /** What a task uses, as the API and the archive show it. */
-import type { TaskUsage } from '#proto/gen/shoal';
 
-export function usageJson(usage: TaskUsage): Readonly<Record<string, number>> {
+import type { TaskUsage } from '#proto/gen/shoal';
+import type { UsageJson } from '#services/api-types/tasks';
+
+export function usageJson(usage: TaskUsage): UsageJson {
   return {
     CpuNanoseconds: usage.cpuNs,
     Memory: usage.memoryBytes,

@@ -1,27 +1,14 @@
 /** `shoal swarm ca`: shows or replaces the root certificate of the swarm. */
+
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { readTextFile } from '#lib/text/text-file';
-import type { NodeJson } from '../../parse/json.ts';
+import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { Display } from '../output/progress.ts';
-import type { ClusterSpecJson } from './cluster-flags.ts';
 
 const pollMs = 200;
-
-interface TlsInfoJson {
-  readonly TrustRoot?: string;
-  readonly CertIssuerSubject?: string;
-  readonly CertIssuerPublicKey?: string;
-}
-
-interface SwarmJson {
-  readonly Version: { readonly Index: number };
-  readonly Spec: ClusterSpecJson;
-  readonly TLSInfo?: TlsInfoJson;
-  readonly RootRotationInProgress?: boolean;
-}
 
 interface CaFlags {
   readonly rotate?: boolean;
@@ -32,7 +19,7 @@ interface CaFlags {
   readonly quiet?: boolean;
 }
 
-function isSame(one: TlsInfoJson = {}, other: TlsInfoJson = {}): boolean {
+function isSame(one: SwarmJson['TLSInfo'] = {}, other: SwarmJson['TLSInfo'] = {}): boolean {
   return (
     one.TrustRoot === other.TrustRoot &&
     one.CertIssuerSubject === other.CertIssuerSubject &&

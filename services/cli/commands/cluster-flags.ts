@@ -1,8 +1,10 @@
 /** The flags that `swarm init` and `swarm update` share, and the settings that they change. */
+
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { parseInteger } from '#lib/text/units';
 import { permissions, settings, settingsOn } from '#proto/model/settings/table';
+import type { ClusterSpecJson } from '#services/api-types/specs';
 import { collect } from '../collect.ts';
 import { flaggedLabels } from './setting-flags.ts';
 
@@ -16,16 +18,7 @@ export interface ClusterFlags {
   readonly snapshotInterval?: string;
 }
 
-export interface ClusterSpecJson {
-  readonly Labels?: Readonly<Record<string, string>>;
-  readonly Orchestration?: Readonly<Record<string, unknown>>;
-  readonly Raft?: Readonly<Record<string, unknown>>;
-  readonly Dispatcher?: Readonly<Record<string, unknown>>;
-  readonly CAConfig?: Readonly<Record<string, unknown>>;
-  readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean };
-}
-
-type Section = Exclude<keyof ClusterSpecJson, 'Labels'>;
+type Section = Exclude<keyof ClusterSpecJson, 'Name' | 'Labels'>;
 
 export function addClusterFlags(command: Command): void {
   command
@@ -62,7 +55,7 @@ const setters: readonly (readonly [
 
 /** Returns `before` with the flags applied; other settings stay. */
 export function applyClusterFlags(before: ClusterSpecJson, flags: ClusterFlags): ClusterSpecJson {
-  const changed: Partial<Record<Section, Readonly<Record<string, unknown>>>> = {};
+  const changed: Partial<Record<Section, object>> = {};
   for (const [flag, section, key, parse] of setters) {
     const text = flags[flag];
     if (typeof text !== 'string') continue;

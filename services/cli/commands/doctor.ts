@@ -1,9 +1,11 @@
 /** `shoal doctor`: checks this machine, its firewall and its place in the swarm. */
+
 import type { Command } from 'commander';
+import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import type { NetworkJson } from '#services/api-types/node';
 import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
 import type { DaemonInfo, Finding, SwarmSettings } from '#services/doctor/types';
-import type { NodeJson } from '../../parse/json.ts';
 import { ApiError, type Client } from '../client.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
@@ -12,20 +14,6 @@ import { Exit } from '../exit.ts';
 
 const defaultDataRoot = '/var/lib/shoal';
 const nsPerDay = 86_400e9;
-
-interface SwarmJson {
-  readonly Spec: {
-    readonly CAConfig?: { readonly NodeCertExpiry?: number };
-    readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean };
-  };
-}
-
-interface NetworkJson {
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Ingress?: boolean;
-  readonly Options?: Readonly<Record<string, string>> | null;
-}
 
 /** Undefined if the daemon does not answer at all. */
 async function readInfo(client: Client): Promise<DaemonInfo | undefined> {

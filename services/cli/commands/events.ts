@@ -1,9 +1,11 @@
 /** `shoal events`: prints events of the swarm and this node as they happen. */
+
 import type { Command } from 'commander';
 import { formatFunctions, show } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { visible } from '#lib/text/visible';
+import type { EventJson } from '#services/api-types/cluster';
 import { parseTimestamp } from '../../parse/timestamp.ts';
 import { filtersParameter } from '../client.ts';
 import { collect } from '../collect.ts';
@@ -11,18 +13,6 @@ import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { archivedEvents } from './events/archived.ts';
 import { followEvents } from './events/follow.ts';
-
-interface EventJson {
-  readonly Type: string;
-  readonly Action: string;
-  readonly scope?: string;
-  readonly cursor?: string;
-  readonly by?: string;
-  readonly stack?: string;
-  readonly time: number;
-  readonly timeNano: number;
-  readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> };
-}
 
 const nsPerMs = 1_000_000n;
 const nsPerSecond = 1_000_000_000n;

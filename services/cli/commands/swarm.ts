@@ -1,32 +1,19 @@
 /** `shoal swarm`: creates, joins, updates and leaves a swarm, and manages its join tokens. */
+
 import { type Command, Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
 import { allowedBy } from '#proto/model/host-access/policy';
-import type { NodeJson } from '../../parse/json.ts';
+import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+import type { InfoJson } from '#services/api-types/node';
 import { path } from '../client.ts';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { caCommand } from './ca.ts';
-import {
-  addClusterFlags,
-  applyClusterFlags,
-  type ClusterFlags,
-  type ClusterSpecJson,
-} from './cluster-flags.ts';
+import { addClusterFlags, applyClusterFlags, type ClusterFlags } from './cluster-flags.ts';
 import { joinWithWarnings } from './doctor.ts';
 import { noteWithdrawn, requirePolicy } from './service/policy.ts';
 import { addUnlockCommands, printUnlockHelp } from './unlock.ts';
-
-interface SwarmJson {
-  readonly Version: { readonly Index: number };
-  readonly Spec: ClusterSpecJson;
-  readonly JoinTokens: { readonly Worker: string; readonly Manager: string };
-}
-
-interface InfoJson {
-  readonly Swarm: { readonly NodeID: string; readonly ControlAvailable: boolean };
-}
 
 const listenDefault = '0.0.0.0:2377';
 const advertiseText = 'Advertised address (<ip|interface>[:port])';

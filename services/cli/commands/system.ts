@@ -1,40 +1,16 @@
 /** `shoal info`, `shoal version` and `shoal registry`: properties of this node. */
+
 import type { Command } from 'commander';
 import { allowedBy } from '#proto/model/host-access/policy';
-import type { NodeJson } from '../../parse/json.ts';
+import type { NodeJson } from '#services/api-types/cluster';
+import type { InfoJson, VersionJson } from '#services/api-types/node';
 import { ApiError, type Client, staleHeader } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { renderVersions } from '../output/engine-version.ts';
 import { humanMemory } from '../output/human.ts';
 import { printObject } from '../output/inspect.ts';
-import type { ClusterSpecJson } from './cluster-flags.ts';
 import { eventsCommand } from './events.ts';
-
-interface InfoJson {
-  readonly Name: string;
-  readonly ServerVersion: string;
-  readonly OperatingSystem: string;
-  readonly KernelVersion: string;
-  readonly Architecture: string;
-  readonly NCPU: number;
-  readonly MemTotal: number;
-  readonly DockerRootDir: string;
-  readonly ContainersRunning: number;
-  readonly Warnings?: readonly string[] | null;
-  readonly NATS?: { readonly State: string; readonly Servers: readonly string[] };
-  readonly Swarm: {
-    readonly NodeID: string;
-    readonly NodeAddr: string;
-    readonly LocalNodeState: string;
-    readonly ControlAvailable: boolean;
-    readonly Error: string;
-    readonly Cluster?: { readonly Spec?: ClusterSpecJson };
-    readonly Nodes?: number;
-    readonly Managers?: number;
-    readonly RemoteManagers?: readonly { readonly Addr: string }[] | null;
-  };
-}
 
 export function renderInfo(info: InfoJson): string {
   const { Swarm, NATS } = info;
@@ -69,12 +45,6 @@ export function renderInfo(info: InfoJson): string {
     ` Root Dir: ${info.DockerRootDir}\n`,
     ...(info.Warnings ?? []).map((warning) => ` WARNING: ${warning.replace(/^WARNING: /, '')}\n`),
   ].join('');
-}
-
-interface VersionJson {
-  readonly Version: string;
-  readonly ApiVersion: string;
-  readonly Components?: readonly { readonly Name: string; readonly Version: string }[];
 }
 
 /** Undefined if this node is not a manager, or if the managers do not answer. */

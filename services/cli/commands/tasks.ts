@@ -1,6 +1,6 @@
 /** The table of tasks that `service ps` and `node ps` print: newest first, failures indented. */
 
-import type { NodeJson, ServiceJson, TaskJson } from '../../parse/json.ts';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { type Client, filtersParameter } from '../client.ts';
 import type { Context } from '../context.ts';
 import { ago, capitalize, ellipsis } from '../output/human.ts';
@@ -29,8 +29,10 @@ function columns(nowMs: number, full: boolean): Column<Row>[] {
     if (text === '') return '';
     return `"${full ? text : ellipsis(text, errorCharsMax)}"`;
   };
-  const image = ({ Spec }: TaskJson): string =>
-    full ? Spec.ContainerSpec.Image : imageOf(Spec.ContainerSpec.Image);
+  const image = ({ Spec }: TaskJson): string => {
+    const name = Spec.ContainerSpec?.Image ?? '';
+    return full ? name : imageOf(name);
+  };
   return [
     { head: 'ID', name: 'ID', cell: ({ task }) => (full ? task.ID : task.ID.slice(0, 12)) },
     { head: 'NAME', name: 'Name', cell: ({ name }) => name },
@@ -102,8 +104,9 @@ export async function printTasks(
   const rows = tasks
     .map((task) => {
       const node = hostnames.get(task.NodeID ?? '') ?? task.NodeID ?? '';
-      const service = names.get(task.ServiceID) ?? task.ServiceID;
-      const isNumbered = task.Slot !== undefined || numberedJobs.has(task.ServiceID);
+      const { ServiceID = '' } = task;
+      const service = names.get(ServiceID) ?? ServiceID;
+      const isNumbered = task.Slot !== undefined || numberedJobs.has(ServiceID);
       const suffix = isNumbered ? String(task.Slot ?? 0) : (task.NodeID ?? '');
       return { task, node, name: `${service}.${suffix}` };
     })

@@ -1,15 +1,11 @@
 /** `swarm unlock-key` and `swarm unlock`: the key that a locked manager needs after a restart. */
+
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ReadStream } from 'node:tty';
+import type { SwarmJson } from '#services/api-types/cluster';
 import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import type { ClusterSpecJson } from './cluster-flags.ts';
-
-interface SwarmJson {
-  readonly Version: { readonly Index: number };
-  readonly Spec: ClusterSpecJson;
-}
 
 async function unlockKey(context: Context): Promise<string> {
   const { UnlockKey } = await context.client().get<{ UnlockKey: string }>('/swarm/unlockkey');

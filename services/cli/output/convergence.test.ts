@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ServiceJson, TaskJson } from '../../parse/json.ts';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { checkConvergence, rolloutOf } from './convergence.ts';
 
 function serviceOf(Mode: ServiceJson['Spec']['Mode'], state?: string): ServiceJson {
@@ -9,6 +9,7 @@ function serviceOf(Mode: ServiceJson['Spec']['Mode'], state?: string): ServiceJs
     Version: { Index: 1 },
     CreatedAt: '',
     UpdatedAt: '',
+    Endpoint: { Spec: {} },
     Spec: {
       Name: 's',
       TaskTemplate: { ContainerSpec: { Image: 'i' } },
@@ -33,8 +34,12 @@ function taskOf(text: string, index: number): TaskJson {
     NodeID: NodeID === '-' ? '' : NodeID,
     DesiredState,
     CreatedAt: '2026-01-01T00:00:00Z',
-    Spec: { ContainerSpec: { Image: 'i' } },
-    Status: { State, Timestamp: '2026-01-01T00:00:00Z' },
+    UpdatedAt: '',
+    Version: {},
+    Labels: {},
+    Volumes: [],
+    Spec: { ContainerSpec: { Image: 'i' }, ForceUpdate: 0 },
+    Status: { State, Timestamp: '2026-01-01T00:00:00Z', PortStatus: {} },
   };
 }
 

@@ -4,7 +4,7 @@
  * or on one node of a global service, the one with the earliest desired state counts, then the one
  * with the earliest state; of those that have ended, the newest. Pure.
  */
-import type { ServiceJson, TaskJson } from '../../parse/json.ts';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 
 /** Task states in order. Tasks in other states are being removed and are ignored. */
 const ranks: ReadonlyMap<string, number> = new Map(

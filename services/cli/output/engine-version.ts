@@ -2,8 +2,9 @@
  * Compares the versions of the nodes, so that the operator sees during an upgrade which nodes are
  * left.
  */
+
 import { isDockerVersion } from '#proto/model/engine-version';
-import type { NodeJson } from '../../parse/json.ts';
+import type { NodeJson } from '#services/api-types/cluster';
 import { compareNatural } from './natural.ts';
 
 export function versionOf({ Description }: NodeJson): string {
@@ -28,7 +29,7 @@ export function renderVersions(nodes: readonly NodeJson[]): string {
   const names = new Map<string, string[]>();
   for (const node of nodes) {
     const version = versionOf(node) || 'unknown';
-    names.set(version, [...(names.get(version) ?? []), node.Description.Hostname]);
+    names.set(version, [...(names.get(version) ?? []), node.Description.Hostname ?? '']);
   }
   return [...names]
     .sort(([a], [b]) => compareNatural(b, a))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import type { NodeJson, ServiceJson } from '../../parse/json.ts';
+import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { forStream } from '../context.ts';
 import { readFrames } from './frames.ts';
 import { ago, ellipsis, humanDuration, humanMemory, humanSize, shortId } from './human.ts';
@@ -173,9 +173,11 @@ const node: NodeJson = {
   ID: 'n1',
   Version: { Index: 1 },
   CreatedAt: '2026-11-20T22:20:55.356Z',
+  UpdatedAt: '',
   Spec: { Role: 'manager', Availability: 'active', Labels: { zone: 'a', ssd: '' } },
   Description: {
     Hostname: 'm1',
+    TLSInfo: {},
     Platform: { OS: 'linux', Architecture: 'x86_64' },
     Resources: { NanoCPUs: 2e9, MemoryBytes: 2 ** 30 },
     Engine: { EngineVersion: '0.1.0', Plugins: [{ Type: 'Volume', Name: 'local' }] },
@@ -232,6 +234,7 @@ const service: ServiceJson = {
     EndpointSpec: { Mode: 'vip' },
   },
   Endpoint: {
+    Spec: {},
     Ports: [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080, PublishMode: 'host' }],
   },
   UpdateStatus: { State: 'updating', StartedAt: '2026-01-01T00:00:00Z', Message: 'going on' },

@@ -1,6 +1,7 @@
 /** The PORTS column of services: ports published on every node, with adjacent ones merged. */
+
 import { isIPv6 } from 'node:net';
-import type { PortStateJson } from '../../parse/json.ts';
+import type { PortStateJson } from '#services/api-types/cluster';
 import { compareNatural } from './natural.ts';
 
 interface PortRange {
@@ -18,7 +19,7 @@ function rangeText({ protocol, published, target, hostIp }: PortRange): string {
 }
 
 function rangeOf(port: PortStateJson): PortRange {
-  const { Protocol, PublishedPort, TargetPort, HostIP = '' } = port;
+  const { Protocol = '', PublishedPort = 0, TargetPort = 0, HostIP = '' } = port;
   return {
     protocol: Protocol,
     published: [PublishedPort, PublishedPort],
@@ -28,16 +29,16 @@ function rangeOf(port: PortStateJson): PortRange {
 }
 
 /** Extends `range` by the port; returns undefined if the port starts a new range. */
-function extended(range: PortRange, port: PortStateJson): PortRange | undefined {
+function extended(range: PortRange, port: PortRange): PortRange | undefined {
   const isRange = range.target[0] !== range.target[1];
-  const step = port.TargetPort - range.target[1];
-  const follows = port.PublishedPort - range.published[1] === 1 && (step === 1 || step === 0);
-  const isSame = port.Protocol === range.protocol && (port.HostIP ?? '') === range.hostIp;
+  const step = port.target[0] - range.target[1];
+  const follows = port.published[0] - range.published[1] === 1 && (step === 1 || step === 0);
+  const isSame = port.protocol === range.protocol && port.hostIp === range.hostIp;
   if (!isSame || !follows || (isRange && step === 0)) return undefined;
   return {
     ...range,
-    published: [range.published[0], port.PublishedPort],
-    target: [range.target[0], port.TargetPort],
+    published: [range.published[0], port.published[0]],
+    target: [range.target[0], port.target[0]],
   };
 }
 
@@ -46,16 +47,17 @@ export function meshPorts(ports: readonly PortStateJson[]): string {
   const ranges: PortRange[] = [];
   const sorted = ports
     .filter((port) => port.PublishMode === 'ingress')
+    .map(rangeOf)
     .sort((a, b) =>
-      a.Protocol === b.Protocol
-        ? a.PublishedPort - b.PublishedPort
-        : compareNatural(a.Protocol, b.Protocol),
+      a.protocol === b.protocol
+        ? a.published[0] - b.published[0]
+        : compareNatural(a.protocol, b.protocol),
     );
   for (const port of sorted) {
     const last = ranges.at(-1);
     const longer = last === undefined ? undefined : extended(last, port);
     if (longer !== undefined) ranges.pop();
-    ranges.push(longer ?? rangeOf(port));
+    ranges.push(longer ?? port);
   }
   return ranges.map(rangeText).join(', ');
 }

@@ -1,5 +1,5 @@
 /** `node inspect --pretty`, with docker's fields and headings. */
-import type { NodeJson } from '../../parse/json.ts';
+import type { NodeJson } from '#services/api-types/cluster';
 import { capitalize, humanMemory, timeText } from './human.ts';
 import { labelLines, lines, section } from './pretty.ts';
 
@@ -8,7 +8,7 @@ const nanosPerCpu = 1e9;
 /** Plugins by type: `Volume: local`. */
 function plugins({ Description }: NodeJson): string {
   const kinds = new Map<string, string[]>();
-  for (const { Type, Name } of Description.Engine?.Plugins ?? []) {
+  for (const { Type = '', Name = '' } of Description.Engine?.Plugins ?? []) {
     kinds.set(Type, [...(kinds.get(Type) ?? []), Name]);
   }
   const sorted = [...kinds].sort(([a], [b]) => (a < b ? -1 : 1));

@@ -4,13 +4,8 @@ import { durationText } from '#lib/text/units';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
 import { zeroTimeText } from '#proto/model/time';
-import type {
-  ContainerSpecJson,
-  JobScheduleJson,
-  ResourcesJson,
-  ServiceJson,
-  UpdateConfigJson,
-} from '../../parse/json.ts';
+import type { JobScheduleJson, ServiceJson } from '#services/api-types/cluster';
+import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#services/api-types/specs';
 import { shmPath } from '../../parse/mount.ts';
 import { ago, humanMemory } from './human.ts';
 import { labelLines, lines, section } from './pretty.ts';

@@ -1,6 +1,7 @@
 /** Shows the progress of a command that waits. */
+
 import { visible } from '#lib/text/visible';
-import type { JobScheduleJson } from '../../parse/json.ts';
+import type { JobScheduleJson } from '#services/api-types/cluster';
 import type { Context } from '../context.ts';
 
 export function nextRunText({ NextExecution }: JobScheduleJson): string {

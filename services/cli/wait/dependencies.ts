@@ -2,7 +2,7 @@
 
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { Dependency } from '#proto/model/settings/dependencies';
-import type { ServiceJson } from '../../parse/json.ts';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { ApiError } from '../client.ts';
 import type { Observation, Observer } from './observe.ts';
 import { type Verdict, Watch } from './watch.ts';

@@ -1,5 +1,5 @@
 /** Counts the tasks of a service that fail while a command waits. Earlier failures prove nothing. */
-import type { TaskJson } from '../../parse/json.ts';
+import type { TaskJson } from '#services/api-types/cluster';
 import { hasFailed, isJob, slotOf } from '../output/convergence.ts';
 import type { Observation } from './observe.ts';
 import type { Problem } from './standing.ts';

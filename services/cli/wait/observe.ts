@@ -1,5 +1,5 @@
 /** Reads what a waiting command needs to know about services. */
-import type { NodeJson, ServiceJson, TaskJson } from '../../parse/json.ts';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { type Client, filtersParameter, path } from '../client.ts';
 import { endedSlots, isJob } from '../output/convergence.ts';
 

@@ -1,6 +1,7 @@
 /** Says how a service stands at one moment, by its tasks. Pure; `watch.ts` adds what takes time. */
+
 import { volumeNoteStart } from '#proto/model/volumes/away';
-import type { TaskJson } from '../../parse/json.ts';
+import type { TaskJson } from '#services/api-types/cluster';
 import {
   checkConvergence,
   checkJob,

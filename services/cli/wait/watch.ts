@@ -1,6 +1,7 @@
 /** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
+
 import { isDeepStrictEqual } from 'node:util';
-import type { ServiceJson, TaskJson } from '../../parse/json.ts';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { hasEnded, hasFailed, isJob, rolloutOf } from '../output/convergence.ts';
 import { nextRunText } from '../output/progress.ts';
 import { Failures, type News } from './failures.ts';

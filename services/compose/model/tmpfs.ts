@@ -4,7 +4,7 @@
  */
 
 import { parseBytes } from '#lib/text/units';
-import type { MountJson } from '../../parse/mount.ts';
+import type { MountJson } from '#services/api-types/specs';
 import { ignore, warnAt } from '../document/findings.ts';
 import { isList, type Node } from '../document/node.ts';
 import { listByTarget, type Reader, text } from '../document/readers.ts';

@@ -1,5 +1,6 @@
 /** Volumes of a service as mounts. */
-import { type MountJson, shmMount, shmPath } from '../../parse/mount.ts';
+import type { MountJson } from '#services/api-types/specs';
+import { shmMount, shmPath } from '../../parse/mount.ts';
 import type { ProjectService } from '../load.ts';
 import { tmpfsMount } from '../model/tmpfs.ts';
 import { cleanPath, type Volume } from '../model/volumes.ts';

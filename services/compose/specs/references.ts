@@ -1,6 +1,5 @@
 /** What a service uses: networks, secrets and configs. */
-import type { NetworkAttachmentJson } from '../../parse/network.ts';
-import type { ReferenceFileJson } from '../../parse/reference.ts';
+import type { NetworkAttachmentJson, ReferenceFileJson } from '#services/api-types/specs';
 import type { ProjectService } from '../load.ts';
 import { own, type Scope } from './scope.ts';
 

@@ -3,7 +3,7 @@
 import type { Permission } from '#proto/model/settings/table';
 import type { Project } from '../load.ts';
 
-export { imageLabel, stackLabel } from '#services/parse/stack-labels';
+export { imageLabel, stackLabel } from '#services/service-spec/stack-labels';
 
 export interface Scope {
   readonly stack: string;

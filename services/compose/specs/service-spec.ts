@@ -1,7 +1,7 @@
 /** Makes the API's service spec, the same as `docker stack deploy` makes. */
 
+import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
 import { mergeCapabilities } from '../../parse/capabilities.ts';
-import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '../../parse/json.ts';
 import type { ProjectService } from '../load.ts';
 import { imageNameOf } from '../model/build.ts';
 import { memoryOf } from '../model/conflicts.ts';

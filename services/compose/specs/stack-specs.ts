@@ -1,33 +1,13 @@
 /** Makes the API's specs of all objects of a stack, as `docker stack deploy` sends them. */
 
 import type { Permission } from '#proto/model/settings/table';
-import type { ServiceSpecJson } from '../../parse/json.ts';
+import type { DataSpecJson, NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import type { Loaded, Project } from '../load.ts';
 import type { Network, StackData } from '../model/objects.ts';
 import { networkKeysOf } from './references.ts';
 import { own, type Scope, stackLabel } from './scope.ts';
 import { given, serviceSpec } from './service-spec.ts';
 import { startOrder } from './start-order.ts';
-
-export interface NetworkSpecJson {
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Labels: Readonly<Record<string, string>>;
-  readonly Options?: Readonly<Record<string, string>>;
-  readonly Internal?: boolean;
-  readonly Attachable?: boolean;
-  readonly EnableIPv6?: boolean;
-  readonly IPAM?: unknown;
-}
-
-export interface DataSpecJson {
-  readonly Name: string;
-  readonly Labels: Readonly<Record<string, string>>;
-  /** Base64. */
-  readonly Data?: string;
-  readonly Driver?: { readonly Name: string; readonly Options?: Readonly<Record<string, string>> };
-  readonly Templating?: { readonly Name: string };
-}
 
 export interface StackSpecs {
   /** Only those that services use. */

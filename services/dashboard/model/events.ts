@@ -1,15 +1,7 @@
 /** Describes an event of `/events` in a line. */
+import type { EventJson } from '#services/api-types/cluster';
 import type { Cluster } from './cluster.ts';
 import { withoutDigest } from './text.ts';
-
-export interface ClusterEvent {
-  readonly Type: string;
-  readonly Action: string;
-  readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> };
-  readonly time: number;
-  readonly cursor?: string;
-  readonly by?: string;
-}
 
 const actionTexts: Readonly<Record<string, string>> = {
   create: 'created',
@@ -24,7 +16,7 @@ function rolloutText(state: string): string {
 }
 
 /** A write of the leader in which nothing changed that the event names. */
-export function isRoutine({ Action, by = '', Actor: { Attributes = {} } }: ClusterEvent): boolean {
+export function isRoutine({ Action, by = '', Actor: { Attributes = {} } }: EventJson): boolean {
   return (
     Action === 'update' &&
     by.startsWith('system:') &&
@@ -33,7 +25,7 @@ export function isRoutine({ Action, by = '', Actor: { Attributes = {} } }: Clust
 }
 
 /** A node that joins has no name until it first reports, so its first events carry only the ID. */
-export function objectName(cluster: Cluster, { Type, Actor }: ClusterEvent): string {
+export function objectName(cluster: Cluster, { Type, Actor }: EventJson): string {
   const name = Actor.Attributes?.name || Actor.ID;
   return (Type === 'node' && name === Actor.ID && cluster.rows.node.get(name)?.Name) || name;
 }
@@ -41,7 +33,7 @@ export function objectName(cluster: Cluster, { Type, Actor }: ClusterEvent): str
 /** For example `starting → running, on w1`. */
 export function eventText(
   cluster: Cluster,
-  { Action, Actor: { Attributes = {} } }: ClusterEvent,
+  { Action, Actor: { Attributes = {} } }: EventJson,
 ): string {
   const parts = Object.entries(Attributes)
     .filter(([key]) => key.endsWith('.old'))

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { frame } from '#services/api/http/frames';
+import type { StatsJson } from '#services/api-types/tasks';
 import type { ServiceRow, TaskRow } from '../overview.ts';
 import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
@@ -9,7 +10,7 @@ import { nodeHealth, serviceHealth } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
 import { isPresent, moveText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
-import { type UsageReport, usagePoint } from './usage.ts';
+import { usagePoint } from './usage.ts';
 
 function clusterOf(service: Partial<ServiceRow>, tasks: readonly Partial<TaskRow>[]): Cluster {
   const cluster = new Cluster();
@@ -101,13 +102,14 @@ describe('dashboard: log parser', () => {
 
 describe('dashboard: figures and texts', () => {
   it('one task replaces another → no spike in the traffic', () => {
-    const report = (counters: Record<string, number>): UsageReport => ({
+    const unused = { MemoryLimit: 0, Received: 0, Read: 0, Written: 0 };
+    const report = (counters: Record<string, number>): StatsJson => ({
       Problems: [],
       Tasks: Object.entries(counters).map(([TaskID, Sent]) => ({
         TaskID,
         Name: '',
         Node: '',
-        Usage: { CpuNanoseconds: 25e7, Memory: 3, Received: 0, Sent, Processes: 1 },
+        Usage: { ...unused, CpuNanoseconds: 25e7, Memory: 3, Sent, Processes: 1 },
       })),
     });
     assert.deepEqual(usagePoint(0, report({ a: 15, c: 9000 }), report({ a: 10, b: 500 })), {
@@ -136,7 +138,9 @@ describe('dashboard: figures and texts', () => {
       objectName(cluster, {
         Type: 'node',
         Action: 'create',
+        scope: 'swarm',
         time: 0,
+        timeNano: 0,
         Actor: { ID, Attributes: { name } },
       });
     assert.deepEqual([nameOf('n1'), nameOf('n1', 'old'), nameOf('gone')], ['w1', 'old', 'gone']);
@@ -160,7 +164,9 @@ describe('dashboard: figures and texts', () => {
       eventText(clusterOf({}, []), {
         Type: 'task',
         Action: 'update',
+        scope: 'swarm',
         time: 0,
+        timeNano: 0,
         Actor: { ID: 't', Attributes },
       }),
       'running → failed, on up: exit 1',

@@ -1,23 +1,5 @@
 /** Turns the reports of `/shoal/v1/services/{id}/stats` into the points of charts. */
-
-export interface TaskUsage {
-  readonly TaskID: string;
-  readonly Name: string;
-  readonly Node: string;
-  /** Absent if the node does not answer. */
-  readonly Usage?: {
-    readonly CpuNanoseconds: number;
-    readonly Memory: number;
-    readonly Received: number;
-    readonly Sent: number;
-    readonly Processes: number;
-  };
-}
-
-export interface UsageReport {
-  readonly Tasks: readonly TaskUsage[];
-  readonly Problems: readonly string[];
-}
+import type { StatsJson } from '#services/api-types/tasks';
 
 /** Sums over the tasks. */
 export interface UsagePoint {
@@ -35,8 +17,8 @@ export function cpuPercentOf(nanosecondsPerSecond: number): number {
 /** Subtracts the network counters task by task, so that a task that comes or goes causes no spike. */
 export function usagePoint(
   timeMs: number,
-  report: UsageReport,
-  previous: UsageReport | undefined,
+  report: StatsJson,
+  previous: StatsJson | undefined,
 ): UsagePoint {
   const earlier = new Map(previous?.Tasks.map(({ TaskID, Usage }) => [TaskID, Usage]));
   const point = { timeMs, cpuPercent: 0, memoryBytes: 0, networkBytes: 0 };

@@ -1,7 +1,8 @@
 /** Autoscaling and rebalancing with real containers, and how the stock client sees them. */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { ServiceJson } from '#services/parse/json';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 

@@ -26,8 +26,7 @@ function cpuJson(cpu: CpuUsage | undefined, node: ContainerUsage['node'] | undef
   };
 }
 
-function memoryJson(memory: ContainerUsage['memory']) {
-  if (memory === undefined) return {};
+function memoryJson(memory: NonNullable<ContainerUsage['memory']>) {
   const { bytes, bytesMax, details, failures, limitBytes } = memory;
   return {
     usage: bytes,
@@ -85,16 +84,16 @@ export function usageJson(
   return {
     read: timeJson(usage),
     preread: timeJson(previous),
-    pids_stats:
-      usage === undefined
-        ? {}
-        : { current: usage.processes.count, ...(limit === undefined ? {} : { limit }) },
+    pids_stats: {
+      ...(usage && { current: usage.processes.count }),
+      ...(limit === undefined ? {} : { limit }),
+    },
     blkio_stats: ioJson(usage?.io),
     num_procs: 0,
     storage_stats: {},
     cpu_stats: cpuJson(usage?.cpu, usage?.node),
     precpu_stats: cpuJson(previous?.cpu, previous?.node),
-    memory_stats: memoryJson(usage?.memory),
+    memory_stats: { ...(usage?.memory && memoryJson(usage.memory)) },
     name: `/${name}`,
     id,
     ...(networks.length === 0

@@ -22,7 +22,7 @@ export async function pruneCache(deps: RouteDeps, request: ApiRequest): Promise<
   return json({ CachesDeleted: ids.length === 0 ? null : ids, SpaceReclaimed: freedBytes });
 }
 
-export async function cacheRecords(backend: Backend): Promise<readonly object[]> {
+export async function cacheRecords(backend: Backend) {
   return (await backend.builds.cacheRecords()).map((record) => {
     const usedAt = new Date(record.usedAtMs).toISOString();
     return {

@@ -2,6 +2,7 @@
  * `/shoal/v1/services/{id}/exec`, `top` and `stats`: work inside the tasks of a service on any node.
  * A command is started, resized and inspected like one of a local container.
  */
+
 import { isShoalError, ShoalError } from '#lib/errors';
 import { createListTaskProcessesRequest } from '#proto/gen/shoal';
 import {
@@ -10,6 +11,13 @@ import {
   ListTasksRequestFilters,
   type Task,
 } from '#proto/gen/swarm';
+import type {
+  ChosenJson,
+  ExecJson,
+  PlacedJson,
+  StatsJson,
+  TopJson,
+} from '#services/api-types/tasks';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Handler, type Route, routeMaker } from '../../http/router.ts';
@@ -69,7 +77,7 @@ async function runningTasks({ backend }: RouteDeps, request: ApiRequest) {
   return chooseRunning(wanted, selector, tasks, byId);
 }
 
-function placeJson({ task, name, nodeName }: PlacedTask) {
+function placeJson({ task, name, nodeName }: PlacedTask): PlacedJson {
   return { TaskID: task.id, Name: name, Node: nodeName };
 }
 
@@ -82,7 +90,7 @@ async function exec(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const Id = backend.containers.execs.create({ nodeId, taskId }, wanted, (process, origin) =>
     startInTask(backend.agentOf(nodeId), taskId, process, origin),
   );
-  return json({ Id, ...placeJson(first), Others: others.length }, 201);
+  return json({ Id, ...placeJson(first), Others: others.length } satisfies ExecJson, 201);
 }
 
 /** Names the tasks whose nodes do not answer. Fails if none does, or if ps(1) refuses its options. */
@@ -101,7 +109,7 @@ async function top(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     };
   });
   const results = await Promise.allSettled(listings);
-  const shown = results.map((result, index) => {
+  const shown = results.map((result, index): TopJson => {
     if (result.status === 'fulfilled') return result.value;
     if (!isShoalError(result.reason)) throw result.reason;
     const { message: Problem } = result.reason;
@@ -113,7 +121,7 @@ async function top(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json(shown);
 }
 
-function reportJson({ tasks, problems }: UsageReport) {
+function reportJson({ tasks, problems }: UsageReport): StatsJson {
   return {
     Tasks: tasks.map(({ usage, ...placed }) => {
       return { ...placeJson(placed), ...(usage === undefined ? {} : { Usage: usageJson(usage) }) };
@@ -146,7 +154,7 @@ async function stats(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 /** The running task that `exec` chooses, for clients that need several requests. */
 async function chosen(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const [first, ...others] = await runningTasks(deps, request);
-  return json({ ...placeJson(first), Others: others.length });
+  return json({ ...placeJson(first), Others: others.length } satisfies ChosenJson);
 }
 
 export function insideTaskRoutes(deps: RouteDeps): readonly Route[] {

@@ -1,8 +1,9 @@
 /** `/shoal/v1/services/{id}/rebalance`: previews, starts and cancels moves of tasks to emptier nodes. */
+
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { GetRebalancePlanRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
-import type { RebalancePlanJson } from '#services/parse/scaling-json';
+import type { RebalancePlanJson } from '#services/api-types/scaling';
 import { moveJson, rebalanceJson } from '../../convert/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -14,8 +14,8 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { withPlainSchedule } from '#proto/model/schedule/schedule';
-import { isSameService } from '#services/parse/history/compare';
-import type { ServiceSpecJson } from '#services/parse/json';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { isSameService } from '#services/service-spec/compare';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { requiredJson } from '../body.ts';

@@ -1,10 +1,11 @@
 /** `/shoal/v1/users` and `/shoal/v1/whoami`: who may use the API over the network. */
+
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type IssuedUserResponse, type User, UserSpec } from '#proto/gen/swarm';
 import { localActor } from '#proto/model/events/actor';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
-import type { IssuedJson, UserJson, UserSpecJson } from '#services/parse/user-json';
+import type { IssuedJson, UserJson, UserSpecJson } from '#services/api-types/users';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';

@@ -11,7 +11,7 @@ import { callOptions } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
-function volumeJson(node: Node, { name, driver, createdAt, isDamaged }: NodeVolume) {
+export function volumeJson(node: Node, { name, driver, createdAt, isDamaged }: NodeVolume) {
   return {
     Name: name,
     Driver: driver || 'local',

@@ -1,4 +1,5 @@
 /** Revisions and explanations as the API shows them. */
+
 import {
   ServiceRevisionCause as Cause,
   type ServiceProblem,
@@ -6,9 +7,9 @@ import {
   type ServiceSpec,
 } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
-import { serviceChanges } from '#services/parse/history/changes';
-import type { FieldChangeJson, ProblemJson, RevisionJson } from '#services/parse/history/json';
-import type { ServiceSpecJson } from '#services/parse/json';
+import type { FieldChangeJson, ProblemJson, RevisionJson } from '#services/api-types/history';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { serviceChanges } from '#services/service-spec/changes';
 import { updateStateText } from '../../convert/service.ts';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 

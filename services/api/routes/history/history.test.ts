@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { changeText } from '#services/parse/history/changes';
-import type { RevisionJson } from '#services/parse/history/json';
+import type { RevisionJson } from '#services/api-types/history';
+import { changeText } from '#services/service-spec/changes';
 import { Harness, type Loose, type Reply } from '../../testing/harness.ts';
 
 const base = '/shoal/v1/services/web';

@@ -1,9 +1,10 @@
 /** `history`, `rollback` and `explain` below `/shoal/v1/services/{id}`. */
+
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
 import { requireRevision } from '#proto/model/revision/history';
-import type { ExplanationJson, RevisionJson, RollbackJson } from '#services/parse/history/json';
+import type { ExplanationJson, RevisionJson, RollbackJson } from '#services/api-types/history';
 import { json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Handler, type Route, routeMaker } from '../../http/router.ts';

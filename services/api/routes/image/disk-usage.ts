@@ -78,23 +78,20 @@ function wantedTypes(request: ApiRequest): ReadonlySet<string> {
 }
 
 /** What one object adds to the summary of its type. */
-interface Share {
-  readonly item: object;
+interface Share<Item = object> {
+  readonly item: Item;
   readonly isActive: boolean;
   readonly bytes: number;
 }
 
-interface TypeUsage {
-  readonly shares: readonly Share[];
+interface TypeUsage<Item = object> {
+  readonly shares: readonly Share<Item>[];
   /** Set if objects share bytes; otherwise these are sums of the shares. */
   readonly totalBytes?: number;
   readonly reclaimableBytes?: number;
 }
 
-function imageUsage(
-  records: readonly ImageInfo[],
-  containers: readonly ContainerInfo[],
-): TypeUsage {
+function imageUsage(records: readonly ImageInfo[], containers: readonly ContainerInfo[]) {
   const images = groupImages(records);
   const layers = layerUsage(images, records);
   const users = containersByImage(containers, records);
@@ -116,10 +113,10 @@ async function containerUsage(
   records: readonly ImageInfo[],
   containers: readonly ContainerInfo[],
   signal: AbortSignal,
-): Promise<TypeUsage> {
+) {
   const byId = new Map(records.map((image) => [image.configDigest, image]));
   const localIds = localNetworkIds(backend);
-  const shares: Share[] = [];
+  const shares = [];
   for (const container of containers) {
     const image = byId.get(imageIdOf(container, records));
     const agentStatus = backend.agentStatus(container.id);
@@ -131,10 +128,7 @@ async function containerUsage(
   return { shares };
 }
 
-async function volumeUsage(
-  backend: Backend,
-  containers: readonly ContainerInfo[],
-): Promise<TypeUsage> {
+async function volumeUsage(backend: Backend, containers: readonly ContainerInfo[]) {
   const usersOf = volumeUsers(containers);
   const shares = (await backend.volumes()).map(async (volume) => {
     const UsageData = { Size: await volumeBytes(backend, volume), RefCount: usersOf(volume.name) };
@@ -144,12 +138,12 @@ async function volumeUsage(
   return { shares: await Promise.all(shares) };
 }
 
-async function cacheUsage(backend: Backend): Promise<TypeUsage> {
-  const records = (await cacheRecords(backend)) as readonly { InUse: boolean; Size: number }[];
+async function cacheUsage(backend: Backend) {
+  const records = await cacheRecords(backend);
   return { shares: records.map((item) => ({ item, isActive: item.InUse, bytes: item.Size })) };
 }
 
-const itemsOf = (usage: TypeUsage | undefined): readonly object[] =>
+const itemsOf = <Item>(usage: TypeUsage<Item> | undefined): readonly Item[] =>
   (usage?.shares ?? []).map(({ item }) => item);
 
 function summaryJson(usage: TypeUsage | undefined, isVerbose: boolean) {
@@ -167,6 +161,22 @@ function summaryJson(usage: TypeUsage | undefined, isVerbose: boolean) {
   };
 }
 
+/** The answer before API 1.52. */
+export function listsJson(
+  images: ReturnType<typeof imageUsage> | undefined,
+  containers: Awaited<ReturnType<typeof containerUsage>> | undefined,
+  volumes: Awaited<ReturnType<typeof volumeUsage>> | undefined,
+  cache: Awaited<ReturnType<typeof cacheUsage>>,
+) {
+  return {
+    LayersSize: images?.totalBytes ?? 0,
+    Images: itemsOf(images),
+    Containers: itemsOf(containers),
+    Volumes: itemsOf(volumes),
+    BuildCache: itemsOf(cache),
+  };
+}
+
 async function usage(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const types = wantedTypes(request);
@@ -180,13 +190,7 @@ async function usage(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     : undefined;
   const volumes = types.has('volume') ? await volumeUsage(backend, all) : undefined;
   const cache = await cacheUsage(backend);
-  const lists = {
-    LayersSize: images?.totalBytes ?? 0,
-    Images: itemsOf(images),
-    Containers: itemsOf(containers),
-    Volumes: itemsOf(volumes),
-    BuildCache: itemsOf(cache),
-  };
+  const lists = listsJson(images, containers, volumes, cache);
   if (!request.speaks('1.52')) return json(lists);
   const isVerbose = request.flag('verbose');
   return json({

@@ -1,5 +1,7 @@
 /** `docker search`: asks a registry for repositories. */
+
 import { ShoalError } from '#lib/errors';
+import type { SearchResult } from '#machine/images/registry-client/search';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -15,6 +17,16 @@ function count(what: string, text: string): number {
     'invalid_argument',
     `invalid ${what} ${JSON.stringify(text)}: want a number`,
   );
+}
+
+export function foundJson({ name, description, stars, isOfficial, isAutomated }: SearchResult) {
+  return {
+    name,
+    description,
+    star_count: stars,
+    is_official: isOfficial,
+    is_automated: isAutomated,
+  };
 }
 
 export async function search({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -33,12 +45,6 @@ export async function search({ backend }: RouteDeps, request: ApiRequest): Promi
       .filter(({ stars }) => stars >= starsMin)
       .filter(({ isOfficial }) => official === undefined || official === isOfficial)
       .filter(({ isAutomated }) => automated === undefined || automated === isAutomated)
-      .map(({ name, description, stars, isOfficial, isAutomated }) => ({
-        name,
-        description,
-        star_count: stars,
-        is_official: isOfficial,
-        is_automated: isAutomated,
-      })),
+      .map(foundJson),
   );
 }

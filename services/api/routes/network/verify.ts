@@ -2,62 +2,11 @@
  * `GET /shoal/v1/networks/verify`: asks every node to compare its kernel with the network tables
  * now, and shows the results. Managers answer, after ten seconds at the latest.
  */
-import type { NodeVerification } from '#proto/gen/shoal';
-import { parseDifferences } from '#proto/model/mesh/verification';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { verificationsJson } from '../../convert/verification.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from './find.ts';
-
-/** A node that has repaired all its differences is healthy. */
-export function isHealthy(node: NodeVerification): boolean {
-  return (
-    node.current &&
-    parseDifferences(node.differences).remaining.length === 0 &&
-    node.appliedVersion === node.tableVersion &&
-    node.silentNodes.length === 0
-  );
-}
-
-function nodeJson(node: NodeVerification) {
-  return {
-    NodeID: node.nodeId,
-    Hostname: node.hostname,
-    Healthy: isHealthy(node),
-    Differences: node.differences,
-    Current: node.current,
-    ...(node.error === '' ? {} : { Error: node.error }),
-    TableVersion: node.tableVersion,
-    AppliedVersion: node.appliedVersion,
-    ReportedAt: node.reportedAt === 0 ? null : rfc3339(timestampOfMs(node.reportedAt * 1000)),
-    SilentNodes: node.silentNodes,
-  };
-}
-
-/** Networks and their nodes, sorted by name. */
-export function verificationsJson(nodes: readonly NodeVerification[]) {
-  const networks = new Map<string, NodeVerification[]>();
-  for (const node of nodes) {
-    const known = networks.get(node.networkId);
-    if (known === undefined) networks.set(node.networkId, [node]);
-    else known.push(node);
-  }
-  const list = [...networks].map(([id, members]) => ({
-    ID: id,
-    Name: members[0]?.networkName ?? '',
-    Healthy: members.every(isHealthy),
-    Nodes: [...members].sort((a, b) => compare(a.hostname, b.hostname)).map(nodeJson),
-  }));
-  return {
-    Healthy: nodes.every(isHealthy),
-    Networks: list.sort((a, b) => compare(a.Name, b.Name)),
-  };
-}
-
-function compare(left: string, right: string): number {
-  return left.localeCompare(right, 'en', { numeric: true });
-}
 
 export async function verifyNetworks({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();

@@ -1,5 +1,7 @@
 /** Sends one build to the daemon and prints its output, for `build` and `stack deploy --build`. */
+
 import type { IncomingMessage } from 'node:http';
+import type { ProgressJson } from '#services/api-types/node';
 import { ApiError, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { allRegistryHeaders } from '../stack/registry-auth.ts';
@@ -37,11 +39,7 @@ export interface BuildOrder {
   readonly isQuiet: boolean;
 }
 
-interface MessageJson {
-  readonly stream?: string;
-  readonly status?: string;
-  readonly id?: string;
-  readonly error?: string;
+interface MessageJson extends ProgressJson {
   readonly question?: Question;
   readonly aux?: { readonly ID: string };
 }

@@ -1,6 +1,8 @@
 /** Attaches the user to a container's main process, and `shoal attach`. */
+
 import type { IncomingMessage } from 'node:http';
 import type { Command } from 'commander';
+import type { ContainerJson } from '#services/api-types/node';
 import { ApiError, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { TerminalSize } from '../../console.ts';
@@ -16,12 +18,6 @@ export interface AttachOptions {
   readonly passesSignals: boolean;
   /** Whether the container is removed after its end. */
   readonly isRemoved: boolean;
-}
-
-interface ContainerJson {
-  readonly Config: { readonly Tty: boolean; readonly OpenStdin: boolean };
-  readonly HostConfig: { readonly AutoRemove: boolean };
-  readonly State: { readonly Status: string };
 }
 
 /** Reads the settings of a container that decide how a user is attached to it. */

@@ -1,5 +1,7 @@
 /** `shoal ps` and `shoal logs`: the containers of this node and their output. */
+
 import type { Command } from 'commander';
+import type { ContainerSummaryJson } from '#services/api-types/node';
 import { filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -9,38 +11,24 @@ import { type Column, type ListOptions, renderList } from '../../output/list.ts'
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 import { imageOf } from '../tasks.ts';
 
-interface ContainerPortJson {
-  readonly IP?: string;
-  readonly PrivatePort: number;
-  readonly PublicPort?: number;
-  readonly Type: string;
-}
-
-interface ContainerJson {
-  readonly Id: string;
-  readonly Names: readonly string[];
-  readonly Image: string;
-  readonly Command: string;
-  readonly Created: number;
-  readonly State: string;
-  readonly Status: string;
-  readonly Ports?: readonly ContainerPortJson[] | null;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-}
-
 const commandCharsMax = 20;
 const msPerSecond = 1000;
 
-function portText({ IP, PrivatePort, PublicPort, Type }: ContainerPortJson): string {
+function portText({
+  IP,
+  PrivatePort,
+  PublicPort,
+  Type,
+}: ContainerSummaryJson['Ports'][number]): string {
   const from = PublicPort === undefined ? '' : `${IP ? `${IP}:` : ''}${PublicPort}->`;
   return `${from}${PrivatePort}/${Type}`;
 }
 
-function containerColumns(nowMs: number, full: boolean): Column<ContainerJson>[] {
+function containerColumns(nowMs: number, full: boolean): Column<ContainerSummaryJson>[] {
   const cut = (text: string): string => (full ? text : ellipsis(text, commandCharsMax));
   const created = (seconds: number): string =>
     ago(nowMs, new Date(seconds * msPerSecond).toISOString());
-  const labels = ({ Labels }: ContainerJson): string =>
+  const labels = ({ Labels }: ContainerSummaryJson): string =>
     Object.entries(Labels ?? {})
       .map(([key, value]) => `${key}=${value}`)
       .sort()
@@ -72,7 +60,7 @@ async function ps(context: Context, flags: PsFlags): Promise<void> {
     limit: flags.latest === true ? '1' : flags.last,
     filters: filtersParameter(flags.filter),
   };
-  const containers = await context.client().get<ContainerJson[]>('/containers/json', query);
+  const containers = await context.client().get<ContainerSummaryJson[]>('/containers/json', query);
   const full = flags.trunc === false;
   const columns = containerColumns(context.nowMs(), full);
   context.print(renderList(containers, columns, ({ Id }) => shortId(Id, full), flags));

@@ -1,6 +1,7 @@
 /** Builds the API request of `shoal run` and `create` from the flags. Pure. */
+import type { MountJson } from '#services/api-types/specs';
 import { envEntry, type Lookup } from '../../../parse/env-file.ts';
-import { type MountJson, parseMount } from '../../../parse/mount.ts';
+import { parseMount } from '../../../parse/mount.ts';
 import { parsePublish } from '../../../parse/port.ts';
 import type { TerminalSize } from '../../console.ts';
 import { hostFieldsOf } from './host-flags.ts';

@@ -1,5 +1,8 @@
 /** `shoal stats` and `update`: what containers of this node use, and their limits. */
+
 import type { Command } from 'commander';
+import type { ContainerStatsJson } from '#services/api-types/node';
+import type { UsageJson } from '#services/api-types/tasks';
 import { ApiError, type Client, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -8,35 +11,12 @@ import { renderTable } from '../../output/table.ts';
 import { forEachName } from '../each.ts';
 import { addHostFlags, changeableFlags, hostFieldsOf } from './host-flags.ts';
 import { parseRestart } from './request.ts';
-import { clearScreen, type UsageRow, usageHeads, usageRow } from './usage-table.ts';
-
-interface CpuJson {
-  readonly cpu_usage: { readonly total_usage: number };
-}
-
-interface StatsJson {
-  readonly id: string;
-  readonly name: string;
-  readonly read: string;
-  readonly preread: string;
-  readonly cpu_stats: CpuJson;
-  readonly precpu_stats: CpuJson;
-  readonly memory_stats: {
-    readonly usage?: number;
-    readonly limit?: number;
-    readonly stats?: Readonly<Record<string, number>>;
-  };
-  readonly networks?: Readonly<Record<string, { rx_bytes: number; tx_bytes: number }>>;
-  readonly blkio_stats: {
-    readonly io_service_bytes_recursive: readonly { op: string; value: number }[] | null;
-  };
-  readonly pids_stats: { readonly current?: number };
-}
+import { clearScreen, usageHeads, usageRow } from './usage-table.ts';
 
 const msPerSecond = 1_000;
 
 /** Undefined while the container does not run. */
-function usageOf(stats: StatsJson): UsageRow | undefined {
+function usageOf(stats: ContainerStatsJson): UsageJson | undefined {
   const { current } = stats.pids_stats;
   if (current === undefined) return undefined;
   const elapsedMs = Math.max(1, Date.parse(stats.read) - Date.parse(stats.preread));
@@ -68,9 +48,9 @@ interface StatsFlags {
 }
 
 /** Undefined if the container was removed since it was listed. */
-async function readStats(client: Client, id: string): Promise<StatsJson | undefined> {
+async function readStats(client: Client, id: string): Promise<ContainerStatsJson | undefined> {
   try {
-    return await client.get<StatsJson>(path`/containers/${id}/stats`, { stream: 'false' });
+    return await client.get<ContainerStatsJson>(path`/containers/${id}/stats`, { stream: 'false' });
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return undefined;
     throw error;

@@ -1,19 +1,14 @@
 /** `shoal service stats --since`: past samples of tasks, from the archive in NATS. */
+import type { SampleJson } from '#services/api-types/node';
 import { parseTimestamp } from '../../../parse/timestamp.ts';
 import { linesOf, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { renderTable } from '../../output/table.ts';
-import { type UsageRow, usageHeads, usageRow } from './usage-table.ts';
+import { usageHeads, usageRow } from './usage-table.ts';
 
 export interface HistoryFlags {
   readonly since?: string;
   readonly until?: string;
-}
-
-interface SampleJson {
-  readonly Time: string;
-  readonly Task: { readonly Service: string; readonly Slot: number; readonly Node: string };
-  readonly Usage: UsageRow;
 }
 
 const heads = ['TIME', 'NAME', 'NODE', ...usageHeads];

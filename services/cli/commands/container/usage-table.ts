@@ -1,18 +1,6 @@
 /** The columns of `stats`, as docker shows them. */
+import type { UsageJson } from '#services/api-types/tasks';
 import { humanSize } from '../../output/human.ts';
-
-/** What a container uses. Sizes are in bytes. */
-export interface UsageRow {
-  /** Processor time in the last second. */
-  readonly CpuNanoseconds: number;
-  readonly Memory: number;
-  readonly MemoryLimit: number;
-  readonly Received: number;
-  readonly Sent: number;
-  readonly Read: number;
-  readonly Written: number;
-  readonly Processes: number;
-}
 
 export const usageHeads = ['CPU %', 'MEM USAGE / LIMIT', 'MEM %', 'NET I/O', 'BLOCK I/O', 'PIDS'];
 
@@ -39,7 +27,7 @@ function percent(value: number): string {
 }
 
 /** Dashes without a running container. */
-export function usageRow(usage: UsageRow | undefined): readonly string[] {
+export function usageRow(usage: UsageJson | undefined): readonly string[] {
   if (usage === undefined) return usageHeads.map(() => '--');
   const { CpuNanoseconds, Memory, MemoryLimit, Received, Sent, Read, Written, Processes } = usage;
   return [

@@ -1,34 +1,13 @@
 /** `shoal system`: shows and frees the disk space of this node. */
+
 import type { Command } from 'commander';
+import type { DiskUsageJson } from '#services/api-types/node';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { humanSize, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { type PruneFlags, pruneSystem } from './prune.ts';
-
-interface UsageJson {
-  readonly LayersSize: number;
-  readonly Images: readonly {
-    readonly Id: string;
-    readonly RepoTags: readonly string[] | null;
-    readonly Size: number;
-    readonly SharedSize: number;
-    readonly Containers: number;
-  }[];
-  readonly Containers: readonly {
-    readonly Names: readonly string[];
-    readonly State: string;
-    readonly SizeRw?: number;
-  }[];
-  readonly Volumes: readonly {
-    readonly Name: string;
-    readonly UsageData: { readonly Size: number; readonly RefCount: number };
-  }[];
-  readonly BuildCache:
-    | readonly { readonly ID: string; readonly Size: number; readonly InUse: boolean }[]
-    | null;
-}
 
 interface Item {
   readonly name: string;
@@ -47,7 +26,7 @@ interface Group {
 const ownBytes = (items: readonly Item[]): number =>
   items.reduce((sum, { bytes, sharedBytes = 0 }) => sum + bytes - sharedBytes, 0);
 
-function groupsOf(usage: UsageJson): readonly Group[] {
+function groupsOf(usage: DiskUsageJson): readonly Group[] {
   const images = usage.Images.map(({ Id, RepoTags, Size, SharedSize, Containers }) => ({
     name: RepoTags?.[0] ?? shortId(Id),
     bytes: Size,
@@ -106,7 +85,7 @@ async function showUsage(
   context: Context,
   flags: ListOptions & { readonly verbose?: boolean },
 ): Promise<void> {
-  const groups = groupsOf(await context.client().get<UsageJson>('/system/df'));
+  const groups = groupsOf(await context.client().get<DiskUsageJson>('/system/df'));
   const rows = groups.flatMap(({ type, items }) => items.map((item) => ({ ...item, type })));
   context.print(
     flags.verbose === true

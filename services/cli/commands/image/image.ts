@@ -1,5 +1,7 @@
 /** `shoal image`: manages the images of this node. */
+
 import type { Command } from 'commander';
+import type { ImageJson, ImageStepJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -12,13 +14,6 @@ import { addArchiveCommands } from './archives.ts';
 import { imagePath } from './names.ts';
 import { type PruneFlags, pruneImages, type RemovedJson, removedLine } from './prune.ts';
 import { addRegistryCommands } from './registry.ts';
-
-interface ImageJson {
-  readonly Id: string;
-  readonly RepoTags: readonly string[] | null;
-  readonly Created: number;
-  readonly Size: number;
-}
 
 interface Row {
   readonly image: ImageJson;
@@ -67,14 +62,6 @@ async function list(context: Context, name: string | undefined, flags: ListFlags
   context.print(renderList(rows, columns(context.nowMs(), full), idOf, flags));
 }
 
-interface StepJson {
-  readonly Id: string;
-  readonly Created: number;
-  readonly CreatedBy: string;
-  readonly Size: number;
-  readonly Comment: string;
-}
-
 /** As in Docker. */
 const commandCharsMax = 45;
 
@@ -83,13 +70,13 @@ async function history(
   name: string,
   flags: ListOptions & { readonly trunc: boolean },
 ): Promise<void> {
-  const steps = await context.client().get<StepJson[]>(`${imagePath(name)}/history`);
-  const idOf = ({ Id }: StepJson): string => shortId(Id, !flags.trunc);
-  const commandOf = ({ CreatedBy }: StepJson): string => {
+  const steps = await context.client().get<ImageStepJson[]>(`${imagePath(name)}/history`);
+  const idOf = ({ Id }: ImageStepJson): string => shortId(Id, !flags.trunc);
+  const commandOf = ({ CreatedBy }: ImageStepJson): string => {
     const line = CreatedBy.replaceAll(/\s/g, ' ');
     return flags.trunc ? ellipsis(line, commandCharsMax) : line;
   };
-  const stepColumns: Column<StepJson>[] = [
+  const stepColumns: Column<ImageStepJson>[] = [
     { head: 'IMAGE', name: 'ID', cell: idOf },
     { head: 'CREATED', name: 'CreatedSince', cell: (step) => age(context.nowMs(), step.Created) },
     { head: 'CREATED BY', name: 'CreatedBy', cell: commandOf },

@@ -1,15 +1,9 @@
 /** Prints what the daemon reports while it moves an image. */
+
 import type { IncomingMessage } from 'node:http';
+import type { ProgressJson } from '#services/api-types/node';
 import { linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
-
-interface MessageJson {
-  readonly stream?: string;
-  readonly status?: string;
-  readonly id?: string;
-  readonly progressDetail?: { readonly current?: number };
-  readonly error?: string;
-}
 
 /** Prints the messages of a progress stream. Throws the first error in it. */
 export async function showMessages(
@@ -19,7 +13,7 @@ export async function showMessages(
 ): Promise<void> {
   for await (const line of linesOf(answer)) {
     if (line.trim() === '') continue;
-    const message: MessageJson = JSON.parse(line);
+    const message: ProgressJson = JSON.parse(line);
     if (message.error !== undefined) throw new Error(message.error);
     const isCounter = message.progressDetail?.current !== undefined;
     if (quiet || isCounter || (message.stream ?? message.status) === undefined) continue;

@@ -1,6 +1,7 @@
 /** `shoal image pull`, `push` and `search`. They use the credentials of `docker login`. */
 
 import { explain } from '#lib/errors';
+import type { FoundImageJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import type { ShoalCommand } from '../../command.ts';
@@ -45,13 +46,6 @@ async function push(context: Context, name: string, flags: TransferFlags): Promi
   await showMessages(context, answer, flags.quiet === true);
 }
 
-interface FoundJson {
-  readonly name: string;
-  readonly description: string;
-  readonly star_count: number;
-  readonly is_official: boolean;
-}
-
 interface SearchFlags extends ListOptions {
   readonly filter: readonly string[];
   readonly limit?: string;
@@ -64,12 +58,12 @@ const descriptionCharsMax = 45;
 async function search(context: Context, term: string, flags: SearchFlags): Promise<void> {
   const query = { term, limit: flags.limit, filters: filtersParameter(flags.filter) };
   const headers = await loginHeaders(context, term);
-  const found = await context.client().get<FoundJson[]>('/images/search', query, headers);
-  const describe = ({ description }: FoundJson): string => {
+  const found = await context.client().get<FoundImageJson[]>('/images/search', query, headers);
+  const describe = ({ description }: FoundImageJson): string => {
     const line = description.replaceAll(/\s+/g, ' ');
     return flags.trunc ? ellipsis(line, descriptionCharsMax) : line;
   };
-  const columns: Column<FoundJson>[] = [
+  const columns: Column<FoundImageJson>[] = [
     { head: 'NAME', name: 'Name', cell: ({ name }) => name },
     { head: 'DESCRIPTION', name: 'Description', cell: describe },
     { head: 'STARS', name: 'StarCount', cell: (row) => String(row.star_count) },

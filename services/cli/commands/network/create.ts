@@ -1,6 +1,8 @@
 /** Builds the API request of `network create` from the flags. Pure. */
+
 import { parseSubnet } from '#lib/ip/ip-address';
 import { parsePairs } from '#lib/text/units';
+import type { PoolJson } from '#services/api-types/specs';
 
 /** Values as typed by the user. */
 export interface CreateFlags {
@@ -20,16 +22,9 @@ export interface CreateFlags {
   readonly auxAddress: readonly string[];
 }
 
-interface PoolJson {
-  Subnet: string;
-  IPRange?: string;
-  Gateway?: string;
-  AuxiliaryAddresses?: Record<string, string>;
-}
-
 /** Finds the subnet that contains an address. */
 function poolOf(pools: readonly PoolJson[], address: string, what: string): PoolJson {
-  const pool = pools.find(({ Subnet }) => parseSubnet(Subnet)?.contains(address) === true);
+  const pool = pools.find(({ Subnet = '' }) => parseSubnet(Subnet)?.contains(address) === true);
   if (pool === undefined) throw new Error(`no matching subnet for ${what}: give it with --subnet`);
   return pool;
 }

@@ -1,5 +1,8 @@
 /** `shoal network`: manages the networks of the swarm and checks them on every node. */
+
 import { type Command, Option } from 'commander';
+import type { VerifyJson } from '#services/api-types/cluster';
+import type { NetworkJson } from '#services/api-types/node';
 import { ApiError, filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -12,18 +15,7 @@ import { confirms } from '../confirm.ts';
 import { forEachName } from '../each.ts';
 import { addConnectCommands } from './connect.ts';
 import { type CreateFlags, networkBody } from './create.ts';
-import { complaintOf, renderVerification, type VerifyJson } from './verify.ts';
-
-interface NetworkJson {
-  readonly Id: string;
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Scope: string;
-  readonly Created: string;
-  readonly EnableIPv6: boolean;
-  readonly Internal: boolean;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-}
+import { complaintOf, renderVerification } from './verify.ts';
 
 interface ListFlags extends ListOptions {
   readonly filter: readonly string[];

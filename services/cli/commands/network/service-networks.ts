@@ -3,13 +3,10 @@
  * ids: with a name, `--network-rm` would find nothing and `--network-add` would add a duplicate.
  */
 
+import type { NetworkJson } from '#services/api-types/node';
 import { splitFields } from '../../../parse/mount.ts';
 import { parseNetwork } from '../../../parse/network.ts';
 import { ApiError, type Client, path } from '../../client.ts';
-
-interface NetworkJson {
-  readonly Id: string;
-}
 
 async function networkId(client: Client, name: string): Promise<string> {
   const network = await client.get<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' });

@@ -1,33 +1,9 @@
 /** Renders the differences that nodes find between their kernels and the network tables. */
+
 import { parseDifferences } from '#proto/model/mesh/verification';
+import type { NetworkReportJson, NodeReportJson, VerifyJson } from '#services/api-types/cluster';
 import { ago } from '../../output/human.ts';
 import { renderTable } from '../../output/table.ts';
-
-interface NodeReportJson {
-  readonly Hostname: string;
-  readonly Healthy: boolean;
-  readonly Differences: string;
-  /** Whether the node answered this request; otherwise this is its previous report. */
-  readonly Current: boolean;
-  /** Why the node did not answer. */
-  readonly Error?: string;
-  readonly TableVersion: number;
-  readonly AppliedVersion: number;
-  readonly ReportedAt: string | null;
-  readonly SilentNodes: readonly string[];
-}
-
-interface NetworkReportJson {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Healthy: boolean;
-  readonly Nodes: readonly NodeReportJson[];
-}
-
-export interface VerifyJson {
-  readonly Healthy: boolean;
-  readonly Networks: readonly NetworkReportJson[];
-}
 
 function stateOf(node: NodeReportJson): string {
   if (!node.Current) return 'no answer';

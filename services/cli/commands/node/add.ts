@@ -2,10 +2,11 @@
  * `shoal node add`: installs shoald on another machine and joins it, through the user's ssh client.
  * One connection does everything, so that ssh asks for a password at most once.
  */
+
 import { createReadStream } from 'node:fs';
 import { access } from 'node:fs/promises';
 import type { Command } from 'commander';
-import type { NodeJson } from '../../../parse/json.ts';
+import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { Client } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -45,10 +46,6 @@ interface AddFlags {
   readonly availability: string;
   readonly package?: string;
   readonly sshOption: readonly string[];
-}
-
-interface SwarmJson {
-  readonly JoinTokens: { readonly Worker: string; readonly Manager: string };
 }
 
 async function readManagers(client: Client): Promise<string> {

@@ -1,7 +1,9 @@
 /** `shoal node`: shows and changes the nodes of the swarm. */
+
 import { type Command, Option } from 'commander';
 import { parsePairs } from '#lib/text/units';
-import type { NodeJson, TaskJson } from '../../../parse/json.ts';
+import type { NodeJson, TaskJson } from '#services/api-types/cluster';
+import type { InfoJson } from '#services/api-types/node';
 import { type Client, filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -15,10 +17,6 @@ import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { findTasks, printFound, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
-
-interface InfoJson {
-  readonly Swarm: { readonly NodeID: string };
-}
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
 async function resolveNode(client: Client, name: string): Promise<string> {
@@ -47,7 +45,7 @@ function columns(self: string, nodes: readonly NodeJson[]): Column<NodeJson>[] {
       cell: ({ ID }) => ID,
       shown: ({ ID }) => (ID === self ? `${ID} *` : ID),
     },
-    { head: 'HOSTNAME', name: 'Hostname', cell: (node) => node.Description.Hostname },
+    { head: 'HOSTNAME', name: 'Hostname', cell: (node) => node.Description.Hostname ?? '' },
     { head: 'STATUS', name: 'Status', cell: (node) => capitalize(node.Status.State) },
     { head: 'AVAILABILITY', name: 'Availability', cell: (n) => capitalize(n.Spec.Availability) },
     { head: 'MANAGER STATUS', name: 'ManagerStatus', cell: managerStatus },
@@ -78,7 +76,7 @@ async function list(context: Context, flags: ListOptions & { filter: string[] })
   const nodes = await client.get<NodeJson[]>('/nodes', { filters: filtersParameter(flags.filter) });
   const self = flags.quiet === true ? '' : (await client.get<InfoJson>('/info')).Swarm.NodeID;
   const sorted = nodes.sort((a, b) =>
-    compareNatural(a.Description.Hostname, b.Description.Hostname),
+    compareNatural(a.Description.Hostname ?? '', b.Description.Hostname ?? ''),
   );
   context.print(renderList(sorted, columns(self, nodes), ({ ID }) => ID, flags));
 }

@@ -1,5 +1,5 @@
 /** Reads and changes the references of a service to secrets and configs, which differ only in names. */
-import type { ServiceSpecJson } from '../../../parse/json.ts';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 
 export interface DataReference {

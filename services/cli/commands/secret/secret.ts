@@ -1,7 +1,9 @@
 /** `shoal secret` and `shoal config`: the same commands for two kinds of object. */
+
 import { isUtf8 } from 'node:buffer';
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
+import type { DataJson } from '#services/api-types/cluster';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
@@ -14,7 +16,6 @@ import { labelLines, lines, section } from '../../output/pretty.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
 import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import type { DataJson } from './data-json.ts';
 import { readData } from './read-data.ts';
 import { type UpdateFlags, update } from './update.ts';
 

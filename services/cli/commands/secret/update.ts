@@ -5,14 +5,14 @@
 
 import { versionNumber } from '#proto/model/revision/data-version';
 import { settings } from '#proto/model/settings/table';
-import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
+import type { DataJson, ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ApiError, type Client, filtersParameter, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
 import { type WaitFlags, waitFor } from '../../wait/wait.ts';
 import { sendService, showWarnings, targetOf } from '../service/change.ts';
-import type { DataJson } from './data-json.ts';
 import { readData } from './read-data.ts';
 import { type DataReference, dataReferences, withDataIds } from './references.ts';
 

@@ -1,12 +1,14 @@
 /** `service create`, `update`, `scale`, `rollback` and `rm`. */
+
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/text/text-file';
 import { parseInteger } from '#lib/text/units';
 import { neededBy } from '#proto/model/host-access/policy';
 import { zeroTimeText } from '#proto/model/time';
-import { isSameService } from '#services/parse/history/compare';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
+import { isSameService } from '#services/service-spec/compare';
 import { envEntry, envFileWarnings, parseEnvFile } from '../../../parse/env-file.ts';
-import type { ServiceJson, ServiceSpecJson, TaskJson } from '../../../parse/json.ts';
 import { type Client, filtersParameter, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ServiceSpecJson } from '../../../parse/json.ts';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import { shmMount } from '../../../parse/mount.ts';
 import { type Answers, type Outcome, shoal } from '../../testing/shoal.ts';
 

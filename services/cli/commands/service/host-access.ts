@@ -3,7 +3,7 @@
 import { parseBytes } from '#lib/text/units';
 import { hostNamespaces, settings, settingsOn } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
-import type { ContainerSpecJson } from '../../../parse/json.ts';
+import type { ContainerSpecJson } from '#services/api-types/specs';
 import { shmMount, shmPath } from '../../../parse/mount.ts';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';

@@ -1,4 +1,5 @@
 /** `shoal service exec`, `top` and `stats`: work inside the tasks of a service, on any node. */
+import type { ChosenJson, ExecJson, StatsJson, TopJson } from '#services/api-types/tasks';
 import { linesOf, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -6,23 +7,7 @@ import { renderTable } from '../../output/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
 import { type HistoryFlags, printUsageHistory } from '../container/usage-history.ts';
-import { clearScreen, type UsageRow, usageHeads, usageRow } from '../container/usage-table.ts';
-
-interface PlacedJson {
-  readonly TaskID: string;
-  /** Such as `web.2`. */
-  readonly Name: string;
-  readonly Node: string;
-}
-
-interface ChosenJson extends PlacedJson {
-  /** How many other tasks could have been chosen. */
-  readonly Others: number;
-}
-
-interface ExecJson extends ChosenJson {
-  readonly Id: string;
-}
+import { clearScreen, usageHeads, usageRow } from '../container/usage-table.ts';
 
 const taskHelp = 'A service, one slot of it (web.2), or a task ID';
 
@@ -57,13 +42,6 @@ function exec(
   });
 }
 
-interface TopJson extends PlacedJson {
-  readonly Titles: readonly string[];
-  readonly Processes: readonly (readonly string[])[];
-  /** Why the node did not answer. */
-  readonly Problem?: string;
-}
-
 async function top(context: Context, service: string, options: readonly string[]): Promise<void> {
   const query = { ps_args: options.length === 0 ? undefined : options.join(' ') };
   const url = path`/shoal/v1/services/${service}/top`;
@@ -77,11 +55,6 @@ async function top(context: Context, service: string, options: readonly string[]
   for (const { Name, Problem } of tasks) {
     if (Problem !== undefined) context.note(`${Name}: ${Problem}\n`);
   }
-}
-
-interface StatsJson {
-  readonly Tasks: readonly (PlacedJson & { readonly Usage?: UsageRow })[];
-  readonly Problems: readonly string[];
 }
 
 async function stats(

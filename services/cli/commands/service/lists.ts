@@ -2,16 +2,23 @@
  * Applies the list flags of a service: an added entry replaces one with the same key, `-rm` removes
  * it.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { parseInteger, parsePairs } from '#lib/text/units';
 import { deviceKey } from '#proto/model/kernel/devices';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
-import type { ServiceSpecJson } from '../../../parse/json.ts';
-import { type MountJson, parseMount } from '../../../parse/mount.ts';
-import { type NetworkAttachmentJson, parseNetwork } from '../../../parse/network.ts';
-import { type PortJson, parsePublish } from '../../../parse/port.ts';
-import { parseReferences, type ReferenceFileJson } from '../../../parse/reference.ts';
+import type {
+  MountJson,
+  NetworkAttachmentJson,
+  PortJson,
+  ReferenceFileJson,
+  ServiceSpecJson,
+} from '#services/api-types/specs';
+import { parseMount } from '../../../parse/mount.ts';
+import { parseNetwork } from '../../../parse/network.ts';
+import { parsePublish } from '../../../parse/port.ts';
+import { parseReferences } from '../../../parse/reference.ts';
 import { parseUlimit } from '../../../parse/ulimit.ts';
 import { changedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
@@ -207,8 +214,8 @@ const appliers: Readonly<Record<ListName, Apply>> = {
     const GenericResources = merged(
       resources?.Reservations?.GenericResources,
       added.map(parse),
-      ({ DiscreteResourceSpec }) => DiscreteResourceSpec.Kind,
-      ({ DiscreteResourceSpec }) => removed.includes(DiscreteResourceSpec.Kind),
+      ({ DiscreteResourceSpec }) => DiscreteResourceSpec?.Kind ?? '',
+      ({ DiscreteResourceSpec }) => removed.includes(DiscreteResourceSpec?.Kind ?? ''),
     );
     const Reservations = { ...resources?.Reservations, GenericResources };
     spec.TaskTemplate.Resources = { ...resources, Reservations };

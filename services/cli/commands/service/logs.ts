@@ -1,6 +1,7 @@
 /** `shoal service logs`: the output of all tasks of a service, or of one task. */
+
 import { visible } from '#lib/text/visible';
-import type { NodeJson, ServiceJson, TaskJson } from '../../../parse/json.ts';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { ApiError, type Client, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

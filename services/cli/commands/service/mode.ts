@@ -1,10 +1,8 @@
 /** The mode of a service: `--mode`, `--replicas`, `--max-concurrent` and `service scale`. */
 
 import { parseInteger } from '#lib/text/units';
-import type { ServiceSpecJson } from '../../../parse/json.ts';
+import type { ModeJson } from '#services/api-types/specs';
 import type { ServiceFlags } from './flags.ts';
-
-export type ModeJson = NonNullable<ServiceSpecJson['Mode']>;
 
 const replicasNeedMode = 'replicas can only be used with replicated or replicated-job mode';
 const concurrencyNeedsMode = 'max-concurrent can only be used with replicated-job mode';

@@ -3,13 +3,13 @@
  * As with docker, the client does this, because it knows which command named the image.
  */
 
-import type { ServiceSpecJson } from '../../../parse/json.ts';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import {
   type DistributionJson,
   distributionPath,
   withPinnedImage,
   withTag,
-} from '../../../parse/pinned-image.ts';
+} from '#services/service-spec/pinned-image';
 import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
 

@@ -2,7 +2,7 @@
 
 import { neededBy } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
-import type { ServiceJson } from '../../../parse/json.ts';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { ApiError, type Client } from '../../client.ts';
 import type { Context } from '../../context.ts';
 

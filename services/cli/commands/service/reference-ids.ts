@@ -1,14 +1,10 @@
 /** Adds ids to the secrets and configs of a service, which users name and the daemon finds by id. */
 
-import type { ServiceSpecJson } from '../../../parse/json.ts';
+import type { DataJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { type Client, filtersParameter } from '../../client.ts';
 import { dataReferences, withDataIds } from '../secret/references.ts';
-
-interface NamedJson {
-  readonly ID: string;
-  readonly Spec: { readonly Name: string };
-}
 
 /** Returns the ids of the objects with these names. Throws for an unknown name. */
 async function findIds(
@@ -19,7 +15,7 @@ async function findIds(
   if (names.length === 0) return new Map();
   // The filter matches longer names, too.
   const filters = filtersParameter(names.map((name) => `name=${name}`));
-  const found = await client.get<NamedJson[]>(`/${kind}s`, { filters });
+  const found = await client.get<DataJson[]>(`/${kind}s`, { filters });
   const ids = new Map(found.map(({ ID, Spec }) => [Spec.Name, ID]));
   const unknown = names.find((name) => !ids.has(name));
   if (unknown !== undefined) throw new Error(`${kind} not found: ${unknown}`);

@@ -1,7 +1,7 @@
 /** `shoal service`: shows services; change.ts has the commands that change them. */
 
 import type { Command } from 'commander';
-import type { ServiceJson, TaskJson } from '../../../parse/json.ts';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { type Client, filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

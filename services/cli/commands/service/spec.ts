@@ -3,14 +3,14 @@
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes, parseCpus, parseInteger, parsePairs, parseRatio } from '#lib/text/units';
 import { settings, settingsOn, topicOf } from '#proto/model/settings/table';
-import { mergeCapabilities } from '../../../parse/capabilities.ts';
-import { splitCommand } from '../../../parse/command-line.ts';
 import type {
   ContainerSpecJson,
   ResourcesJson,
   ServiceSpecJson,
   UpdateConfigJson,
-} from '../../../parse/json.ts';
+} from '#services/api-types/specs';
+import { mergeCapabilities } from '../../../parse/capabilities.ts';
+import { splitCommand } from '../../../parse/command-line.ts';
 import { isJob } from '../../output/convergence.ts';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';

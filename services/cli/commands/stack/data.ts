@@ -2,13 +2,13 @@
  * Secrets and configs of a stack. Other data in the file replaces the object under the same name, as
  * with `shoal config update`, unless it belongs to another stack.
  */
-import type { DataSpecJson } from '#services/compose/specs/stack-specs';
-import { changeText, valueChanges } from '#services/parse/history/changes';
+import type { DataJson } from '#services/api-types/cluster';
+import type { DataSpecJson } from '#services/api-types/specs';
+import { changeText, valueChanges } from '#services/service-spec/changes';
 import type { ReferenceKind } from '../../../parse/reference.ts';
 import { ApiError, filtersParameter, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
-import type { DataJson } from '../secret/data-json.ts';
 import { attempt } from './attempt.ts';
 import { otherStackOf, stackLabel } from './objects.ts';
 

@@ -1,5 +1,5 @@
 /** Says why a service of a stack does not run: which task, where, and what to do. */
-import type { NodeJson, TaskJson } from '../../../parse/json.ts';
+import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 

@@ -1,23 +1,14 @@
 /** Networks of a stack: creates them, and finds the ids by which services refer to them. */
+
+import type { NetworkJson } from '#services/api-types/node';
+import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
-import type { NetworkSpecJson, StackSpecs } from '#services/compose/specs/stack-specs';
-import type { ServiceSpecJson } from '../../../parse/json.ts';
+import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { attempt } from './attempt.ts';
 import { otherStackOf } from './objects.ts';
-
-interface NetworkJson {
-  readonly Id: string;
-  readonly Name: string;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly Driver?: string;
-  readonly Scope?: string;
-  readonly Internal?: boolean;
-  readonly Attachable?: boolean;
-  readonly Options?: Readonly<Record<string, string>> | null;
-}
 
 /** Networks never change, so other settings in the file have no effect. */
 function differences(network: NetworkJson, spec: NetworkSpecJson): string[] {

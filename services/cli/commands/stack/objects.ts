@@ -1,15 +1,10 @@
 /** The objects of a stack: services, networks, secrets and configs with the label of its name. */
 
-import type { ServiceJson } from '../../../parse/json.ts';
+import type { DataJson, ServiceJson } from '#services/api-types/cluster';
+import type { NetworkJson } from '#services/api-types/node';
 import { type Client, filtersParameter } from '../../client.ts';
-import type { DataJson } from '../secret/data-json.ts';
 
 export const stackLabel = 'com.docker.stack.namespace';
-
-export interface NetworkJson {
-  readonly Id: string;
-  readonly Name: string;
-}
 
 export interface StackObjects {
   readonly services: readonly ServiceJson[];

@@ -11,7 +11,7 @@ import {
 } from '#services/compose/build/plan';
 import type { Loaded } from '#services/compose/load';
 import { imageNameOf } from '#services/compose/model/build';
-import { type DistributionJson, distributionPath } from '../../../parse/pinned-image.ts';
+import { type DistributionJson, distributionPath } from '#services/service-spec/pinned-image';
 import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';

@@ -1,12 +1,11 @@
 /** `stack deploy --prune`: removes objects of the stack that the files no longer contain. */
 
 import { settings } from '#proto/model/settings/table';
+import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import type { ServiceJson } from '../../../parse/json.ts';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { compareNatural } from '../../output/natural.ts';
-import type { DataJson } from '../secret/data-json.ts';
 import { dataReferences } from '../secret/references.ts';
 import { attempt } from './attempt.ts';
 import type { StackObjects } from './objects.ts';

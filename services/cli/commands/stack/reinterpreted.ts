@@ -4,9 +4,9 @@
  * from 0.2.0, or when its entry or another of its lines was edited. The value may be the password
  * of a database.
  */
+import type { ServiceJson } from '#services/api-types/cluster';
 import { noFindings, remark, warningsOf } from '#services/compose/document/findings';
 import type { Loaded } from '#services/compose/load';
-import type { ServiceJson } from '../../../parse/json.ts';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { stackFilter } from './objects.ts';

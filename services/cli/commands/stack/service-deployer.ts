@@ -1,11 +1,12 @@
 /** Creates or updates one service of a stack. */
 
 import { normalImageName } from '#proto/model/revision/lists';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import { imageLabel } from '#services/compose/specs/scope';
-import { changeText, serviceChanges } from '#services/parse/history/changes';
-import { isSameService } from '#services/parse/history/compare';
-import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
-import { withPinnedImage } from '../../../parse/pinned-image.ts';
+import { changeText, serviceChanges } from '#services/service-spec/changes';
+import { isSameService } from '#services/service-spec/compare';
+import { withPinnedImage } from '#services/service-spec/pinned-image';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';

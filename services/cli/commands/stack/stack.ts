@@ -1,7 +1,8 @@
 /** `shoal stack`: groups of services with the networks, secrets and configs that they use. */
+
 import type { Command } from 'commander';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { renderProject } from '#services/compose/render';
-import type { ServiceJson } from '../../../parse/json.ts';
 import { filtersParameter } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

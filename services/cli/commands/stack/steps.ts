@@ -1,6 +1,7 @@
 /** The changes of a deployment, in the order of use. A dry run takes the same steps. */
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import type { ServiceJson, ServiceSpecJson } from '../../../parse/json.ts';
 import type { Context } from '../../context.ts';
 import { dataReferences } from '../secret/references.ts';
 import type { KnownImages } from '../service/pin-image.ts';

@@ -1,5 +1,5 @@
 /** Waits for all services of a deployment, also for those that it has not changed. */
-import type { ServiceJson } from '../../../parse/json.ts';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { rolloutOf } from '../../output/convergence.ts';

@@ -1,4 +1,5 @@
 /** `shoal user add` and `renew`. The private key is made here, and the daemon never sees it. */
+
 import { access, constants, mkdir, stat } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
 import { basename, dirname } from 'node:path';
@@ -8,7 +9,7 @@ import { systemRandom } from '#lib/random';
 import { parseDuration } from '#lib/text/duration';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
-import type { IssuedJson } from '../../../parse/user-json.ts';
+import type { IssuedJson } from '#services/api-types/users';
 import type { Json } from '../../client.ts';
 import { configFolder, contextPaths, readContextMeta } from '../../connection/contexts.ts';
 import { dialerOf } from '../../connection/dial.ts';

@@ -1,6 +1,7 @@
 /** `shoal user`: who may use the API over the network, and with which role. */
+
 import type { Command } from 'commander';
-import type { UserJson, UserSpecJson } from '../../../parse/user-json.ts';
+import type { UserJson, UserSpecJson } from '#services/api-types/users';
 import { path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

@@ -1,28 +1,9 @@
 /** `shoal volume ls`: on a manager the volumes of all nodes, elsewhere those of this node. */
+import type { NodeVolumeJson, VolumeJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
-
-interface LocalVolumeJson {
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Scope: string;
-  readonly Mountpoint: string;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly Status?: { readonly Damaged?: string } | null;
-}
-
-/** A volume as its node has reported it to the managers. */
-interface NodeVolumeJson {
-  readonly Name: string;
-  readonly Driver: string;
-  readonly CreatedAt: string;
-  readonly NodeID: string;
-  readonly Hostname: string;
-  readonly NodeState: string;
-  readonly Damaged?: boolean;
-}
 
 interface VolumesJson<T> {
   readonly Volumes?: T[] | null;
@@ -33,7 +14,7 @@ function nameShown(name: string, isDamaged: boolean): string {
   return isDamaged ? `${name} (damaged)` : name;
 }
 
-const localColumns: readonly Column<LocalVolumeJson>[] = [
+const localColumns: readonly Column<VolumeJson>[] = [
   { head: 'DRIVER', name: 'Driver', cell: ({ Driver }) => Driver },
   {
     head: 'VOLUME NAME',
@@ -65,7 +46,7 @@ const clusterColumns: readonly Column<NodeVolumeJson>[] = [
   { head: 'CREATED', name: 'CreatedAt', cell: ({ CreatedAt }) => CreatedAt, hidden: true },
 ];
 
-function labelsText({ Labels }: LocalVolumeJson): string {
+function labelsText({ Labels }: VolumeJson): string {
   const entries = Object.entries(Labels ?? {}).map(([key, value]) => `${key}=${value}`);
   return entries.sort().join(',');
 }
@@ -88,7 +69,7 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
   };
   const isLocal = flags.local === true || !(await isManager(context));
   if (isLocal) {
-    const volumes = await read<LocalVolumeJson>('/volumes');
+    const volumes = await read<VolumeJson>('/volumes');
     const sorted = volumes.sort((a, b) => compareNatural(a.Name, b.Name));
     context.print(renderList(sorted, localColumns, ({ Name }) => Name, flags));
     return;

@@ -1,6 +1,8 @@
 /** `shoal volume`: lists the volumes of the swarm, and manages those of this node. */
+
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
+import type { VolumeJson } from '#services/api-types/node';
 import { filtersParameter, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -11,10 +13,6 @@ import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchives } from './archive.ts';
 import { type ListFlags, listVolumes } from './list.ts';
-
-interface VolumeJson {
-  readonly Name: string;
-}
 
 interface CreateFlags {
   readonly driver: string;

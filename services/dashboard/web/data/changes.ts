@@ -1,10 +1,10 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
-import type { ServiceSpecJson } from '#services/parse/json';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 import {
   type DistributionJson,
   distributionPath,
   withPinnedImage,
-} from '#services/parse/pinned-image';
+} from '#services/service-spec/pinned-image';
 import { messageOf } from '../../model/text.ts';
 import { get, post } from './api.ts';
 

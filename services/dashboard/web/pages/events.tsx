@@ -1,7 +1,9 @@
 /** What has happened lately, and who did it. */
+
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { type ClusterEvent, eventText, isRoutine, objectName } from '../../model/events.ts';
+import type { EventJson } from '#services/api-types/cluster';
+import { eventText, isRoutine, objectName } from '../../model/events.ts';
 import { matches, messageOf } from '../../model/text.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
@@ -18,7 +20,7 @@ export function EventsPage(): VNode {
   const { cluster, nowMs } = useLive();
   const [query, setQuery] = useState('');
   const [withTasks, setWithTasks] = useState(false);
-  const kept = useMemo(() => ({ events: [] as ClusterEvent[] }), []);
+  const kept = useMemo(() => ({ events: [] as EventJson[] }), []);
   const redraw = useRedraw();
   const error = useStream(
     async (signal, onOpen) => {
@@ -30,7 +32,7 @@ export function EventsPage(): VNode {
       const response = await open(`/events?${new URLSearchParams({ filters, since })}`, { signal });
       onOpen();
       kept.events = [];
-      await readJsonLines<ClusterEvent>(response, (events) => {
+      await readJsonLines<EventJson>(response, (events) => {
         kept.events = kept.events
           .concat(events.filter((event) => !isRoutine(event)))
           .slice(-eventsMax);

@@ -1,6 +1,8 @@
 /** The networks of the cluster. Verification makes every node work, so it runs only on request. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import type { NodeReportJson, VerifyJson } from '#services/api-types/cluster';
 import { counted, matches } from '../../model/text.ts';
 import type { NetworkRow } from '../../overview.ts';
 import { get } from '../data/api.ts';
@@ -12,23 +14,7 @@ import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { UsedBy } from './services.tsx';
 
-interface NodeVerification {
-  readonly NodeID: string;
-  readonly Hostname: string;
-  readonly Healthy: boolean;
-  readonly Current: boolean;
-  readonly Differences: string;
-  readonly Error?: string;
-  readonly TableVersion: number;
-  readonly AppliedVersion: number;
-  readonly SilentNodes: readonly string[];
-}
-
-interface Verification {
-  readonly Networks: readonly { readonly Nodes: readonly NodeVerification[] }[];
-}
-
-function findingOf(node: NodeVerification): string {
+function findingOf(node: NodeReportJson): string {
   if (!node.Current) return node.Error ?? 'The node does not answer.';
   if (node.Differences !== '') return node.Differences;
   if (node.SilentNodes.length > 0) return `No packets arrive from ${node.SilentNodes.join(', ')}.`;
@@ -37,12 +23,12 @@ function findingOf(node: NodeVerification): string {
 
 function VerifyDialog({ network, onClose }: Closable & { readonly network: NetworkRow }): VNode {
   const { value, error } = useLoad(
-    get<Verification>,
+    get<VerifyJson>,
     `/shoal/v1/networks/verify?network=${network.ID}`,
   );
   const nodes = value?.Networks.flatMap(({ Nodes }) => Nodes);
   return (
-    <Dialog title={`Verification of ${network.Name}`} onClose={onClose}>
+    <Dialog title={`VerifyJson of ${network.Name}`} onClose={onClose}>
       <p>Each node compares its kernel with the managers' table.</p>
       {nodes?.[0] && (
         <b>

@@ -1,7 +1,8 @@
 /** The revisions of a service, and the rollback to one of them. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/parse/history/json';
+import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-types/history';
 import { get, post } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';

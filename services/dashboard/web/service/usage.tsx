@@ -1,9 +1,11 @@
 /** Processor, memory and network use of a service since the tab was opened. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { systemClock } from '#lib/clock';
+import type { StatsJson } from '#services/api-types/tasks';
 import { bytesText, messageOf } from '../../model/text.ts';
-import { cpuPercentOf, type UsagePoint, type UsageReport, usagePoint } from '../../model/usage.ts';
+import { cpuPercentOf, type UsagePoint, usagePoint } from '../../model/usage.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useLoad, useStream } from '../data/hooks.ts';
 import { Empty, Notice, Pending } from '../parts/layout.tsx';
@@ -29,13 +31,13 @@ const charts = [
 
 export function Usage({ service }: OfService): VNode {
   const [{ report, points }, setState] = useState<{
-    report?: UsageReport;
+    report?: StatsJson;
     points: readonly UsagePoint[];
   }>({ points: [] });
   const library = useLoad(() => import('./chart.tsx'), 'chart');
   const error = useStream(async (signal, onOpen) => {
-    let previous: UsageReport | undefined;
-    await readJsonLines<UsageReport>(
+    let previous: StatsJson | undefined;
+    await readJsonLines<StatsJson>(
       await open(`/shoal/v1/services/${service.ID}/stats`, { signal }),
       (reports) => {
         onOpen();

@@ -1,6 +1,7 @@
 /** `service explain`: why tasks are not running, and what would help. */
+
 import { visible } from '#lib/text/visible';
-import type { ExplanationJson, ProblemJson, RefusalJson } from '#services/parse/history/json';
+import type { ExplanationJson, ProblemJson, RefusalJson } from '#services/api-types/history';
 import { path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';

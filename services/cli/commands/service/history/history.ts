@@ -1,6 +1,6 @@
 /** `service history`: who changed what in a service, and when. */
-import { changeText } from '#services/parse/history/changes';
-import type { RevisionJson } from '#services/parse/history/json';
+import type { RevisionJson } from '#services/api-types/history';
+import { changeText } from '#services/service-spec/changes';
 import { path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';

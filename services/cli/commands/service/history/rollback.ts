@@ -1,8 +1,9 @@
 /** `service rollback`: to the previous spec, as in Swarm, or to any revision that is kept. */
+
 import { visible } from '#lib/text/visible';
-import { changeText } from '#services/parse/history/changes';
-import type { RollbackJson } from '#services/parse/history/json';
-import type { ServiceJson } from '#services/parse/json';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { RollbackJson } from '#services/api-types/history';
+import { changeText } from '#services/service-spec/changes';
 import { path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';

@@ -1,8 +1,9 @@
 /** `shoal service rebalance`: moves tasks of services to emptier nodes. */
+
 import { Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
-import type { NodeJson, ServiceJson } from '../../../../parse/json.ts';
-import type { RebalancePlanJson, TaskMoveJson } from '../../../../parse/scaling-json.ts';
+import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scaling';
 import { type Client, path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';

@@ -1,6 +1,8 @@
 /** The managers ignore the number of replicas in an update of a service that stays autoscaled. */
+
 import { settings } from '#proto/model/settings/table';
-import type { ServiceJson, ServiceSpecJson } from '../../../../parse/json.ts';
+import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 
 function staysAutoscaled(before: ServiceJson, { Labels, Mode }: ServiceSpecJson): boolean {
   const runs = Mode?.Replicated !== undefined && Mode.Replicated.Replicas !== 0;

@@ -1,5 +1,5 @@
 /** Writes the answer of `/distribution/{image}/json` into a spec. */
-import type { ServiceSpecJson } from './json.ts';
+import type { ServiceSpecJson } from '#services/api-types/specs';
 
 export interface DistributionJson {
   readonly Descriptor: { readonly digest: string };

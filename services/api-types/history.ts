@@ -1,5 +1,5 @@
 /** The JSON of the routes `history`, `rollback` and `explain` below `/shoal/v1/services/{id}`. */
-import type { ServiceSpecJson } from '../json.ts';
+import type { ServiceSpecJson } from './specs.ts';
 
 /** One field in which two specs differ. */
 export interface FieldChangeJson {

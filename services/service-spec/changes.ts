@@ -1,14 +1,13 @@
 /** Lists the fields in which two service specs differ, for `service history` and dry runs. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
-import type { ServiceSpecJson } from '../json.ts';
-import type { MountJson } from '../mount.ts';
-import type { ReferenceFileJson } from '../reference.ts';
-import { imageLabel, stackLabel } from '../stack-labels.ts';
+import type { FieldChangeJson } from '#services/api-types/history';
+import type { MountJson, ReferenceFileJson, ServiceSpecJson } from '#services/api-types/specs';
 import { essential, modeOf, withNormalLists } from './compare.ts';
-import type { FieldChangeJson } from './json.ts';
+import { imageLabel, stackLabel } from './stack-labels.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

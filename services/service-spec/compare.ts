@@ -1,4 +1,5 @@
 /** Compares a stored service spec with a new one, so that deploying again updates only what differs. */
+
 import { isDeepStrictEqual } from 'node:util';
 import {
   asSet,
@@ -12,8 +13,12 @@ import {
   withoutRepetitions,
 } from '#proto/model/revision/lists';
 import { withPlainSchedule } from '#proto/model/schedule/schedule';
-import type { ContainerSpecJson, ServiceSpecJson, UpdateConfigJson } from '../json.ts';
-import type { PortJson } from '../port.ts';
+import type {
+  ContainerSpecJson,
+  PortJson,
+  ServiceSpecJson,
+  UpdateConfigJson,
+} from '#services/api-types/specs';
 
 /** Fields in which 0 differs from an absent value. */
 const meaningfulZeros = new Set([
