@@ -1,14 +1,13 @@
 /** One build, from the client's context to an image in the cache. */
 
-import type { Clock } from '#lib/clock';
 import type { LocalRegistry } from '#machine/images/registry-server/local-registry';
 import { builtInDefaults, type NodeDefaults, ulimitsWithDefaults } from '../containers/defaults.ts';
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { Platform } from '../images/registry-client/platform.ts';
 import type { Images } from '../runtime/types.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
+import type { Generations } from './buildah/generations.ts';
 import type { Results } from './buildah/results.ts';
-import type { Rerun } from './buildah/superseded.ts';
 import { readOwnLimits, stepUlimits } from './buildah/ulimits.ts';
 import type { DirectoryCopies } from './context/copies.ts';
 import type { RemoteDeps } from './context/remote.ts';
@@ -34,8 +33,7 @@ interface Build extends BuildOptions, BuildDeps {
   readonly request: BuildRequest;
   readonly buildah: Buildah;
   readonly results: Results;
-  readonly reruns: Rerun[];
-  readonly clock: Clock;
+  readonly generations: Generations;
   readonly copies: DirectoryCopies;
   readonly workspace: Workspace;
   readonly report: Report;

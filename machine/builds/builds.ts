@@ -13,7 +13,6 @@ import type { Random } from '#lib/random';
 import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
 import { Buildah } from './buildah/buildah.ts';
 import { Results } from './buildah/results.ts';
-import type { Rerun } from './buildah/superseded.ts';
 import { BuildCache, cachePaths } from './cache.ts';
 import type {
   BuildRequest,
@@ -44,9 +43,6 @@ export interface CacheUsage {
   readonly usedAtMs: number;
 }
 
-/** They pile up only while builds overlap without a pause. */
-const rerunsMax = 1_000;
-
 export class Builds {
   readonly #options: BuildsOptions;
   readonly #deps: BuildsDeps;
@@ -54,15 +50,11 @@ export class Builds {
   readonly #roots: WorkspaceRoots;
   readonly #buildah: Buildah;
   readonly #results = new Results();
-  /** Those whose older results are still in the cache. */
-  readonly #reruns: Rerun[] = [];
   readonly #mutex = new KeyedMutex();
   /** The builds that have answered their client, and whose files are being removed. */
   readonly #closing = new Set<Promise<void>>();
   /** Includes those that are closing. */
   #running = 0;
-  /** Those that have not been released. */
-  #building = 0;
   #endedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether a killed buildah may have left its working containers in the cache. */
   #wasInterrupted = false;
@@ -96,11 +88,9 @@ export class Builds {
   /** Builds an image without giving it to the node. The caller must release it. */
   async prepare(request: BuildRequest, report: Report, signal: AbortSignal): Promise<BuiltImage> {
     await this.#buildah.requireVersion(signal);
-    if (this.#reruns.length > 0) await Promise.all(this.#closing);
     const workspace = new Workspace(this.#roots, newId(this.#deps.random));
     await this.#locked(async () => {
       this.#running++;
-      this.#building++;
     });
     let released: Promise<void> | undefined;
     const release = (): Promise<void> => {
@@ -117,7 +107,7 @@ export class Builds {
         buildah: this.#buildah,
         copies: this.#cache.copies,
         results: this.#results,
-        reruns: this.#reruns,
+        generations: this.#cache.generations,
       };
       const own = { request, workspace, report, signal };
       const image = await runBuild({ ...this.#options, ...this.#deps, ...shared, ...own });
@@ -138,8 +128,6 @@ export class Builds {
   /** The client does not wait for the disk: the node has synced its own copy of the image. */
   async #release(workspace: Workspace): Promise<void> {
     await workspace.giveBack((error) => this.#warn(error));
-    this.#building--;
-    this.#reruns.splice(0, this.#reruns.length - rerunsMax);
     const closing = this.#finish(workspace).finally(() => this.#closing.delete(closing));
     this.#closing.add(closing);
   }
@@ -147,17 +135,10 @@ export class Builds {
   /** Never rejects. */
   async #finish(workspace: Workspace): Promise<void> {
     await this.#cache.copies.removeExcess().catch((error: unknown) => this.#warn(error));
-    await this.#locked(() => this.#removeSuperseded()).catch((error: unknown) => this.#warn(error));
     await this.#close(workspace).catch((error: unknown) => this.#warn(error));
     this.#running--;
     this.#endedAtMs = this.#deps.clock.monotonic();
     await this.sweep();
-  }
-
-  /** Does nothing while a build runs, because that may use any result. The last one to end does it. */
-  async #removeSuperseded(): Promise<void> {
-    if (this.#reruns.length === 0 || this.#building > 0) return;
-    await this.#buildah.removeSuperseded(this.#reruns.splice(0), new AbortController().signal);
   }
 
   /** buildah does not sync its layers, so a workspace stays until the cache is on the disk. */

@@ -6,6 +6,7 @@ import { isShoalError } from '#lib/errors';
 import { treeBytes } from '#lib/files/tree-bytes';
 import { removeTrees } from '../volumes/remove-tree.ts';
 import type { Buildah, BuildahPaths } from './buildah/buildah.ts';
+import { Generations } from './buildah/generations.ts';
 import { DirectoryCopies } from './context/copies.ts';
 import type { CacheRecord, Pruned, PruneRequest } from './types.ts';
 import { namesIn } from './workspace.ts';
@@ -29,12 +30,14 @@ async function modifiedMs(path: string): Promise<number | undefined> {
 
 export class BuildCache {
   readonly copies: DirectoryCopies;
+  readonly generations: Generations;
   readonly #root: string;
   readonly #paths: BuildahPaths;
   readonly #deps: CacheDeps;
 
   constructor(root: string, paths: BuildahPaths, deps: CacheDeps) {
     this.copies = new DirectoryCopies(join(root, 'contexts'));
+    this.generations = new Generations(join(root, 'generations'));
     this.#root = root;
     this.#paths = paths;
     this.#deps = deps;

@@ -1,7 +1,6 @@
 /** Gives the instructions of one Dockerfile the node's images, networks and buildah. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '#lib/clock';
 import { deferred } from '#lib/signal';
 import type { Standalone } from '../containers/standalone/standalone.ts';
 import type { LentNetwork, NetworkSettings } from '../containers/standalone/types.ts';
@@ -11,8 +10,8 @@ import { serveAgent } from './agents.ts';
 import { findBaseImage } from './base-images.ts';
 import { type BuildPlaces, buildArguments, sharedPaths } from './buildah/arguments.ts';
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
+import type { Generations } from './buildah/generations.ts';
 import { callKey, type Results } from './buildah/results.ts';
-import type { Rerun } from './buildah/superseded.ts';
 import { BuildContext } from './context/context.ts';
 import { checkOut, type RemoteDeps } from './context/remote.ts';
 import type { Sources } from './context/sources.ts';
@@ -29,9 +28,7 @@ export interface NodeHostDeps extends RemoteDeps {
   readonly workspace: Workspace;
   readonly sources: Pick<Sources, 'files' | 'stampOf'>;
   readonly results: Results;
-  /** The host adds those of this build. */
-  readonly reruns: Rerun[];
-  readonly clock: Clock;
+  readonly generations: Generations;
   readonly endpoint: () => Promise<Endpoint>;
   readonly cgroup: string;
   readonly report: Report;
@@ -99,6 +96,13 @@ export class NodeHost implements BuildHost {
     return path;
   }
 
+  async generation(step: string, renews: boolean): Promise<string | undefined> {
+    const { generations, workspace } = this.#deps;
+    if (!renews) return generations.get(step);
+    await generations.set(step, workspace.id);
+    return workspace.id;
+  }
+
   async build(call: BuildahCall): Promise<string> {
     const { request, buildah, results, sources } = this.#deps;
     // Without layers, buildah has no cache.
@@ -109,23 +113,13 @@ export class NodeHost implements BuildHost {
       (path) => sources.stampOf(path),
       this.signal,
     );
-    let id = key !== undefined && call.usesCache ? results.get(key) : undefined;
+    let id = key === undefined ? undefined : results.get(key);
     if (id !== undefined && (await buildah.has(id))) {
       for (const event of call.output.cached(id)) await this.report(event);
     } else {
-      id = await (call.usesCache ? this.#runBuildah(call) : this.#runAgain(call));
+      id = await this.#runBuildah(call);
     }
     if (key !== undefined) results.set(key, id);
-    return id;
-  }
-
-  /** The steps replace their results, on which other calls have built. */
-  async #runAgain(call: BuildahCall): Promise<string> {
-    const { results, reruns, clock } = this.#deps;
-    const startedMs = clock.now();
-    const id = await this.#runBuildah(call);
-    results.clear();
-    reruns.push({ history: (await this.documentOf(id)).history ?? [], startedMs });
     return id;
   }
 

@@ -73,14 +73,13 @@ export function sharedPaths(places: BuildPlaces): readonly SharedPath[] {
 }
 
 export function buildArguments(
-  request: Pick<BuildRequest, 'platform' | 'usesCache' | 'squashes' | 'limits'>,
+  request: Pick<BuildRequest, 'platform' | 'squashes' | 'limits'>,
   places: BuildPlaces,
 ): readonly string[] {
   return [
     'build',
     ...always,
     `--layers=${!request.squashes}`,
-    `--no-cache=${!request.usesCache}`,
     ...(request.platform === undefined ? [] : [`--platform=${platformText(request.platform)}`]),
     ...[...places.directories].map(([name, path]) => `--build-context=${name}=${path}`),
     ...[...places.agents].map(([id, path]) => `--ssh=${id}=${path}`),

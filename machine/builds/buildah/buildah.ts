@@ -9,8 +9,7 @@ import { outputOf, type Program, type StartProgram } from '../program.ts';
 import type { Report } from '../types.ts';
 import { linesOf } from './output.ts';
 import { type SharedPath, sandboxed } from './sandbox.ts';
-import { imageIdOf, storedConfig, storedHistories, writeImageDirectory } from './storage.ts';
-import { type Rerun, supersededImages } from './superseded.ts';
+import { imageIdOf, storedConfig, writeImageDirectory } from './storage.ts';
 import { versionProblem } from './version.ts';
 
 export interface BuildahPaths {
@@ -174,15 +173,6 @@ export class Buildah {
   /** Also removes the earlier steps that no other image needs. */
   async removeImage(id: string, signal: AbortSignal): Promise<void> {
     await this.#call(['rmi', '--force', id], signal);
-  }
-
-  /** Only while no build runs. */
-  async removeSuperseded(reruns: readonly Rerun[], signal: AbortSignal): Promise<void> {
-    const ids = supersededImages(await storedHistories(this.#paths.storage), reruns);
-    for (const id of ids) {
-      // It may have gone with the last image that needed it.
-      if (await this.has(id)) await this.removeImage(id, signal);
-    }
   }
 
   /** Only while no build runs. */

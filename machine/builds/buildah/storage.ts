@@ -5,8 +5,6 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { namesIn } from '../workspace.ts';
-import type { History } from './superseded.ts';
 
 interface StoredImage {
   readonly id: string;
@@ -19,16 +17,6 @@ export function imageIdOf(config: string | Uint8Array): string {
 
 function configPath(storage: string, id: string): string {
   return join(storage, 'overlay-images', id, `=${Buffer.from(`sha256:${id}`).toString('base64')}`);
-}
-
-/** By id, also of the results of earlier steps. Leaves out the images that it cannot read. */
-export async function storedHistories(storage: string): Promise<ReadonlyMap<string, History>> {
-  const histories = new Map<string, History>();
-  for (const id of await namesIn(join(storage, 'overlay-images'))) {
-    const config = await readFile(configPath(storage, id), 'utf8').catch(() => '');
-    if (imageIdOf(config) === id) histories.set(id, JSON.parse(config).history ?? []);
-  }
-  return histories;
 }
 
 /** The configuration of an image; undefined unless the storage has the whole image. */

@@ -7,6 +7,7 @@ import { BuildOutput, type Line } from '../buildah/output.ts';
 import type { StepNetwork } from './command.ts';
 import type { BuildHost } from './host.ts';
 import { historyOf } from './image-document.ts';
+import { hashOf } from './literal.ts';
 import type { PlannedStep } from './plan.ts';
 import type { Progress } from './progress.ts';
 import type { Runtime } from './runtime.ts';
@@ -32,6 +33,8 @@ export interface StepDeps extends Tools {
 }
 
 export interface ChainOptions {
+  /** The name of the stage. */
+  readonly name: string;
   readonly platform: Platform;
   readonly usesCache: boolean;
 }
@@ -60,6 +63,8 @@ export class Chain {
   readonly #tools: Tools;
   readonly #origins: PlannedStep[];
   #image: string;
+  /** A hash of the stage's base and of its commands so far. */
+  #trail: string;
   #needs: Needs = {};
   #lines: Line[] = [];
   /** Stages before the real one, which only copy files for it. */
@@ -67,6 +72,7 @@ export class Chain {
 
   constructor({ image, user, origins }: ChainState, options: ChainOptions, tools: Tools) {
     this.#image = image;
+    this.#trail = image;
     this.user = user;
     this.#origins = [...origins];
     this.#options = options;
@@ -83,6 +89,25 @@ export class Chain {
       new Set([this.#needs[name], needs[name], undefined]).size > 2;
     if (differs('network') || differs('context')) await this.flush();
     this.#needs = { ...this.#needs, ...needs };
+  }
+
+  /**
+   * Returns the key under which buildah caches the next command. The generation is found without the
+   * copied files and the name of the stage, so that no change of those leads back to an older result.
+   */
+  async commandKey(key: string): Promise<string> {
+    this.#trail = hashOf(this.#trail, key);
+    const generation = await this.#tools.host.generation(this.#trail, !this.#options.usesCache);
+    return generation === undefined ? key : hashOf(key, generation);
+  }
+
+  /**
+   * Each stage has its own generation of a copy, so that the other stages keep their cache. An older
+   * result of a copy has the same files.
+   */
+  copyGeneration({ title }: PlannedStep): Promise<string | undefined> {
+    const { name, usesCache } = this.#options;
+    return this.#tools.host.generation(hashOf(this.#trail, name, title), !usesCache);
   }
 
   add(line: Line): void {
@@ -132,7 +157,7 @@ export class Chain {
     const lines = [...this.#helpers, from, ...this.#lines];
     const output = new BuildOutput(lines, progress);
     const call = {
-      ...{ ...this.#options, secrets, agents, output },
+      ...{ platform: this.#options.platform, secrets, agents, output },
       text: lines.map(({ text }) => `${text}\n`).join(''),
       context: this.#needs.context ?? (await shelf.slot(['empty'])).path,
       directories: new Map([[shelfName, shelf.path]]),

@@ -25,7 +25,6 @@ export interface BuildahCall {
   /** Directories for `--build-context`, by name. */
   readonly directories: ReadonlyMap<string, string>;
   readonly platform: Platform;
-  readonly usesCache: boolean;
   /** Undefined if no step runs a command. `default` is the network of the request. */
   readonly network: 'default' | 'none' | 'host' | undefined;
   /** Files for `--secret`, by id. */
@@ -62,6 +61,11 @@ export interface BuildHost {
   files(name: string | undefined, paths: readonly string[]): Promise<BuildContext>;
   /** The socket of the client's ssh agent; undefined if it forwards none with this id. */
   agent(id: string): Promise<string | undefined>;
+  /**
+   * Names the last build that ran a step without the cache; undefined if none has. If `renews`, that
+   * is this build from now on. `step` is a hash.
+   */
+  generation(step: string, renews: boolean): Promise<string | undefined>;
   /** Returns the id of the image. */
   build(call: BuildahCall): Promise<string>;
   documentOf(id: string): Promise<ImageDocument>;

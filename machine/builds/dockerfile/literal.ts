@@ -26,15 +26,18 @@ export interface CopyLine {
   /** Empty to keep the owners. */
   readonly owner: string;
   readonly mode: number | undefined;
+  /** A line with another generation has another result in the cache. */
+  readonly generation?: string | undefined;
 }
 
-export function copyText({ from, paths, destination, owner, mode }: CopyLine): string {
+export function copyText({ from, paths, destination, owner, mode, generation }: CopyLine): string {
   const flags = [
     ...(owner === '' ? [] : [`--chown=${owner}`]),
     ...(mode === undefined ? [] : [`--chmod=${mode.toString(8)}`]),
   ];
   // The cache of older versions ignores the flags, but compares this variable, which is not set.
-  const key = flags.length === 0 ? '' : `\${_${hashOf(flags)}}`;
+  const compared = generation === undefined ? flags : [...flags, generation];
+  const key = compared.length === 0 ? '' : `\${_${hashOf(compared)}}`;
   // Newer versions would look for here-documents.
   const list = JSON.stringify([...paths.map(escaped), escaped(destination) + key]).replaceAll(
     '<',

@@ -98,7 +98,9 @@ export async function addCommand(
   const { step, chain, runtime } = deps;
   await chain.require({ network });
   const [flags, contentKeys] = await flagsOf(command, deps);
-  const key = hashOf(args, [...command.env], directory, network, mounts, flags, contentKeys);
+  const key = await chain.commandKey(
+    hashOf(args, [...command.env], directory, network, mounts, flags, contentKeys),
+  );
   const env = new Map([...command.env, ...proxiesOf(input.args)]);
   let problem: string | undefined;
   for (const mount of mounts) {

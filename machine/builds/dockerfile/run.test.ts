@@ -103,12 +103,41 @@ describe('what buildah gets of a Dockerfile', () => {
     assert.doesNotMatch(await eventsOf(''), /--squash/);
   });
 
-  test('a stage that must run again → only its call has no cache', async () => {
-    const { calls } = await record('FROM a AS b\nRUN x\nFROM b\nRUN y', { uncachedStages: ['B'] });
-    assert.deepEqual(
-      calls.map(({ usesCache }) => usesCache),
-      [false, true],
-    );
+  test('a build without the cache → new lines, which later builds keep', async () => {
+    const generations = new Map<string, string>();
+    const linesOf = async (given: Given): Promise<string[]> => {
+      const stage = (name: string): string => `FROM a AS ${name}\nCOPY . /\nRUN ${name}\n`;
+      const text = `${stage('b')}${stage('c')}COPY --from=b / /`;
+      const { calls } = await record(text, { ...given, generations });
+      return calls.flatMap((call) => call.text.split('\n').slice(1, 3));
+    };
+    let last = await linesOf({});
+    const changesOf = async (given: Given): Promise<boolean[]> => {
+      const before = last;
+      last = await linesOf(given);
+      assert.deepEqual(await linesOf({}), last);
+      return last.map((line, index) => line !== before[index]);
+    };
+    assert.deepEqual(await changesOf({ usesCache: false }), [true, true, true, true]);
+    assert.deepEqual(await changesOf({ usesCache: false }), [true, true, true, true]);
+    assert.deepEqual(await changesOf({ uncachedStages: ['C'] }), [false, false, true, true]);
+  });
+
+  test('a build without the cache, then other names and sources → no command goes back', async () => {
+    const generations = new Map<string, string>();
+    const commandOf = async (name: string, given: Given): Promise<string | undefined> => {
+      const text = `FROM a AS ${name}\nCOPY --from=image-${name} /f /\nRUN x`;
+      return (await record(text, { ...given, generations })).calls[0]?.text.split('\n')[2];
+    };
+    const old = await commandOf('b', {});
+    const renewed = await commandOf('b', { usesCache: false });
+    assert.notEqual(renewed, old);
+    assert.equal(await commandOf('c', {}), renewed);
+  });
+
+  test('files that are selected from another image → another text', async () => {
+    const texts = ['b', 'c'].map((image) => textOf(`COPY --from=${image} --exclude=x / /`, {}));
+    assert.equal(new Set(await Promise.all(texts)).size, 2);
   });
 
   test('--link with the name of an owner → copies onto the layers that know the name', async () => {

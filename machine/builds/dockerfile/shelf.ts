@@ -47,6 +47,14 @@ export class Shelf {
     return { path, prefix };
   }
 
+  /**
+   * A new directory for files that are copied out of an image or a context. Its name has `from`,
+   * because the daemon cannot compare the capabilities of files when it looks for an earlier result.
+   */
+  slotFor(from: string): Promise<Slot> {
+    return this.slot(['copy', from, this.#count++]);
+  }
+
   async addContext(name: string | undefined, files: BuildContext): Promise<Root> {
     const { path, prefix } = await this.slot(['context', name]);
     this.#mounts.push({ path: files.path, access: 'ro', target: path });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { chmod, link, mkdir, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { chmod, link, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { mustRun } from '../support/command.ts';
@@ -63,8 +63,9 @@ async function changingDirectory(): Promise<void> {
   const [, uncached] = await build('--no-cache');
   assert.notEqual(uncached, second);
   assert.equal((await build())[1], uncached);
-  // With another time, buildah itself has to choose among the results of each step.
-  await utimes(join(context, 'src/a'), 1, 1);
+  // After a restart, buildah itself has to choose among the results of each step.
+  await lab.lab('kill', host);
+  await lab.lab('start', host);
   assert.equal((await build())[1], uncached);
 }
 

@@ -87,9 +87,10 @@ async function addPieces(pieces: readonly Piece[], copy: Copy, deps: StepDeps): 
   const destination = await destinationFor(pieces, copy, deps);
   await addParents(first, { ...copy, destination }, deps);
   const { owner } = copy;
+  const generation = await chain.copyGeneration(step);
   const groups = groupsOf(pieces);
   for (const [index, group] of groups.entries()) {
-    let line: CopyLine = { ...group, destination, owner };
+    let line: CopyLine = { ...group, destination, owner, generation };
     if (group.kind === 'archive') {
       await chain.require({ context: group.from });
       line = { ...line, from: undefined };

@@ -71,7 +71,7 @@ async function directoryPiece(
   if (!changesTrees(copy, kept) && !isOddPath(path)) {
     return { ...common, from, path: posix.join(prefix, path) };
   }
-  const slot = await shelf.slot();
+  const slot = await shelf.slotFor(from);
   const rules = selectionOf(kept, copy.excludes);
   const mode = typeof copy.mode === 'object' ? copy.mode : undefined;
   await copyTree({ files, match, rules, mode }, slot.path, host.signal);
@@ -91,7 +91,7 @@ async function filePiece(view: View, match: Match, copy: Copy, deps: StepDeps): 
     return { kind: 'file', from, path: posix.join(prefix, path), mode };
   }
   // buildah finds no file with wildcards in its name, but copies the directory that has it.
-  const slot = await deps.shelf.slot();
+  const slot = await deps.shelf.slotFor(from);
   const isWrapped = !unpacks && isOddPath(name) && copy.destination.endsWith('/');
   const given = isWrapped || !isOddPath(name) ? name : 'file';
   await copyFile({ files, match, name: given }, slot.path, deps.host.signal);

@@ -19,6 +19,8 @@ export interface Given extends Partial<Omit<RunRequest, 'args'>> {
   readonly base?: ContainerDefaults;
   /** The directory of every context, and of the files of every image. */
   readonly directory?: string;
+  /** What earlier builds have stored. The build adds its own. */
+  readonly generations?: Map<string, string>;
   readonly secrets?: Readonly<Record<string, string>>;
 }
 
@@ -73,6 +75,7 @@ export async function record(text: string, given: Given = {}): Promise<Recording
   const root = await mkdtemp(join(tmpdir(), 'shoal-dockerfile-'));
   const recording: Recording = { calls: [], stored: [], processes: [], events: [] };
   const files = new BuildContext(given.directory ?? join(root, 'empty'));
+  const { generations = new Map<string, string>() } = given;
   const host: BuildHost = {
     scratch: { disk: root, memory: root },
     signal: new AbortController().signal,
@@ -80,6 +83,10 @@ export async function record(text: string, given: Given = {}): Promise<Recording
     image: async (name) => name,
     files: async () => files,
     agent: async () => undefined,
+    generation: async (step, renews) => {
+      if (renews) generations.set(step, root);
+      return generations.get(step);
+    },
     build: async (call) => {
       recording.calls.push(call);
       for (const [, key = ''] of call.text.matchAll(/^RUN .*\["\/(\w+)"\]$/gm)) {
