@@ -12,6 +12,7 @@ import { type BuildPlaces, buildArguments, sharedPaths } from './buildah/argumen
 import type { Buildah, Endpoint } from './buildah/buildah.ts';
 import type { Generations } from './buildah/generations.ts';
 import { callKey, type Results } from './buildah/results.ts';
+import type { ImageLayers } from './buildah/storage.ts';
 import { BuildContext } from './context/context.ts';
 import { checkOut, type RemoteDeps } from './context/remote.ts';
 import type { Sources } from './context/sources.ts';
@@ -118,6 +119,7 @@ export class NodeHost implements BuildHost {
       for (const event of call.output.cached(id)) await this.report(event);
     } else {
       id = await this.#runBuildah(call);
+      if (!(await call.review())) return id;
     }
     if (key !== undefined) results.set(key, id);
     return id;
@@ -137,6 +139,10 @@ export class NodeHost implements BuildHost {
       shared: [...sharedPaths(places), ...call.shared],
     };
     return buildah.build(command, call.output, this.report, this.signal);
+  }
+
+  layersOf(ids: readonly string[]): Promise<readonly (ImageLayers | undefined)[]> {
+    return this.#deps.buildah.layers(ids);
   }
 
   async documentOf(id: string): Promise<ImageDocument> {

@@ -9,7 +9,13 @@ import { outputOf, type Program, type StartProgram } from '../program.ts';
 import type { Report } from '../types.ts';
 import { linesOf } from './output.ts';
 import { type SharedPath, sandboxed } from './sandbox.ts';
-import { imageIdOf, storedConfig, writeImageDirectory } from './storage.ts';
+import {
+  type ImageLayers,
+  imageIdOf,
+  storedConfig,
+  storedLayers,
+  writeImageDirectory,
+} from './storage.ts';
 import { versionProblem } from './version.ts';
 
 export interface BuildahPaths {
@@ -82,6 +88,11 @@ export class Buildah {
   async config(id: string, signal: AbortSignal): Promise<string> {
     const args = ['inspect', '--type=image', '--format={{printf "%s" .Config}}', id];
     return (await storedConfig(this.#paths.storage, id)) ?? this.#call(args, signal);
+  }
+
+  /** Takes the beginnings of ids. */
+  layers(ids: readonly string[]): Promise<readonly (ImageLayers | undefined)[]> {
+    return storedLayers(this.#paths.storage, ids);
   }
 
   /** Adds an image whose layers are in the cache, and returns its id. `scratch` is a free path. */

@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { stepError } from '../dockerfile/errors.ts';
 import type { OutputReader } from '../dockerfile/host.ts';
+import type { CopyLine } from '../dockerfile/literal.ts';
 import type { PlannedStep } from '../dockerfile/plan.ts';
 import type { Progress } from '../dockerfile/progress.ts';
 import type { BuildEvent } from '../types.ts';
@@ -23,6 +24,8 @@ export interface Line {
   readonly purpose?: string;
   /** The user's name for what a COPY reads. */
   readonly origin?: string;
+  /** What a COPY of the user does, if its result must be reviewed. */
+  readonly copy?: CopyLine & { readonly mayBeFile: boolean };
 }
 
 /** A longer line is passed on in parts. */
@@ -67,6 +70,8 @@ function reasonOf(message: string, { origin }: Line): string {
 }
 
 export class BuildOutput implements OutputReader {
+  /** The beginning of the id of each finished line's result. */
+  readonly results = new Map<Line, string>();
   readonly #lines: readonly Line[];
   readonly #progress: Pick<Progress, 'upTo'>;
   #started = 0;
@@ -172,6 +177,7 @@ export class BuildOutput implements OutputReader {
     if (result !== null) {
       const [, cached, id = ''] = result;
       this.#result = id;
+      this.results.set(this.current, id);
       const isHidden = this.#lines[this.#started - 1]?.isHidden;
       const event: BuildEvent = { kind: 'result', id, isCached: cached !== undefined };
       return [line.slice(0, result.index), isHidden ? [] : [event]];

@@ -1,6 +1,6 @@
 /**
  * Reads buildah's storage, which saves starting buildah for each question. The layout is not a
- * promise of buildah, so callers ask the program whenever the answer is undefined.
+ * promise of buildah, so callers must expect the answer undefined.
  */
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -8,7 +8,21 @@ import { join } from 'node:path';
 
 interface StoredImage {
   readonly id: string;
+  /** The id of its top layer. */
+  readonly layer?: string;
   readonly 'big-data-names'?: readonly string[];
+}
+
+interface StoredLayer {
+  readonly id: string;
+  readonly parent?: string;
+}
+
+export interface ImageLayers {
+  /** Of the image. */
+  readonly id: string;
+  /** The files of each layer, the top one first. */
+  readonly directories: readonly string[];
 }
 
 export function imageIdOf(config: string | Uint8Array): string {
@@ -21,13 +35,10 @@ function configPath(storage: string, id: string): string {
 
 /** The configuration of an image; undefined unless the storage has the whole image. */
 export async function storedConfig(storage: string, id: string): Promise<string | undefined> {
-  const directory = join(storage, 'overlay-images');
   try {
     const config = await readFile(configPath(storage, id));
-    // buildah replaces this file atomically, and adds the manifest after the layers.
-    const images: readonly StoredImage[] = JSON.parse(
-      await readFile(join(directory, 'images.json'), 'utf8'),
-    );
+    // buildah adds the manifest after the layers.
+    const images = await readList<StoredImage>(storage, 'images');
     const isListed = images
       .find((each) => each.id === id)
       ?.['big-data-names']?.includes('manifest');
@@ -35,6 +46,31 @@ export async function storedConfig(storage: string, id: string): Promise<string 
   } catch {
     return undefined;
   }
+}
+
+/** buildah replaces these files atomically. */
+async function readList<T>(storage: string, kind: 'images' | 'layers'): Promise<readonly T[]> {
+  return JSON.parse(await readFile(join(storage, `overlay-${kind}`, `${kind}.json`), 'utf8'));
+}
+
+/** Takes the beginnings of ids, and returns the layers of each image. */
+export async function storedLayers(
+  storage: string,
+  ids: readonly string[],
+): Promise<readonly (ImageLayers | undefined)[]> {
+  const images = await readList<StoredImage>(storage, 'images').catch(() => []);
+  const layers = await readList<StoredLayer>(storage, 'layers').catch(() => []);
+  const parents = new Map(layers.map(({ id, parent }) => [id, parent]));
+  return ids.map((start) => {
+    const image = images.find(({ id }) => start !== '' && id.startsWith(start));
+    const directories: string[] = [];
+    for (let layer = image?.layer; layer; layer = parents.get(layer)) {
+      // A damaged list may lack a layer, or lead in a circle.
+      if (!parents.has(layer) || directories.length === parents.size) return undefined;
+      directories.push(join(storage, 'overlay', layer, 'diff'));
+    }
+    return image && { id: image.id, directories };
+  });
 }
 
 /** Writes an image for `buildah pull dir:PATH`. It has no layers: the storage finds them by digest. */

@@ -2,12 +2,15 @@
  * The layers of one stage. It collects lines for buildah, and runs them together when the result is
  * needed or a line needs other options. Usually that is once, at the end of the stage.
  */
+import { isShoalError } from '#lib/errors';
 import type { Platform } from '../../images/registry-client/platform.ts';
 import { BuildOutput, type Line } from '../buildah/output.ts';
 import type { StepNetwork } from './command.ts';
+import { reviewCopy } from './copy/overwrites.ts';
+import { stepError } from './errors.ts';
 import type { BuildHost } from './host.ts';
 import { historyOf } from './image-document.ts';
-import { hashOf } from './literal.ts';
+import { copyText, hashOf } from './literal.ts';
 import type { PlannedStep } from './plan.ts';
 import type { Progress } from './progress.ts';
 import type { Runtime } from './runtime.ts';
@@ -37,6 +40,7 @@ export interface ChainOptions {
   readonly name: string;
   readonly platform: Platform;
   readonly usesCache: boolean;
+  readonly squashes: boolean;
 }
 
 export interface ChainState {
@@ -53,6 +57,12 @@ export interface Needs {
   readonly network?: StepNetwork;
   /** The directory that ADD reads. */
   readonly context?: string;
+}
+
+/** Lines that must run again, and the image before them. */
+interface Repeat {
+  readonly image: string;
+  readonly lines: Line[];
 }
 
 export const scratch = 'scratch';
@@ -91,6 +101,12 @@ export class Chain {
     this.#needs = { ...this.#needs, ...needs };
   }
 
+  /** Call it before a command, which must not run twice or see a file in the wrong place. */
+  async settleCopies(): Promise<void> {
+    const mayRepeat = this.#lines.some(({ copy }) => copy?.mayBeFile);
+    if (mayRepeat && !this.#options.squashes) await this.flush();
+  }
+
   /**
    * Returns the key under which buildah caches the next command. The generation is found without the
    * copied files and the name of the stage, so that no change of those leads back to an older result.
@@ -126,8 +142,7 @@ export class Chain {
 
   /** Runs the collected lines. */
   async flush(): Promise<ChainState> {
-    const [first] = this.#lines;
-    if (first !== undefined) await this.#run(first.step);
+    while (this.#lines[0] !== undefined) await this.#run(this.#lines[0].step);
     return { image: this.#image, user: this.user, origins: [...this.#origins] };
   }
 
@@ -156,6 +171,7 @@ export class Chain {
     const from = { text: `FROM ${this.#image}`, step: first, isHidden: true };
     const lines = [...this.#helpers, from, ...this.#lines];
     const output = new BuildOutput(lines, progress);
+    let repeat: Repeat | undefined;
     const call = {
       ...{ platform: this.#options.platform, secrets, agents, output },
       text: lines.map(({ text }) => `${text}\n`).join(''),
@@ -164,6 +180,10 @@ export class Chain {
       network: this.#needs.network,
       runtime: runtime.program,
       shared: [...shelf.mounts, ...runtime.shared],
+      review: async (): Promise<boolean> => {
+        repeat = await this.#review(output.results);
+        return repeat === undefined;
+      },
     };
     try {
       this.#image = await host.build(call);
@@ -172,6 +192,41 @@ export class Chain {
       for (const event of progress.only(output.current.step)) await host.report(event);
       throw error;
     }
-    [this.#lines, this.#helpers, this.#needs] = [[], [], {}];
+    if (repeat === undefined) [this.#lines, this.#helpers, this.#needs] = [[], [], {}];
+    else [this.#image, this.#lines] = [repeat.image, repeat.lines];
+  }
+
+  /** Finds the first copy that has gone to a link instead of its target. */
+  async #review(results: ReadonlyMap<Line, string>): Promise<Repeat | undefined> {
+    const { host } = this.#tools;
+    if (this.#lines.every(({ copy }) => copy === undefined)) return undefined;
+    const images = await host.layersOf(this.#lines.map((line) => results.get(line) ?? ''));
+    for (const [index, line] of this.#lines.entries()) {
+      const { copy, step } = line;
+      const image = index === 0 ? this.#image : images[index - 1]?.id;
+      const layers = images[index]?.directories;
+      if (copy === undefined || image === scratch) continue;
+      if (image === undefined || layers === undefined) {
+        const text = "what this step replaces was not checked: buildah's layers cannot be read";
+        await host.report({ kind: 'warning', text, line: step.line });
+        continue;
+      }
+      const destination = await reviewCopy({
+        layers,
+        file: copy.mayBeFile ? copy.destination : undefined,
+        withEarlier: (work) => host.withFiles(image, work),
+      }).catch((error: unknown) => {
+        throw isShoalError(error, 'invalid_argument') ? stepError(step, error.message) : error;
+      });
+      if (destination === undefined) continue;
+      const moved = { ...copy, destination, mayBeFile: false };
+      const lines = [
+        { ...line, text: copyText(moved), copy: moved },
+        ...this.#lines.slice(index + 1),
+      ];
+      // Their steps have been announced.
+      return { image, lines: lines.map((each) => ({ ...each, isHidden: true })) };
+    }
+    return undefined;
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { Platform } from '../../images/registry-client/platform.ts';
 import type { SharedPath } from '../buildah/sandbox.ts';
+import type { ImageLayers } from '../buildah/storage.ts';
 import type { BuildContext } from '../context/context.ts';
 import type { BuildEvent, Report } from '../types.ts';
 import type { ImageDocument } from './image-document.ts';
@@ -36,6 +37,8 @@ export interface BuildahCall {
   /** What buildah must see besides the paths above. */
   readonly shared: readonly SharedPath[];
   readonly output: OutputReader;
+  /** Is called if buildah has run and kept each step. Returns whether the result is right. */
+  readonly review: () => Promise<boolean>;
 }
 
 export interface Repository {
@@ -68,6 +71,8 @@ export interface BuildHost {
   generation(step: string, renews: boolean): Promise<string | undefined>;
   /** Returns the id of the image. */
   build(call: BuildahCall): Promise<string>;
+  /** Takes the beginnings of ids. Undefined for an image whose layers cannot be found. */
+  layersOf(ids: readonly string[]): Promise<readonly (ImageLayers | undefined)[]>;
   documentOf(id: string): Promise<ImageDocument>;
   /** Adds an image whose layers the cache has already, and returns its id. Idempotent. */
   store(document: ImageDocument): Promise<string>;

@@ -96,6 +96,7 @@ export async function addCommand(
 ): Promise<void> {
   const { args, directory, user, network, mounts } = command;
   const { step, chain, runtime } = deps;
+  await chain.settleCopies();
   await chain.require({ network });
   const [flags, contentKeys] = await flagsOf(command, deps);
   const key = await chain.commandKey(

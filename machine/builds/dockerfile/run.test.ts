@@ -140,6 +140,11 @@ describe('what buildah gets of a Dockerfile', () => {
     assert.equal(new Set(await Promise.all(texts)).size, 2);
   });
 
+  test('--chown with an empty user or group → 0, as in BuildKit', async () => {
+    const text = await textOf('COPY --chown=app: . /\nCOPY --chown=:app . /', {});
+    assert.deepEqual(text.match(/--chown=\S+/g), ['--chown=app:0', '--chown=0:app']);
+  });
+
   test('--link with the name of an owner → copies onto the layers that know the name', async () => {
     const basesOf = async (owner: string): Promise<string[]> => {
       const recording = await record(`FROM a\nCOPY --link --chown=${owner} . /app`);

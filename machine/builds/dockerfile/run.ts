@@ -95,9 +95,9 @@ class Stages {
   async build(stage: PlannedStage): Promise<void> {
     const { host, progress } = this.#tools;
     const { from, base, steps, platform } = stage;
-    const { usesCache, uncachedStages } = this.#request;
+    const { usesCache, uncachedStages, squashes = false } = this.#request;
     const isUncached = uncachedStages.some((name) => name.toLowerCase() === stage.name);
-    const options = { name: stage.name, platform, usesCache: usesCache && !isUncached };
+    const options = { name: stage.name, platform, squashes, usesCache: usesCache && !isUncached };
     for (const event of progress.upTo(from)) await host.report(event);
     const chain = new Chain(await this.#startOf(base), options, this.#tools);
     const root = base.kind === 'files' ? await this.#rootOf(base) : undefined;

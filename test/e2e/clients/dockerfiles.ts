@@ -66,7 +66,25 @@ async function failingStep(): Promise<void> {
   assert.match(stderr, /RUN failed on line 4: exec: "nope": executable file not found in \$PATH\n/);
 }
 
+async function occupiedDestinations(): Promise<void> {
+  const text = `FROM busybox
+    RUN mkdir -p /d/Dockerfile && touch /d/old && ln -s old /d/link && ln -s d/new /dangling
+    COPY --chown=nobody: Dockerfile /dangling
+    COPY Dockerfile /d/link
+    RUN cmp /d/new /d/old && stat -c '%F %g' /d/new /d/link | xargs
+    COPY Dockerfile /d/`;
+  const context = await writeDockerfile(text);
+  const { code, stderr } = await docker('m1', ['build', context]);
+  assert.equal(code, 1);
+  assert.equal(stderr.match(/^#\d+ \S+ regular file 0 symbolic link 0$/gm)?.length, 1, stderr);
+  const refusal = /COPY failed on line 6: a file cannot replace the directory \/d\/Dockerfile/;
+  assert.match(stderr, refusal);
+  // The cache has the layer now.
+  assert.match((await docker('m1', ['build', context])).stderr, refusal);
+}
+
 export function dockerfiles(): void {
+  it('COPY of a file to a link → follows it; over a directory → refused', occupiedDestinations);
   it('here-documents, mounts, volumes and flags of COPY → BuildKit’s image', sameAsBuildKit);
   it('a command that does not exist → the error has its line and the reason', failingStep);
 }

@@ -101,7 +101,16 @@ async function addPieces(pieces: readonly Piece[], copy: Copy, deps: StepDeps): 
       line = { ...line, from: chain.addHelper({ text, step }), paths: ['/'] };
     }
     const origin = copy.from || 'the build context';
-    chain.add({ text: copyText(line), step, origin, isHidden: index < groups.length - 1 });
+    const mayBeFile = group.kind !== 'directory' && !destination.endsWith('/');
+    // In BuildKit, too, an archive replaces whatever is in its way.
+    const review = group.kind === 'archive' ? {} : { copy: { ...line, mayBeFile } };
+    chain.add({
+      text: copyText(line),
+      step,
+      origin,
+      isHidden: index < groups.length - 1,
+      ...review,
+    });
   }
 }
 

@@ -46,9 +46,12 @@ function destinationOf(word: string, directory: string): string {
   return isDirectory ? posix.join(path, '/') : path;
 }
 
-/** Errors: invalid_argument unless buildah takes the name literally. */
+/**
+ * As in BuildKit, an empty name next to the colon means 0. Errors: invalid_argument unless buildah
+ * takes the name literally.
+ */
 export function requireOwner(owner: string): string {
-  if (/^[\w.@+:-]*$/.test(owner)) return owner;
+  if (/^[\w.@+:-]*$/.test(owner)) return owner.replace(/^:/, '0:').replace(/:$/, ':0');
   throw refusal(`invalid user ${owner}: want USER or USER:GROUP, as names or numbers`);
 }
 

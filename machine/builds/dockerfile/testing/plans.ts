@@ -94,6 +94,7 @@ export async function record(text: string, given: Given = {}): Promise<Recording
       }
       return hashOf(call.text);
     },
+    layersOf: async () => [],
     // Each call has made one layer.
     documentOf: async () => ({
       ...documentOf(given.base),
