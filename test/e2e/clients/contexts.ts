@@ -66,6 +66,7 @@ async function changingDirectory(): Promise<void> {
   // After a restart, buildah itself has to choose among the results of each step.
   await lab.lab('kill', host);
   await lab.lab('start', host);
+  await waitFor('the daemon', 60_000, () => lab.get(host, '/images/json'));
   assert.equal((await build())[1], uncached);
 }
 
