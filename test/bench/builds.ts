@@ -5,11 +5,13 @@
 import { spawnSync } from 'node:child_process';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
 import { must } from '#lib/assert';
 import { mustRun } from '../e2e/support/command.ts';
 import { Lab } from '../e2e/support/lab.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';
+import { waitFor } from '../e2e/support/wait.ts';
 import { ratioAtMost } from '../measure/goal.ts';
 import type { BenchOptions } from '../measure/options.ts';
 import { type Metric, renderReport } from '../measure/report.ts';
@@ -23,8 +25,10 @@ import { until } from './until.ts';
 
 const host = 'm1';
 const roundsDefault = 11;
+const restartsMax = 5;
 const buildMs = 900_000;
-const probePeriodMs = 20;
+/** More pings would be a large part of the processor time of the daemon. */
+const probePeriodMs = 100;
 
 /** Has the usual shape: dependencies first, then the sources. */
 const tenSteps = `FROM busybox
@@ -44,6 +48,7 @@ const directFlags = ['--layers', '--format=docker', '--pull=never', '--network=n
 
 const rebuilds: readonly Metric[] = [
   { id: 'cached', what: 'cached rebuild of ten steps', unit: 's', goal: ratioAtMost(1.5) },
+  { id: 'restarted', what: 'cached rebuild after a restart of the daemon', unit: 's' },
   { id: 'changed', what: 'rebuild after a change of the source', unit: 's' },
   { id: 'client', what: 'rebuild: the start of the client alone', unit: 's' },
 ];
@@ -62,6 +67,8 @@ const costs = [
   ['growth of memory', 'MB'],
   ['processor time of the daemon', 's'],
   ['slowest answer to a ping', 'ms'],
+  // If this is as long, the benchmark or the whole machine has stalled, not the daemon.
+  ['longest pause of the benchmark', 'ms'],
 ] as const;
 
 const passes = ['first', 'unchanged'];
@@ -99,6 +106,14 @@ class Bench {
       for (const { samples, run } of sides) samples.add({ cached: await this.#time(run) });
       this.own.add({ client: await this.#time(() => this.#docker('buildx', 'version')) });
     }
+    // The daemon has forgotten its results and loads the builder's code, so it runs buildah.
+    for (let round = 0; round < Math.min(rounds, restartsMax); round++) {
+      await this.#settle();
+      await this.lab.lab('stop', host);
+      await this.lab.lab('start', host);
+      await waitFor('the daemon', stepMs, () => this.lab.get(host, '/images/json'));
+      for (const { samples, run } of sides) samples.add({ restarted: await this.#time(run) });
+    }
     for (let round = 0; round < rounds; round++) {
       await change(`round ${round}`);
       for (const { samples, run } of sides) samples.add({ changed: await this.#time(run) });
@@ -125,8 +140,15 @@ class Bench {
       const built = this.#docker('build', '--quiet', context).finally(() => {
         isDone = true;
       });
-      await Promise.all([built, probe()]);
-      const values = [peakMB - startMB, (cpuMs(pids) - startMs) / 1000, slowestMs];
+      const pauses = monitorEventLoopDelay();
+      pauses.enable();
+      await Promise.all([built, probe()]).finally(() => pauses.disable());
+      const values = [
+        peakMB - startMB,
+        (cpuMs(pids) - startMs) / 1000,
+        slowestMs,
+        pauses.max / 1e6,
+      ];
       for (const [index, [cost]] of costs.entries()) {
         this.own.add({ [`${title}, ${pass}: ${cost}`]: values[index] ?? 0 });
       }
