@@ -83,8 +83,4 @@ export class Results {
     const [oldest = ''] = this.#ids.keys();
     if (this.#ids.size > resultsMax) this.#ids.delete(oldest);
   }
-
-  clear(): void {
-    this.#ids.clear();
-  }
 }
