@@ -62,7 +62,7 @@ describe('mounts of RUN', () => {
 
   test('a source with the characters of a pattern → is copied under another name', async () => {
     const lines = linesIn(await confine('RUN --mount=from=tools,source=[id],target=/m x'));
-    assert.equal(lines[1], 'COPY --from=files ["/0","/source"]');
+    assert.equal(lines[1], 'COPY --from=files ["/#","/source"]');
   });
 
   test('a relative target → below the working directory, and only the runtime knows it', async () => {
