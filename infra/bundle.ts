@@ -51,7 +51,7 @@ for (const file of outputFiles) save(file);
 const isPortable = process.argv.includes('--all-architectures');
 for (const architecture of architectures.filter((each) => isPortable || each === process.arch)) {
   const path = join(dist, 'native', `koffi-${architecture}.node`);
-  save({ path, contents: nativeBinary(root, architecture) });
+  save({ path, contents: readFileSync(nativeBinary(root, architecture)) });
 }
 const dashboard = await bundleDashboard(root);
 const assets = join(dist, 'dashboard');

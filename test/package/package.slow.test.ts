@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { architectures, nativeBinary } from '#infra/bundle-native';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The package has 26 files and 2.0 MB. More means that something has slipped in. */
-const filesMax = 33;
-const packageBytesMax = 2_500_000;
+/** The package has 30 files and 2.9 MB. More means that something has slipped in. */
+const filesMax = 36;
+const packageBytesMax = 3_500_000;
 const commandDeadlineMs = 60_000;
 
 describe('npm package', () => {
@@ -27,6 +28,8 @@ describe('npm package', () => {
   }
 
   before(async () => {
+    // The commands below have no settings for a registry.
+    for (const architecture of architectures) nativeBinary(root, architecture);
     await run('npm', ['pack', '--pack-destination', folder], root);
     tarball = join(folder, readdirSync(folder).find((name) => name.endsWith('.tgz')) ?? '');
     await run('npm', ['install', '--global', '--offline', '--prefix', prefix, tarball]);
@@ -42,6 +45,8 @@ describe('npm package', () => {
       files.filter((name) => name.endsWith('.ts') || /(^|\/)(test|node_modules)\//.test(name)),
       [],
     );
+    const binaries = files.filter((name) => name.endsWith('.node')).sort();
+    assert.deepEqual(binaries, ['dist/native/koffi-arm64.node', 'dist/native/koffi-x64.node']);
     assert.ok(files.length <= filesMax, `${files.length} files: ${files.join(' ')}`);
     assert.ok(statSync(tarball).size <= packageBytesMax, `${statSync(tarball).size} bytes`);
   });
