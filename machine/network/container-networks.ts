@@ -24,7 +24,7 @@ import { connectedInterface, containerNamespace, shortId, shortIdOfNamespace } f
 import { type Attachment, NodeNetwork } from './network.ts';
 import type { ContainerLink } from './overlay/overlays.ts';
 import { Overlays } from './overlay/overlays.ts';
-import { RepairSchedule } from './repair-schedule.ts';
+import { RepairSchedule, type ScheduledRepair } from './repair-schedule.ts';
 import type { ResolverNetworks } from './resolver/node-resolver.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
@@ -49,6 +49,9 @@ export class ContainerNetworks {
   readonly #probes: NodeProbes;
   readonly #reconcileLoop: ReconcileLoop;
   readonly #pace: TablePace;
+  readonly #repairs: RepairSchedule;
+  /** Makes the gateway's namespace follow the address blocks; undefined until the start. */
+  #routing: ScheduledRepair | undefined;
   readonly #verifier: Verifier;
   readonly #changeMonitor: ChangeMonitor;
   /** By short container id. */
@@ -62,6 +65,7 @@ export class ContainerNetworks {
   constructor(options: ContainerNetworksOptions, deps: ContainerNetworksDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#repairs = deps.repairs ?? new RepairSchedule(deps);
     const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
     const executor = new NetworkExecutor(options, { ...deps, beginWrite });
     const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
@@ -75,8 +79,7 @@ export class ContainerNetworks {
       ...deps,
       beginWrite,
       announced: () => this.#mesh.ownAddresses(),
-      checkPeriodMs: () => this.#changeMonitor.periodMs,
-      onRepaired: () => this.#verifier.wake(),
+      onBlocksChanged: () => this.#routing?.wake(),
     });
     this.#wireguard = new NodeWireguard(options.nodeId, options.encryption, shared);
     this.#overlays = new Overlays(options, { ...shared, wireguard: this.#wireguard });
@@ -104,14 +107,14 @@ export class ContainerNetworks {
         warnings: () => [...this.#mesh.warnings, ...this.#probes.pathWarnings],
         overlayWarnings: (table) => this.#probes.pathWarningsOf(table),
         measurePaths: () => this.#probes.measurePaths(),
-        gateway: async (checkNow) => [
-          ...(await this.#gateway.findings(checkNow)),
+        gateway: async () => [
+          ...(await this.#gateway.findings()),
           describeVerification(await this.#mesh.reconciler.verify()),
         ],
       },
       {
         ...deps,
-        repairs: deps.repairs ?? new RepairSchedule(deps),
+        repairs: this.#repairs,
         checkPeriodMs: () =>
           this.#wireguard.needsFrequentChecks ? checkPeriodMs : this.#changeMonitor.periodMs,
       },
@@ -129,7 +132,7 @@ export class ContainerNetworks {
       () => this.#wireguard.change(),
       () => this.#overlays.start(),
     ]);
-    this.#gateway.start();
+    this.#routing = this.#repairs.add({ run: () => this.#gateway.ensureSandbox() });
     this.#probes.setTables(this.#deps.tables.tables());
     this.#probes.start();
     this.#wireguard.start();
@@ -144,7 +147,7 @@ export class ContainerNetworks {
     this.#probes.stop();
     await Promise.all([this.#reconcileLoop.stop(), this.#verifier.stop()]);
     await this.#wireguard.stop();
-    await this.#gateway.stop();
+    await this.#routing?.remove();
   }
 
   /** The gateway network of this node. */

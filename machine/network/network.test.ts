@@ -47,11 +47,10 @@ function bench(containerRoutes: readonly { readonly dst: string; readonly dev: s
 test('network: restart of the daemon → keeps the routes to running containers', async () => {
   const { network, linesWith } = bench();
   await network.recover();
-  network.start();
+  await network.ensureSandbox();
   await network.attach('a'.repeat(64));
   assert.ok(linesWith('link set up0 up').length > 0, 'the node’s side was written');
   assert.deepEqual(linesWith('route delete'), []);
-  await network.stop();
 });
 
 test('network: restart of the daemon → knows containers before they are attached again', async () => {
@@ -67,7 +66,7 @@ test('network: restart of the daemon → knows containers before they are attach
 test('network: block for standalone containers → chosen again for the first one, no route before', async () => {
   const { network, linesWith } = bench();
   await network.recover();
-  network.start();
+  await network.ensureSandbox();
   await network.attach('a'.repeat(64));
   assert.deepEqual(linesWith('route replace 172.'), []);
   // The first free block has been taken meanwhile.
@@ -75,5 +74,4 @@ test('network: block for standalone containers → chosen again for the first on
   assert.match(address.v4, /^172\.18\./);
   const routes = freeBlocks.map((block) => linesWith(`route replace ${block} `).length);
   assert.deepEqual(routes, [0, 1]);
-  await network.stop();
 });

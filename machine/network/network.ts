@@ -7,7 +7,6 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { ReconcileLoop } from '#lib/reconcile-loop';
 import { asRepaired } from '#proto/model/mesh/verification';
 import {
   type AddressSource,
@@ -33,8 +32,6 @@ import type {
   PublishedPort,
   Reach,
 } from './types.ts';
-import { checkPeriodMs, firstCheckMs } from './verify/change-monitor.ts';
-import { NextCheck } from './verify/next-check.ts';
 
 export interface NodeNetworkOptions extends GatewayOptions {
   readonly nodeId: string;
@@ -53,10 +50,8 @@ export interface NodeNetworkDeps
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Called after a repair: parts that depend on the repaired one may need repair, too. */
-  readonly onRepaired?: () => void;
-  /** Time between two comparisons with the kernel. */
-  readonly checkPeriodMs?: () => number;
+  /** Called when the routes must follow a change of the address blocks: call `ensureSandbox`. */
+  readonly onBlocksChanged?: () => void;
 }
 
 /** A container's namespace, address and ports. */
@@ -86,8 +81,6 @@ export class NodeNetwork {
   readonly #repaired = new Set<string>();
   /** What the last round could not repair. */
   #remaining: readonly string[] = [];
-  readonly #repairLoop: ReconcileLoop;
-  readonly #nextCheck: NextCheck;
 
   constructor(options: NodeNetworkOptions, deps: NodeNetworkDeps) {
     this.#options = options;
@@ -106,11 +99,9 @@ export class NodeNetwork {
       exclusive: (id, work) => this.#mutex.run(id, work),
       onSandboxRemoved: () => this.resolverSockets.namespaceRemoved(),
     });
-    this.#nextCheck = new NextCheck(deps.clock);
-    this.#repairLoop = new ReconcileLoop({ ...deps, round: () => this.#repairRound() });
   }
 
-  /** Finds what an earlier run left. Call it once, before `start`. */
+  /** Finds what an earlier run left. Call it once, before anything else. */
   async recover(): Promise<void> {
     for (const endpoint of await readPatiently(() =>
       findEndpoints(this.#options, this.#deps.run),
@@ -126,14 +117,9 @@ export class NodeNetwork {
     await this.#addresses.renewLocalBlock();
   }
 
-  /** Starts the repair loop. */
-  start(): void {
-    this.#nextCheck.postpone(firstCheckMs);
-    this.#repairLoop.start();
-  }
-
-  async stop(): Promise<void> {
-    await this.#repairLoop.stop();
+  /** Creates or updates the gateway's namespace, as soon as the node has an address block. */
+  async ensureSandbox(): Promise<void> {
+    if (this.#hasBlock) await this.#gateway.ensureSandbox();
   }
 
   /** The node's address block for tasks; undefined until the managers have sent it. */
@@ -148,7 +134,7 @@ export class NodeNetwork {
 
   #blocksChanged(): void {
     this.#gateway.invalidateSandbox();
-    this.#repairLoop.wake();
+    this.#deps.onBlocksChanged?.();
   }
 
   /** Sets what the managers say about the other nodes. Resolves when the node's rules match it. */
@@ -257,11 +243,11 @@ export class NodeNetwork {
     });
   }
 
-  /** Problems and repairs since the last call. With `checkNow` it runs a round first. */
-  async findings(checkNow: boolean): Promise<readonly string[]> {
+  /** Runs a round. Resolves to its problems, and to the repairs since the last call. */
+  async findings(): Promise<readonly string[]> {
     const problems: string[] = [];
     try {
-      if (checkNow) await this.reconcile();
+      await this.reconcile();
     } catch (error) {
       if (!isShoalError(error)) throw error;
       problems.push(explain(error));
@@ -403,20 +389,6 @@ export class NodeNetwork {
   #attachmentOf({ containerId, address, ports }: Endpoint): Attachment {
     const name = containerNamespace(this.#options.namespacePrefix, containerId);
     return { containerId, netnsPath: `${this.#options.netnsDirectory}/${name}`, address, ports };
-  }
-
-  /** Returns when the next round is due. */
-  async #repairRound(): Promise<number> {
-    const { clock, onRepaired } = this.#deps;
-    const periodMs = this.#deps.checkPeriodMs?.() ?? checkPeriodMs;
-    if (!this.#hasBlock) return clock.now() + periodMs;
-    if (!this.#nextCheck.isDue) {
-      await this.#gateway.ensureSandbox();
-      return this.#nextCheck.dueAtMs;
-    }
-    this.#nextCheck.postpone(periodMs);
-    if ((await this.reconcile()).length > 0) onRepaired?.();
-    return this.#nextCheck.dueAtMs;
   }
 }
 

@@ -16,12 +16,12 @@ async function withVerifier(
   story: (bench: {
     readonly verifier: Verifier;
     readonly clock: FakeClock;
-    readonly checks: boolean[];
+    readonly checks: () => number;
     readonly reports: () => number;
   }) => Promise<void>,
 ): Promise<void> {
   const clock = new FakeClock();
-  const checks: boolean[] = [];
+  let checks = 0;
   let reports = 0;
   const verifier = new Verifier(
     {
@@ -36,8 +36,8 @@ async function withVerifier(
       warnings: () => [],
       overlayWarnings: () => [],
       measurePaths: async () => [],
-      gateway: async (checkNow) => {
-        checks.push(checkNow);
+      gateway: async () => {
+        checks++;
         return [];
       },
       ...parts,
@@ -59,18 +59,18 @@ async function withVerifier(
   verifier.start();
   await clock.advanceAsync(firstCheckMs);
   try {
-    await story({ verifier, clock, checks, reports: () => reports });
+    await story({ verifier, clock, checks: () => checks, reports: () => reports });
   } finally {
     await verifier.stop();
   }
   assert.equal(clock.pendingCount, 0, 'nothing is left behind');
 }
 
-test('verifier: not asked → periodic checks, which leave the gateway network to itself', () =>
+test('verifier: not asked → periodic checks', () =>
   withVerifier({}, async ({ clock, checks, reports }) => {
-    assert.deepEqual(checks, [false]);
+    assert.equal(checks(), 1);
     await clock.advanceAsync(periodMs);
-    assert.deepEqual(checks, [false, false]);
+    assert.equal(checks(), 2);
     assert.equal(reports(), 2);
   }));
 
@@ -86,13 +86,13 @@ test('verifier: wall clock set back → checks continue', () =>
     const before = clock.now.bind(clock);
     clock.now = () => before() - 3_600_000;
     await clock.advanceAsync(2 * periodMs);
-    assert.deepEqual(checks, [false, false, false]);
+    assert.equal(checks(), 3);
   }));
 
 test('verifier: request of a manager → checks everything at once', () =>
   withVerifier({}, async ({ verifier, checks }) => {
     const [first, second] = await Promise.all([verifier.request(), verifier.request()]);
-    assert.deepEqual(checks, [false, true], 'requests share a check');
+    assert.equal(checks(), 2, 'requests share a check');
     assert.equal(first.get('secret'), 'route missing');
     assert.deepEqual(second, first);
   }));

@@ -30,8 +30,8 @@ export interface VerifiedParts {
   encryption(): Promise<string>;
   /** Id of the gateway network; undefined until the managers have sent it. */
   gatewayId(): string | undefined;
-  /** Faults of gateway network and mesh since the last call. With `checkNow` it compares first. */
-  gateway(checkNow: boolean): Promise<readonly string[]>;
+  /** Checks the gateway network and the mesh. */
+  gateway(): Promise<readonly string[]>;
   /** Problems of the gateway network that only a person can solve. */
   warnings(): readonly string[];
   /** Such problems of an overlay. */
@@ -83,12 +83,7 @@ export class Verifier {
     this.#requested?.reject(new ShoalError('unavailable', 'the agent stops'));
   }
 
-  /** Checks as soon as possible. */
-  wake(): void {
-    this.#repair?.wake();
-  }
-
-  /** Runs a full check. Resolves to false if something could not be repaired. */
+  /** Runs a check. Resolves to false if something could not be repaired. */
   async check(): Promise<boolean> {
     if (this.#isStopped) return true;
     this.#prompted ??= deferred();
@@ -101,7 +96,7 @@ export class Verifier {
     return this.#withWarnings(this.#findings, []);
   }
 
-  /** For managers: the findings of a full check that begins after this call, and recent repairs. */
+  /** For managers: the findings of a check that begins after this call, and recent repairs. */
   async request(): Promise<Findings> {
     this.#requested ??= deferred();
     this.#repair?.wake();
@@ -120,15 +115,12 @@ export class Verifier {
     return new Map([...findings].map(([id, own]) => [id, joinTexts([...warningsOf(id), own])]));
   }
 
-  /**
-   * Compares and repairs all networks. The gateway network has a repair loop of its own; it is
-   * compared here only with `checkNow`.
-   */
-  async verify(checkNow = false): Promise<Findings> {
+  /** Compares and repairs all networks. */
+  async verify(): Promise<Findings> {
     const { log, tables } = this.#deps;
     const parts = this.#parts;
     // The gateway network goes first: it restores the names of the containers' namespaces.
-    const gateway = joinTexts(await parts.gateway(checkNow));
+    const gateway = joinTexts(await parts.gateway());
     const own = [...(await parts.overlays()), ...(await this.#lans())];
     const found = new Map(own.map(([id, text]) => [id, joinTexts([text])]));
     await this.#addEncryption(found);
@@ -154,8 +146,7 @@ export class Verifier {
     const [request, prompt] = [this.#requested, this.#prompted];
     this.#requested = undefined;
     this.#prompted = undefined;
-    const isFull = request !== undefined || prompt !== undefined;
-    await this.verify(isFull).catch((error: unknown) => {
+    await this.verify().catch((error: unknown) => {
       request?.reject(error);
       prompt?.resolve(false);
       throw error;

@@ -129,12 +129,11 @@ before(async () => {
   );
   network = new NodeNetwork(networkOptions, networkDeps);
   await network.recover();
-  network.start();
+  await network.ensureSandbox();
 });
 
 after(async () => {
   if (!isRoot) return;
-  await network.stop();
   const names = (await must('ip', ['netns', 'list'])).split('\n').map((line) => line.split(' ')[0]);
   for (const name of names) {
     if (name?.startsWith(prefix)) await must('ip', ['netns', 'delete', name]);
@@ -281,10 +280,9 @@ test(
 
 test('network: agent restarted → recovers endpoints and ports', options, async () => {
   const before = network.find(one);
-  await network.stop();
   network = new NodeNetwork(networkOptions, networkDeps);
   await network.recover();
-  network.start();
+  await network.ensureSandbox();
   assert.deepEqual(await network.attach(one), before, 'also before any manager was heard');
   const server = await serve(namespaceOf(one), 80);
   try {
