@@ -3,6 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { deferred } from '#lib/signal';
@@ -96,7 +97,13 @@ class Bench {
       this.programs++;
       return this.runCommand(...command);
     };
-    const shared = { clock: this.clock, random: seededRandom(1), log: nullLogger, runCommand };
+    const shared = {
+      disk: systemDisk,
+      clock: this.clock,
+      random: seededRandom(1),
+      log: nullLogger,
+      runCommand,
+    };
     this.machine = await openBareMachine(places, {
       ...shared,
       runtime: this.runtime,

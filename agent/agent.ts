@@ -223,9 +223,14 @@ export class Agent {
 
   async #startWorker(networks: ContainerNetworks): Promise<Parts> {
     const deps = this.#deps;
-    const file = await TaskFile.open(join(this.#options.dataRoot, 'worker', 'tasks'), deps.log);
-    const executor = new ContainerExecutor(this.#options, {
+    const file = await TaskFile.open(
+      deps.disk,
+      join(this.#options.dataRoot, 'worker', 'tasks'),
+      deps.log,
+    );
+    const executor = new ContainerExecutor({
       ...deps,
+      taskFiles: deps.machine.taskFiles,
       network: networks,
       dependencies: this.#dependencies,
       describeNode: () => this.description,

@@ -1,5 +1,7 @@
 /** What an agent needs from the program that runs it. */
+
 import type { Clock } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
@@ -39,7 +41,8 @@ export interface AgentOptions {
 }
 
 /** The parts of the machine that an agent uses. */
-export interface AgentMachine extends Pick<Machine, 'networks' | 'volumes' | 'volumeArchives'> {
+export interface AgentMachine
+  extends Pick<Machine, 'networks' | 'volumes' | 'volumeArchives' | 'taskFiles'> {
   readonly runtime: Runtime;
   readonly containers: { readonly files: ContainerFiles };
   readonly standalone: { readonly presence: Presence };
@@ -49,10 +52,11 @@ export interface AgentDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly disk: Disk;
   readonly machine: AgentMachine;
   /** What is wrong on this node; it becomes part of the node's description. */
   readonly conditions?: NodeConditions;
-  readonly disk?: NodeDisk;
+  readonly diskWatch?: NodeDisk;
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly connect: Connect;

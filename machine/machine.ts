@@ -2,6 +2,7 @@
  * One host, with or without a swarm: its runtime, containers, images, volumes, builds and networks.
  * The daemon opens it once, for both the API and the agent.
  */
+
 import { hostname } from 'node:os';
 import { syncFileSystem } from '#lib/files/sync';
 import type { Task } from '#proto/gen/swarm';
@@ -14,6 +15,7 @@ import type { NodeDefaults } from './containers/defaults.ts';
 import { type BridgeStatus, bridgesOf } from './containers/standalone/on-bridges.ts';
 import { Standalone } from './containers/standalone/standalone.ts';
 import type { StandaloneRecord } from './containers/standalone/types.ts';
+import { TaskFiles } from './containers/task-files.ts';
 import { nodePlatform } from './images/registry-client/platform.ts';
 import { LocalRegistry } from './images/registry-server/local-registry.ts';
 import type { ContainerStatus } from './network/attachment/container-status.ts';
@@ -56,6 +58,7 @@ export class Machine {
   readonly containers: NodeContainers;
   /** The containers of `docker run`. */
   readonly standalone: Standalone;
+  readonly taskFiles: TaskFiles;
   readonly localRegistry: LocalRegistry;
   readonly builds: Builds;
   readonly #unmounter: VolumeUnmounter;
@@ -96,6 +99,7 @@ export class Machine {
     this.volumeArchives = new VolumeArchives({ ...all, tasks, sync: syncFileSystem });
     const holdVolumes = (names: readonly string[]) => volumes.hold(names);
     this.containers = new NodeContainers({ ...all, holdVolumes, own: standalone });
+    this.taskFiles = new TaskFiles(options, all);
     const localRegistry = new LocalRegistry({ ...deps, content: runtime.content });
     this.localRegistry = localRegistry;
     const { images, imageTransfers } = runtime;

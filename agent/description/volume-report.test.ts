@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { anonymousLabel, type Volume } from '#machine/volumes/volumes';
+import type { Volume } from '#machine/volumes/volumes';
 import { NodeDescription } from '#proto/gen/swarm';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
-import { volumeReportPeriodMs } from '#proto/model/volumes/report';
+import { anonymousLabel, volumeReportPeriodMs } from '#proto/model/volumes/report';
 import { Describer } from './describer.ts';
 import { reportedVolumes, VolumeReport } from './volume-report.ts';
 

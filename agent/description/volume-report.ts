@@ -2,20 +2,17 @@
  * Lists the node's named volumes for its description, so that managers know which node has the data
  * of a task. Volumes are read at the start and after changes, never periodically.
  */
+
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import {
-  anonymousLabel,
-  type LocalVolumes,
-  type Removal,
-  type Volume,
-} from '#machine/volumes/volumes';
+import type { LocalVolumes, Removal, Volume } from '#machine/volumes/volumes';
 import { createNodeVolume, type NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import { reportedVolumesBytesMax } from '#proto/model/limits';
 import { timestampOfMs } from '#proto/model/time';
 import { isNodeBound } from '#proto/model/volumes/node-bound';
 import {
+  anonymousLabel,
   mayHaveOptions,
   optionsDigest,
   reportedRemovalsBytesMax,

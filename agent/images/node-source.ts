@@ -2,15 +2,16 @@
  * Another node in the place of a registry, for one pull. If the node fails, the blob continues at
  * the same byte from another one.
  */
+
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
 import { mediaTypeOf } from '#machine/images/content/documents';
 import { documentBytesMax } from '#machine/images/registry-client/manifest';
-import {
-  type BlobPart,
-  type FetchedManifest,
-  type ImageSource,
-  sha256Digest,
+import type {
+  BlobPart,
+  FetchedManifest,
+  ImageSource,
 } from '#machine/images/registry-client/registry';
 import type { ImageLocation } from '#proto/gen/shoal';
 import type { ImageManagers, WantedImage } from './types.ts';
@@ -67,7 +68,7 @@ export class NodeSource implements ImageSource {
       chunks.push(chunk);
     }
     const bytes = Buffer.concat(chunks);
-    if (sha256Digest(bytes) === digest) return bytes;
+    if (`sha256:${sha256Hex(bytes)}` === digest) return bytes;
     throw new ShoalError('data_loss', `blob ${digest} is damaged: wrong size or digest`);
   }
 

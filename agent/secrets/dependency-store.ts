@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { SecretFile } from '#machine/containers/secret-files';
 import type {
   Assignment,
   AssignmentsMessage,
@@ -21,7 +22,6 @@ import {
 import type { DataSources, TemplateContext } from '#proto/model/template';
 import { expandData } from '#proto/model/template';
 import { AwaitedError } from '../task/temporary.ts';
-import type { ContainerFile } from './container-files.ts';
 import type { SavedDependencies } from './saved-dependencies.ts';
 
 const secretsDirectory = '/run/secrets';
@@ -107,7 +107,7 @@ export class DependencyStore {
    * Returns the files that a task's container needs. Throws an `AwaitedError` if one has not
    * arrived yet, and `invalid_argument` for a template that cannot be expanded.
    */
-  filesOf(spec: ContainerSpec, taskId: string, context: TemplateContext): ContainerFile[] {
+  filesOf(spec: ContainerSpec, taskId: string, context: TemplateContext): SecretFile[] {
     const sources = this.#sourcesOf(spec, taskId);
     const secrets = spec.secrets.flatMap(({ secretId, secretName, file }) => {
       if (file === undefined) return [];
@@ -197,7 +197,7 @@ function expanded(
   }
 }
 
-function containerFile(directory: string, file: FileTarget, data: Uint8Array): ContainerFile {
+function containerFile(directory: string, file: FileTarget, data: Uint8Array): SecretFile {
   return {
     target: posix.resolve(directory, file.name),
     data,

@@ -3,7 +3,8 @@
  * while no manager is reachable. Losing the file is harmless: managers send its content again.
  */
 import { join } from 'node:path';
-import { readIfExists, removeDurable, writeDurable } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
+import { removeDurable, writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { AssignmentsMessage } from '#proto/gen/swarm';
@@ -16,6 +17,7 @@ export interface Sealing {
 }
 
 export interface SavedDependenciesDeps {
+  readonly disk: Disk;
   readonly sealing: Sealing;
   readonly log: Logger;
 }
@@ -38,7 +40,7 @@ export class SavedDependencies {
   /** Returns undefined, and logs it, if the file cannot be read. */
   async read(): Promise<AssignmentsMessage | undefined> {
     try {
-      const content = await readIfExists(this.#path);
+      const content = await this.#deps.disk.read(this.#path);
       if (content === undefined) return AssignmentsMessage.create();
       if (content.subarray(0, header.length).equals(header)) {
         const sealed = content.subarray(header.length);
@@ -58,10 +60,10 @@ export class SavedDependencies {
   async write(message: AssignmentsMessage): Promise<boolean> {
     try {
       if (message.changes.length === 0) {
-        await removeDurable(this.#path);
+        await removeDurable(this.#deps.disk, this.#path);
       } else {
         const sealed = this.#deps.sealing.seal(AssignmentsMessage.encode(message));
-        await writeDurable(this.#path, Buffer.concat([header, sealed]));
+        await writeDurable(this.#deps.disk, this.#path, Buffer.concat([header, sealed]));
       }
       this.#isFailing = false;
       return true;

@@ -3,10 +3,9 @@
  * is killed at any moment thus restarts with tables at least as new as the state of the kernel, and
  * reverts none of it. The file is not synced, because a power failure also clears the kernel.
  */
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { makeDirectory, readIfExists } from '#lib/disk/durable-file';
+import { type Disk, type DiskFile, ownerOnly } from '#lib/disk/disk';
 import { withPath } from '#lib/disk/problem';
 import { TablesMessage } from '#proto/gen/shoal';
 
@@ -14,27 +13,34 @@ import { TablesMessage } from '#proto/gen/shoal';
 const headBytes = 8;
 
 export class TablesJournal {
+  readonly #disk: Disk;
   readonly #path: string;
-  #file: FileHandle | undefined;
+  #file: DiskFile | undefined;
+  /** The size of the open file, without a message that was not written completely. */
+  #bytes = 0;
   /** The last operation; the next one waits for it. */
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(path: string) {
+  constructor(disk: Disk, path: string) {
+    this.#disk = disk;
     this.#path = path;
   }
 
   /** Returns all complete messages, oldest first. */
   async read(): Promise<TablesMessage[]> {
-    const parts = await Promise.all([this.#rotatedPath, this.#path].map(readIfExists));
+    const paths = [this.#rotatedPath, this.#path];
+    const parts = await Promise.all(paths.map((path) => this.#disk.read(path)));
     return parts.flatMap((bytes) => (bytes === undefined ? [] : messagesIn(bytes)));
   }
 
   append(message: TablesMessage): Promise<void> {
     return this.#serialize(async () => {
-      this.#file ??= await this.#open();
-      await this.#file.writeFile(framed(TablesMessage.encode(message))).catch((error: unknown) => {
+      const file = this.#file ?? (await this.#open());
+      const frame = framed(TablesMessage.encode(message));
+      await file.write(this.#bytes, frame).catch((error: unknown) => {
         throw withPath(error, this.#path);
       });
+      this.#bytes += frame.length;
     });
   }
 
@@ -42,24 +48,32 @@ export class TablesJournal {
   rotate(): Promise<void> {
     return this.#serialize(async () => {
       // An earlier attempt to save the tables has failed: this one covers both files.
-      if ((await readIfExists(this.#rotatedPath)) !== undefined) return;
+      if ((await this.#disk.read(this.#rotatedPath)) !== undefined) return;
       await this.#close();
-      await rename(this.#path, this.#rotatedPath).catch(ignoreMissing);
+      await this.#disk.rename(this.#path, this.#rotatedPath).catch(ignoreMissing);
     });
   }
 
   /** Call once the tables are saved. */
   removeRotated(): Promise<void> {
-    return this.#serialize(() => rm(this.#rotatedPath, { force: true }));
+    return this.#serialize(() => this.#disk.remove(this.#rotatedPath));
   }
 
   close(): Promise<void> {
     return this.#serialize(() => this.#close());
   }
 
-  async #open(): Promise<FileHandle> {
-    await makeDirectory(dirname(this.#path), 0o700);
-    return open(this.#path, 'a', 0o600);
+  async #open(): Promise<DiskFile> {
+    await this.#disk.makeDirectory(dirname(this.#path), ownerOnly.directory);
+    const file = await this.#disk.open(this.#path, 'write');
+    try {
+      this.#bytes = await file.size();
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+    this.#file = file;
+    return file;
   }
 
   get #rotatedPath(): string {

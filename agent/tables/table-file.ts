@@ -3,7 +3,8 @@
  * forwarding rules and names. Managers can send the tables again, so an unreadable file is set
  * aside.
  */
-import { readIfExists, setAside, writeDurable } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
+import { setAside, writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { NetworkTable, TablePort } from '#proto/gen/shoal';
@@ -51,12 +52,12 @@ function completePorts({ ports }: { readonly ports?: readonly TablePort[] }): Ta
   return (ports ?? []).map(createTablePort);
 }
 
-export async function loadTables(path: string, log: Logger): Promise<Tables> {
+export async function loadTables(disk: Disk, path: string, log: Logger): Promise<Tables> {
   try {
-    const content = await readIfExists(path);
+    const content = await disk.read(path);
     return content === undefined ? new Map() : parseTables(content.toString());
   } catch (error) {
-    await setAside(path, log);
+    await setAside(disk, path, log);
     log.error('the saved network tables are damaged and set aside; managers send new ones', {
       path,
       err: explain(error),
@@ -65,6 +66,6 @@ export async function loadTables(path: string, log: Logger): Promise<Tables> {
   }
 }
 
-export async function saveTables(path: string, tables: Tables): Promise<void> {
-  await writeDurable(path, renderTables(tables));
+export async function saveTables(disk: Disk, path: string, tables: Tables): Promise<void> {
+  await writeDurable(disk, path, renderTables(tables));
 }

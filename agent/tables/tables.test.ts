@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -25,21 +23,21 @@ class Bench {
   readonly clock = new FakeClock();
   readonly manager = new FakeTables();
   readonly connected: string[] = [];
-  readonly directory: string;
+  readonly disk = new MemoryDisk();
   leader: string | undefined = 'm1:2377';
   version = 0;
   readonly check = deferred<void>();
   readonly tables: NodeTables;
 
-  constructor(directory: string) {
-    this.directory = directory;
+  constructor() {
     this.tables = this.make();
   }
 
   make(): NodeTables {
     return new NodeTables(
-      { dataRoot: this.directory },
+      { dataRoot: '/data' },
       {
+        disk: this.disk.mount(),
         clock: this.clock,
         random: seededRandom(1),
         log: nullLogger,
@@ -72,14 +70,12 @@ class Bench {
 }
 
 async function withBench(story: (bench: Bench) => Promise<void>): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'shoal-tables-'));
-  const bench = new Bench(directory);
+  const bench = new Bench();
   try {
     await bench.tables.start();
     await story(bench);
   } finally {
     await bench.tables.stop();
-    await rm(directory, { recursive: true, force: true });
   }
 }
 
@@ -210,14 +206,14 @@ test('node tables: killed before the tables are saved → restored from the jour
     bench.manager.pushTables(table);
     bench.manager.push({ changes: [next(1)] });
     await bench.until('heard', () => bench.tables.table('n1')?.version === 2);
-    const files = await readdir(join(bench.directory, 'network'));
+    const files = await bench.disk.mount().list('/data/network');
     assert.deepEqual(files, ['tables.journal'], 'nothing is saved yet');
     bench.leader = undefined;
     const again = bench.make();
     await again.start();
     assert.equal(again.table('n1')?.version, 2);
     await again.stop();
-    assert.deepEqual(await readdir(join(bench.directory, 'network')), ['tables.json']);
+    assert.deepEqual(await bench.disk.mount().list('/data/network'), ['tables.json']);
   }));
 
 test('node tables: a task is not healthy after a reboot → no connections here, managers are told', () =>
@@ -244,18 +240,10 @@ test('node tables: a task is not healthy after a reboot → no connections here,
   }));
 
 test('node tables: a damaged file → set aside, and the node starts', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'shoal-tables-'));
-  try {
-    const bench = new Bench(directory);
-    const folder = join(directory, 'network');
-    await mkdir(folder);
-    await writeFile(join(folder, 'tables.json'), '{"version":1,"tab');
-    const again = bench.make();
-    await again.start();
-    assert.deepEqual(again.tables(), []);
-    assert.deepEqual(await readdir(folder), ['tables.json.damaged']);
-    await again.stop();
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const bench = new Bench();
+  bench.disk.place('/data/network/tables.json', '{"version":1,"tab');
+  await bench.tables.start();
+  assert.deepEqual(bench.tables.tables(), []);
+  assert.deepEqual(bench.disk.paths(), ['/data/network/tables.json.damaged']);
+  await bench.tables.stop();
 });

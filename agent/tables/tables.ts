@@ -3,9 +3,11 @@
  * newest tables in memory and on disk, and reports to the leader what the kernel has applied. Only
  * the session looks for the leader.
  */
+
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -57,6 +59,7 @@ export interface NodeTablesOptions {
 }
 
 export interface NodeTablesDeps {
+  readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -96,7 +99,10 @@ export class NodeTables implements NetworkTablesView {
   constructor(options: NodeTablesOptions, deps: NodeTablesDeps) {
     this.#deps = deps;
     this.#path = join(options.dataRoot, 'network', 'tables.json');
-    this.#journal = new TablesJournal(join(options.dataRoot, 'network', 'tables.journal'));
+    this.#journal = new TablesJournal(
+      deps.disk,
+      join(options.dataRoot, 'network', 'tables.journal'),
+    );
     this.#watching = new ReconcileLoop({ ...deps, round: (signal) => this.#watch(signal) });
     this.#reporting = new ReconcileLoop({ ...deps, round: (signal) => this.#report(signal) });
     this.#saving = new ReconcileLoop({ ...deps, round: (signal) => this.#save(signal) });
@@ -104,7 +110,7 @@ export class NodeTables implements NetworkTablesView {
 
   /** Resolves once the tables of an earlier run are loaded. */
   async start(): Promise<void> {
-    const saved = await loadTables(this.#path, this.#deps.log);
+    const saved = await loadTables(this.#deps.disk, this.#path, this.#deps.log);
     const since = await this.#journal.read().catch((error: unknown) => {
       this.#deps.log.error(
         'the journal of the network tables is unreadable; managers send new tables',
@@ -280,7 +286,7 @@ export class NodeTables implements NetworkTablesView {
     await this.#journal.rotate();
     // Read after the rotation, so that the tables include every rotated message.
     const tables = this.#tables;
-    await saveTables(this.#path, tables);
+    await saveTables(this.#deps.disk, this.#path, tables);
     await this.#journal.removeRotated();
     this.#saved = tables;
   }

@@ -58,7 +58,7 @@ export interface RunnerDeps {
   managersDueMs(): number | undefined;
   /** The network tables of this node. */
   readonly tables: Pick<NodeTables, 'setHealthy'>;
-  readonly disk?: NodeDisk;
+  readonly diskWatch?: NodeDisk;
   onStatus(taskId: string, status: TaskStatus): void;
   /** The task was removed and nothing is left of it. */
   onForgotten(taskId: string): void;
@@ -224,7 +224,7 @@ export class Runner {
         await this.#pause(undefined);
         return;
       default: {
-        const problem = this.#isNewWork(step.kind) ? this.#deps.disk?.problem : undefined;
+        const problem = this.#isNewWork(step.kind) ? this.#deps.diskWatch?.problem : undefined;
         if (problem === undefined) await this.#operate(step.kind);
         else this.#waitForDisk(problem);
       }
@@ -272,8 +272,8 @@ export class Runner {
       this.#container = { kind: 'unknown' };
       if (operation.abort.signal.aborted) return;
       // The error does not tell: programs word a full or read-only disk in many ways.
-      const problem = await this.#deps.disk?.check();
-      if (problem !== undefined && kind === 'remove') await this.#deps.disk?.makeRoom();
+      const problem = await this.#deps.diskWatch?.check();
+      if (problem !== undefined && kind === 'remove') await this.#deps.diskWatch?.makeRoom();
       if (operation.abort.signal.aborted) return;
       if (problem !== undefined && isSetup(kind)) this.#waitForDisk(problem);
       else this.#handleFailure(kind, error);

@@ -1,25 +1,17 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import type { LogFields, Logger } from '#lib/log';
 import { nullLogger } from '#lib/log';
+import { seededRandom } from '#lib/random';
 import { createTaskStatus, TaskState } from '#proto/gen/swarm';
 import { TaskFile } from './task-file.ts';
 import type { StoredTask, TaskChange } from './task-record.ts';
 import { applyChanges, decodeFile, encodeFrame, fileHeader } from './task-record.ts';
 import { taskOf } from './testing/node.ts';
 
-async function inDirectory(story: (path: string) => Promise<void>): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'shoal-tasks-'));
-  try {
-    await story(join(directory, 'worker', 'tasks'));
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
-}
+const path = '/worker/tasks';
 
 const assign = (id: string): TaskChange => ({ kind: 'assign', task: taskOf(id) });
 const status = (taskId: string, state: TaskState): TaskChange => ({
@@ -28,39 +20,36 @@ const status = (taskId: string, state: TaskState): TaskChange => ({
   status: createTaskStatus({ state }),
 });
 
-async function reopen(path: string): Promise<ReadonlyMap<string, StoredTask>> {
-  const file = await TaskFile.open(path, nullLogger);
+async function reopen(disk: MemoryDisk): Promise<ReadonlyMap<string, StoredTask>> {
+  const file = await TaskFile.open(disk.mount(), path, nullLogger);
   await file.close();
   return file.tasks;
 }
 
-test('task file: written and reopened → the same tasks', () =>
-  inDirectory(async (path) => {
-    const file = await TaskFile.open(path, nullLogger);
-    await Promise.all([
-      file.append([assign('a'), assign('b')]),
-      file.append([status('a', TaskState.RUNNING)]),
-      file.append([{ kind: 'removing', taskId: 'b' }]),
-    ]);
-    await file.close();
-    const tasks = await reopen(path);
-    assert.deepEqual(tasks, file.tasks);
-    assert.equal(tasks.get('a')?.status?.state, TaskState.RUNNING);
-    assert.equal(tasks.get('b')?.isRemoved, true);
-  }));
+test('task file: written and reopened → the same tasks', async () => {
+  const disk = new MemoryDisk();
+  const file = await TaskFile.open(disk.mount(), path, nullLogger);
+  await Promise.all([
+    file.append([assign('a'), assign('b')]),
+    file.append([status('a', TaskState.RUNNING)]),
+    file.append([{ kind: 'removing', taskId: 'b' }]),
+  ]);
+  await file.close();
+  const tasks = await reopen(disk);
+  assert.deepEqual(tasks, file.tasks);
+  assert.equal(tasks.get('a')?.status?.state, TaskState.RUNNING);
+  assert.equal(tasks.get('b')?.isRemoved, true);
+});
 
-test('task file: changes at the same time → one frame', () =>
-  inDirectory(async (path) => {
-    const file = await TaskFile.open(path, nullLogger);
-    const before = (await stat(path)).size;
-    await Promise.all(['a', 'b', 'c'].map((id) => file.append([assign(id)])));
-    const bytes = await readFile(path);
-    assert.equal(
-      bytes.length,
-      before + encodeFrame([assign('a'), assign('b'), assign('c')]).length,
-    );
-    await file.close();
-  }));
+test('task file: changes at the same time → one frame', async () => {
+  const disk = new MemoryDisk();
+  const file = await TaskFile.open(disk.mount(), path, nullLogger);
+  const before = disk.contentOf(path).length;
+  await Promise.all(['a', 'b', 'c'].map((id) => file.append([assign(id)])));
+  const bytes = disk.contentOf(path);
+  assert.equal(bytes.length, before + encodeFrame([assign('a'), assign('b'), assign('c')]).length);
+  await file.close();
+});
 
 test('task file: truncated anywhere → the frames before that point are read', () => {
   const frames = [[assign('a')], [status('a', TaskState.READY)], [assign('b')]].map(encodeFrame);
@@ -89,30 +78,52 @@ test('task file: a changed byte in the middle → damaged, with the reason', () 
   });
 });
 
-test('task file: damaged → kept under another name, and the node starts without tasks', () =>
-  inDirectory(async (path) => {
-    await reopen(path);
-    await writeFile(path, 'not a task file at all');
-    const errors: LogFields[] = [];
-    const log: Logger = { ...nullLogger, error: (_message, fields) => errors.push(fields ?? {}) };
-    const file = await TaskFile.open(path, log);
-    assert.equal(file.tasks.size, 0);
-    await file.append([assign('a')]);
-    await file.close();
-    assert.equal((await reopen(path)).size, 1);
-    assert.equal(errors[0]?.keptAs, `${path}.damaged`);
-    assert.deepEqual((await readdir(join(path, '..'))).sort(), ['tasks', 'tasks.damaged']);
-  }));
+test('task file: damaged → kept under another name, and the node starts without tasks', async () => {
+  const disk = new MemoryDisk();
+  await reopen(disk);
+  disk.place(path, 'not a task file at all');
+  const errors: LogFields[] = [];
+  const log: Logger = { ...nullLogger, error: (_message, fields) => errors.push(fields ?? {}) };
+  const file = await TaskFile.open(disk.mount(), path, log);
+  assert.equal(file.tasks.size, 0);
+  await file.append([assign('a')]);
+  await file.close();
+  assert.equal((await reopen(disk)).size, 1);
+  assert.equal(errors[0]?.keptAs, `${path}.damaged`);
+  assert.deepEqual(disk.paths(), [path, `${path}.damaged`]);
+});
 
-test('task file: far more changes than tasks → stays small', () =>
-  inDirectory(async (path) => {
-    const file = await TaskFile.open(path, nullLogger);
-    const task = { ...taskOf('a'), serviceId: 's'.repeat(20_000) };
-    for (let round = 0; round < 60; round++) await file.append([{ kind: 'assign', task }]);
-    assert.ok((await stat(path)).size < 400_000, 'compacted');
-    await file.close();
-    assert.deepEqual(await reopen(path), file.tasks);
-  }));
+test('task file: far more changes than tasks → stays small', async () => {
+  const disk = new MemoryDisk();
+  const file = await TaskFile.open(disk.mount(), path, nullLogger);
+  const task = { ...taskOf('a'), serviceId: 's'.repeat(20_000) };
+  for (let round = 0; round < 60; round++) await file.append([{ kind: 'assign', task }]);
+  assert.ok(disk.contentOf(path).length < 400_000, 'compacted');
+  await file.close();
+  assert.deepEqual(await reopen(disk), file.tasks);
+});
+
+test('task file: a power cut at any step → every change that was confirmed is read', async () => {
+  for (let seed = 0; seed < 200; seed++) {
+    const random = seededRandom(seed);
+    let stepsLeft = random.integer(30);
+    const disk: MemoryDisk = new MemoryDisk({
+      delay: async () => {
+        if (stepsLeft-- === 0) disk.powerCut(random);
+      },
+    });
+    const file = await TaskFile.open(disk.mount(), path, nullLogger);
+    const confirmed: string[] = [];
+    for (const id of 'abcdefghijkl') {
+      await file.append([assign(id)]).then(
+        () => confirmed.push(id),
+        (error: unknown) => assert.match(String(error), /power cut/),
+      );
+    }
+    const found = [...(await reopen(disk)).keys()];
+    assert.deepEqual(found.slice(0, confirmed.length), confirmed, `seed ${seed}`);
+  }
+});
 
 const anyId = fc.constantFrom('a', 'b', 'c');
 const anyChange: fc.Arbitrary<TaskChange> = fc.oneof(

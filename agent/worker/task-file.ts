@@ -2,9 +2,8 @@
  * Saves the tasks that were assigned to this node, and their statuses. Changes that arrive during a
  * write share the next one, so that a burst of changes costs one fsync.
  */
-import type { FileHandle } from 'node:fs/promises';
-import { open } from 'node:fs/promises';
-import { damagedPath, readIfExists, setAside, writeDurable } from '#lib/disk/durable-file';
+import type { Disk, DiskFile } from '#lib/disk/disk';
+import { damagedPath, setAside, writeDurable } from '#lib/disk/durable';
 import { withPath } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -19,10 +18,11 @@ const compactBytesMin = 256 * 1024;
 const compactGrowthFactor = 4;
 
 export class TaskFile {
+  readonly #disk: Disk;
   readonly #path: string;
   readonly #log: Logger;
   readonly #tasks: Map<string, StoredTask>;
-  #handle: FileHandle | undefined;
+  #handle: DiskFile | undefined;
   #bytes = 0;
   #compactedBytes = 0;
   #pending: TaskChange[] = [];
@@ -31,7 +31,8 @@ export class TaskFile {
   #isWanted = false;
   #writer: Promise<void> | undefined;
 
-  private constructor(path: string, tasks: Map<string, StoredTask>, log: Logger) {
+  private constructor(disk: Disk, path: string, tasks: Map<string, StoredTask>, log: Logger) {
+    this.#disk = disk;
     this.#path = path;
     this.#tasks = tasks;
     this.#log = log;
@@ -42,15 +43,15 @@ export class TaskFile {
    * next complete assignment brings the tasks back, and their containers are found by label. A disk
    * that takes no writes is not an error here: the file is then out of date until a write succeeds.
    */
-  static async open(path: string, log: Logger): Promise<TaskFile> {
-    const decoded = await read(path);
+  static async open(disk: Disk, path: string, log: Logger): Promise<TaskFile> {
+    const decoded = await read(disk, path);
     const tasks = new Map<string, StoredTask>();
     if (decoded !== undefined) {
       reportDefects(decoded, path, log);
-      if (decoded.kind === 'damaged') await setAside(path, log);
+      if (decoded.kind === 'damaged') await setAside(disk, path, log);
       else applyChanges(tasks, decoded.changes);
     }
-    const file = new TaskFile(path, tasks, log);
+    const file = new TaskFile(disk, path, tasks, log);
     await file.#compact().catch((error: unknown) => {
       log.warn('the task file was not written', { err: explain(error) });
     });
@@ -122,9 +123,8 @@ export class TaskFile {
     }
     if (changes.length === 0) return;
     const frame = encodeFrame(changes);
-    const { bytesWritten } = await this.#handle.write(frame, 0, frame.length, this.#bytes);
-    if (bytesWritten < frame.length) throw new Error(`${this.#path}: incomplete write`);
-    await this.#handle.datasync();
+    await this.#handle.write(this.#bytes, frame);
+    await this.#handle.sync();
     this.#bytes += frame.length;
   }
 
@@ -134,17 +134,17 @@ export class TaskFile {
     const changes = changesOf(this.#tasks);
     const frames = changes.length > 0 ? [encodeFrame(changes)] : [];
     const content = Buffer.concat([fileHeader, ...frames]);
-    await writeDurable(this.#path, content);
-    this.#handle = await open(this.#path, 'r+');
+    await writeDurable(this.#disk, this.#path, content);
+    this.#handle = await this.#disk.open(this.#path, 'write');
     this.#bytes = content.length;
     this.#compactedBytes = content.length;
     this.#log.debug('task file compacted', { path: this.#path, bytes: content.length });
   }
 }
 
-async function read(path: string): Promise<Decoded | undefined> {
+async function read(disk: Disk, path: string): Promise<Decoded | undefined> {
   try {
-    const bytes = await readIfExists(path);
+    const bytes = await disk.read(path);
     return bytes && decodeFile(bytes);
   } catch (error) {
     return { kind: 'damaged', offset: 0, reason: explain(error) };

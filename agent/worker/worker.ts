@@ -253,7 +253,7 @@ export class Worker {
     } catch (error) {
       if (this.#saveRetry !== undefined) return;
       this.#deps.log.error('the tasks were not saved; retrying', { err: explain(error) });
-      void this.#deps.disk?.check();
+      void this.#deps.diskWatch?.check();
       this.#retryLater();
     }
   }

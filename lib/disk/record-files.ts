@@ -2,10 +2,10 @@
  * Keeps records in memory and in a directory, a JSON file for each. The files are authoritative: a
  * change is on disk before it takes effect, unless the format lets it go ahead on a failing disk.
  */
-import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { readIfExists, removeDurable, writeDurable } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
+import { removeDurable, writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -34,6 +34,7 @@ interface Identified {
 const suffix = '.json';
 
 export class RecordFiles<T extends Identified> {
+  readonly #disk: Disk;
   readonly #format: RecordFormat<T>;
   readonly #folder: string;
   readonly #records = new Map<string, T>();
@@ -42,7 +43,8 @@ export class RecordFiles<T extends Identified> {
   readonly #unsaved = new Set<string>();
   readonly #mutex = new KeyedMutex();
 
-  private constructor(folder: string, format: RecordFormat<T>) {
+  private constructor(disk: Disk, folder: string, format: RecordFormat<T>) {
+    this.#disk = disk;
     this.#format = format;
     this.#folder = folder;
   }
@@ -51,15 +53,15 @@ export class RecordFiles<T extends Identified> {
   static async open<T extends Identified>(
     folder: string,
     format: RecordFormat<T>,
-    log: Logger,
+    { disk, log }: { readonly disk: Disk; readonly log: Logger },
   ): Promise<RecordFiles<T>> {
-    const records = new RecordFiles<T>(folder, format);
-    for (const name of await namesIn(folder)) {
+    const records = new RecordFiles<T>(disk, folder, format);
+    for (const name of await disk.list(folder)) {
       if (!name.endsWith(suffix)) continue;
       const id = name.slice(0, -suffix.length);
       const path = join(folder, name);
       try {
-        const bytes = await readIfExists(path);
+        const bytes = await disk.read(path);
         if (bytes !== undefined) records.#records.set(id, parse(bytes.toString(), id, format));
       } catch (error) {
         // The message of a SyntaxError may quote the file, which can hold secrets.
@@ -116,7 +118,7 @@ export class RecordFiles<T extends Identified> {
 
   async #write(record: T): Promise<void> {
     const text = `${JSON.stringify({ version: this.#format.version, ...record }, null, 2)}\n`;
-    await writeDurable(this.#path(record.id), text);
+    await writeDurable(this.#disk, this.#path(record.id), text);
     this.#records.set(record.id, record);
     this.#unsaved.delete(record.id);
     this.#damaged.delete(record.id);
@@ -124,7 +126,7 @@ export class RecordFiles<T extends Identified> {
 
   remove(id: string): Promise<void> {
     return this.#mutex.run(id, async () => {
-      await removeDurable(this.#path(id));
+      await removeDurable(this.#disk, this.#path(id));
       this.#records.delete(id);
       this.#unsaved.delete(id);
     });
@@ -144,13 +146,4 @@ function parse<T extends Identified>(text: string, id: string, format: RecordFor
   if (record.id !== id) throw new Error('its id is not that in its name');
   if (format.isComplete?.(record) === false) throw new Error('fields are missing');
   return record as T;
-}
-
-async function namesIn(folder: string): Promise<readonly string[]> {
-  try {
-    return await readdir(folder);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }

@@ -3,7 +3,6 @@
  * call by the caller's certificate and the method's roles before the handler runs.
  */
 
-import { rm } from 'node:fs/promises';
 import { createServer, type Server as NetServer, type Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { assert } from '#lib/assert';
@@ -103,7 +102,6 @@ export class RpcServer {
    * method, so the directory must restrict access.
    */
   async listenLocal(path: string): Promise<void> {
-    await rm(path, { force: true });
     const listener = createServer((socket) => {
       this.#localSockets.add(socket);
       socket.on('close', () => this.#localSockets.delete(socket));

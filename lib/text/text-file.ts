@@ -1,18 +1,12 @@
 /**
- * Reads text files from users: UTF-8, or UTF-16 with a byte-order mark, as some Windows editors
+ * Decodes text files from users: UTF-8, or UTF-16 with a byte-order mark, as some Windows editors
  * write. Other encodings cannot be told apart, so they are refused, with the line that is not
  * valid.
  */
-import { readFile } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
 
 /** The size limit of one API request. Real files are about a thousand times smaller. */
 export const textFileBytesMax = 4 * 1024 * 1024;
-
-/** Throws `invalid_argument`, with the file and the line, if the file is not valid text. */
-export async function readTextFile(path: string): Promise<string> {
-  return decodeText(await readFile(path), path);
-}
 
 const encodings = [
   { mark: Buffer.from([0xef, 0xbb, 0xbf]), name: 'utf-8' },

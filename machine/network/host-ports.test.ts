@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
+import { readProcNet } from '#lib/linux/kernel-files';
 import { seededRandom } from '#lib/random';
 import { HostPorts } from './host-ports.ts';
-import { listListeners, parseListeners, readProcNet } from './listeners.ts';
+import { listListeners, parseListeners } from './listeners.ts';
 
 const random = seededRandom(3);
 const web = { containerId: 'a', name: 'web.1.a' };

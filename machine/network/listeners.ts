@@ -4,7 +4,6 @@
  */
 import { isIPv6 } from 'node:net';
 import { must } from '#lib/assert';
-import { readIfExists } from '#lib/disk/durable-file';
 import { explain, ShoalError } from '#lib/errors';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
 import { ownLoopback } from '#lib/ip/own-loopback';
@@ -21,10 +20,6 @@ export interface HostListener {
 
 /** Reads a file of /proc/net; undefined when the kernel does not have it. */
 export type ReadProcNet = (name: string) => Promise<string | undefined>;
-
-/** The tables of the namespace that this process lives in. */
-export const readProcNet: ReadProcNet = async (name) =>
-  (await readIfExists(`/proc/net/${name}`))?.toString();
 
 const tables = [
   { name: 'tcp', protocol: 'tcp' },

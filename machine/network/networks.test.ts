@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { type Logger, nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
@@ -72,6 +73,7 @@ class World {
     this.networks = await Networks.open(
       { ...options, namespacePrefix: 'shoal-' },
       {
+        disk: systemDisk,
         clock: this.clock,
         runtime: this.runtime,
         random: seededRandom(1),

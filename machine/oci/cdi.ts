@@ -1,8 +1,9 @@
 /** Finds CDI devices in the spec files of the node. A broken file affects only its own devices. */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import { readTextFile } from '#lib/text/text-file';
+import { readTextFile } from '#lib/files/read-text';
 import { cdiDirectories } from '../runtime/access.ts';
 import { type CdiEdits, type CdiNode, type CdiSpec, parseCdiSpec } from './cdi-spec.ts';
 import { requireDevice, unlessAbsent } from './device-nodes.ts';

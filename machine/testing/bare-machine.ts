@@ -1,9 +1,11 @@
 /** The parts of a machine that an agent uses, on any runtime and without standalone containers. */
+
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncFileSystem } from '#lib/files/sync';
 import { ContainerFiles } from '../containers/container-files.ts';
 import { Presence } from '../containers/standalone/presence.ts';
+import { TaskFiles } from '../containers/task-files.ts';
 import type { NetworksDeps, NetworksOptions } from '../network/attachment/networks-deps.ts';
 import { Networks } from '../network/networks.ts';
 import type { Runtime } from '../runtime/types.ts';
@@ -28,6 +30,7 @@ export async function openBareMachine(
     ...{ runtime, networks, volumes },
     volumeArchives: new VolumeArchives({ runtime, volumes, tasks, sync: syncFileSystem }),
     containers: { files },
+    taskFiles: new TaskFiles(options, { ...deps, volumes }),
     standalone: { presence },
   };
 }

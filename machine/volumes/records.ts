@@ -2,6 +2,7 @@
  * Reads and writes the records of volumes: a small JSON file beside the data of each. A record that
  * cannot be read makes its own volume damaged, and has no effect on the others.
  */
+
 import { mkdir, opendir, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { readIfExists, syncDirectory, writeDurable } from '#lib/disk/durable-file';
@@ -9,6 +10,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { printable } from '#lib/text/printable';
 import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
+import { anonymousLabel } from '#proto/model/volumes/report';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -32,8 +34,6 @@ export interface Volume extends VolumeRecord {
 
 const recordFile = 'volume.json';
 export const dataDirectory = '_data';
-/** Marks the volumes that a container got without naming them, as in Docker. */
-export const anonymousLabel = 'com.docker.volume.anonymous';
 /** The characters and lengths that Docker accepts; path separators are not among them. */
 export const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
 

@@ -23,7 +23,6 @@ import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
 import { fillInPlace, syncFilling } from './fill-in-place.ts';
 import { dockerVolumes, resolveNodePath } from './node-paths.ts';
 import {
-  anonymousLabel,
   dataDirectory,
   hasEntries,
   ignoreMissing,
@@ -34,7 +33,7 @@ import {
 import { type Removal, Removals } from './removals.ts';
 import { removeTrees } from './remove-tree.ts';
 
-export { anonymousLabel, type Removal, type Volume };
+export type { Removal, Volume };
 
 /** Gets the action and the name if a volume was created or removed. */
 export type VolumeWatcher = (change?: { action: 'create' | 'destroy'; name: string }) => void;

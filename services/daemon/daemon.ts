@@ -6,8 +6,10 @@
 import { chown } from 'node:fs/promises';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
-import { systemDisks } from '#lib/disk/space';
+import type { Disk } from '#lib/disk/disk';
+import type { Disks } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
+import { readKernelFile, readProcNet, readResolvConf } from '#lib/linux/kernel-files';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
@@ -26,10 +28,8 @@ import { serveNodeEvents } from '#services/api/events/node-calls';
 import { listeningSockets } from '#services/api/http/unix-table';
 import type { NatsArchive } from '../nats/archive.ts';
 import { IdentityFiles } from '../node/identity/files.ts';
-import { readKernelFile, readProcNet, readResolvConf } from '../node/kernel-files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
-import { resolverProcessOf } from '../node/resolver-program.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
 import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
@@ -41,11 +41,14 @@ import { stopContainers } from './process/stop-containers.ts';
 import type { AutoPrune } from './prune/auto-prune.ts';
 import { findUnused } from './prune/find-unused.ts';
 import { startAutoPrune } from './prune/start.ts';
+import { resolverProcessOf } from './resolver-program.ts';
 
 export interface DaemonDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly disk: Disk;
+  readonly disks: Disks;
   /** Called for an unexpected error: the process must exit. */
   readonly onBroken: (error: unknown) => void;
   /** File descriptors of listening sockets that systemd keeps open across restarts. */
@@ -54,7 +57,7 @@ export interface DaemonDeps {
 
 /** What the daemon gives to all of its parts. */
 interface SharedDeps extends DaemonDeps, MachineDeps {
-  readonly disk: DiskWatch;
+  readonly diskWatch: DiskWatch;
 }
 
 export class Daemon {
@@ -71,10 +74,10 @@ export class Daemon {
     this.#flags = flags;
     const conditions = new NodeConditions(deps);
     const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
-    const disk = new DiskWatch(flags, { ...deps, disks: systemDisks, reserve, conditions });
+    const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
     this.#deps = {
       ...deps,
-      ...{ conditions, disk, runCommand, startDetached, watchCommand },
+      ...{ conditions, diskWatch, runCommand, startDetached, watchCommand },
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
       resolverProcess: resolverProcessOf(flags.execRoot),
@@ -85,11 +88,11 @@ export class Daemon {
    * Serves the API before it resumes the membership, so that a node with problems can report them.
    */
   async start(): Promise<void> {
-    const { clock, random, log, conditions, disk } = this.#deps;
+    const { clock, random, log, conditions, disk, diskWatch } = this.#deps;
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
-    await disk.start();
+    await diskWatch.start();
     const version = await readVersion();
     const facts = await this.#readMachine(version);
     const sockets = await this.#chooseSockets(groupId);
@@ -102,7 +105,7 @@ export class Daemon {
       this.#deps,
     );
     this.#machine = machine;
-    const lock = new NodeLock(paths.lock, random);
+    const lock = new NodeLock(disk, paths.lock, random);
     const swarm = new SwarmBackend(
       {
         paths,
@@ -113,7 +116,7 @@ export class Daemon {
       {
         ...this.#deps,
         machine,
-        files: new IdentityFiles(dataRoot, lock),
+        files: new IdentityFiles(disk, dataRoot, lock),
         lock,
         daemonCalls: this.#calls,
       },
@@ -129,7 +132,12 @@ export class Daemon {
         version,
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },
-      { backend: { ...backend, archive: this.#archive, conditions, disk }, clock, random, log },
+      {
+        backend: { ...backend, archive: this.#archive, conditions, disk: diskWatch },
+        clock,
+        random,
+        log,
+      },
     );
     await this.#serveMetrics(version, machine, swarm);
     await this.#api.start();
@@ -238,7 +246,7 @@ export class Daemon {
     }
     await this.#archive?.stop(containersEndWithinMs !== undefined);
     await runtime?.close();
-    await this.#deps.disk.stop();
+    await this.#deps.diskWatch.stop();
   }
 
   /** The stop grace period of each container, by id. */

@@ -1,10 +1,12 @@
 #!/usr/bin/env node
-/**
- * The entry point of shoald: reads the options, creates the real clock and random source, and runs
- * the daemon until a signal ends it.
- */
 import { resolve } from 'node:path';
 import { systemClock } from '#lib/clock';
+import { systemDisks } from '#lib/disk/space';
+/**
+ * The entry point of shoald: reads the options, creates the real clock, random source and disk, and
+ * runs the daemon until a signal ends it.
+ */
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
@@ -54,7 +56,8 @@ async function run({ flags, path, notes }: Settings): Promise<void> {
   });
   await claimPidfile(flags.pidfile, process.pid);
   await claimDataRoot(flags.dataRoot, await readVersion(), log);
-  const deps = { clock: systemClock, random: systemRandom, log, onBroken, sockets };
+  const system = { clock: systemClock, random: systemRandom, disk: systemDisk, disks: systemDisks };
+  const deps = { ...system, log, onBroken, sockets };
   const daemon = new Daemon(flags, deps);
   let stopping = false;
   const stop = (signal: string): void => {

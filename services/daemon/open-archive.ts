@@ -1,11 +1,11 @@
 /** Connects the archive of `--nats-url` to the parts of the daemon. */
 import { hostname } from 'node:os';
+import { readKernelFile } from '#lib/linux/kernel-files';
 import { watchUsage } from '#machine/containers/stats/watch-usage';
 import type { Runtime } from '#machine/runtime/types';
 import { type ArchiveDeps, NatsArchive } from '../nats/archive.ts';
 import type { NodeState } from '../nats/senders.ts';
 import type { NatsSettings } from '../nats/settings.ts';
-import { readKernelFile } from '../node/kernel-files.ts';
 import type { SwarmBackend } from '../node/swarm-backend.ts';
 
 interface ArchiveParts extends Pick<ArchiveDeps, 'clock' | 'random' | 'log'> {

@@ -1,7 +1,7 @@
 /** Serves the metrics of this node to Prometheus. The daemon loads it only for `--metrics-addr`. */
 import { hostname } from 'node:os';
+import { readKernelFile } from '#lib/linux/kernel-files';
 import { formatHostPort, type HostPort } from '#services/node/address';
-import { readKernelFile } from '#services/node/kernel-files';
 import type { SwarmNode } from '#services/node/swarm-node';
 import { Exporter, type ExporterDeps } from './exporter.ts';
 import type { AgentState } from './families/agent.ts';

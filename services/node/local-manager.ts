@@ -3,10 +3,9 @@
  * secrets. Promotion starts it, demotion stops it and removes its state.
  */
 
-import { rm } from 'node:fs/promises';
 import type { ImageCalls } from '#agent/images/image-calls';
 import type { Clock } from '#lib/clock';
-import { systemDisk } from '#lib/disk/system-disk';
+import type { Disk } from '#lib/disk/disk';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { tryConnection } from '#lib/ip/reach';
 import type { Logger } from '#lib/log';
@@ -15,7 +14,7 @@ import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader-client';
 import { RpcServer } from '#lib/rpc/server';
 import type { Client, Peer } from '#lib/rpc/types';
-import { readProcNet } from '#machine/network/listeners';
+import type { ReadProcNet } from '#machine/network/listeners';
 import { Manager } from '#manager/manager';
 import type { Member, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
@@ -28,7 +27,6 @@ import { type Material, serverTlsOf } from './identity/material.ts';
 import { LockReconciler } from './lock/lock-reconciler.ts';
 import type { LockSettings, NodeLock } from './lock/node-lock.ts';
 import { RaftKeys } from './lock/raft-keys.ts';
-import { removeFolder } from './membership/remove-folder.ts';
 import type { Paths } from './paths.ts';
 
 /** Time for running requests to finish when the daemon stops. */
@@ -47,6 +45,8 @@ export interface LocalManagerOptions {
 }
 
 export interface LocalManagerDeps {
+  readonly disk: Disk;
+  readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -84,12 +84,12 @@ export class LocalManager {
     this.manager = new Manager(
       { clusterId, nodeId, address, directory: paths.raft },
       {
-        disk: systemDisk,
+        disk: deps.disk,
         clock,
         random,
         log,
         cipher: raftKeys.cipher,
-        readTcpTable: readProcNet,
+        readTcpTable: deps.readProcNet,
         isMachineUp,
         connect: (target, id) => connections.client(RaftPeerService, target, id),
         connectRelay: (target, id, use) =>
@@ -136,8 +136,8 @@ export class LocalManager {
     deps: LocalManagerDeps,
     mode: StartMode,
   ): Promise<LocalManager> {
-    const { random, lock: secrets } = deps;
-    const raftKeys = await RaftKeys.open(options.paths.raftKey, { random, secrets });
+    const { disk, random, lock: secrets } = deps;
+    const raftKeys = await RaftKeys.open(options.paths.raftKey, { disk, random, secrets });
     const started = new LocalManager(options, deps, raftKeys);
     const { host, port } = parseHostPort(options.listenAddr);
     await started.#server.listenTls({ host, port }, serverTlsOf(deps.material()));
@@ -154,9 +154,9 @@ export class LocalManager {
   /**
    * Removes what an earlier manager on this node left on disk, even if it never finished starting.
    */
-  static async removeState({ raft, raftKey }: Paths): Promise<void> {
-    await removeFolder(raft);
-    await rm(raftKey, { force: true });
+  static async removeState(disk: Disk, { raft, raftKey }: Paths): Promise<void> {
+    await disk.removeTree(raft);
+    await disk.remove(raftKey);
   }
 
   updateTls(material: Material): void {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { claimPidfile } from '../daemon/process/pidfile.ts';
 import {
   type NodeState,
@@ -13,6 +14,7 @@ import {
   writeNodeState,
 } from './node-state.ts';
 
+const path = '/swarm/state.json';
 const state: NodeState = {
   listenAddr: '0.0.0.0:2377',
   advertiseAddr: '192.0.2.1:2377',
@@ -34,33 +36,29 @@ async function inFolder(body: (folder: string) => Promise<void>): Promise<void> 
 describe('node state', () => {
   test('round trip: through text and through a file', async () => {
     assert.deepEqual(parseNodeState(renderNodeState(state), 'f'), state);
-    await inFolder(async (folder) => {
-      const path = join(folder, 'a', 'state.json');
-      assert.equal(await readNodeState(path), undefined);
-      await writeNodeState(path, state);
-      assert.deepEqual(await readNodeState(path), state);
-    });
+    const disk = new MemoryDisk().mount();
+    assert.equal(await readNodeState(disk, path), undefined);
+    await writeNodeState(disk, path, state);
+    assert.deepEqual(await readNodeState(disk, path), state);
   });
 
   test('file: a write fails → unavailable, and the next write saves the same state', async () => {
-    await inFolder(async (folder) => {
-      const path = join(folder, 'state.json');
-      await writeNodeState(path, state);
-      const file = new NodeStateFile(path, state);
-      await mkdir(`${path}.tmp`);
-      await assert.rejects(file.saveRaftId(0), {
-        code: 'unavailable',
-        message: /cannot write .*state/,
-      });
-      assert.equal((await readNodeState(path))?.raftId, 7);
-      await rmdir(`${path}.tmp`);
-      await file.saveRaftId(0);
-      assert.equal((await readNodeState(path))?.raftId, 0);
+    const memory = new MemoryDisk();
+    const disk = memory.mount();
+    await writeNodeState(disk, path, state);
+    const file = new NodeStateFile(disk, path, state);
+    memory.failNext('write', /state/);
+    await assert.rejects(file.saveRaftId(0), {
+      code: 'unavailable',
+      message: /cannot write .*state/,
     });
+    assert.equal((await readNodeState(disk, path))?.raftId, 7);
+    await file.saveRaftId(0);
+    assert.equal((await readNodeState(disk, path))?.raftId, 0);
   });
 
   test('file: the Raft id is already on disk → nothing is written', async () => {
-    const file = new NodeStateFile('/dev/null/nowhere', state);
+    const file = new NodeStateFile(new MemoryDisk({ capacityBytes: 0 }).mount(), path, state);
     await file.saveRaftId(7);
     await assert.rejects(file.saveRaftId(8), { code: 'unavailable' });
   });

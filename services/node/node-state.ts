@@ -3,7 +3,7 @@
  * advertised addresses, its Raft member and the managers it knew last.
  */
 
-import { readIfExists } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { parseHostPort } from './address.ts';
 import { writeStateFile } from './lock/write.ts';
@@ -88,24 +88,26 @@ export function parseNodeState(text: string, path: string): NodeState {
 }
 
 /** Undefined if this node is not part of a swarm. */
-export async function readNodeState(path: string): Promise<NodeState | undefined> {
-  const content = await readIfExists(path);
+export async function readNodeState(disk: Disk, path: string): Promise<NodeState | undefined> {
+  const content = await disk.read(path);
   return content === undefined ? undefined : parseNodeState(content.toString(), path);
 }
 
 /** Rejects with `unavailable` if the file cannot be written. */
-export async function writeNodeState(path: string, state: NodeState): Promise<void> {
-  await writeStateFile(path, renderNodeState(state));
+export async function writeNodeState(disk: Disk, path: string, state: NodeState): Promise<void> {
+  await writeStateFile(disk, path, renderNodeState(state));
 }
 
 /** The node state in memory and on disk. Writes are serialized, and each writes the whole state. */
 export class NodeStateFile {
+  readonly #disk: Disk;
   readonly #path: string;
   #state: NodeState;
   #isWritten = true;
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(path: string, state: NodeState) {
+  constructor(disk: Disk, path: string, state: NodeState) {
+    this.#disk = disk;
     this.#path = path;
     this.#state = state;
   }
@@ -127,7 +129,7 @@ export class NodeStateFile {
     this.#isWritten = false;
     const written = this.#writing.then(async () => {
       const state = this.#state;
-      await writeNodeState(this.#path, state);
+      await writeNodeState(this.#disk, this.#path, state);
       if (state === this.#state) this.#isWritten = true;
     });
     this.#writing = written.catch(() => {

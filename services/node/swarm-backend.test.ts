@@ -4,6 +4,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisks } from '#lib/disk/space';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -65,7 +67,7 @@ async function withBackend(
     const clock = new FakeClock();
     const random = seededRandom(1);
     const paths = pathsOf(directory, join(directory, 'run'));
-    const lock = new NodeLock(paths.lock, random);
+    const lock = new NodeLock(systemDisk, paths.lock, random);
     const backend = new SwarmBackend(
       { paths, version: '0', labels: {}, defaultAdvertiseAddr: '' },
       {
@@ -83,8 +85,11 @@ async function withBackend(
           },
         } as unknown as SwarmBackendDeps['machine'],
         runCommand: () => assert.fail('no program runs'),
+        disk: systemDisk,
+        disks: systemDisks,
+        readProcNet: async () => undefined,
         readKernelFile: () => '',
-        files: new FullFiles(directory, lock),
+        files: new FullFiles(systemDisk, directory, lock),
         lock,
         onBroken: (error) => {
           throw error;

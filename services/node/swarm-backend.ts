@@ -121,7 +121,7 @@ export class SwarmBackend implements Swarm {
   async #isLockedMember(): Promise<boolean> {
     const { lock, files } = this.#deps;
     if (!lock.isLocked) return false;
-    const state = await readNodeState(this.#options.paths.nodeState);
+    const state = await readNodeState(this.#deps.disk, this.#options.paths.nodeState);
     if (state !== undefined || (await files.isThere())) return true;
     await lock.remove();
     return false;
@@ -135,7 +135,7 @@ export class SwarmBackend implements Swarm {
 
   async #resumeMember(): Promise<void> {
     const { paths } = this.#options;
-    const state = await readNodeState(paths.nodeState);
+    const state = await readNodeState(this.#deps.disk, paths.nodeState);
     const material = await this.#deps.files.load();
     if (state === undefined && material === undefined) return;
     if (state === undefined || material === undefined) {
@@ -304,10 +304,10 @@ export class SwarmBackend implements Swarm {
       await this.#awaitLeadership(local);
       await from.create?.(local);
       await files.save(node.material);
-      await writeNodeState(this.#options.paths.nodeState, node.state);
+      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, node.state);
     } catch (error) {
       await node.stop();
-      await removeMembership(this.#options.paths, lock);
+      await removeMembership(this.#options.paths, this.#deps);
       throw error;
     }
     this.#node = node;
@@ -361,7 +361,7 @@ export class SwarmBackend implements Swarm {
       const managers = addresses.map((addr) => ({ nodeId: '', addr }));
       const joined = { ...state, managers };
       await files.save(material);
-      await writeNodeState(this.#options.paths.nodeState, joined);
+      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, joined);
       const node = new SwarmNode(this.#options, joined, material, this.#deps);
       this.#node = node;
       await node.start();
@@ -385,7 +385,7 @@ export class SwarmBackend implements Swarm {
     try {
       await this.#awaitLeadership(await alone.restartManagerAlone());
       await alone.renewExpired();
-      await writeNodeState(this.#options.paths.nodeState, alone.state);
+      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, alone.state);
     } finally {
       await alone.start();
     }
@@ -433,7 +433,7 @@ export class SwarmBackend implements Swarm {
   /** A full disk must not stop the node: the next start detects the new address again. */
   async #saveNewAddress(state: NodeState): Promise<void> {
     try {
-      await writeNodeState(this.#options.paths.nodeState, state);
+      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, state);
     } catch (error) {
       if (!isShoalError(error)) throw error;
       this.#deps.log.warn('the new address was not saved', { reason: explain(error) });
@@ -480,7 +480,7 @@ export class SwarmBackend implements Swarm {
     if (lock.isLocked && !force) throw new ShoalError('unavailable', leaveLockedNeedsForce);
     await machine.standalone.leave();
     await removeTaskContainers({ runtime: machine.runtime, log });
-    await removeMembership(this.#options.paths, lock);
+    await removeMembership(this.#options.paths, this.#deps);
     this.#problem = '';
   }
 

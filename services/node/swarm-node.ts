@@ -11,7 +11,8 @@ import { ImageCopier } from '#agent/images/image-copier';
 import type { AgentMachine } from '#agent/types';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
-import { systemDisks } from '#lib/disk/space';
+import type { Disk } from '#lib/disk/disk';
+import type { Disks } from '#lib/disk/space';
 import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -23,6 +24,7 @@ import type { DefaultsDeps } from '#machine/containers/defaults';
 import { nodePlatform, platformText } from '#machine/images/registry-client/platform';
 import type { Machine } from '#machine/machine';
 import type { RunCommand } from '#machine/network/command';
+import type { ReadProcNet } from '#machine/network/listeners';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { StartMode } from '#manager/raft/types';
 import type { AgentService } from '#proto/gen/shoal';
@@ -67,11 +69,14 @@ export interface SwarmNodeDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly disk: Disk;
+  readonly disks: Disks;
+  readonly readProcNet: ReadProcNet;
   readonly machine: AgentMachine & Pick<Machine, 'standalone'>;
   readonly runCommand: RunCommand;
   readKernelFile(path: string): string;
   readonly conditions?: NodeConditions;
-  readonly disk?: NodeDisk;
+  readonly diskWatch?: NodeDisk;
   /** Calls of managers that other parts of the daemon than the agent answer. */
   readonly daemonCalls?: Handlers<typeof AgentService>;
   readonly files: IdentityFiles;
@@ -100,7 +105,7 @@ export class SwarmNode {
     deps: SwarmNodeDeps,
   ) {
     this.#options = options;
-    this.#file = new NodeStateFile(options.paths.nodeState, state);
+    this.#file = new NodeStateFile(deps.disk, options.paths.nodeState, state);
     this.#deps = deps;
     this.#renewer = new CertificateRenewer(material, {
       ...deps,
@@ -123,7 +128,6 @@ export class SwarmNode {
     this.#agent = this.#makeAgent(material.nodeId);
     this.#resumer = new ManagerResumer(options.paths.raft, {
       ...deps,
-      disks: systemDisks,
       restart: async () => void (await this.#startManager({ mode: 'restart' })),
       rejoin: (signal) => this.#rejoinManagers(signal),
     });
@@ -219,7 +223,7 @@ export class SwarmNode {
    * Starts the first manager of a new or restored cluster. Call `start` once the cluster exists.
    */
   async startFirstManager(state?: Iterable<Uint8Array>): Promise<LocalManager> {
-    await LocalManager.removeState(this.#options.paths);
+    await LocalManager.removeState(this.#deps.disk, this.#options.paths);
     const local = await this.#startManager({
       mode: 'bootstrap',
       ...(state !== undefined && { state }),
@@ -300,7 +304,7 @@ export class SwarmNode {
     // The node has stopped, so there is no way back.
     await removeTaskContainers({ runtime, log }).catch(leaveBehind);
     await networks.leave();
-    await removeMembership(this.#options.paths, this.#deps.lock);
+    await removeMembership(this.#options.paths, this.#deps);
     log.info('this node has left the swarm');
   }
 
@@ -380,7 +384,7 @@ export class SwarmNode {
     await this.#stopManager();
     this.#resumer.reset();
     await this.#file.saveRaftId(0);
-    await LocalManager.removeState(this.#options.paths);
+    await LocalManager.removeState(this.#deps.disk, this.#options.paths);
     const { advertiseAddr } = this.state;
     const ask = () => this.#addresses();
     const { lock, files } = this.#deps;
@@ -399,7 +403,7 @@ export class SwarmNode {
     const ask = () => this.#addresses();
     const mode = await joinRaftGroup(ask, this.state.advertiseAddr, this.#managerDeps(), signal);
     await this.#file.saveRaftId(0);
-    await LocalManager.removeState(this.#options.paths);
+    await LocalManager.removeState(this.#deps.disk, this.#options.paths);
     await this.#startManager(mode);
     await this.#saveRaftId();
   }
@@ -422,7 +426,7 @@ export class SwarmNode {
     await demote({
       stopManager: () => this.#stopManager(),
       clearRaftId: () => this.#file.saveRaftId(0),
-      removeManagerState: () => LocalManager.removeState(this.#options.paths),
+      removeManagerState: () => LocalManager.removeState(this.#deps.disk, this.#options.paths),
       removeLock: () => this.#removeLock(),
     });
     if (local !== undefined) this.#deps.log.info('this node is no longer a manager');
@@ -437,13 +441,9 @@ export class SwarmNode {
   }
 
   #managerDeps(): LocalManagerDeps {
-    const { clock, random, log, lock, files, onBroken } = this.#deps;
+    const { clock, files } = this.#deps;
     return {
-      clock,
-      random,
-      log,
-      lock,
-      onBroken,
+      ...this.#deps,
       resealIdentity: () => files.reseal(),
       renewIdentity: () => this.#renewer.renewNow(),
       connections: this.#connections,

@@ -5,11 +5,11 @@
 
 import { systemClock } from '#lib/clock';
 import { explain } from '#lib/errors';
+import { readResolvConf } from '#lib/linux/kernel-files';
 import { systemRandom } from '#lib/random';
 import { resolverFiles } from '#machine/network/resolver/process/files';
 import type { ToSuccessor } from '#machine/network/resolver/process/messages';
 import { ResolverProcess } from '#machine/network/resolver/process/resolver-process';
-import { readResolvConf } from '../node/kernel-files.ts';
 
 const [, , execRoot] = process.argv;
 if (execRoot === undefined || process.send === undefined) {

@@ -9,6 +9,8 @@ interface Import {
   readonly line: number;
   /** As written: `./x.ts`, `#lib/clock`, `node:fs`, `pino`. */
   readonly target: string;
+  /** Whether it imports only types, and so loads no code. */
+  readonly isType: boolean;
 }
 
 const importPattern =
@@ -19,6 +21,7 @@ export function importsOf(source: Source): Import[] {
   return [...text.matchAll(importPattern)].map((match) => ({
     line: text.slice(0, match.index).split('\n').length,
     target: match[1] ?? match[2] ?? match[3] ?? '',
+    isType: /^\s*(import|export) type /.test(match[0]),
   }));
 }
 
@@ -59,7 +62,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   services: ['*'],
   'services/daemon': ['*'],
   'services/output': ['lib', 'machine/logs', 'node'],
-  'services/resolver': ['lib', 'machine/network', 'services/node'],
+  'services/resolver': ['lib', 'machine/network'],
   'services/api': [
     ...shared,
     'machine',
@@ -227,4 +230,41 @@ function checkTypesOnly({ path, lines, isTest }: Source): Finding[] {
 export function checkImports(source: Source): Finding[] {
   const findings = importsOf(source).flatMap((entry) => checkOne(source, entry) ?? []);
   return [...findings, ...checkTypesOnly(source)];
+}
+
+/** The code that is given its disk and its programs, so that it can run on simulated ones. */
+const injected = /^(agent|services\/node)\//;
+const hostModule = /^node:(fs|child_process)(\/|$)/;
+
+/** Finds imports by which the agent or the node loads `node:fs` or `node:child_process`. */
+export function checkHostAccess(sources: readonly Source[]): Finding[] {
+  const byPath = new Map(sources.map((source) => [source.path, source]));
+  const chains = new Map<string, readonly string[] | undefined>();
+  /** Returns the files by which an import leads to a host module, and that module. */
+  const chainOf = (from: Source, { target, isType }: Import): readonly string[] | undefined => {
+    if (isType) return undefined;
+    if (hostModule.test(target)) return [target];
+    const next = byPath.get(resolve(from, target) ?? '');
+    // An injected file gets a finding of its own.
+    if (next === undefined || injected.test(next.path)) return undefined;
+    if (!chains.has(next.path)) {
+      // This ends a cycle.
+      chains.set(next.path, undefined);
+      const rest = importsOf(next)
+        .map((entry) => chainOf(next, entry))
+        .find((chain) => chain !== undefined);
+      chains.set(next.path, rest && [next.path, ...rest]);
+    }
+    return chains.get(next.path);
+  };
+  return sources
+    .filter(({ path, isTest }) => injected.test(path) && !isTest)
+    .flatMap((source) =>
+      importsOf(source).flatMap((entry) => {
+        const chain = chainOf(source, entry);
+        if (chain === undefined) return [];
+        const message = `loads ${chain.join(' → ')}: use the Disk or the Machine in deps`;
+        return [{ path: source.path, line: entry.line, message }];
+      }),
+    );
 }

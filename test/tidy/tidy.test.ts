@@ -109,3 +109,17 @@ describe('tidy', () => {
     assert.match(messages('lib/a.ts', `${head}${'x'.repeat(101)}\n`).join(), /at most 100/);
   });
 });
+
+test('tidy: the agent loads node:fs, directly or through other files → a finding; only types → none', () => {
+  const helpers = [
+    makeSource('lib/a.ts', `${head}import { b } from './b.ts';`),
+    makeSource('lib/b.ts', `${head}import { rm } from 'node:fs/promises';`),
+  ];
+  const found = (text: string): string =>
+    tidy([makeSource('agent/agent.ts', head + text), ...helpers])
+      .map(({ message }) => message)
+      .join();
+  assert.match(found("import { spawn } from 'node:child_process';"), /^loads node:child_process:/);
+  assert.match(found("import { a } from '#lib/a';"), /^loads lib.a.ts → lib.b.ts → node:fs/);
+  assert.equal(found("import type { A } from '#lib/a';"), '');
+});

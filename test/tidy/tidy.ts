@@ -1,6 +1,6 @@
 /** Style as a test: all rules over all sources and the manual. */
 import { checkBans } from './bans.ts';
-import { checkImports } from './imports.ts';
+import { checkHostAccess, checkImports } from './imports.ts';
 import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
 import { checkSize } from './sizes.ts';
@@ -16,6 +16,7 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
       ...checkPatterns(source),
       ...checkWords(source),
     ]),
+    ...checkHostAccess(sources),
     ...(manual === undefined ? [] : checkLinks(manual)),
   ];
 }

@@ -1,4 +1,5 @@
 /** This version must open all files of released versions without losing data. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -9,6 +10,7 @@ import { loadTables } from '#agent/tables/table-file';
 import { TaskFile } from '#agent/worker/task-file';
 import { must } from '#lib/assert';
 import { RecordFiles } from '#lib/disk/record-files';
+import { systemDisk as disk } from '#lib/disk/system-disk';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { type Logger, nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -111,7 +113,7 @@ function tablesOfBackup(state: Uint8Array): Tables {
 }
 
 async function openLock(saved: SavedCluster, folder: string): Promise<NodeLock> {
-  const lock = new NodeLock(pathsOf(folder, '').lock, random);
+  const lock = new NodeLock(disk, pathsOf(folder, '').lock, random);
   await lock.read();
   if (lock.areSealed) lock.unlock(parseUnlockKey(saved.file('unlock-key').toString().trim()));
   return lock;
@@ -122,19 +124,19 @@ async function startedStore(saved: SavedCluster, node: string): Promise<MemorySt
   const folder = join(saved.folder, node);
   const paths = pathsOf(folder, '');
   const lock = await openLock(saved, folder);
-  const disk = new MemoryDisk();
-  for (const [path, content] of saved.raftFiles(node)) disk.place(path, content);
+  const raftDisk = new MemoryDisk();
+  for (const [path, content] of saved.raftFiles(node)) raftDisk.place(path, content);
   const clock = new FakeClock();
-  const state = must(await readNodeState(paths.nodeState), 'the node is in a swarm');
-  const identity = must(await new IdentityFiles(folder, lock).load(), 'it has an identity');
-  const { cipher } = await RaftKeys.open(paths.raftKey, { random, secrets: lock });
+  const state = must(await readNodeState(disk, paths.nodeState), 'the node is in a swarm');
+  const identity = must(await new IdentityFiles(disk, folder, lock).load(), 'it has an identity');
+  const { cipher } = await RaftKeys.open(paths.raftKey, { disk, random, secrets: lock });
   const { clusterId, nodeId } = identity;
   const proposer = { propose: () => assert.fail(), confirm: () => assert.fail() };
   const store = new MemoryStore({}, { clock, proposer, log: strictLog });
   const raft = new RaftNode(
     { clusterId, nodeId, address: state.advertiseAddr, directory: paths.raft },
     {
-      disk: disk.mount(),
+      disk: raftDisk.mount(),
       clock,
       random,
       log: strictLog,
@@ -160,30 +162,33 @@ async function startedStore(saved: SavedCluster, node: string): Promise<MemorySt
 /** What this version reads from the files of a node, in the form of `SavedNode`. */
 async function readNode(saved: SavedCluster, node: string): Promise<unknown> {
   const folder = join(saved.folder, node);
-  const file = await TaskFile.open(join(folder, 'worker', 'tasks'), strictLog);
+  const file = await TaskFile.open(disk, join(folder, 'worker', 'tasks'), strictLog);
   const tasks = [...file.tasks.values()];
   await file.close();
-  const tables = await loadTables(join(folder, 'network', 'tables.json'), strictLog);
-  const journal = new TablesJournal(join(folder, 'network', 'tables.journal'));
+  const tables = await loadTables(disk, join(folder, 'network', 'tables.json'), strictLog);
+  const journal = new TablesJournal(disk, join(folder, 'network', 'tables.journal'));
   const replayed = [...replay(tables, await journal.read()).values()];
   await journal.close();
-  const records = await openRecords(join(folder, 'standalone'), strictLog);
+  const records = await openRecords(join(folder, 'standalone'), { disk, log: strictLog });
   const volumes = new LocalVolumes(
     { directory: join(folder, 'volumes') },
     { clock: new FakeClock() },
   );
   const format = { kind: 'network', version: 1 };
-  const bridges = await RecordFiles.open<BridgeNetwork>(join(folder, 'bridges'), format, strictLog);
-  const identity = await new IdentityFiles(folder, await openLock(saved, folder)).load();
+  const bridges = await RecordFiles.open<BridgeNetwork>(join(folder, 'bridges'), format, {
+    disk,
+    log: strictLog,
+  });
+  const identity = await new IdentityFiles(disk, folder, await openLock(saved, folder)).load();
   const sealing = nodeSealing(() => must(identity, 'it has an identity').keyPem, random);
   return plain({
-    state: await readNodeState(pathsOf(folder, '').nodeState),
+    state: await readNodeState(disk, pathsOf(folder, '').nodeState),
     tasks,
     tables: replayed,
     standalone: records.all(),
     volumes: await volumes.list(),
     bridges: bridges.all(),
-    dependencies: await new SavedDependencies(folder, { sealing, log: strictLog }).read(),
+    dependencies: await new SavedDependencies(folder, { disk, sealing, log: strictLog }).read(),
   });
 }
 

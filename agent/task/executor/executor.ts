@@ -2,14 +2,11 @@
  * Carries out the steps of a container task on this node: image, volumes, network, files and
  * container. Every operation can be repeated; it keeps what exists already.
  */
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/containers/defaults';
-import { etcMounts, readNodeResolvConf, writeEtcFiles } from '#machine/containers/etc-files';
 import {
   afterReport,
   type HealthCheck,
@@ -18,16 +15,10 @@ import {
   healthCheckOf,
   mergeHealthcheck,
 } from '#machine/containers/health';
-import {
-  mountDepsOf,
-  prepareMounts,
-  removeAnonymousVolumes,
-  startWithVolumes,
-} from '#machine/containers/mounts';
 import { type ProberDeps, probeUntilChange } from '#machine/containers/prober';
+import type { TaskFiles } from '#machine/containers/task-files';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { TaskAttachment } from '#machine/network/attachment/task-attachment';
-import type { RunCommand } from '#machine/network/command';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import {
   parseResolvConf,
@@ -35,7 +26,6 @@ import {
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
 import type { ContainerInfo, ImageInfo, MountRequest, Runtime } from '#machine/runtime/types';
-import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { ContainerSpec, NodeDescription, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
 import { removedLogMs } from '#proto/model/logging/removed-log';
@@ -43,7 +33,6 @@ import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel, taskName } from '#proto/model/task-name';
 import { expandNames, expandTemplate, templateContextOf } from '#proto/model/template';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { ContainerFiles } from '../../secrets/container-files.ts';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import type { ContainerView } from '../next-step.ts';
 import type { ContainerTaskExecutor, WatchOutcome } from '../types.ts';
@@ -57,12 +46,6 @@ import { aliasEntries, networkingOf } from './task-networking.ts';
 const containerOperationsMax = 8;
 const healthChecksMax = 4;
 
-export interface ExecutorOptions {
-  readonly dataRoot: string;
-  /** For secrets and configs. */
-  readonly execRoot: string;
-}
-
 /** The parts of the network that the executor uses. */
 export type TaskNetwork = Pick<
   ContainerNetworks,
@@ -74,20 +57,16 @@ export interface ExecutorDeps extends DefaultsDeps {
   readonly runtime: Runtime;
   readonly copier: ImagePullerDeps['copier'];
   readonly network: TaskNetwork;
-  readonly volumes: LocalVolumes;
+  readonly taskFiles: TaskFiles;
   readonly dependencies: DependencyStore;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Mounts a tmpfs if `execRoot` is on a disk. */
-  readonly runCommand: RunCommand;
   describeNode(): NodeDescription;
 }
 
 export class ContainerExecutor implements ContainerTaskExecutor {
-  readonly #options: ExecutorOptions;
   readonly #deps: ExecutorDeps;
   readonly #images: ImagePuller;
-  readonly #secretFiles: ContainerFiles;
   readonly #operations = new Limiter(containerOperationsMax);
   readonly #probes = new Limiter(healthChecksMax);
   /** The health check of each container, by container id. Known after the first `inspect`. */
@@ -97,13 +76,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   /** Containers whose files this process has written for their coming start. */
   readonly #prepared = new Set<string>();
 
-  constructor(options: ExecutorOptions, deps: ExecutorDeps) {
-    this.#options = options;
+  constructor(deps: ExecutorDeps) {
     this.#deps = deps;
     const onPulled = (image: ImageInfo): void =>
       deps.runtime.emit({ kind: 'pull', id: image.configDigest, image });
     this.#images = new ImagePuller({ ...deps, images: deps.runtime.images, onPulled });
-    this.#secretFiles = new ContainerFiles(join(options.execRoot, 'secrets'), deps.runCommand);
   }
 
   containerId({ id }: Task): string {
@@ -133,7 +110,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     onStatus: (message: string) => void,
   ): Promise<void> {
     const spec = specOf(task);
-    const { dependencies, runtime } = this.#deps;
+    const { dependencies, runtime, taskFiles } = this.#deps;
     const context = templateContextOf(task, this.#deps.describeNode());
     // The leader cannot place a task by names that are over their budget, so make no such volume.
     expandNames(nodeBoundSources(task.spec), context);
@@ -155,8 +132,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
           isSameRegistry(reference, spec.image) ? auth : undefined,
           waiter,
         );
-      const deps = mountDepsOf(found, this.#deps, signal, findImage);
-      return [found, await prepareMounts(input, deps)];
+      return [found, await taskFiles.prepareMounts(input, found, signal, findImage)];
     };
     // Wait for both even if one fails, so that none continues in the background.
     const [[image, mounts], attachment] = await settleAll([
@@ -179,7 +155,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   async start(task: Task, signal: AbortSignal): Promise<{ pid: number }> {
     const id = containerIdOf(task.id);
-    const { network, runtime } = this.#deps;
+    const { network, runtime, taskFiles } = this.#deps;
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, networkingOf(task));
     if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);
@@ -188,7 +164,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const start = (): Promise<{ pid: number }> =>
       this.#operations.run(() => runtime.containers.start(id), signal);
     // A server that does not answer delays only the containers that need it.
-    const { pid } = await (hasVolumes ? startWithVolumes(id, this.#deps, start) : start());
+    const { pid } = await (hasVolumes ? taskFiles.startWithVolumes(id, start) : start());
     network.started(id, pid);
     return { pid };
   }
@@ -270,7 +246,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   async release(task: Task): Promise<void> {
     this.#prepared.delete(containerIdOf(task.id));
-    await this.#secretFiles.remove(containerIdOf(task.id));
+    await this.#deps.taskFiles.removeSecrets(containerIdOf(task.id));
     await this.#deps.network.detach(containerIdOf(task.id));
   }
 
@@ -298,15 +274,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   async #removeAll(taskId: string, containerId: string): Promise<void> {
-    const { runtime, network, volumes } = this.#deps;
+    const { runtime, network, taskFiles } = this.#deps;
     await this.#operations.run(() => runtime.containers.remove(containerId, removedLogMs));
     await network.detach(containerId);
     this.#prepared.delete(containerId);
     this.#checks.delete(containerId);
     this.#health.delete(containerId);
-    await removeAnonymousVolumes(taskId, { runtime, volumes });
-    await this.#secretFiles.remove(containerId);
-    await rm(this.#directory(containerId), { recursive: true, force: true });
+    await taskFiles.remove(taskId, containerId);
   }
 
   /** Takes over the network of a container that kept running while the agent was away. */
@@ -335,14 +309,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   ): Promise<MountRequest[]> {
     const context = templateContextOf(task, this.#deps.describeNode());
     const { containerId } = attachment;
-    const directory = this.#directory(containerId);
-    const fromNode = parseResolvConf(await readNodeResolvConf());
-    const { defaults = builtInDefaults } = this.#deps;
+    const { taskFiles, dependencies, defaults = builtInDefaults } = this.#deps;
+    const fromNode = parseResolvConf(await taskFiles.readResolvConf());
     const dns = dnsWithDefaults(spec.dnsConfig, defaults);
     // A container with its own network uses the node's resolver, which forwards to the spec's
     // servers.
     const render = attachment.networking.kind === 'own' ? renderResolvConf : renderHostResolvConf;
-    await writeEtcFiles(directory, {
+    const input = {
       hostname: hostnameOf(task, spec, context),
       address: attachment.networking.networks[0]?.addresses[0] ?? attachment.address.v4,
       hosts: [
@@ -351,16 +324,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       ],
       hostGatewayIps: defaults.hostGatewayIps,
       resolvConf: render(dns, fromNode),
-    });
-    const secrets = await this.#secretFiles.write(
-      containerId,
-      this.#deps.dependencies.filesOf(spec, task.id, context),
-    );
-    return [...secrets, ...etcMounts(directory, spec.readOnly ? 'ro' : 'rw')];
-  }
-
-  #directory(containerId: string): string {
-    return join(this.#options.dataRoot, 'containers', containerId);
+    };
+    const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
+    const secrets = dependencies.filesOf(spec, task.id, context);
+    return [...(await taskFiles.writeSecrets(containerId, secrets)), ...etc];
   }
 }
 

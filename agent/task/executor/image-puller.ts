@@ -8,8 +8,8 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { fullName } from '#machine/images/match';
-import { accessDenied } from '#machine/images/registry-client/authorization';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
+import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import type { ImageInfo, Images } from '#machine/runtime/types';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 

@@ -2,16 +2,19 @@
  * A worker on a node whose agent can crash at any time, for the worker's tests. Disk, runtime and
  * network stay; the agent's memory does not. If the machine loses power, only the disk stays.
  */
+
 import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger, streamLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { FakeDisk } from '#machine/conditions/testing/fake-disk';
 import { Presence } from '#machine/containers/standalone/presence';
 import { plainRecord } from '#machine/containers/standalone/testing/records';
+import { TaskFiles } from '#machine/containers/task-files';
 import { LocalVolumes } from '#machine/volumes/volumes';
 import type { AssignmentChange, Task } from '#proto/gen/swarm';
 import {
@@ -182,19 +185,19 @@ export class Node {
     const log = streamLogger('debug', { write: (line: string) => void this.log.push(line) });
     const shared = { clock: this.clock, random: seededRandom(1), log };
     const dependencies = new DependencyStore(
-      new SavedDependencies(this.directory, { sealing, log }),
+      new SavedDependencies(this.directory, { disk: systemDisk, sealing, log }),
     );
     await dependencies.load();
     const volumes = new LocalVolumes({ directory: join(this.directory, 'volumes') }, shared);
     const roots = { dataRoot: this.directory, execRoot: join(this.directory, 'run') };
-    const containers = new ContainerExecutor(roots, {
+    const runCommand = async () => ({ code: 0, stdout: '', stderr: '' });
+    const containers = new ContainerExecutor({
       copier: noCopies,
       ...shared,
       runtime,
       network: this.network,
-      volumes,
+      taskFiles: new TaskFiles(roots, { runtime, volumes, runCommand }),
       dependencies,
-      runCommand: async () => ({ code: 0, stdout: '', stderr: '' }),
       describeNode: () => createNodeDescription({ hostname: 'node1' }),
     });
     const attachments = new AttachmentExecutor({
@@ -207,7 +210,7 @@ export class Node {
       ...shared,
       send: async (updates) => void this.reports.push(...updates),
     });
-    const file = await TaskFile.open(this.#taskPath(), nullLogger);
+    const file = await TaskFile.open(systemDisk, this.#taskPath(), nullLogger);
     this.#files.push(file);
     const onBroken = (error: unknown): void => {
       this.#broken = error;
@@ -218,7 +221,7 @@ export class Node {
       else this.unhealthy.add(id);
     };
     const isRefused = (): boolean => this.isRefused;
-    const stores = { file, dependencies, disk: this.disk.watch, tables: { setHealthy } };
+    const stores = { file, dependencies, diskWatch: this.disk.watch, tables: { setHealthy } };
     const parts = { ...stores, containers, executorOf, reporter, isRefused, onBroken };
     this.#worker = new Worker({ ...shared, ...parts });
     this.#worker.start();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import fs, { readFile, writeFile } from 'node:fs/promises';
-import { syncBuiltinESMExports } from 'node:module';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { inWorld, refusal } from './testing/world.ts';
 
 const damages: Readonly<Record<string, (text: string) => string>> = {
@@ -34,15 +34,13 @@ test('standalone record: the disk is full → a container stops, which is saved 
   inWorld(async (world) => {
     const id = await world.run({ restart: { name: 'unless-stopped', retriesMax: 0 } });
     const full = Object.assign(new Error('ENOSPC'), { code: 'ENOSPC', syscall: 'rename' });
-    const rename = t.mock.method(fs, 'rename', () => Promise.reject(full));
-    syncBuiltinESMExports();
+    const rename = t.mock.method(systemDisk, 'rename', () => Promise.reject(full));
     try {
       assert.equal(await world.standalone.stopContainer(id, 0), true);
       await assert.rejects(world.standalone.start(id), /ENOSPC/);
       assert.equal(await world.stateOf(id), 'exited');
     } finally {
       rename.mock.restore();
-      syncBuiltinESMExports();
     }
     const path = join(world.folder, 'standalone', `${id}.json`);
     await world.until('saved', async () => (await readFile(path, 'utf8')).includes('"down"'));

@@ -1,5 +1,6 @@
 /** The records of standalone containers, a small file for each. */
 
+import type { Disk } from '#lib/disk/disk';
 import { RecordFiles } from '#lib/disk/record-files';
 import type { Logger } from '#lib/log';
 import type { StandaloneRecord } from './types.ts';
@@ -28,8 +29,11 @@ function isUrgent(before: StandaloneRecord, after: StandaloneRecord): boolean {
 }
 
 /** Containers whose files cannot be read are not managed. */
-export function openRecords(folder: string, log: Logger): Promise<Records> {
-  return RecordFiles.open(folder, { kind: 'container', version: 1, isComplete, isUrgent }, log);
+export function openRecords(
+  folder: string,
+  deps: { readonly disk: Disk; readonly log: Logger },
+): Promise<Records> {
+  return RecordFiles.open(folder, { kind: 'container', version: 1, isComplete, isUrgent }, deps);
 }
 
 /** Takes the place of a damaged record, with just enough to remove the container. */

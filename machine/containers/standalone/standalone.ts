@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { within } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -43,6 +44,7 @@ import {
 } from './types.ts';
 
 export interface StandaloneDeps extends ContainerReconcilerDeps {
+  readonly disk: Disk;
   readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly random: Random;
   readonly networks: Pick<Networks, 'watch'>;
@@ -79,7 +81,7 @@ export class Standalone {
 
   /** Loads the records of an earlier run and continues from there. */
   static async open(options: CreationOptions, deps: StandaloneDeps): Promise<Standalone> {
-    const records = await openRecords(join(options.dataRoot, 'standalone'), deps.log);
+    const records = await openRecords(join(options.dataRoot, 'standalone'), deps);
     for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
     for (const { id } of records.all()) {
       await records.change(id, afterDaemonStart).catch((error: unknown) => {

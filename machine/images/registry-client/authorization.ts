@@ -3,19 +3,18 @@
  * token from the token server that the challenge names (the distribution token specification plus
  * Docker's identity tokens).
  */
+
 import { ShoalError } from '#lib/errors';
 import { type Challenge, parseChallenges } from './challenge.ts';
 import type { RegistryAuth } from './credentials.ts';
 import { parseJson } from './manifest.ts';
 import { readMessage } from './message.ts';
+import { accessDenied } from './transport/failure.ts';
 import { type Fetch, type HttpRequest, readAll } from './transport/http.ts';
 
 /** Generous, because some registries list all permissions of the user in the token. */
 const tokenBytesMax = 1024 * 1024;
 const clientId = 'shoal';
-
-/** Start of the error messages about refused access. */
-export const accessDenied = 'pull access denied';
 
 export interface AuthorizationInput {
   /** The `WWW-Authenticate` header of the 401 response. */

@@ -1,6 +1,7 @@
 /** What the networks of a machine need. */
 
 import type { Clock } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -50,6 +51,7 @@ export interface NetworksOptions {
 
 export interface NetworksDeps
   extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'openProbe' | 'repairs'> {
+  readonly disk: Disk;
   readonly runCommand: RunCommand;
   readonly runtime: Runtime;
   /** The process that resolves names while the daemon is away; without it, the daemon does. */

@@ -1,6 +1,8 @@
 /** Connects the node's bridge networks to its disk and its kernel. */
+
 import { join } from 'node:path';
 import { must } from '#lib/assert';
+import type { Disk } from '#lib/disk/disk';
 import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
 import { reportDamage } from '../../conditions/damaged-file.ts';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -35,12 +37,13 @@ export async function openBridges(
   options: SandboxesOptions & { readonly dataRoot: string },
   deps: SavedBlockDeps &
     Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & {
+      readonly disk: Disk;
       readonly conditions?: Pick<NodeConditions, 'set'>;
     },
 ): Promise<Bridges> {
   const { dataRoot } = options;
-  const { runCommand: run, log } = deps;
-  const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, log);
+  const { runCommand: run } = deps;
+  const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, deps);
   for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
   const executor = new NetworkExecutor(options, { ...deps, run });

@@ -5,6 +5,8 @@ import type { VolumeOptions } from '../validate/volume-options.ts';
 
 type Node = Pick<SwarmNode, 'description'>;
 
+/** Marks the volumes that a container got without naming them, as in Docker. */
+export const anonymousLabel = 'com.docker.volume.anonymous';
 /** The shortest time between two reports: a leader accepts only a few within a few seconds. */
 export const volumeReportPeriodMs = 2_000;
 /** The list of removed volumes in a node's description: about 50 with usual names. */

@@ -1,9 +1,11 @@
 /** `shoal swarm ca`: shows or replaces the root certificate of the swarm. */
 
 import type { Command } from 'commander';
+import { readTextFile } from '#lib/files/read-text';
 import { parseDuration } from '#lib/text/duration';
-import { readTextFile } from '#lib/text/text-file';
+
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
+
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { Display } from '../output/progress.ts';

@@ -65,7 +65,7 @@ class Node {
     return {
       clock: this.clock,
       log: { ...nullLogger, warn: (message) => void this.warnings.push(message) },
-      disk: { makeRoom: async () => {} },
+      diskWatch: { makeRoom: async () => {} },
       disks: {
         space: async () => {
           const freeBytes = 100 - this.usedBytes;

@@ -34,7 +34,7 @@ export interface AutoPruneDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly disks: Pick<Disks, 'space'>;
-  readonly disk: Pick<NodeDisk, 'makeRoom'>;
+  readonly diskWatch: Pick<NodeDisk, 'makeRoom'>;
   readonly images: Pick<ImageStore, 'directory' | 'list' | 'idleMs' | 'removeIfIdle'> & {
     readonly abandonedLeases: { release(): Promise<void> };
   };
@@ -131,7 +131,7 @@ export class AutoPrune {
       signal.throwIfAborted();
       if (excessBytes(await disks.space(directory), thresholdPercent) === 0) break;
       // containerd must write in order to delete.
-      await this.#deps.disk.makeRoom();
+      await this.#deps.diskWatch.makeRoom();
       // Earlier removals may have taken long enough for a new container to use this image.
       if ((await this.#usedIds()).has(id) || !(await images.removeIfIdle(id, idleMsMin))) continue;
       const name = names.map(shortImageName).join(', ');

@@ -1,12 +1,14 @@
 /** Connects the automatic prune to the parts of the daemon. */
 
-import { systemDisks } from '#lib/disk/space';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { AutoPrune, type AutoPruneDeps } from './auto-prune.ts';
 import { findUnused, type Membership } from './find-unused.ts';
 
 export interface DaemonParts
-  extends Pick<AutoPruneDeps, 'clock' | 'log' | 'disk' | 'builds' | 'events' | 'tasks'> {
+  extends Pick<
+    AutoPruneDeps,
+    'clock' | 'log' | 'disks' | 'diskWatch' | 'builds' | 'events' | 'tasks'
+  > {
   readonly runtime: ContainerdRuntime;
   readonly swarm: Membership;
 }
@@ -22,7 +24,6 @@ export function startAutoPrune(
     { dataRoot, thresholdPercent },
     {
       ...parts,
-      disks: systemDisks,
       images: runtime.imageStore,
       containers: runtime.containers,
       findUnused: (images, signal) => findUnused(swarm, images, signal),

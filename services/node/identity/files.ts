@@ -4,7 +4,8 @@
  * are.
  */
 import { join } from 'node:path';
-import { readIfExists, removeDurable, writeDurable } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
+import { removeDurable, writeDurable } from '#lib/disk/durable';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { isKeyOf } from '#lib/tls/verify';
 import { inClear, isSealed, type Secrets } from '../lock/sealing.ts';
@@ -15,6 +16,7 @@ const keyName = 'swarm-node.key';
 
 export class IdentityFiles {
   readonly directory: string;
+  readonly #disk: Disk;
   readonly #rootPath: string;
   readonly #certPath: string;
   readonly #keyPath: string;
@@ -25,7 +27,8 @@ export class IdentityFiles {
   #writing: Promise<unknown> = Promise.resolve();
 
   /** `dataRoot` is the daemon's data directory. */
-  constructor(dataRoot: string, secrets: Secrets = inClear) {
+  constructor(disk: Disk, dataRoot: string, secrets: Secrets = inClear) {
+    this.#disk = disk;
     this.#secrets = secrets;
     this.directory = join(dataRoot, 'swarm', 'certificates');
     this.#rootPath = join(this.directory, 'swarm-root-ca.crt');
@@ -40,7 +43,9 @@ export class IdentityFiles {
    */
   async load(): Promise<Material | undefined> {
     const [rootCaPem, certPem, key, nextKey] = await Promise.all(
-      [this.#rootPath, this.#certPath, this.#keyPath, this.#nextKeyPath].map(readText),
+      [this.#rootPath, this.#certPath, this.#keyPath, this.#nextKeyPath].map((path) =>
+        this.#readText(path),
+      ),
     );
     if (certPem === undefined) return undefined;
     const keyPem = this.#opened(key);
@@ -55,16 +60,16 @@ export class IdentityFiles {
 
   /** Whether the node has an identity, even if its private key cannot be read. */
   async isThere(): Promise<boolean> {
-    return (await readIfExists(this.#certPath)) !== undefined;
+    return (await this.#disk.read(this.#certPath)) !== undefined;
   }
 
   /** Replaces the saved identity. Rejects with `unavailable` if a file cannot be written. */
   save(pem: MaterialPem): Promise<void> {
     return this.#write(async () => {
       await this.#finishFailed();
-      await writeDurable(this.#rootPath, pem.rootCaPem);
-      await writeDurable(this.#nextKeyPath, this.#sealed(pem.keyPem));
-      await writeDurable(this.#certPath, pem.certPem);
+      await writeDurable(this.#disk, this.#rootPath, pem.rootCaPem);
+      await writeDurable(this.#disk, this.#nextKeyPath, this.#sealed(pem.keyPem));
+      await writeDurable(this.#disk, this.#certPath, pem.certPem);
       await this.#finishRenewal(pem);
     });
   }
@@ -73,18 +78,18 @@ export class IdentityFiles {
   reseal(): Promise<void> {
     return this.#write(async () => {
       await this.#finishFailed();
-      const key = await readText(this.#keyPath);
+      const key = await this.#readText(this.#keyPath);
       if (key === undefined || isSealed(key) === this.#secrets.areSealed) return;
       // Left by a renewal that failed before it wrote the certificate.
-      await removeDurable(this.#nextKeyPath);
-      await writeDurable(this.#keyPath, this.#sealed(this.#secrets.open(keyName, key)));
+      await removeDurable(this.#disk, this.#nextKeyPath);
+      await writeDurable(this.#disk, this.#keyPath, this.#sealed(this.#secrets.open(keyName, key)));
     });
   }
 
   /** Removes the identity when the node leaves its cluster. */
   async remove(): Promise<void> {
     for (const path of [this.#certPath, this.#keyPath, this.#nextKeyPath, this.#rootPath]) {
-      if ((await readIfExists(path)) !== undefined) await removeDurable(path);
+      if ((await this.#disk.read(path)) !== undefined) await removeDurable(this.#disk, path);
     }
   }
 
@@ -118,25 +123,27 @@ export class IdentityFiles {
    * only copy of the matching key.
    */
   async #finishFailed(): Promise<void> {
-    const [certPem, next] = await Promise.all([this.#certPath, this.#nextKeyPath].map(readText));
+    const [certPem, next] = await Promise.all(
+      [this.#certPath, this.#nextKeyPath].map((path) => this.#readText(path)),
+    );
     const keyPem = this.#opened(next);
     if (certPem === undefined || keyPem === undefined || !isKeyOf(keyPem, certPem)) return;
     await this.#moveKey(keyPem);
   }
 
   async #moveKey(keyPem: string): Promise<void> {
-    await writeDurable(this.#keyPath, this.#sealed(keyPem));
-    await removeDurable(this.#nextKeyPath);
+    await writeDurable(this.#disk, this.#keyPath, this.#sealed(keyPem));
+    await removeDurable(this.#disk, this.#nextKeyPath);
   }
 
   async #finishRenewal(pem: MaterialPem): Promise<Material> {
     await this.#moveKey(pem.keyPem);
     return materialOf(pem, this.directory);
   }
-}
 
-async function readText(path: string): Promise<string | undefined> {
-  return (await readIfExists(path))?.toString();
+  async #readText(path: string): Promise<string | undefined> {
+    return (await this.#disk.read(path))?.toString();
+  }
 }
 
 function missing(path: string): ShoalError {

@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, beforeEach, suite, test } from 'node:test';
 import fc from 'fast-check';
 import { type Clock, systemClock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { nullLogger } from '#lib/log';
@@ -137,7 +138,7 @@ suite('identity', () => {
   after(() => cluster.stop());
   beforeEach(async () => {
     dataRoot = await mkdtemp(join(tmpdir(), 'shoal-identity-'));
-    files = new IdentityFiles(dataRoot);
+    files = new IdentityFiles(systemDisk, dataRoot);
   });
   afterEach(() => rm(dataRoot, { recursive: true }));
 
@@ -280,7 +281,7 @@ suite('identity', () => {
         secrets.areSealed ? `shoal-sealed-1 ${plain}` : plain,
       open: (_name: string, content: string) => content.replace('shoal-sealed-1 ', ''),
     };
-    const locked = new IdentityFiles(dataRoot, secrets);
+    const locked = new IdentityFiles(systemDisk, dataRoot, secrets);
     const path = (name: string): string => join(files.directory, name);
     await locked.save(cluster.manager);
     const { nodeId } = cluster.manager;

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -18,32 +16,24 @@ import { CertificateRenewer } from './renewer.ts';
 const dayMs = 86_400_000;
 
 test('own authority: the certificate of the only manager expired while it was off → it signs a new one itself', async () => {
-  const dataRoot = await mkdtemp(join(tmpdir(), 'shoal-authority-'));
-  try {
-    const deps = { clock: new FakeClock(), random: seededRandom(1), log: nullLogger };
-    const nowMs = deps.clock.now();
-    const security = createClusterSecurity(deps.random, nowMs - 100 * dayMs);
-    const { clusterId: organization } = security;
-    const old = bootstrapIdentity(security, 'n1', nowMs - 100 * dayMs, deps.random).material;
-    const store = createTestStore(deps.clock);
-    await store.update((tx) => {
-      const rootCa = rootCaOf(security);
-      tx.create(
-        'cluster',
-        Cluster.create({ id: organization, spec: ClusterSpec.create(), rootCa }),
-      );
-      tx.create('node', Node.create({ id: 'n1', role: NodeRole.MANAGER }));
-    });
-    const files = new IdentityFiles(dataRoot);
-    const renewer = new CertificateRenewer(old, { ...deps, files, managers: () => [] });
-    assert.match(renewer.problem ?? '', /n1 expired on .*swarm init --force-new-cluster/);
-    const ca = new CaService({ ...deps, store, leaderAddress: () => undefined });
-    const self = { role: 'manager', nodeId: 'n1', organization, address: '' } as const;
-    await renewer.renewFrom(ownAuthority(ca.nodeCaHandlers, self));
-    assert.equal(renewer.problem, undefined);
-    assert.equal(renewer.material.role, NodeRole.MANAGER);
-    assert.deepEqual(await files.load(), renewer.material);
-  } finally {
-    await rm(dataRoot, { recursive: true });
-  }
+  const deps = { clock: new FakeClock(), random: seededRandom(1), log: nullLogger };
+  const nowMs = deps.clock.now();
+  const security = createClusterSecurity(deps.random, nowMs - 100 * dayMs);
+  const { clusterId: organization } = security;
+  const old = bootstrapIdentity(security, 'n1', nowMs - 100 * dayMs, deps.random).material;
+  const store = createTestStore(deps.clock);
+  await store.update((tx) => {
+    const rootCa = rootCaOf(security);
+    tx.create('cluster', Cluster.create({ id: organization, spec: ClusterSpec.create(), rootCa }));
+    tx.create('node', Node.create({ id: 'n1', role: NodeRole.MANAGER }));
+  });
+  const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
+  const renewer = new CertificateRenewer(old, { ...deps, files, managers: () => [] });
+  assert.match(renewer.problem ?? '', /n1 expired on .*swarm init --force-new-cluster/);
+  const ca = new CaService({ ...deps, store, leaderAddress: () => undefined });
+  const self = { role: 'manager', nodeId: 'n1', organization, address: '' } as const;
+  await renewer.renewFrom(ownAuthority(ca.nodeCaHandlers, self));
+  assert.equal(renewer.problem, undefined);
+  assert.equal(renewer.material.role, NodeRole.MANAGER);
+  assert.deepEqual(await files.load(), renewer.material);
 });

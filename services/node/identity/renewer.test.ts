@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { systemClock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom, systemRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -24,22 +21,6 @@ const nowMs = systemClock.now();
 const security = createClusterSecurity(systemRandom, nowMs);
 const { material } = bootstrapIdentity(security, 'n1', nowMs, systemRandom);
 const common = { clock: systemClock, random: systemRandom, log: nullLogger };
-let folder = '';
-
-before(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'shoal-renewer-'));
-});
-after(() => rm(folder, { recursive: true }));
-
-/** A disk that is full until the test frees space. */
-class SmallDisk extends IdentityFiles {
-  isFull = true;
-
-  override save(pem: Parameters<IdentityFiles['save']>[0]): Promise<void> {
-    if (this.isFull) return Promise.reject(new ShoalError('unavailable', 'the disk is full'));
-    return super.save(pem);
-  }
-}
 
 test('root: a new one cannot be saved → it is saved with the next certificate', async () => {
   const unset = CAConfig.create();
@@ -53,14 +34,15 @@ test('root: a new one cannot be saved → it is saved with the next certificate'
   const service = new CaService({ ...common, store, leaderAddress: () => undefined });
   const { clusterId: organization } = security;
   const self = { role: 'manager', nodeId: 'n1', organization, address: '127.0.0.1' } as const;
-  const files = new SmallDisk(folder);
+  const disk = new MemoryDisk({ capacityBytes: 0 });
+  const files = new IdentityFiles(disk.mount(), '/data');
   const renewer = new CertificateRenewer(material, { ...common, files, managers: () => [] });
   const next = Buffer.from(rootCa.rootRotation?.caCert ?? []).toString();
   await assert.rejects(renewer.trustRoot(next));
   assert.equal(renewer.material.rootCaPem, security.rootCaPem);
   const told = tlsInfoOf(renewer.material);
   assert.equal(tlsInfoOf(renewer.material), told, 'a certificate is parsed once');
-  files.isFull = false;
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
   await renewer.renewFrom(ownAuthority(service.nodeCaHandlers, self));
   assert.equal(renewer.material.rootCaPem, next);
   assert.equal(Buffer.from(tlsInfoOf(renewer.material).trustRoot).toString(), next);
@@ -74,7 +56,7 @@ test('renewal: keeps failing → a warning in the last fifth of the lifetime, no
     [75, /WARNING: .* ends on .* cannot be renewed: could not renew/],
   ] as const) {
     const clock = new FakeClock(nowMs + days * dayMs);
-    const files = new IdentityFiles(folder);
+    const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
     const options = { clock, random: seededRandom(3), log: nullLogger, files, managers: () => [] };
     const renewer = new CertificateRenewer(material, options);
     renewer.renewNow();
@@ -87,7 +69,7 @@ test('renewal: keeps failing → a warning in the last fifth of the lifetime, no
 
 test('renewal: the certificate begins in the future → tried at once; a failure names the clock', async () => {
   const clock = new FakeClock(nowMs);
-  const files = new IdentityFiles(folder);
+  const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
   const options = { clock, random: seededRandom(3), log: nullLogger, files, managers: () => [] };
   const renewer = new CertificateRenewer(material, options);
   renewer.start();
@@ -109,7 +91,7 @@ test('renewal: the clock of the CA is ahead → the node keeps its valid certifi
   const service = new CaService({ ...common, clock, store, leaderAddress: () => undefined });
   const { clusterId: organization } = security;
   const self = { role: 'manager', nodeId: 'n1', organization, address: '127.0.0.1' } as const;
-  const files = new IdentityFiles(folder);
+  const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
   const renewer = new CertificateRenewer(material, { ...common, files, managers: () => [] });
   await assert.rejects(
     renewer.renewFrom(ownAuthority(service.nodeCaHandlers, self)),

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
@@ -41,7 +42,7 @@ async function until(what: string, holds: () => boolean | Promise<boolean>): Pro
 class Fixture {
   readonly clock = new FakeClock();
   readonly store: MemoryStore = createTestStore(this.clock);
-  readonly lock = new NodeLock(join(folder, 'lock.json'), random);
+  readonly lock = new NodeLock(systemDisk, join(folder, 'lock.json'), random);
   readonly rewrites: Deferred<void>[] = [];
   readonly broken: unknown[] = [];
   certPem = 'certificate 1';
@@ -53,7 +54,11 @@ class Fixture {
   async start(): Promise<{ reconciler: LockReconciler; raftKeys: RaftKeys }> {
     await this.lock.read();
     if (this.lock.isLocked) this.lock.unlock(keyOf(1));
-    const raftKeys = await RaftKeys.open(this.keyPath, { random, secrets: this.lock });
+    const raftKeys = await RaftKeys.open(this.keyPath, {
+      disk: systemDisk,
+      random,
+      secrets: this.lock,
+    });
     const reconciler = new LockReconciler({
       clock: this.clock,
       random,
@@ -119,7 +124,7 @@ describe('lock reconciler', () => {
     assert.equal(fixture.lock.exposed, digestOf('certificate 1'));
     await fixture.requested(2);
     await until('the next key is in force meanwhile', async () => {
-      const second = new NodeLock(join(folder, 'lock.json'), random);
+      const second = new NodeLock(systemDisk, join(folder, 'lock.json'), random);
       await second.read();
       try {
         second.unlock(keyOf(2));

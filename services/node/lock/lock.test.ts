@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, test } from 'node:test';
+import { beforeEach, describe, test } from 'node:test';
 import fc from 'fast-check';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { runs } from '#test/support/runs';
 import { parseLock, renderLock } from './lock-file.ts';
 import { digestOf } from './node-lock.ts';
@@ -12,21 +10,10 @@ import { isSealed, openText, sealText } from './sealing.ts';
 import { checkCrashes } from './testing/crashes.ts';
 import { context, identity, key, other, random, Secrets, stepsOf } from './testing/secrets.ts';
 
-let folder: string;
-/** Creates a temporary directory for each test. */
-function useFolder(): void {
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'shoal-lock-'));
-  });
-  afterEach(() => rm(folder, { recursive: true }));
-}
+let disk: MemoryDisk;
 
-async function contents(): Promise<string> {
-  const names = await readdir(folder, { recursive: true, withFileTypes: true });
-  const files = names.filter((entry) => entry.isFile());
-  const texts = files.map((entry) => readFile(join(entry.parentPath, entry.name), 'utf8'));
-  return (await Promise.all(texts)).join('\n');
-}
+const textOf = (path: string): string => Buffer.from(disk.contentOf(path)).toString();
+const contents = (): string => disk.paths().map(textOf).join('\n');
 
 describe('sealing', () => {
   test('any text and name → opens with the same key and name only', () => {
@@ -81,29 +68,31 @@ describe('lock file', () => {
 });
 
 describe('node lock', () => {
-  useFolder();
+  beforeEach(() => {
+    disk = new MemoryDisk();
+  });
 
   test('restarted while locked: a wrong key → refused; the right key → unlocked', async () => {
-    const first = new Secrets(folder);
+    const first = new Secrets(disk.mount());
     const raftKeys = await first.openRaftKeys();
     await first.files.save(identity);
-    assert.match(await contents(), /PRIVATE KEY/);
+    assert.match(contents(), /PRIVATE KEY/);
     const sealed = raftKeys.cipher.seal(Buffer.from('entry'), context);
     const requested = { unlockKey: key(1), version: 5 };
     for (const step of stepsOf(first, raftKeys, requested)) await step();
-    assert.doesNotMatch(await contents(), /PRIVATE KEY|"key"/);
-    const second = new Secrets(folder);
+    assert.doesNotMatch(contents(), /PRIVATE KEY|"key"/);
+    const second = new Secrets(disk.mount());
     await second.lock.read();
     assert.equal(second.lock.isLocked, true);
     await assert.rejects(second.files.load(), { code: 'data_loss' });
-    const before = await contents();
+    const before = contents();
     for (const wrong of [key(2), key(0)]) {
       assert.throws(() => second.lock.unlock(wrong), {
         code: 'unauthenticated',
         message: /invalid key/,
       });
     }
-    assert.equal(await contents(), before);
+    assert.equal(contents(), before);
     assert.equal(second.lock.isLocked, true);
     second.lock.unlock(key(1));
     assert.deepEqual(await second.files.load(), identity);
@@ -112,34 +101,34 @@ describe('node lock', () => {
     assert.equal(again.hasOlder, true);
     assert.equal(Buffer.from(again.cipher.open(1, sealed, context)).toString(), 'entry');
     await again.forgetOlder();
-    const third = new Secrets(folder);
+    const third = new Secrets(disk.mount());
     await third.lock.read();
     third.lock.unlock(key(1));
     assert.equal((await third.openRaftKeys()).hasOlder, false);
   });
 
   test('locked from the start → no secret was in clear, none is replaced', async () => {
-    const secrets = new Secrets(folder);
+    const secrets = new Secrets(disk.mount());
     await secrets.lock.applySettings({ unlockKey: key(1), version: 0 }, undefined);
     await secrets.files.save(identity);
     const raftKeys = await secrets.openRaftKeys();
     assert.equal(secrets.lock.exposed, '');
     assert.deepEqual([raftKeys.cipher.keyId, raftKeys.hasOlder], [1, false]);
-    assert.doesNotMatch(await contents(), /PRIVATE KEY|"key"/);
+    assert.doesNotMatch(contents(), /PRIVATE KEY|"key"/);
   });
 
   test('a new unlock key → one file changes; an older cluster object → ignored', async () => {
-    const secrets = new Secrets(folder);
+    const secrets = new Secrets(disk.mount());
     await secrets.lock.applySettings({ unlockKey: key(1), version: 5 }, identity.certPem);
     await secrets.files.save(identity);
     assert.equal(secrets.lock.exposed, digestOf(identity.certPem));
-    const path = join(folder, 'swarm', 'certificates', 'swarm-node.key');
-    const before = await readFile(path, 'utf8');
+    const path = '/data/swarm/certificates/swarm-node.key';
+    const before = textOf(path);
     await secrets.lock.applySettings({ unlockKey: key(2), version: 9 }, identity.certPem);
     await secrets.lock.applySettings({ unlockKey: key(1), version: 5 }, identity.certPem);
     await secrets.lock.applySettings({ unlockKey: undefined, version: 4 }, identity.certPem);
-    assert.equal(await readFile(path, 'utf8'), before);
-    const second = new Secrets(folder);
+    assert.equal(textOf(path), before);
+    const second = new Secrets(disk.mount());
     await second.lock.read();
     assert.throws(() => second.lock.unlock(key(1)), { code: 'unauthenticated' });
     second.lock.unlock(key(2));
@@ -149,13 +138,13 @@ describe('node lock', () => {
   });
 
   test('demoted → secrets in clear, the lock is removed', async () => {
-    const { lock, files } = new Secrets(folder);
+    const { lock, files } = new Secrets(disk.mount());
     await lock.applySettings({ unlockKey: key(1), version: 5 }, undefined);
     await files.save(identity);
     lock.disable();
     await files.reseal();
     await lock.remove();
-    const second = new Secrets(folder);
+    const second = new Secrets(disk.mount());
     await second.lock.read();
     assert.equal(second.lock.isLocked, false);
     assert.deepEqual(await second.files.load(), identity);
@@ -165,53 +154,49 @@ describe('node lock', () => {
   });
 
   test('writes fail → unavailable, the former key stays in effect', async () => {
-    const secrets = new Secrets(folder);
+    const secrets = new Secrets(disk.mount());
     await secrets.lock.applySettings({ unlockKey: key(1), version: 5 }, undefined);
-    // A directory in place of the first file makes the write fail.
-    await mkdir(join(folder, 'swarm', 'lock.json.tmp'));
+    disk.failNext('write', /lock/);
     const requested = { unlockKey: key(2), version: 6 };
     await assert.rejects(secrets.lock.applySettings(requested, undefined), {
       code: 'unavailable',
       message: /cannot write .*lock\.json/,
     });
-    const second = new Secrets(folder);
+    const second = new Secrets(disk.mount());
     await second.lock.read();
     second.lock.unlock(key(1));
-    await rm(join(folder, 'swarm', 'lock.json.tmp'), { recursive: true });
     await secrets.lock.applySettings(requested, undefined);
     await second.lock.read();
     second.lock.unlock(key(2));
   });
 
   test('damaged secrets → data_loss that names the secret', async () => {
-    const { lock, files } = new Secrets(folder);
+    const { lock, files } = new Secrets(disk.mount());
     await lock.applySettings({ unlockKey: key(1), version: 5 }, undefined);
     await files.save(identity);
-    const path = join(folder, 'swarm', 'certificates', 'swarm-node.key');
-    await writeFile(path, sealText(key(9), 'swarm-node.key', identity.keyPem, random));
+    const path = '/data/swarm/certificates/swarm-node.key';
+    disk.place(path, sealText(key(9), 'swarm-node.key', identity.keyPem, random));
     await assert.rejects(files.load(), { code: 'data_loss', message: /sealed swarm-node\.key/ });
-    await writeFile(join(folder, 'swarm', 'raft.key'), '{}');
-    const deps = { random, secrets: lock };
-    const opened = RaftKeys.open(join(folder, 'swarm', 'raft.key'), deps);
+    disk.place('/data/swarm/raft.key', '{}');
+    const deps = { disk: disk.mount(), random, secrets: lock };
+    const opened = RaftKeys.open('/data/swarm/raft.key', deps);
     await assert.rejects(opened, { code: 'data_loss', message: /raft\.key is damaged/ });
   });
 
   test('an interrupted renewal left a key in clear → removed when secrets are sealed', async () => {
-    const { lock, files } = new Secrets(folder);
+    const { lock, files } = new Secrets(disk.mount());
     await files.save(identity);
-    const next = join(folder, 'swarm', 'certificates', 'swarm-node.key.next');
-    for (const path of [next, `${next}.tmp`]) await writeFile(path, other.keyPem);
+    const next = '/data/swarm/certificates/swarm-node.key.next';
+    for (const path of [next, `${next}.tmp`]) disk.place(path, other.keyPem);
     assert.deepEqual(await files.load(), identity);
     await lock.applySettings({ unlockKey: key(1), version: 5 }, identity.certPem);
     await files.reseal();
-    assert.doesNotMatch(await contents(), /PRIVATE KEY/);
+    assert.doesNotMatch(contents(), /PRIVATE KEY/);
     assert.deepEqual(await files.load(), identity);
   });
 });
 
 describe('node lock: crashes', () => {
-  useFolder();
-
   test('at any step of any changes → the previous or the current key opens everything', () =>
-    checkCrashes(folder, { seed: 1, numRuns: 4 }));
+    checkCrashes({ seed: 1, numRuns: 4 }));
 });

@@ -5,7 +5,8 @@
  */
 import { createHash } from 'node:crypto';
 import { assert, must } from '#lib/assert';
-import { readIfExists, removeDurable } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
+import { removeDurable } from '#lib/disk/durable';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import {
@@ -34,6 +35,7 @@ export function digestOf(certPem: string): string {
 }
 
 export class NodeLock implements Secrets {
+  readonly #disk: Disk;
   readonly #path: string;
   readonly #random: Random;
   #record = emptyRecord;
@@ -45,14 +47,15 @@ export class NodeLock implements Secrets {
    */
   #unsealingSince: number | undefined;
 
-  constructor(path: string, random: Random) {
+  constructor(disk: Disk, path: string, random: Random) {
+    this.#disk = disk;
     this.#path = path;
     this.#random = random;
   }
 
   /** Loads the record on disk. Throws `data_loss` if it is damaged. */
   async read(): Promise<void> {
-    const content = await readIfExists(this.#path);
+    const content = await this.#disk.read(this.#path);
     this.#reset(content === undefined ? emptyRecord : parseLock(content.toString(), this.#path));
   }
 
@@ -153,7 +156,8 @@ export class NodeLock implements Secrets {
 
   /** Removes the lock and its file. */
   async remove(): Promise<void> {
-    if ((await readIfExists(this.#path)) !== undefined) await removeDurable(this.#path);
+    if ((await this.#disk.read(this.#path)) !== undefined)
+      await removeDurable(this.#disk, this.#path);
     this.#reset(emptyRecord);
   }
 
@@ -165,7 +169,7 @@ export class NodeLock implements Secrets {
   }
 
   async #write(record: LockRecord): Promise<void> {
-    await writeStateFile(this.#path, renderLock(record));
+    await writeStateFile(this.#disk, this.#path, renderLock(record));
     this.#record = record;
   }
 

@@ -5,7 +5,7 @@
  * the node is locked.
  */
 
-import { readIfExists } from '#lib/disk/durable-file';
+import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { type CipherKey, createCipher, type KeyRing } from '#manager/raft/cipher';
@@ -17,6 +17,7 @@ const keyBytes = 32;
 const firstKeyId = 1;
 
 export interface RaftKeysDeps {
+  readonly disk: Disk;
   readonly random: Random;
   readonly secrets: Secrets;
 }
@@ -44,7 +45,7 @@ export class RaftKeys {
 
   /** Reads the keys, or creates the first one. */
   static async open(path: string, deps: RaftKeysDeps): Promise<RaftKeys> {
-    const content = (await readIfExists(path))?.toString();
+    const content = (await deps.disk.read(path))?.toString();
     if (content !== undefined) {
       const keys = parseKeys(deps.secrets.open(name, content), path);
       return new RaftKeys(path, deps, keys, isSealed(content));
@@ -83,9 +84,9 @@ export class RaftKeys {
   }
 
   async #write(keys: Keys): Promise<void> {
-    const { secrets } = this.#deps;
+    const { disk, secrets } = this.#deps;
     const willBeSealed = secrets.areSealed;
-    await writeStateFile(this.#path, secrets.seal(name, renderKeys(keys)));
+    await writeStateFile(disk, this.#path, secrets.seal(name, renderKeys(keys)));
     this.#keys = keys;
     this.#isSealed = willBeSealed;
   }

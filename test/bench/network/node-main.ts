@@ -8,11 +8,12 @@ import { NodeTables } from '#agent/tables/tables';
 // Import by path, because this process runs the build, which does not contain test support.
 import { FakeTables } from '#agent/tables/testing/fake-tables';
 import { systemClock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
+import { readProcNet } from '#lib/linux/kernel-files';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { runCommand, startDetached, watchCommand } from '#machine/network/command';
 import { ContainerNetworks } from '#machine/network/container-networks';
-import { readProcNet } from '#machine/network/listeners';
 import { openProbe } from '#machine/network/mesh/probe-socket';
 import { type ProbeReport, probeNetwork } from '#machine/network/probe/probe';
 import { NodeResolver } from '#machine/network/resolver/node-resolver';
@@ -50,6 +51,7 @@ class NodeAgent {
       { dataRoot: place.dataRoot },
       {
         ...deps,
+        disk: systemDisk,
         connect: () => this.#managers.client(),
         leader: () => 'leader',
         describe: () => ({ wireguardKey: '', underlayMtu, lacks: [] }),

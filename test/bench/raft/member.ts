@@ -80,7 +80,7 @@ export class Member {
   }
 
   static async start(config: MemberConfig, mode: StartMode): Promise<Member> {
-    const deps = { random: systemRandom, secrets: inClear };
+    const deps = { disk: systemDisk, random: systemRandom, secrets: inClear };
     const { cipher } = await RaftKeys.open(join(config.directory, 'key'), deps);
     const member = new Member(config, cipher);
     const [host = '', port] = config.address.split(':');

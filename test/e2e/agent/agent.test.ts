@@ -14,6 +14,7 @@ import { add, FakeManager } from '#agent/session/testing/fake-manager';
 import { FakeTables } from '#agent/tables/testing/fake-tables';
 import type { AgentMachine } from '#agent/types';
 import { systemClock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
@@ -71,7 +72,13 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
     namespacePrefix: prefix,
   };
   const log = stderrLogger('error');
-  const shared = { clock: systemClock, random: systemRandom, log, runCommand: onHost };
+  const shared = {
+    disk: systemDisk,
+    clock: systemClock,
+    random: systemRandom,
+    log,
+    runCommand: onHost,
+  };
   machine ??= await openBareMachine(places, {
     ...shared,
     runtime,

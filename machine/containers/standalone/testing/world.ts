@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemDisk } from '#lib/disk/system-disk';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -46,7 +47,14 @@ export class World {
         namespacePrefix: 'shoal-',
         nodeHostname: () => 'n1',
       },
-      { ...this, random: seededRandom(1), log: nullLogger, volumes, networks: this.node },
+      {
+        ...this,
+        random: seededRandom(1),
+        disk: systemDisk,
+        log: nullLogger,
+        volumes,
+        networks: this.node,
+      },
     );
     if (isOnline) await this.node.announce(this.node.networking);
   }

@@ -4,6 +4,9 @@ import { printable } from '#lib/text/printable';
 import { metPlainText } from '#lib/tls/plain-text';
 import { maskPassword } from './proxy.ts';
 
+/** Start of the error messages about refused access. */
+export const accessDenied = 'pull access denied';
+
 /** The message names the host. */
 export class HttpFailure extends Error {
   override readonly name = 'HttpFailure';

@@ -1,7 +1,7 @@
 /** `docker pull`: pulls one image, or all tags of a repository. */
 
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { accessDenied } from '#machine/images/registry-client/authorization';
+import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import { parseImageReference } from '#proto/model/image-reference';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine } from '../../http/answer.ts';

@@ -1,4 +1,5 @@
 /** What `shoal build` sends: the secrets, and the context as a tar archive. */
+
 import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -6,8 +7,9 @@ import { buffer } from 'node:stream/consumers';
 import { isArchive, tarHeaderBytes } from '#lib/files/decompress';
 import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerignore';
 import { packPaths } from '#lib/files/pack';
+import { readTextFile } from '#lib/files/read-text';
 import { codeOf } from '#lib/files/walk';
-import { decodeText, readTextFile } from '#lib/text/text-file';
+import { decodeText } from '#lib/text/text-file';
 import { parsePairs } from '#lib/text/units';
 import type { Context } from '../../context.ts';
 

@@ -2,8 +2,9 @@
  * `shoal run` and `create`: containers on this node. In the foreground, `run` prints the
  * container's output and exits with its exit code.
  */
+
 import type { Command } from 'commander';
-import { readTextFile } from '#lib/text/text-file';
+import { readTextFile } from '#lib/files/read-text';
 import { ApiError, path } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';

@@ -1,7 +1,7 @@
 /** `service create`, `update`, `scale`, `rollback` and `rm`. */
 
 import type { Command } from 'commander';
-import { readTextFile } from '#lib/text/text-file';
+import { readTextFile } from '#lib/files/read-text';
 import { parseInteger } from '#lib/text/units';
 import { neededBy } from '#proto/model/host-access/policy';
 import { zeroTimeText } from '#proto/model/time';

@@ -1,8 +1,10 @@
 /** Reads the files of `-c` for `stack deploy` and `stack config`. */
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { explain } from '#lib/errors';
-import { decodeText, readTextFile } from '#lib/text/text-file';
+import { readTextFile } from '#lib/files/read-text';
+import { decodeText } from '#lib/text/text-file';
 import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
 import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';

@@ -1,7 +1,8 @@
 /** `--with-registry-auth`: sends the credentials that `docker login` stored for an image's registry. */
+
 import { join } from 'node:path';
+import { readTextFile } from '#lib/files/read-text';
 import { jsonProblem } from '#lib/text/json-problem';
-import { readTextFile } from '#lib/text/text-file';
 import type { Context } from '../../context.ts';
 
 interface DockerConfig {

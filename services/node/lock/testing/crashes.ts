@@ -1,8 +1,9 @@
-/** A manager that crashes while its lock changes. */
+/** A manager that loses power while its lock changes. */
+
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import fc from 'fast-check';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
+import { seededRandom } from '#lib/random';
 import { context, identity, key, Secrets, stepsOf } from './secrets.ts';
 
 const change = fc.record({
@@ -11,12 +12,12 @@ const change = fc.record({
   steps: fc.integer({ min: 0, max: 4 }),
 });
 
-/** At any step of any changes: the last or the present key opens everything below `folder`. */
-export async function checkCrashes(folder: string, runs: fc.Parameters<unknown>): Promise<void> {
+/** At any step of any changes: the last or the present key opens everything. */
+export async function checkCrashes(runs: fc.Parameters<unknown>): Promise<void> {
   await fc.assert(
     fc.asyncProperty(fc.array(change, { maxLength: 8 }), async (changes) => {
-      await rm(join(folder, 'swarm'), { recursive: true, force: true });
-      let secrets = new Secrets(folder);
+      const disk = new MemoryDisk();
+      let secrets = new Secrets(disk.mount());
       await secrets.files.save(identity);
       let raftKeys = await secrets.openRaftKeys();
       const entries: { keyId: number; sealed: Uint8Array }[] = [];
@@ -28,7 +29,8 @@ export async function checkCrashes(folder: string, runs: fc.Parameters<unknown>)
         const unlockKey = present === undefined ? undefined : key(present);
         const all = stepsOf(secrets, raftKeys, { unlockKey, version: ++version });
         for (const step of all.slice(0, steps)) await step();
-        secrets = new Secrets(folder);
+        disk.powerCut(seededRandom(version));
+        secrets = new Secrets(disk.mount());
         await secrets.lock.read();
         const isLocked = secrets.lock.isLocked;
         // Sealing takes effect with the first step, unsealing with the last.

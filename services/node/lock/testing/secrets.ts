@@ -1,6 +1,7 @@
 /** The secrets of a manager, for tests of its lock. */
+
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
 import { systemRandom } from '#lib/random';
 import { createClusterSecurity } from '#manager/ca/cluster-security';
 import { bootstrapIdentity } from '../../identity/bootstrap.ts';
@@ -23,18 +24,18 @@ export function key(fill: number): Uint8Array {
 
 /** The secrets of a manager in one run of its process. */
 export class Secrets {
-  readonly #folder: string;
+  readonly #disk: Disk;
   readonly lock: NodeLock;
   readonly files: IdentityFiles;
 
-  constructor(folder: string) {
-    this.#folder = folder;
-    this.lock = new NodeLock(join(folder, 'swarm', 'lock.json'), random);
-    this.files = new IdentityFiles(folder, this.lock);
+  constructor(disk: Disk) {
+    this.#disk = disk;
+    this.lock = new NodeLock(disk, '/data/swarm/lock.json', random);
+    this.files = new IdentityFiles(disk, '/data', this.lock);
   }
 
   async openRaftKeys(): Promise<RaftKeys> {
-    return RaftKeys.open(join(this.#folder, 'swarm', 'raft.key'), { random, secrets: this.lock });
+    return RaftKeys.open('/data/swarm/raft.key', { disk: this.#disk, random, secrets: this.lock });
   }
 }
 

@@ -6,11 +6,11 @@ import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import type { RunCommand } from '#machine/network/command';
-import type { MountRequest } from '#machine/runtime/types';
+import type { RunCommand } from '../network/command.ts';
+import type { MountRequest } from '../runtime/types.ts';
 
 /** A secret or config as a file of a container. */
-export interface ContainerFile {
+export interface SecretFile {
   /** Path inside the container. */
   readonly target: string;
   readonly data: Uint8Array;
@@ -25,7 +25,7 @@ const memoryFileSystems: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
 /** Read-only, but executable if the file's mode says so: configs are often start scripts. */
 const mountOptions = ['bind', 'rprivate', 'ro', 'nosuid', 'nodev', 'exec'];
 
-export class ContainerFiles {
+export class SecretFiles {
   readonly #directory: string;
   readonly #runCommand: RunCommand;
   #isReady: Promise<void> | undefined;
@@ -38,7 +38,7 @@ export class ContainerFiles {
   /**
    * Writes the files of a container, replacing those of an earlier start, and returns their mounts.
    */
-  async write(containerId: string, files: readonly ContainerFile[]): Promise<MountRequest[]> {
+  async write(containerId: string, files: readonly SecretFile[]): Promise<MountRequest[]> {
     if (files.length === 0) return [];
     this.#isReady ??= this.#prepare();
     await this.#isReady.catch((error: unknown) => {

@@ -3,8 +3,8 @@ import { mkdtemp, readdir, readFile, rm, stat, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { RunCommand } from '#machine/network/command';
-import { ContainerFiles } from './container-files.ts';
+import type { RunCommand } from '../network/command.ts';
+import { SecretFiles } from './secret-files.ts';
 
 /** Its number in statfs(2). */
 const tmpfs = 0x01021994;
@@ -29,7 +29,7 @@ const never: RunCommand = () => Promise.reject(new Error('not expected'));
 
 test('container files: written twice → readable as their mode allows, mounted read-only', () =>
   inFolder(async (folder) => {
-    const files = new ContainerFiles(join(folder, 'secrets'), never);
+    const files = new SecretFiles(join(folder, 'secrets'), never);
     await files.write('c1', [file('/run/secrets/a', 0o400)]);
     const mounts = await files.write('c1', [file('/run/secrets/a', 0o400), file('/b', 0o755)]);
     assert.deepEqual(
@@ -52,7 +52,7 @@ test('container files: directory on a disk → tmpfs mounted once; without it no
     const directory = join(folder, 'secrets');
     const commands: string[] = [];
     let code = 32;
-    const files = new ContainerFiles(directory, async (program, args) => {
+    const files = new SecretFiles(directory, async (program, args) => {
       commands.push([program, ...args].join(' '));
       return { code, stdout: '', stderr: 'mount: permission denied\n' };
     });
