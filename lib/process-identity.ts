@@ -4,7 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
-import { readIfExists, writeDurable } from './disk/durable-file.ts';
+import { writeDurable } from './disk/durable.ts';
+import { systemDisk } from './disk/system-disk.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -73,12 +74,12 @@ export async function isAlive(identity: ProcessIdentity): Promise<boolean> {
 }
 
 export async function writeIdentity(path: string, identity: ProcessIdentity): Promise<void> {
-  await writeDurable(path, `${JSON.stringify(identity)}\n`);
+  await writeDurable(systemDisk, path, `${JSON.stringify(identity)}\n`);
 }
 
 /** Returns undefined if the file is missing or malformed. */
 export async function readIdentity(path: string): Promise<ProcessIdentity | undefined> {
-  const text = (await readIfExists(path))?.toString('utf8');
+  const text = (await systemDisk.read(path))?.toString('utf8');
   if (text === undefined) return undefined;
   try {
     const { pid, startTicks, bootId } = JSON.parse(text) as Partial<ProcessIdentity>;

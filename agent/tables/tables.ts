@@ -13,7 +13,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Client } from '#lib/rpc/types';
-import type { NetworkTablesView } from '#machine/network/table-source';
+import type { NetworkReport, TableSource } from '#machine/network/table-source';
 import type {
   NetworkTable,
   NetworkTablesService,
@@ -44,16 +44,6 @@ export interface TablesClient extends Omit<Client<typeof NetworkTablesService>, 
   close(): void;
 }
 
-export interface NetworkReport {
-  /** The version that the kernel has of each table. */
-  readonly applied: ReadonlyMap<string, number>;
-  /** By task id. */
-  readonly gatewayAddresses: ReadonlyMap<string, string>;
-  readonly silentNodes: readonly string[];
-  /** Differences between kernel and table, by network id; empty text if they agree. */
-  readonly verifications: ReadonlyMap<string, string>;
-}
-
 export interface NodeTablesOptions {
   readonly dataRoot: string;
 }
@@ -74,7 +64,7 @@ export interface NodeTablesDeps {
   verify(): Promise<unknown>;
 }
 
-export class NodeTables implements NetworkTablesView {
+export class NodeTables implements TableSource {
   readonly #deps: NodeTablesDeps;
   readonly #path: string;
   readonly #journal: TablesJournal;

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { codeOf } from '#lib/files/walk';
 import { removeTrees } from '../volumes/remove-tree.ts';
 
@@ -48,7 +48,7 @@ export class Workspace {
       await mkdir(path, { recursive: true, mode: 0o700 });
     }
     // After a power cut, the directory tells that a build was writing to the cache.
-    await syncDirectory(dirname(this.disk));
+    await systemDisk.syncDirectory(dirname(this.disk));
   }
 
   /** Whether the machine went down during the build, which empties the tmpfs. */
@@ -90,7 +90,7 @@ export class Workspace {
       await removeCgroup(join(this.#cgroups, hierarchy, cgroup), clock);
     }
     await removeTrees([this.disk]);
-    await syncDirectory(dirname(this.disk));
+    await systemDisk.syncDirectory(dirname(this.disk));
     await removeTrees([this.memory]);
   }
 }

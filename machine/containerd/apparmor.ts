@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { readIfExists } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { appArmorProfileName, renderAppArmorProfile } from './apparmor-profile.ts';
 
@@ -53,7 +53,7 @@ async function loadPatiently(load: LoadProfile, profile: string): Promise<void> 
 }
 
 async function read(...path: readonly string[]): Promise<string | undefined> {
-  return (await readIfExists(join(...path)))?.toString('utf8');
+  return (await systemDisk.read(join(...path)))?.toString('utf8');
 }
 
 /** Keeps a profile that is already loaded: it may be Docker's or the operator's own version. */

@@ -5,7 +5,7 @@
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readIfExists } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { hostGateway } from '#proto/model/network';
 import { hostAddress } from '../network/names.ts';
@@ -91,7 +91,7 @@ export async function replaceOwnAddress(
   }: Pick<EtcFilesInput, 'hostname' | 'domainname' | 'address'>,
 ): Promise<void> {
   const path = join(directory, 'hosts');
-  const lines = (await readIfExists(path))?.toString().split('\n') ?? [];
+  const lines = (await systemDisk.read(path))?.toString().split('\n') ?? [];
   const names = `\t${ownNames(hostname, domainname)}`;
   const index = lines.findLastIndex((line) => line.endsWith(names));
   if (index < 0 || lines[index] === `${address}${names}`) return;

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { access, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { codeOf } from '#lib/files/walk';
 import { countSpentBuffer } from '#lib/memory/collector';
@@ -62,7 +62,7 @@ export class BlobFiles {
   /** Makes the names of new blobs durable. Before version 2, containerd syncs only the content. */
   async sync(): Promise<void> {
     const directory = await this.pathOf('sha256:');
-    if (directory !== undefined) await syncDirectory(directory);
+    if (directory !== undefined) await systemDisk.syncDirectory(directory);
   }
 
   /**

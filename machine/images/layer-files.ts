@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { must } from '#lib/assert';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { syncFileSystem } from '#lib/files/sync';
 import { treeBytes } from '#lib/files/tree-bytes';
 import { treeDigest } from '#lib/files/tree-digest';
@@ -57,7 +57,8 @@ export class LayerFiles {
     const directory = topDirectory(mounts);
     if (!isOverlay(directory)) return syncFileSystem(directory, 'the files of the container');
     const snapshot = dirname(directory);
-    await Promise.all([directory, snapshot, dirname(snapshot)].map(syncDirectory));
+    const changed = [directory, snapshot, dirname(snapshot)];
+    await Promise.all(changed.map((each) => systemDisk.syncDirectory(each)));
   }
 
   /** Whether the files are as large as when they were synced. */

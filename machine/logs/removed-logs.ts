@@ -5,8 +5,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '#lib/clock';
-import { readIfExists } from '#lib/disk/durable-file';
 import { diskProblemOf } from '#lib/disk/problem';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { removedLogMs } from '#proto/model/logging/removed-log';
@@ -57,7 +57,7 @@ export class RemovedLogs {
   /** For a log without a container, found after a start. Returns whether it is kept, or rejects. */
   async adopt(id: string): Promise<boolean> {
     if (this.has(id)) return true;
-    const text = (await readIfExists(this.#fileOf(id)))?.toString() ?? '0';
+    const text = (await systemDisk.read(this.#fileOf(id)))?.toString() ?? '0';
     // The clock may have been ahead when the file was written.
     const leftMs = Math.min(removedLogMs, Number(text) - this.#deps.clock.now());
     if (!(leftMs > 0)) return false;

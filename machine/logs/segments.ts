@@ -4,8 +4,8 @@
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import { assert } from '#lib/assert';
-import { makeDirectory } from '#lib/disk/durable-file';
 import { diskProblemOf, withPath } from '#lib/disk/problem';
+import { systemDisk } from '#lib/disk/system-disk';
 import {
   type FrameKind,
   type FrameStream,
@@ -162,7 +162,7 @@ export class SegmentWriter {
   /** Opens the current file and cuts off an incomplete frame at its end. */
   async #file(): Promise<FileHandle> {
     if (this.#handle !== undefined) return this.#handle;
-    await makeDirectory(this.folder, 0o700);
+    await systemDisk.makeDirectory(this.folder, 0o700);
     const handle = await open(segmentPath(this.folder, this.#number), 'a', 0o600);
     try {
       await handle.truncate(this.#size);

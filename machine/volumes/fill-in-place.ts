@@ -4,7 +4,7 @@
  */
 import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { syncFileSystem } from '#lib/files/sync';
 import { hasEntries } from './records.ts';
 import { removeTrees } from './remove-tree.ts';
@@ -34,7 +34,7 @@ export async function fillInPlace(
   const name = basename(await mkdtemp(join(notes, stagingPrefix)));
   const staging = join(mountpoint, name);
   try {
-    for (const directory of [notes, dirname(notes)]) await syncDirectory(directory);
+    for (const directory of [notes, dirname(notes)]) await systemDisk.syncDirectory(directory);
     await mkdir(staging, { mode: 0o755 });
     if (!(await gather(staging))) return;
     await syncFilling(staging);
@@ -47,7 +47,7 @@ export async function fillInPlace(
     for (const entry of await readdir(staging, { encoding: 'buffer' })) {
       await rename(pathOf(staging, entry), pathOf(mountpoint, entry));
     }
-    await syncDirectory(mountpoint);
+    await systemDisk.syncDirectory(mountpoint);
   } finally {
     await removeUnfinished(places);
   }
@@ -59,7 +59,7 @@ export async function fillInPlace(
  */
 export async function syncFilling(staging: string): Promise<void> {
   if (await hasEntries(staging)) await syncFileSystem(staging, "the volume's first content");
-  else await syncDirectory(staging);
+  else await systemDisk.syncDirectory(staging);
 }
 
 function pathOf(directory: string, name: Buffer): Buffer {

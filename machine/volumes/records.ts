@@ -5,7 +5,8 @@
 
 import { mkdir, opendir, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { readIfExists, syncDirectory, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { printable } from '#lib/text/printable';
@@ -112,7 +113,7 @@ export class VolumeRecords {
   /** Returns the record, or what is wrong with its file; undefined if there is no volume. */
   async #read(path: string, mountpoint: string): Promise<VolumeRecord | string | undefined> {
     try {
-      const bytes = await readIfExists(path);
+      const bytes = await systemDisk.read(path);
       if (bytes !== undefined) return parseRecord(bytes.toString());
       // An interrupted creation leaves an empty directory without a record.
       const hasData = (await this.#deps.isMounted(mountpoint)) || (await hasEntries(mountpoint));
@@ -147,7 +148,7 @@ export class VolumeRecords {
     const first = await mkdir(data, { recursive: true, mode: 0o755 });
     if (first === undefined) return;
     for (let made = data; made.length >= first.length; made = dirname(made)) {
-      await syncDirectory(dirname(made));
+      await systemDisk.syncDirectory(dirname(made));
     }
   }
 
@@ -155,9 +156,9 @@ export class VolumeRecords {
   async write(name: string, record: VolumeRecord): Promise<void> {
     const path = join(this.#directory, name, recordFile);
     if (this.#damages.has(name)) await rename(path, `${path}.damaged`).catch(ignoreMissing);
-    await writeDurable(path, JSON.stringify(record));
+    await writeDurable(systemDisk, path, JSON.stringify(record));
     // The directory may be from a creation that was interrupted before it was durable.
-    await syncDirectory(this.#directory);
+    await systemDisk.syncDirectory(this.#directory);
   }
 }
 

@@ -5,7 +5,7 @@
 import { mkdir, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ignoreMissing, namesIn } from './records.ts';
 
 /** Not a valid name of a volume, so every version ignores it. */
@@ -53,7 +53,7 @@ export class Removals {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     await writeFile(path, '');
     await utimes(path, at, at);
-    await syncDirectory(this.#directory);
+    await systemDisk.syncDirectory(this.#directory);
   }
 
   async forget(name: string): Promise<void> {

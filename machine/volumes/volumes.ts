@@ -5,7 +5,7 @@
 import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { treeBytes } from '#lib/files/tree-bytes';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -298,7 +298,7 @@ export class LocalVolumes {
       // Gathering takes time: a container may have mounted the directory in the meantime.
       if (await isTaken()) return;
       await rename(staging, mountpoint);
-      await syncDirectory(join(this.#directory, name));
+      await systemDisk.syncDirectory(join(this.#directory, name));
     } finally {
       await removeTrees([staging]);
     }
@@ -336,7 +336,7 @@ export class LocalVolumes {
     await removeTrees(contents.map((name) => join(folder, name)));
     if (isNoted) await this.#noteRemoval(name);
     await rm(folder, { recursive: true, force: true });
-    await syncDirectory(this.#directory);
+    await systemDisk.syncDirectory(this.#directory);
     this.#records.forget(name);
     this.#changed({ action: 'destroy', name });
   }

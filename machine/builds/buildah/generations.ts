@@ -7,7 +7,7 @@
  */
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readIfExists } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 
 export class Generations {
   readonly #directory: string;
@@ -18,7 +18,7 @@ export class Generations {
 
   /** `step` is a hash. A damaged file counts as a new generation, so the step runs again. */
   async get(step: string): Promise<string | undefined> {
-    return (await readIfExists(join(this.#directory, step)))?.toString();
+    return (await systemDisk.read(join(this.#directory, step)))?.toString();
   }
 
   /** `build` is the id of a build. */

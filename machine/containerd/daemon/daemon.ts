@@ -8,9 +8,10 @@ import { type FileHandle, open, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep } from '#lib/clock';
-import { makeDirectory, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisks } from '#lib/disk/space';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import {
@@ -188,9 +189,13 @@ export class PrivateContainerd {
   async #spawn(): Promise<void> {
     const { configFile, socket, root, pidFile } = this.paths;
     for (const folder of [root, dirname(socket)]) {
-      await makeDirectory(folder, 0o711);
+      await systemDisk.makeDirectory(folder, 0o711);
     }
-    await writeDurable(configFile, renderDaemonConfig(this.paths, this.#options.logLevel));
+    await writeDurable(
+      systemDisk,
+      configFile,
+      renderDaemonConfig(this.paths, this.#options.logLevel),
+    );
     const log = await this.#openLog();
     try {
       // `detached` starts a new session: containerd outlives this process and gets none of its
@@ -299,10 +304,12 @@ export class PrivateContainerd {
     if (size < logBytesMax) return;
     const old = await open(logFile, 'r+');
     try {
-      await writeDurable(`${logFile}.1`, await old.readFile()).catch((error: unknown) => {
-        // Without room for the copy, the old lines are dropped.
-        if (diskProblemOf(error) !== 'full') throw error;
-      });
+      await writeDurable(systemDisk, `${logFile}.1`, await old.readFile()).catch(
+        (error: unknown) => {
+          // Without room for the copy, the old lines are dropped.
+          if (diskProblemOf(error) !== 'full') throw error;
+        },
+      );
       await old.truncate(0);
     } finally {
       await old.close();

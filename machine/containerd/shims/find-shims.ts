@@ -4,7 +4,7 @@
  */
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readIfExists } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 
 export interface Shim {
   /** The container's id. */
@@ -51,7 +51,7 @@ export function parseShimAddress(
 }
 
 async function readText(path: string): Promise<string | undefined> {
-  return (await readIfExists(path))?.toString('utf8');
+  return (await systemDisk.read(path))?.toString('utf8');
 }
 
 /** Returns undefined if the process is not a shim or has ended. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { readIfExists } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { deferred } from '#lib/signal';
@@ -191,7 +191,7 @@ test('forwarder: any order of output, failures, restarts and crashes → no line
         if (step === 'fail') server.failures++;
         if (step === 'write') await world.write(`${written++}\n`);
         if (written === 0 || step === 'write' || step === 'fail') continue;
-        saved = await readIfExists(path);
+        saved = await systemDisk.read(path);
         await world.write(`${written++}\n`);
         await session(false);
         // The place of the last lines was not on the disk yet.

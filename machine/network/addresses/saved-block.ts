@@ -4,7 +4,8 @@
  * and firewall rules stay valid.
  */
 import { join } from 'node:path';
-import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
 import { parseIpBlock } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
@@ -29,7 +30,7 @@ const pathIn = (dataRoot: string): string => join(dataRoot, 'local-block');
 
 /** The block that the node chose last; undefined before its first container. */
 export async function savedLocalBlock(dataRoot: string): Promise<string | undefined> {
-  return (await readIfExists(pathIn(dataRoot)))?.toString().trim();
+  return (await systemDisk.read(pathIn(dataRoot)))?.toString().trim();
 }
 
 /**
@@ -58,7 +59,7 @@ export async function ensureLocalBlock(
   );
   if (block === saved) return block;
   // After a failure the next start chooses again, most likely the same block.
-  await writeDurable(path, `${block}\n`).catch((error: unknown) => {
+  await writeDurable(systemDisk, path, `${block}\n`).catch((error: unknown) => {
     deps.log.warn('the local address block was not saved', { path, err: explain(error) });
   });
   return block;

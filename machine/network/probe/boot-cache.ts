@@ -6,7 +6,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { release } from 'node:os';
 import { join } from 'node:path';
-import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 
 /** The cache is invalid once one of these programs has changed. */
 const programs = ['ip', 'nft', 'nsenter', 'conntrack', 'wg', 'wireguard-go'];
@@ -32,7 +33,7 @@ export class BootCache implements ProbeCache {
   /** Reads the cache. `stamp` identifies boot and programs; a cache with another one is ignored. */
   static async open(directory: string, stamp = stampOfMachine()): Promise<BootCache> {
     const path = join(directory, 'network-probe.json');
-    const content = await readIfExists(path);
+    const content = await systemDisk.read(path);
     return new BootCache(path, stamp, parsePassed(content?.toString() ?? '', stamp));
   }
 
@@ -49,7 +50,7 @@ export class BootCache implements ProbeCache {
   async save(): Promise<void> {
     if (this.#isSaved) return;
     const content = JSON.stringify({ stamp: this.#stamp, passed: [...this.#passed] });
-    this.#isSaved = await writeDurable(this.#path, content).then(
+    this.#isSaved = await writeDurable(systemDisk, this.#path, content).then(
       () => true,
       () => false,
     );

@@ -11,7 +11,8 @@ import {
 } from 'node:crypto';
 import { join } from 'node:path';
 import { assert } from '#lib/assert';
-import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { isWireguardKey } from '#proto/model/wireguard';
@@ -52,14 +53,14 @@ export function keyPath(dataRoot: string): string {
 
 /** Loads the saved key, or creates a new one if there is none or it is damaged. */
 export async function loadKey(path: string, log: Logger): Promise<WireguardKey> {
-  const text = (await readIfExists(path))?.toString().trim();
+  const text = (await systemDisk.read(path))?.toString().trim();
   const known = text === undefined ? undefined : WireguardKey.parse(text);
   if (known !== undefined) return known;
   if (text !== undefined) {
     log.warn('the key for encrypted networks is damaged; creating a new one', { path });
   }
   const made = WireguardKey.generate();
-  await writeDurable(path, `${made.reveal()}\n`).catch((error: unknown) => {
+  await writeDurable(systemDisk, path, `${made.reveal()}\n`).catch((error: unknown) => {
     log.warn('the key for encrypted networks was not saved; the next start creates another', {
       err: explain(error),
     });

@@ -6,7 +6,8 @@
 import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
-import { removeDurable } from '#lib/disk/durable-file';
+import { removeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { identify, isAlive, readIdentity, writeIdentity } from '#lib/process-identity';
@@ -84,7 +85,7 @@ export class WireguardProgram {
       process.kill(identity.pid, signal);
       await this.#waitUntil(stopWaitMsMax, async () => !(await isAlive(identity)));
     }
-    await removeDurable(pidFile);
+    await removeDurable(systemDisk, pidFile);
   }
 
   /** Polls `check` until it is true. False after `waitMs`, or once `check` gives undefined. */

@@ -5,7 +5,7 @@
  */
 import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, ShoalError } from '#lib/errors';
 import { namesIn } from '../records.ts';
 import { removeTrees } from '../remove-tree.ts';
@@ -42,7 +42,8 @@ export class Replacement {
   static async begin(place: ReplaceablePlace): Promise<Replacement> {
     await mkdir(place.notes, { recursive: true, mode: 0o700 });
     const name = basename(await mkdtemp(join(place.notes, workspacePrefix)));
-    for (const directory of [place.notes, dirname(place.notes)]) await syncDirectory(directory);
+    for (const directory of [place.notes, dirname(place.notes)])
+      await systemDisk.syncDirectory(directory);
     const replacement = new Replacement(place, workspaceOf(place, name));
     await mkdir(replacement.#workspace, { recursive: true, mode: 0o700 });
     await mkdir(replacement.directory, { mode: 0o755 });
@@ -97,11 +98,11 @@ function workspaceOf({ mountpoint, notes, isMounted }: ReplaceablePlace, name: s
 async function exchange(mountpoint: string, workspace: string): Promise<void> {
   const [next, last] = [join(workspace, 'next'), join(workspace, 'last')];
   if ((await namesIn(workspace)).includes('next')) {
-    await syncDirectory(workspace);
+    await systemDisk.syncDirectory(workspace);
     await moveOut(mountpoint, workspace);
-    await syncDirectory(mountpoint);
+    await systemDisk.syncDirectory(mountpoint);
     await rename(next, last);
-    await syncDirectory(workspace);
+    await systemDisk.syncDirectory(workspace);
   }
   try {
     const old = await mkdtemp(join(workspace, 'old-'));
@@ -112,13 +113,13 @@ async function exchange(mountpoint: string, workspace: string): Promise<void> {
     await chown(mountpoint, uid, gid);
     await chmod(mountpoint, mode & 0o7777);
     await utimes(mountpoint, atime, mtime);
-    await syncDirectory(mountpoint);
+    await systemDisk.syncDirectory(mountpoint);
   } catch (cause) {
     const message = `the volume is only partly restored: ${explain(cause)}: restore it again`;
     throw new ShoalError('data_loss', message, { cause });
   }
   await rename(last, await mkdtemp(join(workspace, 'old-')));
-  await syncDirectory(workspace);
+  await systemDisk.syncDirectory(workspace);
 }
 
 /** Moves the former content into the workspace. After a failure, it is back in the volume. */

@@ -3,7 +3,8 @@
  * it changes anything there. docs/internals/formats.md says when the number changes.
  */
 import { join } from 'node:path';
-import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 
@@ -37,7 +38,7 @@ function parseFormat(text: string, path: string): FormatFile {
  */
 export async function claimDataRoot(dataRoot: string, version: string, log: Logger): Promise<void> {
   const path = join(dataRoot, 'format.json');
-  const content = await readIfExists(path);
+  const content = await systemDisk.read(path);
   const saved = content === undefined ? undefined : parseFormat(content.toString(), path);
   if (saved !== undefined && saved.format > dataFormat) {
     throw new ShoalError(
@@ -50,7 +51,7 @@ export async function claimDataRoot(dataRoot: string, version: string, log: Logg
   if (saved?.format === dataFormat && saved.writtenBy === version) return;
   const text = `${JSON.stringify({ format: dataFormat, writtenBy: version })}\n`;
   // On a full disk the daemon still starts, and the next start writes the file.
-  await writeDurable(path, text).catch((error: unknown) => {
+  await writeDurable(systemDisk, path, text).catch((error: unknown) => {
     log.warn('the format of the data directory was not saved', { path, err: explain(error) });
   });
 }

@@ -1,7 +1,8 @@
 /** Reads the machine's properties for `docker info` and `docker version`, once at start. */
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
-import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
+import { systemDisk } from '#lib/disk/system-disk';
 import type { Random } from '#lib/random';
 import type { NodeDefaults } from '#machine/containers/defaults';
 import type { RegistrySettings } from '#machine/images/registry-client/settings';
@@ -19,11 +20,11 @@ export function operatingSystemOf(osRelease: string): string {
 
 /** The id of this data directory, created on first use and when its file is damaged. */
 async function daemonIdAt(path: string, random: Random): Promise<string> {
-  const saved = (await readIfExists(path))?.toString().trim();
+  const saved = (await systemDisk.read(path))?.toString().trim();
   if (saved !== undefined && /^[\w:-]+$/.test(saved)) return saved;
   const hex = Buffer.from(random.bytes(idBytes)).toString('hex');
   const id = hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
-  await writeDurable(path, `${id}\n`).catch((error: unknown) => {
+  await writeDurable(systemDisk, path, `${id}\n`).catch((error: unknown) => {
     // The node reports such a disk, and the next start creates another id.
     if (diskProblemOf(error) === undefined) throw error;
   });
@@ -31,7 +32,7 @@ async function daemonIdAt(path: string, random: Random): Promise<string> {
 }
 
 async function cgroupVersion(): Promise<string> {
-  const controllers = await readIfExists('/sys/fs/cgroup/cgroup.controllers');
+  const controllers = await systemDisk.read('/sys/fs/cgroup/cgroup.controllers');
   return controllers === undefined ? '1' : '2';
 }
 
@@ -49,7 +50,7 @@ export interface MachineOptions {
 }
 
 export async function readMachine(options: MachineOptions, random: Random): Promise<EngineInfo> {
-  const osRelease = await readIfExists('/etc/os-release');
+  const osRelease = await systemDisk.read('/etc/os-release');
   const { idPath, ...rest } = options;
   return {
     ...rest,
@@ -68,7 +69,7 @@ export async function readMachine(options: MachineOptions, random: Random): Prom
 export async function readVersion(): Promise<string> {
   for (const up of ['../../../package.json', '../../../../package.json']) {
     const url = new URL(up, import.meta.url);
-    const content = await readIfExists(url.pathname);
+    const content = await systemDisk.read(url.pathname);
     if (content !== undefined) return String(JSON.parse(content.toString()).version);
   }
   return 'unknown';

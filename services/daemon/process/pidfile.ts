@@ -3,7 +3,8 @@
  * to no process or to another program.
  */
 import { readFile, rm } from 'node:fs/promises';
-import { readIfExists, writeDurable } from '#lib/disk/durable-file';
+import { writeDurable } from '#lib/disk/durable';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 
 const readableByAll = 0o644;
@@ -22,13 +23,13 @@ async function isDaemon(pid: number): Promise<boolean> {
 
 /** Writes the id of this process. Throws `failed_precondition` if another daemon is running. */
 export async function claimPidfile(path: string, pid: number): Promise<void> {
-  const content = await readIfExists(path);
+  const content = await systemDisk.read(path);
   const other = Number(content?.toString().trim() ?? '0');
   if (Number.isInteger(other) && other > 1 && other !== pid && (await isDaemon(other))) {
     const message = `shoald is already running with pid ${other} (${path}): stop it first`;
     throw new ShoalError('failed_precondition', message);
   }
-  await writeDurable(path, `${pid}\n`, readableByAll);
+  await writeDurable(systemDisk, path, `${pid}\n`, readableByAll);
 }
 
 export async function releasePidfile(path: string): Promise<void> {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
-import { readIfExists } from '#lib/disk/durable-file';
+import { systemDisk } from '#lib/disk/system-disk';
 import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
 import { killedCode, type RunCommand } from '#machine/network/command-shell';
@@ -64,12 +64,12 @@ async function isTimeSynchronized(run: RunCommand): Promise<boolean | undefined>
 }
 
 async function isDockerRunning(): Promise<boolean> {
-  const pid = (await readIfExists(dockerPidFile))?.toString().trim() ?? '';
+  const pid = (await systemDisk.read(dockerPidFile))?.toString().trim() ?? '';
   return /^\d+$/.test(pid) && existsSync(`/proc/${pid}`);
 }
 
 const textOf = async (path: string): Promise<string> =>
-  (await readIfExists(path))?.toString() ?? '';
+  (await systemDisk.read(path))?.toString() ?? '';
 
 export async function readEntrance(run: RunCommand): Promise<Entrance> {
   const { tables, problems } = await readFirewalls(run);
