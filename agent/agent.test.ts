@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
+import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { RunCommand } from '#machine/network/command';
+import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
 import { openBareMachine } from '#machine/testing/bare-machine';
 import type { Task } from '#proto/gen/swarm';
@@ -72,8 +74,8 @@ class Bench {
   readonly saved: string[] = [];
   readonly directory: string;
   hostname = 'host1';
-  runCommand = obedient;
-  /** Programs started so far, except those that keep watching. */
+  readonly kernel = new ModelKernel();
+  /** Programs started so far. */
   programs = 0;
   tablesAsked = 0;
 
@@ -95,7 +97,7 @@ class Bench {
     };
     const runCommand: RunCommand = (...command) => {
       this.programs++;
-      return this.runCommand(...command);
+      return obedient(...command);
     };
     const shared = {
       disk: systemDisk,
@@ -107,7 +109,7 @@ class Bench {
     this.machine = await openBareMachine(places, {
       ...shared,
       runtime: this.runtime,
-      watchCommand: () => ({ stop: () => {}, ended: new Promise(() => {}) }),
+      kernel: this.kernel,
       startDetached: async () => {
         this.programs++;
         return process.pid;
@@ -244,11 +246,10 @@ test('agent: restarted without managers → resumes its tasks and keeps its addr
 test('agent: cleaning up old networks takes long → the leader knows the node, no task starts yet', () =>
   withBench(async (bench) => {
     const gate = deferred<void>();
-    bench.runCommand = async (program, args, input) => {
-      // Reads the state of the networks, unlike the probes.
-      if (program === 'ip' && args.includes('-batch') && args.includes('-json')) await gate.promise;
-      return obedient(program, args, input);
-    };
+    const read = bench.kernel.read.bind(bench.kernel);
+    // The probe reads only the node's own namespace.
+    bench.kernel.read = (namespace) =>
+      namespace === undefined ? read(namespace) : gate.promise.then(() => read(namespace));
     const agent = await bench.agent(['m1']);
     const started = agent.start();
     await bench.until('connected', () => bench.connections.length > 0);
@@ -275,13 +276,8 @@ test('agent: cleaning up old networks takes long → the leader knows the node, 
 
 test('agent: the networks cannot be created → the start fails, and the node gets no tasks', () =>
   withBench(async (bench) => {
-    bench.runCommand = async (program, args, input) => {
-      if (program === 'ip' && args.includes('-batch') && args.includes('-json')) {
-        return { code: 1, stdout: '', stderr: 'no such luck' };
-      }
-      return obedient(program, args, input);
-    };
     const agent = await bench.agent(['m1']);
+    bench.kernel.read = () => Promise.reject(new ShoalError('internal', 'no such luck'));
     await assert.rejects(agent.start(), /no such luck/);
     assert.equal(agent.session.manager, undefined);
     const tries = bench.connections.length;

@@ -21,7 +21,6 @@ import { LocalRegistry } from './images/registry-server/local-registry.ts';
 import type { ContainerStatus } from './network/attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
 import { Networks } from './network/networks.ts';
-import { mountNetnsDirectory } from './network/probe/netns-directory.ts';
 import { VolumeUnmounter } from './volumes/unmounter.ts';
 import { VolumeArchives } from './volumes/volume-archives.ts';
 import { LocalVolumes } from './volumes/volumes.ts';
@@ -66,7 +65,6 @@ export class Machine {
   /** Finds the containers of an earlier run. Their networks wait for `join` or `leave`. */
   static async open(options: MachineOptions, deps: MachineDeps): Promise<Machine> {
     const { dataRoot, execRoot, apiSocket, netnsDirectory, namespacePrefix } = options;
-    await mountNetnsDirectory(netnsDirectory, { run: deps.runCommand, log: deps.log });
     const runtime = await ContainerdRuntime.open(
       { ...options.containerd, dataRoot, execRoot },
       { ...deps, logger: deps.log },

@@ -7,7 +7,7 @@ import { usageRate } from '#machine/containers/stats/usage-rate';
 import { type UsageDeps, watchUsage } from '#machine/containers/stats/watch-usage';
 import { listProcesses } from '#machine/containers/top';
 import type { ContainerUsage } from '#machine/containers/usage';
-import type { RunCommand } from '#machine/network/command-shell';
+import type { RunCommand } from '#machine/network/command';
 import type { ContainerProcess, ProcessRequest } from '#machine/runtime/process';
 import {
   type AgentService,

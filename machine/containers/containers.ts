@@ -3,7 +3,7 @@
  * `docker run` made it.
  */
 import { ShoalError } from '#lib/errors';
-import type { RunCommand } from '../network/command-shell.ts';
+import type { RunCommand } from '../network/command.ts';
 import type { ProcessStreams, TerminalSize } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';

@@ -45,11 +45,7 @@ test('command: killed by a signal → error names it; a high exit code → no si
   assert.deepEqual(failed, { code: 255, stdout: '', stderr: '' });
 });
 
-test('command: many in a row → no zombies accumulate', async () => {
-  for (let count = 0; count < 20; count++) await runCommand('true', [], '');
-  const script = 'ps -o stat= --ppid $(ps -o ppid= -p $PPID)';
-  const { code, stdout } = await runCommand('sh', ['-c', script], '');
-  assert.equal(code, 0);
-  const zombies = stdout.split('\n').filter((state) => state.startsWith('Z'));
-  assert.ok(zombies.length < 5, stdout);
+test('command: program opens /dev/stdin → it is a file with the input', async () => {
+  const { stdout } = await runCommand('sh', ['-c', 'test -f /dev/stdin && cat /dev/stdin'], 'text');
+  assert.equal(stdout, 'text');
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -12,8 +13,8 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
-import type { RunCommand } from './command.ts';
 import { ContainerNetworks } from './container-networks.ts';
+import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { hostTable } from './names.ts';
 
 function endpoint(taskId: string, serviceId: string, state: EndpointState) {
@@ -62,21 +63,12 @@ const gateway: NetworkTable = createNetworkTable({
   ],
 });
 
-const noNamespace = {
-  code: 1,
-  stdout: '',
-  stderr: 'Cannot open network namespace "gw": No such file',
-};
-
-const noCommand: RunCommand = async () => assert.fail('no command expected');
-
 function bench(
   all: readonly NetworkTable[] = [front],
-  deps: { readonly run: RunCommand; readonly readProcNet?: () => Promise<string> } = {
-    run: noCommand,
-  },
+  deps: { readonly readProcNet?: () => Promise<string> } = {},
 ) {
   const clock = new FakeClock();
+  const kernel = new ModelKernel();
   const drained = new Set<string>();
   const listeners = new Set<() => void>();
   const tables = {
@@ -111,6 +103,8 @@ function bench(
       },
     },
     {
+      kernel,
+      run: kernel.run,
       startDetached: async () => assert.fail('no program expected'),
       readProcNet: async () => '',
       clock,
@@ -134,18 +128,11 @@ function bench(
   const notify = (): void => {
     for (const listener of [...listeners]) listener();
   };
-  return { clock, drained, listeners, wait, notify, networks };
+  return { kernel, clock, drained, listeners, wait, notify, networks };
 }
 
 test('start: reading the listeners takes long → the first rules contain the published ports', async () => {
-  const tables: string[] = [];
-  const { networks, clock } = bench([gateway], {
-    run: async (_program, args, input) => {
-      if (input.startsWith(`table ip ${hostTable}\n`)) tables.push(input);
-      if (args.includes('-json') && args.includes('-netns')) return noNamespace;
-      const stdout = args.includes('list') ? 'table ip any {\n}\n' : '';
-      return { code: 0, stdout, stderr: '' };
-    },
+  const { kernel, networks, clock } = bench([gateway], {
     // Reading the table of many connections takes time.
     readProcNet: async () => {
       await settle();
@@ -153,25 +140,22 @@ test('start: reading the listeners takes long → the first rules contain the pu
     },
   });
   await networks.start();
-  assert.match(tables[0] ?? '', /add element ip \w+ mesh_ports \{ tcp \. 8080 \}/);
+  const first = kernel.applied.find((text) => text.startsWith(`table ip ${hostTable}\n`));
+  assert.match(first ?? '', /add element ip \w+ mesh_ports \{ tcp \. 8080 \}/);
   const stopped = networks.stop();
   await clock.advanceAsync(10_000);
   await stopped;
 });
 
 test('clear: the tunnel cannot be removed → the node can leave all the same', async () => {
-  let isBroken = false;
-  const { networks } = bench([gateway], {
-    run: async (_program, args) => {
-      if (isBroken && args.includes('-netns')) return { code: 1, stdout: '', stderr: 'no memory' };
-      if (args.includes('-json') && args.includes('-netns')) return noNamespace;
-      return { code: 0, stdout: args.includes('list') ? 'table ip any {\n}\n' : '', stderr: '' };
-    },
-    readProcNet: async () => '',
-  });
+  const { kernel, networks } = bench([gateway]);
   await networks.start();
   await networks.stop();
-  isBroken = true;
+  const read = kernel.read.bind(kernel);
+  kernel.read = (namespace) =>
+    namespace === undefined
+      ? read(namespace)
+      : Promise.reject(new ShoalError('unavailable', 'no memory'));
   await assert.doesNotReject(networks.clear());
 });
 
@@ -181,12 +165,7 @@ test('attach: the task had an address before a reboot → gets it again, and no 
     ...endpoint(`t${index}`, 'web', EndpointState.ENDPOINT_READY),
     addresses: [address],
   }));
-  const { networks, clock } = bench([{ ...gateway, endpoints }], {
-    run: async (_program, args) => {
-      if (args.includes('-json') && args.includes('-netns')) return noNamespace;
-      return { code: 0, stdout: args.includes('list') ? 'table ip any {\n}\n' : '', stderr: '' };
-    },
-  });
+  const { networks, clock } = bench([{ ...gateway, endpoints }]);
   await networks.start();
   const attach = async (taskId: string): Promise<string> => {
     const networking = { taskId, kind: 'own', networks: [], isInternal: false } as const;

@@ -67,7 +67,7 @@ export class ContainerNetworks {
     this.#deps = deps;
     this.#repairs = deps.repairs ?? new RepairSchedule(deps);
     const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
-    const executor = new NetworkExecutor(options, { ...deps, beginWrite });
+    const executor = new NetworkExecutor({ ...deps, beginWrite });
     const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
     const shared = { ...deps, executor, silentNodes };
     this.#changeMonitor = new ChangeMonitor(options, {

@@ -3,31 +3,40 @@ import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { RunCommand } from './command.ts';
-import { hostTable, uplinkAddress } from './names.ts';
+import { ModelKernel } from './kernel/testing/model-kernel.ts';
+import { sandboxName, uplinkAddress } from './names.ts';
 import { NodeNetwork } from './network.ts';
 
 const clusterBlock = '10.240.4.0/23';
 
 const freeBlocks = ['172.17.0.0/16', '172.18.0.0/16'] as const;
 
-/**
- * A node with a route to the managers' block, on which all commands succeed. `containerRoutes` are
- * those of an earlier run in the sandbox.
- */
-function bench(containerRoutes: readonly { readonly dst: string; readonly dev: string }[] = []) {
+/** A node on which an earlier run has left the sandbox, with these containers. */
+async function bench(
+  containers: readonly { readonly address: string; readonly link: string }[] = [],
+) {
   const blocks: string[] = [...freeBlocks];
   const clock = new FakeClock();
-  const lines: string[] = [];
-  const routes = JSON.stringify([{ dst: clusterBlock, gateway: uplinkAddress, dev: 'up0' }]);
-  const run: RunCommand = async (_program, args, input) => {
-    lines.push(...input.split('\n'));
-    const inSandbox = args.includes('-netns') && containerRoutes.length > 0;
-    const isLook = args.includes('-json') && (inSandbox || !args.includes('-netns'));
-    const found = inSandbox ? JSON.stringify(containerRoutes) : routes;
-    const stdout = isLook ? `[]\n[]\n${found}\n` : `table ip ${hostTable} {\n}\n`;
-    return { code: 0, stdout, stderr: '' };
-  };
+  const kernel = new ModelKernel();
+  const sandbox = sandboxName('test-');
+  await kernel.apply(undefined, [
+    { kind: 'add-namespace', name: sandbox },
+    {
+      kind: 'add-link',
+      name: 'up0',
+      type: { kind: 'veth', peer: { name: 'upl', namespace: sandbox } },
+    },
+    { kind: 'replace-route', destination: clusterBlock, via: uplinkAddress, device: 'up0' },
+  ]);
+  for (const { address, link } of containers) {
+    const namespace = `test-c-${link.slice(2)}`;
+    await kernel.apply(undefined, [{ kind: 'add-namespace', name: namespace }]);
+    await kernel.apply(sandbox, [
+      { kind: 'add-link', name: link, type: { kind: 'veth', peer: { name: 'eth0', namespace } } },
+      { kind: 'replace-route', destination: address, device: link },
+    ]);
+  }
+  const lines = kernel.applied;
   const options = { namespacePrefix: 'test-', mtuBytes: 1500, netnsDirectory: '/nowhere' };
   const network = new NodeNetwork(
     {
@@ -38,14 +47,21 @@ function bench(containerRoutes: readonly { readonly dst: string; readonly dev: s
       clusterBlock,
       chooseLocalBlock: async () => blocks.shift(),
     },
-    { run, readProcNet: async () => '', clock, random: seededRandom(1), log: nullLogger },
+    {
+      kernel,
+      run: kernel.run,
+      readProcNet: async () => '',
+      clock,
+      random: seededRandom(1),
+      log: nullLogger,
+    },
   );
   const linesWith = (words: string): string[] => lines.filter((line) => line.startsWith(words));
   return { network, linesWith };
 }
 
 test('network: restart of the daemon → keeps the routes to running containers', async () => {
-  const { network, linesWith } = bench();
+  const { network, linesWith } = await bench();
   await network.recover();
   await network.ensureSandbox();
   await network.attach('a'.repeat(64));
@@ -55,7 +71,7 @@ test('network: restart of the daemon → keeps the routes to running containers'
 
 test('network: restart of the daemon → knows containers before they are attached again', async () => {
   const id = 'a'.repeat(64);
-  const { network } = bench([{ dst: '10.240.4.9', dev: `v-${id.slice(0, 12)}` }]);
+  const { network } = await bench([{ address: '10.240.4.9', link: `v-${id.slice(0, 12)}` }]);
   await network.recover();
   const known = () => network.attachments().map((found) => [found.containerId, found.address.v4]);
   assert.deepEqual(known(), [[id.slice(0, 12), '10.240.4.9']]);
@@ -64,7 +80,7 @@ test('network: restart of the daemon → knows containers before they are attach
 });
 
 test('network: block for standalone containers → chosen again for the first one, no route before', async () => {
-  const { network, linesWith } = bench();
+  const { network, linesWith } = await bench();
   await network.recover();
   await network.ensureSandbox();
   await network.attach('a'.repeat(64));

@@ -21,8 +21,9 @@ import { findEndpoints } from './gateway/recover.ts';
 import { areSatisfied, HostPorts, type PortRequest } from './host-ports.ts';
 import { listListeners, type ReadProcNet } from './listeners.ts';
 import { addressPair, containerNamespace, sandboxName, shortId } from './names.ts';
-import { observeNamespace, readPatiently } from './observe.ts';
+import { observeNode, readPatiently } from './observe.ts';
 import { GatewaySockets } from './resolver/sockets/gateway-sockets.ts';
+import type { ReaderDeps } from './sandbox/kernel-reader.ts';
 import type {
   AddressPair,
   DesiredGateway,
@@ -45,6 +46,7 @@ export interface NodeNetworkOptions extends GatewayOptions {
 
 export interface NodeNetworkDeps
   extends Pick<NodeAddressesDeps, 'announced' | 'defaults'>,
+    ReaderDeps,
     ExecutorDeps {
   readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
@@ -103,9 +105,7 @@ export class NodeNetwork {
 
   /** Finds what an earlier run left. Call it once, before anything else. */
   async recover(): Promise<void> {
-    for (const endpoint of await readPatiently(() =>
-      findEndpoints(this.#options, this.#deps.run),
-    )) {
+    for (const endpoint of await readPatiently(() => findEndpoints(this.#options, this.#deps))) {
       const { containerId, ports } = endpoint;
       this.#leftovers.set(containerId, endpoint);
       // Pass no listeners: these ports are in use by our own rules, not by processes.
@@ -335,8 +335,8 @@ export class NodeNetwork {
   async #requireOwnAddresses(name: string, requests: readonly PortRequest[]): Promise<void> {
     const hostIps = requests.flatMap(({ hostIp }) => hostIp ?? []);
     if (hostIps.length === 0) return;
-    const observed = await observeNamespace(this.#deps.run, undefined);
-    const own = new Set([...(observed?.addresses ?? [])].map(ipOf));
+    const observed = await observeNode(this.#deps.kernel);
+    const own = new Set([...observed.addresses].map(ipOf));
     const missing = hostIps.find((hostIp) => !own.has(hostIp));
     if (missing === undefined) return;
     throw new ShoalError(

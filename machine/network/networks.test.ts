@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
+import { ShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
@@ -14,6 +15,7 @@ import { onNetworks, plainRecord } from '../containers/standalone/testing/record
 import type { StandaloneRecord } from '../containers/standalone/types.ts';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import type { RunCommand } from './command.ts';
+import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { linkName } from './names.ts';
 import { Networks } from './networks.ts';
 import { noTables, type SwarmSource } from './table-source.ts';
@@ -28,16 +30,14 @@ const place = {
   isBridged: true,
 } as const;
 
-/** A kernel that accepts every command and reports nothing. It counts the commands. */
+/** A machine on the model of the kernel. It counts the programs that it runs. */
 class World {
   readonly clock = new FakeClock();
   readonly runtime = new FakeRuntime({}, this);
   commands = 0;
   readonly errors: string[] = [];
-  /** While set, every program fails with this output. */
-  complaint = '';
-  /** What an earlier run left in the kernel: routes of the gateway namespace, rules of the node. */
-  leftRoutes: readonly object[] = [];
+  readonly kernel = new ModelKernel();
+  /** The node's rules from an earlier run, as `nft` lists them. */
   leftRules = 'table ip any {\n}\n';
   /** The standalone containers. */
   records: readonly StandaloneRecord[] = [];
@@ -62,11 +62,7 @@ class World {
   async open(folder: string): Promise<void> {
     const runCommand: RunCommand = async (_program, args) => {
       this.commands++;
-      if (this.complaint !== '') return { code: 1, stdout: '', stderr: this.complaint };
-      if (args.join(' ') === '-json address show') return { code: 0, stdout: '[]', stderr: '' };
-      const routes = args.includes('-netns') ? this.leftRoutes : [];
-      const stdout = args.includes('list') ? this.leftRules : `[]\n[]\n${JSON.stringify(routes)}\n`;
-      return { code: 0, stdout, stderr: '' };
+      return { code: 0, stdout: args.includes('list') ? this.leftRules : '', stderr: '' };
     };
     const log: Logger = { ...nullLogger, error: (message) => void this.errors.push(message) };
     const options = { dataRoot: folder, execRoot: folder, netnsDirectory: folder };
@@ -84,6 +80,7 @@ class World {
             () => this.records,
           ),
         runCommand,
+        kernel: this.kernel,
         startDetached: () => assert.fail('nothing is encrypted here'),
         readProcNet: async () => '',
         readResolvConf: () => '',
@@ -134,7 +131,12 @@ describe('networks of a machine', () => {
         place: onNetworks('net'),
       });
       world.records = [waiting];
-      world.leftRoutes = [{ dst: '172.17.0.5', dev: linkName(waiting.id) }];
+      const device = linkName(waiting.id);
+      await world.kernel.apply(undefined, [{ kind: 'add-namespace', name: 'shoal-gw' }]);
+      await world.kernel.apply('shoal-gw', [
+        { kind: 'add-link', name: device, type: { kind: 'bridge' } },
+        { kind: 'replace-route', destination: '172.17.0.5', device },
+      ]);
       world.leftRules =
         'table ip shoal {\n\tmap tcp_ports {\n\t\telements = { 8080 : 172.17.0.5 . 80 }\n\t}\n}\n';
       await mkdir(join(folder, 'shoal-gw'));
@@ -161,14 +163,16 @@ describe('networks of a machine', () => {
   test('the kernel refuses networks → every container fails, and the log has one error', () =>
     inWorld(async (world) => {
       await world.networks.leave();
-      world.complaint = 'Operation not permitted';
+      const { read } = world.kernel;
+      world.kernel.read = () =>
+        Promise.reject(new ShoalError('unavailable', 'Operation not permitted'));
       for (const id of ['a', 'b']) await assert.rejects(async () => world.attach(id));
       assert.match(
         world.networks.warnings.join(),
         /have no networks on this node: .*not permitted/,
       );
       assert.equal(world.errors.length, 1);
-      world.complaint = '';
+      world.kernel.read = read;
       assert.ok(await world.attach('c'));
       assert.deepEqual(world.networks.warnings, []);
     }));
@@ -179,7 +183,7 @@ describe('networks of a machine', () => {
       await mkdir(join(folder, 'shoal-n-overlay'));
       await world.networks.settle();
       await world.clock.advanceAsync(3_600_000);
-      assert.deepEqual([world.commands, world.isOnline], [0, false]);
+      assert.deepEqual([world.commands, world.kernel.applied, world.isOnline], [0, [], false]);
     }));
 
   test('the machine joins a swarm → containers get its networks only after its tasks have resumed', () =>

@@ -119,11 +119,11 @@ export class Networks {
 
   /** Prepares `join`: finds out what the machine offers to tunnels that end at this address. */
   async probe(dataPathAddress: string): Promise<NetworkAbilities> {
-    const { runCommand, log } = this.#deps;
+    const { kernel, log } = this.#deps;
     await this.suspend();
     const [probe, underlayMtuBytes] = await Promise.all([
       this.#startProbe(),
-      readUnderlayMtu(runCommand, dataPathAddress),
+      readUnderlayMtu(kernel, dataPathAddress),
     ]);
     for (const warning of probe.warnings) log.warn(warning);
     const overhead = tunnelOverheadBytes[isIPv6(dataPathAddress) ? 'ipv6' : 'ipv4'];

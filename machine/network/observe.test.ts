@@ -1,30 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { listNamespaces, parseNamespace, parsePorts, withoutElements } from './observe.ts';
+import { ModelKernel } from './kernel/testing/model-kernel.ts';
+import { listNamespaces, observeNode, parsePorts, withoutElements } from './observe.ts';
 
-test('observe: output of ip → links, addresses, routes', () => {
-  const text = `[{"ifindex":1,"ifname":"lo","flags":["LOOPBACK","UP"]},{"ifname":"v-1","flags":["BROADCAST"]}]
-[{"ifname":"lo","addr_info":[{"local":"127.0.0.1","prefixlen":8}]},{}]
-[{"dst":"default","gateway":"169.254.200.1","dev":"upl"},{"type":"unreachable","dst":"10.240.4.0/23"},{"dst":"10.240.4.2","dev":"v-1"}]
-`;
-  assert.deepEqual(parseNamespace(text), {
-    links: new Map([
-      ['lo', { isUp: true }],
-      ['v-1', { isUp: false }],
-    ]),
+test('observe: the node → links, addresses, and routes of the main table', async () => {
+  const kernel = new ModelKernel();
+  await kernel.apply(undefined, [
+    { kind: 'replace-address', device: 'lo', address: '127.0.0.1/8' },
+    { kind: 'replace-route', destination: '::/0', via: 'fe80::1', device: 'lo' },
+    { kind: 'replace-route', destination: '10.240.4.0/23', type: 'unreachable' },
+    { kind: 'replace-route', destination: '10.240.4.2', device: 'lo', table: 7 },
+  ]);
+  assert.deepEqual(await observeNode(kernel), {
+    links: new Map([['lo', { isUp: false }]]),
     addresses: new Set(['lo 127.0.0.1/8']),
     routes: [
-      { destination: 'default', device: 'upl', via: '169.254.200.1', isUnreachable: false },
+      { destination: 'default', device: 'lo', via: 'fe80::1', isUnreachable: false },
       { destination: '10.240.4.0/23', device: undefined, via: undefined, isUnreachable: true },
-      { destination: '10.240.4.2', device: 'v-1', via: undefined, isUnreachable: false },
     ],
   });
-});
-
-test('observe: namespace without routes → no routes', () => {
-  const observed = parseNamespace('[{"ifname":"lo","flags":[]}]\n[{"ifname":"lo"}]\n[ ]\n');
-  assert.deepEqual(observed.routes, []);
 });
 
 const table = `table ip shoal {

@@ -2,6 +2,8 @@
  * Types of the network plans: the desired state of a node, the observed state, and the steps
  * between them. Planners only produce steps; the executor runs them.
  */
+import type { NamespaceName } from './kernel/objects.ts';
+import type { Operation } from './kernel/operations.ts';
 
 export type TransportProtocol = 'tcp' | 'udp' | 'sctp';
 
@@ -88,46 +90,15 @@ export interface NetworkSettings {
   readonly mtuBytes: number;
 }
 
-/** Name of a network namespace; undefined for the node's own, in which the agent runs. */
-export type NamespaceName = string | undefined;
+export type { NamespaceName };
 
-export type NetworkStep =
-  /** Lines for `ip -batch`. */
-  | {
-      readonly kind: 'ip';
-      readonly namespace: NamespaceName;
-      readonly lines: readonly string[];
-      /** 6 for lines that do not tell their family; `ip` takes them as IPv4 otherwise. */
-      readonly family?: 6;
-    }
-  /** Lines for `bridge -batch`. */
-  | {
-      readonly kind: 'bridge';
-      readonly namespace: NamespaceName;
-      readonly lines: readonly string[];
-    }
-  /** One transaction for `nft -f`. The settings are written before it, by the same process. */
-  | {
-      readonly kind: 'nft';
-      readonly namespace: NamespaceName;
-      readonly text: string;
-      readonly settings?: Readonly<Record<string, string>>;
-    }
-  | {
-      readonly kind: 'sysctl';
-      readonly namespace: NamespaceName;
-      readonly settings: Readonly<Record<string, string>>;
-    }
-  /** Enables IPv6 forwarding. Interfaces that accept router advertisements continue to do so. */
-  | { readonly kind: 'forward-ipv6'; readonly namespace: NamespaceName }
-  /** Deletes the conntrack entries of connections to addresses that have no owner any more. */
-  | {
-      readonly kind: 'delete-flows';
-      readonly namespace: NamespaceName;
-      readonly addresses: readonly string[];
-    };
+/** Operations that run in one namespace, in order. */
+export interface NetworkStep {
+  readonly namespace: NamespaceName;
+  readonly operations: readonly Operation[];
+}
 
-/** The state of one namespace, from `ip -json`. */
+/** The links, addresses and main routing table of the node. */
 export interface ObservedNamespace {
   /** Links by name. */
   readonly links: ReadonlyMap<string, { readonly isUp: boolean }>;

@@ -7,7 +7,7 @@ import { readFile, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { explain, ShoalError } from '#lib/errors';
 import type { VolumeOptions } from '#proto/model/validate/volume-options';
-import type { RunCommand } from '../network/command-shell.ts';
+import type { RunCommand } from '../network/command.ts';
 import {
   type ContainingMount,
   type FileSystem,

@@ -16,7 +16,7 @@ import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import type { RunCommand } from '../network/command-shell.ts';
+import type { RunCommand } from '../network/command.ts';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { requestOf } from '../runtime/testing/runtime-suite.ts';
 import { VolumeUnmounter } from './unmounter.ts';

@@ -17,7 +17,8 @@ import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
 import { Machine, type MachineDeps } from '#machine/machine';
-import { runCommand, startDetached, watchCommand } from '#machine/network/command';
+import { runCommand, startDetached } from '#machine/network/command';
+import { openKernel } from '#machine/network/kernel/open';
 import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
@@ -77,7 +78,8 @@ export class Daemon {
     const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
     this.#deps = {
       ...deps,
-      ...{ conditions, diskWatch, runCommand, startDetached, watchCommand },
+      ...{ conditions, diskWatch, runCommand, startDetached },
+      kernel: openKernel({ netnsDirectory }, { run: runCommand }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
       resolverProcess: resolverProcessOf(flags.execRoot),

@@ -4,28 +4,27 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
-import type { RunCommand } from '../command.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { loadLocalBlock, savedLocalBlock } from './saved-block.ts';
 
 test('local block: chosen once → kept until a route of the node overlaps, then replaced', async () => {
   const dataRoot = await mkdtemp(join(tmpdir(), 'shoal-block-'));
-  let routes: object[] = [{ dst: 'default', gateway: '10.0.0.1', dev: 'eth0' }];
-  const runCommand: RunCommand = async (_program, args) => {
-    assert.deepEqual(args, ['-json', '-batch', '-'], 'links, addresses, routes');
-    return { code: 0, stdout: `[]\n[]\n${JSON.stringify(routes)}\n`, stderr: '' };
-  };
+  const kernel = new ModelKernel();
+  const route = (destination = ''): Promise<void> =>
+    kernel.apply(undefined, [{ kind: 'replace-route', destination, device: 'lo' }]);
+  await route('default');
   let resolvConf = 'nameserver 10.0.0.1\n';
   const readResolvConf = () => resolvConf;
   const load = (...managers: string[]) =>
-    loadLocalBlock(dataRoot, { runCommand, log: nullLogger, readResolvConf }, managers);
+    loadLocalBlock(dataRoot, { kernel, log: nullLogger, readResolvConf }, managers);
   try {
     assert.equal(await savedLocalBlock(dataRoot), undefined);
     const first = await load();
     assert.equal(await savedLocalBlock(dataRoot), first);
     assert.equal(await readFile(join(dataRoot, 'local-block'), 'utf8'), `${first}\n`);
-    routes = [...routes, { dst: '172.31.0.0/16', dev: 'eth1' }];
+    await route('172.31.0.0/16');
     assert.equal(await load(), first);
-    routes = [...routes, { dst: first, dev: 'eth1' }];
+    await route(first);
     const second = await load();
     assert.notEqual(second, first);
     resolvConf = `nameserver ${second?.replace('.0.0/16', '.0.10')}\n`;
@@ -37,10 +36,8 @@ test('local block: chosen once → kept until a route of the node overlaps, then
       'a manager is there',
     );
     await rm(join(dataRoot, 'local-block'));
-    routes = [
-      { dst: '172.16.0.0/12', dev: 'eth1' },
-      { dst: '192.168.0.0/16', dev: 'eth1' },
-    ];
+    await route('172.16.0.0/12');
+    await route('192.168.0.0/16');
     assert.equal(await load(), undefined, 'none is free');
   } finally {
     await rm(dataRoot, { recursive: true, force: true });

@@ -10,13 +10,13 @@ import { explain, isShoalError } from '#lib/errors';
 import { parseIpBlock } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
 import { builtInDefaults, type DefaultsDeps } from '../../containers/defaults.ts';
-import type { RunCommand } from '../command.ts';
-import { observeNamespace } from '../observe.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { observeNode } from '../observe.ts';
 import { parseResolvConf } from '../resolver/resolv-conf.ts';
 import { fixedBlockConflict, freeBlock, isFromPools } from './local-block.ts';
 
 export interface SavedBlockDeps extends DefaultsDeps {
-  readonly runCommand: RunCommand;
+  readonly kernel: Kernel;
   readonly log: Logger;
   /** The text of the node's own resolv.conf. */
   readResolvConf(): string;
@@ -46,7 +46,7 @@ export async function ensureLocalBlock(
   const saved = await savedLocalBlock(dataRoot);
   const needed = [...nameservers(deps), ...managers.map((address) => address.replace(/:\d+$/, ''))];
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
-  const routes = (await observeNamespace(deps.runCommand, undefined))?.routes ?? [];
+  const { routes } = await observeNode(deps.kernel);
   const bridgeSubnets = deps.bridgeSubnets?.() ?? [];
   const request = { saved, needed, addressing, bridgeSubnets, nameservers: dns.nameservers };
   const block = freeBlock(routes, request);

@@ -8,7 +8,8 @@ import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
 import type { Presence } from '../../containers/standalone/presence.ts';
 import type { Runtime } from '../../runtime/types.ts';
-import type { RunCommand, StartDetached, WatchCommand } from '../command.ts';
+import type { RunCommand, StartDetached } from '../command.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { ReadProcNet } from '../listeners.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import type { NodeNetworkOptions } from '../network.ts';
@@ -24,6 +25,7 @@ export interface ContainerNetworksOptions extends NodeNetworkOptions {
 }
 
 export interface ContainerNetworksDeps extends DefaultsDeps {
+  readonly kernel: Kernel;
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
   readonly readProcNet: ReadProcNet;
@@ -35,8 +37,6 @@ export interface ContainerNetworksDeps extends DefaultsDeps {
   /** The machine's schedule; without it, these networks have one of their own. */
   readonly repairs?: RepairSchedule;
   readonly conditions?: Pick<NodeConditions, 'set'>;
-  /** Without it, the networks are compared with the kernel more often. */
-  readonly watchCommand?: WatchCommand;
 }
 
 export interface NetworksOptions {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeOperation } from '../kernel/describe.ts';
 import { difference } from '../sandbox/difference.ts';
 import { emptyState } from '../sandbox/state.ts';
+import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import {
   bridgePart,
   neighboursTable,
@@ -40,14 +42,14 @@ test('bridge: the node has lost the route → restored; nothing is missing → n
   assert.deepEqual(planNodeRepair(network, node), { faults: [], steps: [] });
   const { faults, steps } = planNodeRepair(network, { ...node, routes: [] });
   assert.deepEqual(faults, ['missing route 172.18.0.0/16 dev br-f00']);
-  assert.match(JSON.stringify(steps.at(-1)), /route replace 172.18.0.0\/16 dev br-f00/);
+  assert.match(renderSteps(steps.slice(-1)), /route replace 172.18.0.0\/16 dev br-f00/);
 });
 
 test('bridge: without traffic between containers → their ports are isolated before they are up', async () => {
   const state = { ...emptyState, ...bridgePart(await networkOfTwo('false'), 'shoal-') };
   const { add } = difference(emptyState, state, 'sandbox');
   assert.deepEqual(
-    add.filter((line) => /^link set (node|v-a)/.test(line)),
+    add.map(describeOperation).filter((line) => /^link set (node|v-a)/.test(line)),
     [
       'link set node master switch',
       'link set node up',
@@ -61,7 +63,9 @@ test('bridge: without traffic between containers → their ports are isolated be
 test('bridge: a port has left the bridge → only that is repaired', async () => {
   const state = { ...emptyState, ...bridgePart(await networkOfTwo('true'), 'shoal-') };
   const links = new Map(state.links).set('v-b', { mtu: 1_500, isUp: true });
-  assert.deepEqual(difference({ ...state, links }, state, '').add, ['link set v-b master switch']);
+  assert.deepEqual(difference({ ...state, links }, state, '').add.map(describeOperation), [
+    'link set v-b master switch',
+  ]);
 });
 
 test('neighbours: containers of a network → meet on the gateway network, unless isolated', async () => {
@@ -73,9 +77,10 @@ test('neighbours: containers of a network → meet on the gateway network, unles
 test('interface: kernel settings → only those of the interface itself', () => {
   const plan = (text: string) =>
     planInterface({ driverOptions: { 'com.docker.network.endpoint.sysctls': text } }, 'c', 'eth1');
-  assert.deepEqual(plan('net.ipv4.conf.IFNAME.log_martians=1'), [
-    { kind: 'sysctl', namespace: 'c', settings: { 'net.ipv4.conf.eth1.log_martians': '1' } },
-  ]);
+  assert.equal(
+    renderSteps(plan('net.ipv4.conf.IFNAME.log_martians=1')),
+    '[c]\nsysctl net.ipv4.conf.eth1.log_martians=1',
+  );
   assert.throws(() => plan('kernel.hostname=x'), /want a setting such as/);
 });
 
@@ -83,7 +88,7 @@ test('bridge: multicasts that name no interface → to the open network with the
   const network = await networkOfTwo('true');
   const metricOf = (changes: Partial<BridgeEndpoint>, isInternal = false): number => {
     const endpoint = { ...assignEndpoint(network, requestOf('a'), []), ...changes };
-    const steps = JSON.stringify(planContainerSide({ ...network, isInternal }, endpoint, 'c'));
+    const steps = renderSteps(planContainerSide({ ...network, isInternal }, endpoint, 'c'));
     const [, metric] = /route replace 224.0.0.0\/4 dev \w+ metric (\d+)/.exec(steps) ?? [];
     assert.ok(
       steps.includes(`route replace 255.255.255.255 dev ${endpoint.device} metric ${metric}`),

@@ -3,9 +3,12 @@
  * lead to the containers and to the node, and the other ends of these links. Pure.
  */
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import { localTable } from '../kernel/objects.ts';
+import { loopbackUp, type Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part } from '../sandbox/desired.ts';
 import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
+import { setSysctls } from '../sandbox/plan.ts';
 import { canonicalIp, type LinkState } from '../sandbox/state.ts';
 import type { NetworkStep, ObservedNamespace } from '../types.ts';
 import { withPrefixes } from './endpoints.ts';
@@ -32,28 +35,25 @@ export function bridgePart(network: BridgeNetwork, namespacePrefix: string): Par
     links.set(names.linkName(containerId), { ...port, veth, isIsolated: isIsolating });
   }
   const namespace = names.bridgeNamespace(namespacePrefix, network.id);
-  const steps: NetworkStep[] = [
-    // The namespace only switches frames.
-    { kind: 'sysctl', namespace, settings: { 'net.ipv4.ip_forward': '0' } },
-    { kind: 'ip', namespace, lines: ['link set lo up'] },
-  ];
-  return { namespace, creation: { steps }, links, ownsAll: true };
+  // The namespace only switches frames.
+  const operations = [...setSysctls({ 'net.ipv4.ip_forward': '0' }), loopbackUp];
+  return { namespace, creation: { steps: [{ namespace, operations }] }, links, ownsAll: true };
 }
 
-function addressLine(address: string, device: string): string {
-  return `address replace ${address} dev ${device} ${address.includes(':') ? 'nodad' : 'brd +'}`;
+function addAddress(address: string, device: string, isLinkLocal = false): Operation {
+  return { kind: 'replace-address', device, address, hasBroadcast: true, isLinkLocal };
 }
 
-/** The group comes first: the node's rules know the link by it. All lines can be repeated. */
+/** The group comes first: the node's rules know the link by it. All steps can be repeated. */
 export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
   const { nodeDevice } = settingsOf(network);
   const group = network.isInternal ? names.internalBridgeGroup : names.bridgeGroup;
   const gateways = network.pools.map(({ gateway }) => gateway);
-  const lines = [
-    `link set dev ${nodeDevice} group ${group} up`,
-    ...withPrefixes(network, gateways).map((address) => addressLine(address, nodeDevice)),
+  const operations: Operation[] = [
+    { kind: 'set-link', name: nodeDevice, group, isUp: true },
+    ...withPrefixes(network, gateways).map((address) => addAddress(address, nodeDevice)),
   ];
-  return [{ kind: 'ip', namespace: undefined, lines }];
+  return [{ namespace: undefined, operations }];
 }
 
 /** What the node's end of the network lacks, and the steps that restore it. */
@@ -76,9 +76,10 @@ export function planNodeRepair(
       .flatMap((text) => (addresses.includes(text) ? [] : `missing address ${text}`)),
     ...unrouted.map(({ subnet }) => `missing route ${subnet} dev ${nodeDevice}`),
   ];
-  const lines = unrouted.map(({ subnet }) => `route replace ${subnet} dev ${nodeDevice}`);
-  const routes: NetworkStep[] =
-    lines.length === 0 ? [] : [{ kind: 'ip', namespace: undefined, lines }];
+  const operations = unrouted.map(
+    ({ subnet }): Operation => ({ kind: 'replace-route', destination: subnet, device: nodeDevice }),
+  );
+  const routes = operations.length === 0 ? [] : [{ namespace: undefined, operations }];
   return { faults, steps: faults.length === 0 ? [] : [...planNodeSide(network), ...routes] };
 }
 
@@ -103,12 +104,16 @@ function metricOf({ id, isInternal }: BridgeNetwork, { device, priority = 0 }: B
  * Sends multicasts and 255.255.255.255 of programs that name no interface to the network. They would
  * otherwise follow the default route to the gateway network, where no neighbour listens.
  */
-function multicastRoutes(network: BridgeNetwork, endpoint: BridgeEndpoint): string[] {
-  const target = `dev ${endpoint.device} metric ${metricOf(network, endpoint)}`;
+function multicastRoutes(network: BridgeNetwork, endpoint: BridgeEndpoint): Operation[] {
+  const metric = metricOf(network, endpoint);
+  const route = { kind: 'replace-route', device: endpoint.device, metric } as const;
   // For IPv6 the kernel has a route to ff00::/8 on every interface, so only longer prefixes win.
-  const groups6 = ['ff00::/9', 'ff80::/9'].map((block) => `multicast ${block} table local`);
-  const groups = ['224.0.0.0/4', '255.255.255.255', ...(network.pools.length > 1 ? groups6 : [])];
-  return groups.map((group) => `route replace ${group} ${target}`);
+  const groups6 = network.pools.length > 1 ? ['ff00::/9', 'ff80::/9'] : [];
+  const route6 = { ...route, type: 'multicast', table: localTable } as const;
+  return [
+    ...['224.0.0.0/4', '255.255.255.255'].map((destination) => ({ ...route, destination })),
+    ...groups6.map((destination) => ({ ...route6, destination })),
+  ];
 }
 
 /** The default route stays on the gateway network. All steps can be repeated. */
@@ -118,17 +123,14 @@ export function planContainerSide(
   namespace: string,
 ): NetworkStep[] {
   const { device, addresses } = endpoint;
-  const lines = [
-    ...withPrefixes(network, addresses).map((address) => addressLine(address, device)),
-    `link set dev ${device} up`,
+  const operations: Operation[] = [
+    // Neighbours may remember the MAC address of the previous owner of the IP address.
+    ...setSysctls({ [`net.ipv4.conf.${device}.arp_notify`]: '1' }),
+    ...withPrefixes(network, addresses).map((address) => addAddress(address, device)),
+    { kind: 'set-link', name: device, isUp: true },
     ...multicastRoutes(network, endpoint),
   ];
-  return [
-    // Neighbours may remember the MAC address of the previous owner of the IP address.
-    { kind: 'sysctl', namespace, settings: { [`net.ipv4.conf.${device}.arp_notify`]: '1' } },
-    { kind: 'ip', namespace, lines },
-    ...planInterface(endpoint, namespace, device),
-  ];
+  return [{ namespace, operations }, ...planInterface(endpoint, namespace, device)];
 }
 
 /** Plans the link-local addresses and kernel settings that the user asked for. */
@@ -137,20 +139,16 @@ export function planInterface(
   namespace: string,
   device: string,
 ): NetworkStep[] {
-  const settings = requestedSysctls(wanted, device);
-  const lines = (wanted.linkLocalAddresses ?? []).map(
-    (address) =>
-      `${addressLine(`${address}/${address.includes(':') ? 64 : 16}`, device)} scope link`,
+  const operations = (wanted.linkLocalAddresses ?? []).map((address) =>
+    addAddress(`${address}/${address.includes(':') ? 64 : 16}`, device, true),
   );
-  const steps: NetworkStep[] = [];
-  if (lines.length > 0) {
+  if (operations.length > 0) {
     // The resolver's address is link-local, too, and must keep its route.
-    const via = `via ${names.gatewayAddress} dev ${names.containerInterface}`;
-    lines.push(`route replace ${names.hostAddress} ${via}`);
-    steps.push({ kind: 'ip', namespace, lines });
+    const hop = { via: names.gatewayAddress, device: names.containerInterface };
+    operations.push({ kind: 'replace-route', destination: names.hostAddress, ...hop });
   }
-  if (Object.keys(settings).length > 0) steps.push({ kind: 'sysctl', namespace, settings });
-  return steps;
+  operations.push(...setSysctls(requestedSysctls(wanted, device)));
+  return operations.length === 0 ? [] : [{ namespace, operations }];
 }
 
 /**
@@ -170,7 +168,7 @@ export function planPortTarget(
   ];
   const hooks = new Map([['prerouting', rules]]);
   const table = { family: 'ip', name: 'published', maps: new Map(), targets: new Map(), hooks };
-  return [{ kind: 'nft', namespace, text: renderTable(table) }];
+  return [{ namespace, operations: [{ kind: 'write-tables', text: renderTable(table) }] }];
 }
 
 /**

@@ -1,7 +1,6 @@
 /** Connects the node's bridge networks to its disk and its kernel. */
 
 import { join } from 'node:path';
-import { must } from '#lib/assert';
 import type { Disk } from '#lib/disk/disk';
 import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
 import { reportDamage } from '../../conditions/damaged-file.ts';
@@ -13,8 +12,9 @@ import {
   type SavedBlockDeps,
   savedLocalBlock,
 } from '../addresses/saved-block.ts';
+import type { RunCommand } from '../command.ts';
 import { NetworkExecutor } from '../executor.ts';
-import { observeNamespace } from '../observe.ts';
+import { observeNode } from '../observe.ts';
 import { Bridges, type BridgesDeps } from './bridges.ts';
 import { BridgeSandboxes, type SandboxesOptions } from './sandboxes.ts';
 import type { BridgeNetwork } from './types.ts';
@@ -38,26 +38,28 @@ export async function openBridges(
   deps: SavedBlockDeps &
     Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & {
       readonly disk: Disk;
+      readonly runCommand: RunCommand;
       readonly conditions?: Pick<NodeConditions, 'set'>;
     },
 ): Promise<Bridges> {
   const { dataRoot } = options;
-  const { runCommand: run } = deps;
+  const { runCommand: run, kernel } = deps;
   const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, deps);
   for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
-  const executor = new NetworkExecutor(options, { ...deps, run });
+  const executor = new NetworkExecutor({ kernel });
   return new Bridges({
     ...deps,
     records,
     sandboxes: new BridgeSandboxes(options, {
       run,
+      kernel,
       executor,
       networks: () => records.all(),
       unreadable: () => [...records.damaged.keys()],
     }),
     readNode: async () => ({
-      host: must(await observeNamespace(run, undefined), "the node's own namespace exists"),
+      host: await observeNode(kernel),
       localBlock: (await savedLocalBlock(dataRoot)) ?? (await ensureLocalBlock(dataRoot, deps)),
       needed: [...nameservers(deps), ...dns.nameservers],
       addressing,

@@ -1,5 +1,4 @@
 /** Manages the namespaces of bridge networks, and the other ends of their links. */
-import { must } from '#lib/assert';
 import {
   bridgeNamespace,
   containerInterface,
@@ -7,7 +6,7 @@ import {
   linkName,
   sandboxName,
 } from '../names.ts';
-import { listNamespaces, listTable, observeNamespace } from '../observe.ts';
+import { listNamespaces, listTable, observeNode } from '../observe.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { MergedWork } from '../sandbox/merged-work.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
@@ -79,7 +78,7 @@ export class BridgeSandboxes implements Sandboxes {
   async #repairNodeSide(networkId: string): Promise<string[]> {
     const network = this.#deps.networks().find(({ id }) => id === networkId);
     if (network === undefined) return [];
-    const node = must(await observeNamespace(this.#deps.run, undefined), 'the node has one');
+    const node = await observeNode(this.#deps.kernel);
     const { faults, steps } = planNodeRepair(network, node);
     if (steps.length > 0) await this.#deps.executor.submit(network.id, steps);
     return faults;
@@ -197,7 +196,9 @@ export class BridgeSandboxes implements Sandboxes {
     const namespace = sandboxName(this.#options.namespacePrefix);
     if (!namespaces.has(namespace)) return;
     const text = renderTable(neighboursTable(this.#presentIn(namespaces)));
-    await this.#deps.executor.submit(namespace, [{ kind: 'nft', namespace, text }]);
+    await this.#deps.executor.submit(namespace, [
+      { namespace, operations: [{ kind: 'write-tables', text }] },
+    ]);
   }
 
   #namespaces(): Promise<ReadonlySet<string>> {

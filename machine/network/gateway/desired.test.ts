@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { translateLines } from '../netlink/ip-lines.ts';
 import type { Part } from '../sandbox/desired.ts';
 import { describePart, planCreation, planPart, planRemoval } from '../sandbox/plan.ts';
-import { emptyState, type SandboxState } from '../sandbox/state.ts';
+import { emptyState, indexAddresses, type SandboxState } from '../sandbox/state.ts';
 import { renderSteps as render } from '../sandbox/testing/render-steps.ts';
 import type { DesiredGateway, Endpoint, NetworkStep } from '../types.ts';
 import { gatewayParts, gatewayRemoval } from './desired.ts';
@@ -35,20 +34,20 @@ function planAttach(wanted: Endpoint, isLeftover: boolean): NetworkStep[] {
 test('plan: new node with IPv6 → sandbox, uplink, addresses, routes and settings', () => {
   assert.equal(
     render(planSandbox(desired6, bare, settings)),
-    `[shoal-gw] sh
-echo 1 >/proc/sys/net/ipv4/ip_forward
-echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter
-echo 1 >/proc/sys/net/ipv4/conf/default/rp_filter
-echo 0 >/proc/sys/net/ipv4/conf/all/send_redirects
-echo 0 >/proc/sys/net/ipv4/conf/default/send_redirects
-echo 0 >/proc/sys/net/ipv4/icmp_ratelimit
-echo 0 >/proc/sys/net/ipv4/icmp_ratemask
-echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
-echo 0 >/proc/sys/net/ipv6/icmp/ratelimit
-[node] ip
+    `[shoal-gw]
+sysctl net.ipv4.ip_forward=1
+sysctl net.ipv4.conf.all.rp_filter=0
+sysctl net.ipv4.conf.default.rp_filter=1
+sysctl net.ipv4.conf.all.send_redirects=0
+sysctl net.ipv4.conf.default.send_redirects=0
+sysctl net.ipv4.icmp_ratelimit=0
+sysctl net.ipv4.icmp_ratemask=0
+sysctl net.ipv6.conf.all.forwarding=1
+sysctl net.ipv6.icmp.ratelimit=0
+[node]
 link delete up0
-link add name up0 mtu 1500 type veth peer name upl mtu 1500 netns shoal-gw
-[shoal-gw] ip
+link add up0 mtu 1500 type veth peer name upl mtu 1500 netns shoal-gw
+[shoal-gw]
 link set lo up
 link set upl up
 address replace 169.254.200.2/30 dev upl
@@ -60,7 +59,7 @@ route replace default via 169.254.200.1 dev upl
 route replace ::/0 via fd73:686f:616c::a9fe:c801 dev upl
 route replace unreachable 10.240.4.0/23
 route replace unreachable fd73:686f:616c::af0:400/119
-[node] ip
+[node]
 link set up0 up
 address replace 169.254.200.1/30 dev up0
 address replace fd73:686f:616c::a9fe:c801/126 dev up0 nodad
@@ -69,11 +68,11 @@ route replace fd73:686f:616c::a9fe:c802 dev up0
 route replace 10.240.4.0/23 via 169.254.200.2 dev up0
 route replace fd73:686f:616c::af0:400/119 via fd73:686f:616c::a9fe:c802 dev up0
 route replace local ::1 dev up0 table local
-[node] sh
-echo 1 >/proc/sys/net/ipv4/ip_forward
-echo 1 >/proc/sys/net/ipv4/conf/up0/route_localnet
-echo 0 >/proc/sys/net/ipv4/conf/up0/rp_filter
-[node] forward IPv6`,
+[node]
+sysctl net.ipv4.ip_forward=1
+sysctl net.ipv4.conf.up0.route_localnet=1
+sysctl net.ipv4.conf.up0.rp_filter=0
+forward IPv6`,
   );
 });
 
@@ -81,13 +80,13 @@ test('plan: new container → link and routes in two steps', () => {
   const peer = 'peer name eth0 mtu 1500 address 02:67:0a:f0:04:07 netns shoal-c-0123456789ab';
   assert.equal(
     render(planAttach(endpoint, false)),
-    `[shoal-gw] ip
+    `[shoal-gw]
 link add v-0123456789ab mtu 1500 type veth ${peer}
 link set v-0123456789ab up
 address replace 169.254.1.1/32 dev v-0123456789ab
 neighbour replace 10.240.4.7 dev v-0123456789ab lladdr 02:67:0a:f0:04:07 nud permanent
 route replace 10.240.4.7 dev v-0123456789ab
-[shoal-c-0123456789ab] ip
+[shoal-c-0123456789ab]
 link set lo up
 link set eth0 up
 address replace 10.240.4.7/32 dev eth0
@@ -107,7 +106,7 @@ test('plan: namespace of a running container lost its name → gets it back', ()
   const [, inside] = endpointParts(running, settings, false);
   assert.equal(
     render(planCreation(inside, false)),
-    '[node] ip\nnetns attach shoal-c-0123456789ab 4711',
+    '[node]\nnetns attach shoal-c-0123456789ab 4711',
   );
 });
 
@@ -115,11 +114,11 @@ test('plan: detach → deletes link, namespace, then conntrack entries', () => {
   const steps = planDetach('0123456789ab', { v4: '10.240.4.7' }, settings);
   assert.equal(
     render(steps),
-    `[shoal-gw] ip
+    `[shoal-gw]
 link delete v-0123456789ab
-[node] ip
+[node]
 netns delete shoal-c-0123456789ab
-[node] forget 10.240.4.7`,
+forget 10.240.4.7`,
   );
 });
 
@@ -145,20 +144,18 @@ test('plan: block for standalone containers → routed with and without the mana
 });
 
 test('removal: sandbox and uplink exist → deleted; nothing exists → no link is deleted', () => {
-  const rules = (...families: readonly string[]): NetworkStep => ({
-    kind: 'nft',
-    namespace: undefined,
-    text: families.map((each) => `table ${each} shoal\ndelete table ${each} shoal\n`).join(''),
-  });
+  const rules = (family: string): string => `table ${family} shoal\ndelete table ${family} shoal`;
   const removal = (hasIpv6: boolean, observed: readonly (SandboxState | undefined)[]) =>
     gatewayRemoval({ ...settings, hasIpv6 }).flatMap((each, at) => planRemoval(each, observed[at]));
-  const namespace = { kind: 'ip', namespace: undefined, lines: ['netns delete shoal-gw'] };
-  assert.deepEqual(removal(true, whole.map(stateOf).reverse()), [
-    { kind: 'ip', namespace: undefined, lines: ['link delete up0'] },
-    rules('ip', 'ip6'),
-    namespace,
-  ]);
-  assert.deepEqual(removal(false, [emptyState, undefined]), [rules('ip'), namespace]);
+  const namespace = '[node]\nnetns delete shoal-gw';
+  assert.equal(
+    render(removal(true, whole.map(stateOf).reverse())),
+    `[node]\nlink delete up0\n[node]\n${rules('ip')}\n${rules('ip6')}\n${namespace}`,
+  );
+  assert.equal(
+    render(removal(false, [emptyState, undefined])),
+    `[node]\n${rules('ip')}\n${namespace}`,
+  );
 });
 
 test('plan: everything exists, with another MTU → no steps', () => {
@@ -186,22 +183,15 @@ test('plan: container lacks its IPv6 address → restored, unless it has disable
   const [, inside] = endpointParts(both, settings, false);
   const faults = (state: SandboxState): string[] =>
     describePart(inside.adapt?.({ ...state, hasIpv6: true }) ?? inside, state);
-  const on = { ...off, addresses: new Set([...off.addresses, 'lo ::1/128']) };
+  const on = {
+    ...off,
+    addresses: indexAddresses([...off.addresses.values(), { device: 'lo', address: '::1/128' }]),
+  };
   assert.deepEqual(faults(off), []);
   assert.deepEqual(faults(on), [
     `missing address eth0 ${twin}/128`,
     'missing route ::/0 via fe80::1 dev eth0 onlink',
   ]);
-});
-
-test('plan: attach, take over and detach → no line needs the program ip', () => {
-  const lines = [
-    ...planCreation(endpointParts(both, settings, true)[1], false),
-    ...planAttach(both, false),
-    ...planAttach(both, true),
-    ...planDetach('0123456789ab', both.address, settings),
-  ].flatMap((step) => (step.kind === 'ip' ? step.lines : []));
-  assert.deepEqual(lines.slice(translateLines(lines, '/ns').length), []);
 });
 
 test('plan: another block for standalone containers → the node keeps its old address while one has the old block', () => {

@@ -2,11 +2,13 @@
 import { ipBlockHas, parseIp, requireIpv4Block } from '#lib/ip/ip-block';
 import { gatewayAddress6Of, gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
 import { ownAddress } from '../addresses/address-pool.ts';
+import { localTable, type Route } from '../kernel/objects.ts';
+import type { Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
 import type { Ownership } from '../sandbox/observe.ts';
-import type { LinkState } from '../sandbox/state.ts';
-import type { DesiredGateway, NetworkSettings, NetworkStep } from '../types.ts';
+import { indexAddresses, indexRoutes, type LinkState } from '../sandbox/state.ts';
+import type { DesiredGateway, NetworkSettings } from '../types.ts';
 import { hostTables, sandboxTables } from './rules.ts';
 
 const devices = ['lo', names.hostLink, names.uplink, names.containerInterface];
@@ -19,8 +21,6 @@ export const ownership: Ownership = {
 };
 
 const up: LinkState = { isUp: true };
-const toSandbox = `via ${names.uplinkAddress} dev ${names.hostLink}`;
-const toSandbox6 = `via ${names.uplinkAddress6} dev ${names.hostLink}`;
 
 /** The sandbox goes first, because it creates the link to the node. */
 export function gatewayParts(
@@ -30,12 +30,15 @@ export function gatewayParts(
 ): readonly [sandbox: Part, node: Part] {
   const sandbox = sandboxPart(desired, settings);
   const sysctls = { ...sandboxSysctls, ...(desired.hasIpv6 && sandboxSysctls6) };
-  const forward: NetworkStep = { kind: 'forward-ipv6', namespace: undefined };
+  const onNode: Operation[] = [{ kind: 'set-sysctls', settings: hostSysctls }];
+  if (desired.hasIpv6) onNode.push({ kind: 'forward-ipv6' });
   return [
     {
       ...sandbox,
       creation: { release },
-      before: [{ kind: 'sysctl', namespace: sandbox.namespace, settings: sysctls }],
+      before: [
+        { namespace: sandbox.namespace, operations: [{ kind: 'set-sysctls', settings: sysctls }] },
+      ],
       tables: sandboxTables(desired),
       isReformatted: true,
     },
@@ -43,10 +46,7 @@ export function gatewayParts(
       ...nodePart(desired),
       tables: hostTables(desired),
       isReformatted: true,
-      after: [
-        { kind: 'sysctl', namespace: undefined, settings: hostSysctls },
-        ...(desired.hasIpv6 ? [forward] : []),
-      ],
+      after: [{ namespace: undefined, operations: onNode }],
     },
   ];
 }
@@ -66,9 +66,9 @@ export function gatewayRemoval(options: NetworkSettings & { hasIpv6: boolean }):
  * Routes to the other end of the link between node and sandbox, which all its other routes need.
  * The kernel has such routes itself, but does not restore them after `ip route flush`.
  */
-function peerRoutes(link: string, peer: string, hasIpv6: boolean): Map<string, string> {
+function peerRoutes(link: string, peer: string, hasIpv6: boolean): Route[] {
   const peers = hasIpv6 ? [peer, gatewayAddress6Of(peer)] : [peer];
-  return new Map(peers.map((address) => [address, `dev ${link}`]));
+  return peers.map((destination) => ({ destination, device: link }));
 }
 
 /** The node's end of the link to the sandbox. */
@@ -79,11 +79,14 @@ function nodePart(desired: DesiredGateway): Part {
     ...bridgeAddresses(desired).map((address) => `${address}/32`),
   ];
   const routes = peerRoutes(hostLink, names.uplinkAddress, desired.hasIpv6);
-  for (const to of hostRoutes(desired)) routes.set(to, to.includes(':') ? toSandbox6 : toSandbox);
+  for (const destination of hostRoutes(desired)) {
+    const via = destination.includes(':') ? names.uplinkAddress6 : names.uplinkAddress;
+    routes.push({ destination, via, device: hostLink });
+  }
   if (desired.hasIpv6) {
     addresses.push(`${names.hostAddress6}/${names.uplinkPrefixLength6}`);
     // Replies to connections from localhost arrive on this link. IPv4 has `route_localnet` for that.
-    routes.set('::1 table local', `local dev ${hostLink}`);
+    routes.push({ destination: '::1', type: 'local', device: hostLink, table: localTable });
   }
   // Before the address block is known, keep all routes: containers may need them.
   const hasBlock = desired.block !== undefined || desired.localBlock !== undefined;
@@ -91,38 +94,51 @@ function nodePart(desired: DesiredGateway): Part {
   return {
     namespace: undefined,
     links: new Map([[hostLink, up]]),
-    addresses: new Set(addresses.map((address) => `${hostLink} ${address}`)),
-    routes,
-    ownsRoute: (nextHop) => hasBlock && (nextHop === toSandbox || nextHop === toSandbox6),
+    addresses: indexAddresses(addresses.map((address) => ({ device: hostLink, address }))),
+    routes: indexRoutes(routes),
+    ownsRoute: ({ via, device, isOnlink }) =>
+      hasBlock &&
+      device === hostLink &&
+      !isOnlink &&
+      (via === names.uplinkAddress || via === names.uplinkAddress6),
     // The node keeps its address in an earlier block while containers of that block may use it.
-    ownsAddress: (text) =>
-      !hasOldAddresses && text.startsWith(`${hostLink} `) && text.endsWith('/32'),
+    ownsAddress: ({ device, address }) =>
+      !hasOldAddresses && device === hostLink && address.endsWith('/32'),
   };
 }
 
 /** The sandbox without containers and without the tunnel, which mesh/desired.ts describes. */
 function sandboxPart(desired: DesiredGateway, settings: NetworkSettings): Part {
   const { uplink } = names;
-  const toNode = `via ${names.hostAddress} dev ${uplink}`;
-  const addresses = new Set([
-    `${uplink} ${names.uplinkAddress}/${names.uplinkPrefixLength}`,
-    `lo ${names.gatewayAddress}/32`,
-  ]);
+  const addresses = [
+    { device: uplink, address: `${names.uplinkAddress}/${names.uplinkPrefixLength}` },
+    { device: 'lo', address: `${names.gatewayAddress}/32` },
+  ];
   const routes = peerRoutes(uplink, names.hostAddress, desired.hasIpv6);
-  for (const to of ['default', ...bridgeAddresses(desired)]) routes.set(to, toNode);
+  for (const destination of ['default', ...bridgeAddresses(desired)])
+    routes.push({ destination, via: names.hostAddress, device: uplink });
   if (desired.hasIpv6) {
-    addresses.add(`${uplink} ${names.uplinkAddress6}/${names.uplinkPrefixLength6}`);
-    routes.set('::/0', `via ${names.hostAddress6} dev ${uplink}`);
+    addresses.push({
+      device: uplink,
+      address: `${names.uplinkAddress6}/${names.uplinkPrefixLength6}`,
+    });
+    routes.push({ destination: '::/0', via: names.hostAddress6, device: uplink });
   }
   // Without these routes, packets to an unused address would bounce between node and sandbox.
-  for (const block of unreachableBlocks(desired)) routes.set(block, 'unreachable');
+  for (const destination of unreachableBlocks(desired))
+    routes.push({ destination, type: 'unreachable' });
   const nodeEnd = { nodeDevice: names.hostLink, replacesNodeDevice: true };
   const link = { ...up, ...nodeEnd, mtu: settings.mtuBytes, keepsMtu: true };
   const links = new Map([
     ['lo', up],
     [uplink, link],
   ]);
-  return { namespace: names.sandboxName(settings.namespacePrefix), links, addresses, routes };
+  return {
+    namespace: names.sandboxName(settings.namespacePrefix),
+    links,
+    addresses: indexAddresses(addresses),
+    routes: indexRoutes(routes),
+  };
 }
 
 /**

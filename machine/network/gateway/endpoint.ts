@@ -1,8 +1,10 @@
 /** Says what the gateway network needs for one container: a namespace and a link. Pure. */
 import { hardwareAddress } from '#proto/model/network';
+import type { Route } from '../kernel/objects.ts';
+import type { Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
-import type { LinkState } from '../sandbox/state.ts';
+import { indexAddresses, indexNeighbours, indexRoutes, type LinkState } from '../sandbox/state.ts';
 import type { Known } from '../sandbox/write.ts';
 import type {
   AddressPair,
@@ -65,14 +67,14 @@ function sandboxEnd(endpoint: Endpoint, settings: NetworkSettings): Part {
   const namespace = names.containerNamespace(settings.namespacePrefix, endpoint.containerId);
   const veth = { namespace, device: names.containerInterface, hardware };
   const own = addressesOf(endpoint.address);
-  const addresses = new Set([`${link} ${names.gatewayAddress}/32`]);
-  if (endpoint.address.v6 !== undefined) addresses.add(`${link} ${names.gatewayAddress6}/64`);
+  const addresses = [`${names.gatewayAddress}/32`];
+  if (endpoint.address.v6 !== undefined) addresses.push(`${names.gatewayAddress6}/64`);
   return {
     namespace: names.sandboxName(settings.namespacePrefix),
     links: new Map([[link, { ...up, mtu: settings.mtuBytes, keepsMtu: true, veth }]]),
-    addresses,
-    routes: new Map(own.map((address) => [address, `dev ${link}`])),
-    neighbours: new Map(own.map((address) => [`${address} dev ${link}`, hardware])),
+    addresses: indexAddresses(addresses.map((address) => ({ device: link, address }))),
+    routes: indexRoutes(own.map((destination) => ({ destination, device: link }))),
+    neighbours: indexNeighbours(own.map((address) => ({ address, device: link, hardware }))),
   };
 }
 
@@ -82,14 +84,14 @@ function containerPart(
   hardware: string | undefined,
 ): Part {
   const device = names.containerInterface;
-  const addresses = new Set([`${device} ${v4}/32`]);
-  const routes = new Map([
-    [names.gatewayAddress, `dev ${device}`],
-    ['default', `via ${names.gatewayAddress} dev ${device}`],
-  ]);
+  const addresses = [{ device, address: `${v4}/32` }];
+  const routes: Route[] = [
+    { destination: names.gatewayAddress, device },
+    { destination: 'default', via: names.gatewayAddress, device },
+  ];
   if (v6 !== undefined) {
-    addresses.add(`${device} ${v6}/128`);
-    routes.set('::/0', `via ${names.gatewayAddress6} dev ${device} onlink`);
+    addresses.push({ device, address: `${v6}/128` });
+    routes.push({ destination: '::/0', via: names.gatewayAddress6, device, isOnlink: true });
   }
   const links = new Map([
     ['lo', up],
@@ -97,7 +99,14 @@ function containerPart(
   ]);
   const namespace = names.containerNamespace(namespacePrefix, containerId);
   const after = planContainer?.(namespace, device) ?? [];
-  return { namespace, creation: { pid }, links, addresses, routes, after };
+  return {
+    namespace,
+    creation: { pid },
+    links,
+    addresses: indexAddresses(addresses),
+    routes: indexRoutes(routes),
+    after,
+  };
 }
 
 export function endpointRemoval(shortId: string, { namespacePrefix }: NetworkSettings): Removal[] {
@@ -120,14 +129,11 @@ export function planDetach(
 ): NetworkStep[] {
   const sandbox = names.sandboxName(namespacePrefix);
   const namespace = names.containerNamespace(namespacePrefix, shortId);
-  const flows: NetworkStep[] =
-    address === undefined
-      ? []
-      : [{ kind: 'delete-flows', namespace: undefined, addresses: addressesOf(address) }];
+  const onNode: Operation[] = [{ kind: 'delete-namespace', name: namespace }];
+  if (address !== undefined) onNode.push({ kind: 'delete-flows', addresses: addressesOf(address) });
   return [
-    { kind: 'ip', namespace: sandbox, lines: [`link delete ${names.linkName(shortId)}`] },
-    { kind: 'ip', namespace: undefined, lines: [`netns delete ${namespace}`] },
-    ...flows,
+    { namespace: sandbox, operations: [{ kind: 'delete-link', name: names.linkName(shortId) }] },
+    { namespace: undefined, operations: onNode },
   ];
 }
 

@@ -4,24 +4,33 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
-import type { RunCommand } from '../command.ts';
+import { describeOperation } from '../kernel/describe.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import type { Endpoint } from '../types.ts';
 import { Gateway, type GatewayDeps } from './gateway.ts';
 import { desired, endpoint, settings } from './testing/gateway.ts';
 
-/** A node on which all commands succeed, while links and addresses are always missing. */
+/** A node on which all operations succeed, while links and addresses are always missing. */
 function bench(netnsDirectory: string, init: Partial<GatewayDeps> = {}) {
   const lines: string[] = [];
-  const reads: string[] = [];
-  const run: RunCommand = async (_program, args, input) => {
-    if (args.includes('-json')) reads.push(args.join(' '));
-    else lines.push(...input.split('\n'));
-    return { code: 0, stdout: args.includes('list') ? 'table ip any {\n}\n' : '', stderr: '' };
+  const reads: unknown[] = [];
+  const empty = new ModelKernel();
+  const kernel: Kernel = {
+    watch: empty.watch,
+    openSocket: empty.openSocket,
+    apply: async (_, operations) =>
+      void lines.push(...operations.flatMap((each) => describeOperation(each).split('\n'))),
+    read: (namespace) => {
+      reads.push(namespace);
+      return empty.read(undefined);
+    },
   };
   const gateway = new Gateway(
     { ...settings, netnsDirectory, hasIpv6: false },
     {
-      run,
+      kernel,
+      run: async () => ({ code: 0, stdout: 'table ip any {\n}\n', stderr: '' }),
       log: nullLogger,
       desired: () => desired,
       exclusive: (_, work) => work(),

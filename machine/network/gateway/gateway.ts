@@ -9,7 +9,7 @@ import type { DefaultsDeps } from '../../containers/defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
-import { KernelReader } from '../sandbox/kernel-reader.ts';
+import { KernelReader, type ReaderDeps } from '../sandbox/kernel-reader.ts';
 import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
 import type { Known } from '../sandbox/write.ts';
 import type { AddressPair, DesiredGateway, Endpoint } from '../types.ts';
@@ -33,7 +33,7 @@ export interface GatewayOptions extends EndpointSettings {
   readonly netnsDirectory: string;
 }
 
-export interface GatewayDeps extends ExecutorDeps, DefaultsDeps {
+export interface GatewayDeps extends ExecutorDeps, ReaderDeps, DefaultsDeps {
   readonly log: Logger;
   /** The desired state at this moment. */
   desired(): DesiredGateway;
@@ -47,8 +47,6 @@ export class Gateway {
   readonly #options: GatewayOptions;
   readonly #deps: GatewayDeps;
   readonly #kernel: KernelDeps;
-  /** Deleting a link waits in the kernel, which must not delay new containers. */
-  readonly #remover: NetworkExecutor;
   readonly #reconciler: Reconciler;
   #sandboxReady: Promise<void> | undefined;
   #nextContainer = 0;
@@ -56,8 +54,7 @@ export class Gateway {
   constructor(options: GatewayOptions, deps: GatewayDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#kernel = { run: deps.run, executor: new NetworkExecutor(options, deps) };
-    this.#remover = new NetworkExecutor(options, deps);
+    this.#kernel = { run: deps.run, kernel: deps.kernel, executor: new NetworkExecutor(deps) };
     this.#reconciler = new Reconciler(
       {
         ...this.#reconcilerOptions('sandbox'),
@@ -99,7 +96,7 @@ export class Gateway {
 
   /** Removes a complete endpoint, and the conntrack entries of `address`. */
   detach(id: string, address: AddressPair | undefined): Promise<void> {
-    return this.#remover.submit(id, planDetach(id, address, this.#options));
+    return this.#kernel.executor.submit(id, planDetach(id, address, this.#options));
   }
 
   /** Removes whatever exists of an endpoint. */
@@ -114,7 +111,7 @@ export class Gateway {
     if (failure !== undefined) throw failure;
     // List the endpoints before reading the kernel, so that later ones do not look broken.
     const { endpoints } = this.#deps.desired();
-    const reader = new KernelReader({ ...this.#options, ownership }, this.#deps.run);
+    const reader = new KernelReader({ ...this.#options, ownership }, this.#deps);
     const { netnsDirectory, namespacePrefix } = this.#options;
     const namespaces = await listNamespaces(netnsDirectory, namespacePrefix);
     const broken = await this.#findBroken(endpoints, namespaces, reader);
@@ -160,8 +157,8 @@ export class Gateway {
   async #limitQueries(): Promise<void> {
     try {
       const namespace = sandboxName(this.#options.namespacePrefix);
-      const step = { kind: 'nft', namespace, text: renderQueryLimit() } as const;
-      await this.#kernel.executor.submit('sandbox', [step]);
+      const operations = [{ kind: 'write-tables', text: renderQueryLimit() }] as const;
+      await this.#kernel.executor.submit('sandbox', [{ namespace, operations }]);
     } catch (error) {
       const err = explain(error);
       this.#deps.log.warn('DNS queries of containers are not limited', { err });

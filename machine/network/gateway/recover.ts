@@ -1,10 +1,9 @@
 /** Finds the endpoints of an earlier run by the sandbox's routes and the node's published ports. */
 import { isIPv4 } from 'node:net';
-import type { RunCommand } from '../command.ts';
 import { addressPair, hostTable, sandboxName, sandboxTable, shortIdOfLink } from '../names.ts';
 import { listTable, parseMembers, parsePorts } from '../observe.ts';
+import type { ReaderDeps } from '../sandbox/kernel-reader.ts';
 import { observeSandbox } from '../sandbox/observe.ts';
-import { deviceOf } from '../sandbox/state.ts';
 import type { Endpoint } from '../types.ts';
 import { ownership } from './desired.ts';
 import type { GatewayOptions } from './gateway.ts';
@@ -12,18 +11,18 @@ import type { GatewayOptions } from './gateway.ts';
 /** The container ids of the endpoints are short ids. */
 export async function findEndpoints(
   { hasIpv6, namespacePrefix, netnsDirectory }: GatewayOptions,
-  run: RunCommand,
+  { kernel, run }: ReaderDeps,
 ): Promise<Endpoint[]> {
   const sandbox = sandboxName(namespacePrefix);
   const [observed, members, ...tables] = await Promise.all([
-    observeSandbox(run, sandbox, ownership),
+    observeSandbox(kernel, sandbox, ownership),
     listTable(run, `${netnsDirectory}/${sandbox}`, 'ip', sandboxTable),
     ...(hasIpv6 ? ['ip', 'ip6'] : ['ip']).map((each) => listTable(run, undefined, each, hostTable)),
   ]);
   const [ports = [], ports6 = []] = tables.map(parsePorts);
   const [closed, bridged] = [parseMembers(members, 'closed'), parseMembers(members, 'bridged')];
-  return [...(observed?.routes ?? [])].flatMap(([destination, nextHop]): Endpoint[] => {
-    const id = shortIdOfLink(deviceOf(nextHop) ?? '');
+  return [...(observed?.routes ?? [])].flatMap(([destination, { device }]): Endpoint[] => {
+    const id = shortIdOfLink(device ?? '');
     if (id === undefined || !isIPv4(destination)) return [];
     const pair = addressPair(destination, hasIpv6);
     const own = [

@@ -2,7 +2,6 @@
 import { localTable, type Route, type Rule } from './objects.ts';
 import type {
   Balancer,
-  Datum,
   Element,
   LinkChange,
   LinkType,
@@ -47,7 +46,7 @@ export function describeOperation(operation: Operation): string {
     }
     case 'add-rule':
     case 'delete-rule':
-      return `rule ${verb} ${describeRule(operation)}`;
+      return words(operation.family === 6 && '-6', `rule ${verb}`, describeRule(operation));
     case 'set-sysctls':
       return words('sysctl', ...Object.entries(operation.settings).map((each) => each.join('=')));
     case 'forward-ipv6':
@@ -164,10 +163,12 @@ export function describeBalancer({ backends, protocol, seed }: Balancer): string
 
 function describeElement({ key, value }: Element): string {
   if (value === undefined) return describeData(key);
-  return `${describeData(key)} : ${'goto' in value ? `goto ${value.goto}` : describeData(value)}`;
+  return `${describeData(key)} : ${describeData(value)}`;
 }
 
-function describeData(data: readonly Datum[]): string {
+/** A key or a value as `nft` prints it. */
+export function describeData(data: NonNullable<Element['value']>): string {
+  if ('goto' in data) return `goto ${data.goto}`;
   const texts = data.map(({ type, value }) =>
     type === 'mark' ? `0x${value.toString(16).padStart(8, '0')}` : value,
   );

@@ -1,12 +1,22 @@
 /** The one way to the kernel's network state. `openKernel` implements it; tests use a model. */
-import type { NamespaceName } from './objects.ts';
+import type { SocketAddress } from '#lib/linux/sockets';
+import type { NamespaceName, Snapshot } from './objects.ts';
 import type { Operation } from './operations.ts';
+import type { Watch } from './watch.ts';
 
 export interface Kernel {
   /**
-   * Runs the operations in order and stops at the first that fails. Calls may overlap, and then run
-   * in any order. Errors: `internal` if the kernel refuses an operation, which the message names;
+   * Runs the operations in order. If one fails, some of the later ones may still run. Calls may
+   * overlap. Errors: `internal` if the kernel refuses an operation, which the message names;
    * `unavailable` if it could not be asked, or if the outcome is unknown.
    */
   apply(namespace: NamespaceName, operations: readonly Operation[]): Promise<void>;
+  /**
+   * Undefined only if there is no namespace behind the name. Errors: `unavailable`. A caller that
+   * took a failure for a missing namespace would replace it, and cut off its containers.
+   */
+  read(namespace: NamespaceName): Promise<Snapshot | undefined>;
+  readonly watch: Watch;
+  /** Returns the descriptor of a socket that is bound in the namespace. Errors: `SystemError`. */
+  openSocket(namespace: NamespaceName, address: SocketAddress): number;
 }

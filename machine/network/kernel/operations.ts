@@ -109,3 +109,24 @@ export type Operation =
   | { readonly kind: 'change-tables'; readonly changes: readonly TableChange[] }
   /** Deletes the conntrack entries of connections to addresses that have no owner any more. */
   | { readonly kind: 'delete-flows'; readonly addresses: readonly string[] };
+
+export const loopbackUp: Operation = { kind: 'set-link', name: 'lo', isUp: true };
+
+export function isRouting(operation: Operation): operation is RoutingOperation {
+  return routingKinds.has(operation.kind);
+}
+
+const routingKinds: ReadonlySet<string> = new Set<RoutingOperation['kind']>([
+  'add-link',
+  'set-link',
+  'delete-link',
+  'replace-address',
+  'delete-address',
+  'replace-route',
+  'delete-route',
+  'replace-neighbour',
+  'replace-tunnel-entry',
+  'delete-tunnel-entry',
+  'add-rule',
+  'delete-rule',
+]);

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { Part } from '../sandbox/desired.ts';
 import type { ObservedState } from '../sandbox/observe.ts';
 import { describePart, planPart, planRemoval } from '../sandbox/plan.ts';
-import { emptyState } from '../sandbox/state.ts';
+import { emptyState, indexAddresses, indexRoutes, indexRules } from '../sandbox/state.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import { type LanContainer, type LanLink, lanPart, lanRemoval } from './desired.ts';
 
@@ -35,20 +35,25 @@ const nothing: ObservedState = {
   hasIpv6: true,
 };
 
+const toGateway = { via: '169.254.1.1', device: 'eth0', isOnlink: true };
+const toRouter = { via: '192.168.7.1', device: 'eth1', isOnlink: true };
+const addressesOf = (...list: readonly string[]): ObservedState['addresses'] =>
+  indexAddresses(list.map((address) => ({ device: 'eth1', address })));
+
 const whole: ObservedState = {
   ...emptyState,
   links: new Map([
     ['eth1', { macvlan: { mode: 'bridge' }, mtu: 1500, hardware: '02:67:c0:a8:07:09', isUp: true }],
   ]),
-  addresses: new Set(['eth1 192.168.7.9/24', 'eth1 192.168.7.77/24']),
-  routes: new Map([
-    ['default', 'via 169.254.1.1 dev eth0 onlink'],
-    ['0.0.0.0/1', 'via 192.168.7.1 dev eth1 onlink'],
-    ['128.0.0.0/1', 'via 192.168.7.1 dev eth1 onlink'],
-    ['169.254.200.1', 'via 169.254.1.1 dev eth0 onlink'],
-    ['default table 7600', 'via 169.254.1.1 dev eth0 onlink'],
+  addresses: addressesOf('192.168.7.9/24', '192.168.7.77/24'),
+  routes: indexRoutes([
+    { destination: 'default', ...toGateway },
+    { destination: '0.0.0.0/1', ...toRouter },
+    { destination: '128.0.0.0/1', ...toRouter },
+    { destination: '169.254.200.1', ...toGateway },
+    { destination: 'default', table: 7600, ...toGateway },
   ]),
-  rules: new Set(['from 10.240.4.2 lookup 7600 pref 7600']),
+  rules: indexRules([{ family: 4, source: '10.240.4.2', table: 7600, priority: 7600 }]),
   hasIpv6: true,
 };
 
@@ -68,12 +73,11 @@ describe('LAN plan', () => {
   test('new container → link, address, default routes, routes for answers', () => {
     assert.equal(
       stepsOf(container(link('eth1')), nothing),
-      `[node] ip
+      `[node]
 link add link eno1 name eth1 netns ${namespace} address 02:67:c0:a8:07:09 type macvlan mode bridge
-[${namespace}] sh
-echo 1 >/proc/sys/net/ipv4/conf/eth1/arp_notify
-echo 1 >/proc/sys/net/ipv6/conf/eth1/disable_ipv6
-[${namespace}] ip
+[${namespace}]
+sysctl net.ipv4.conf.eth1.arp_notify=1
+sysctl net.ipv6.conf.eth1.disable_ipv6=1
 address replace 192.168.7.9/24 dev eth1
 link set eth1 up
 route replace 0.0.0.0/1 via 192.168.7.1 dev eth1 onlink
@@ -95,13 +99,12 @@ rule add from 10.240.4.2 lookup 7600 pref 7600`,
     );
     assert.equal(
       stepsOf({ ...wanted, address: { v4: '10.240.4.2', v6: 'fd73::2' } }, nothing),
-      `[node] ip
+      `[node]
 link add link eno1 name eth2 netns ${namespace} mtu 9000 ${privateLink}
-[${namespace}] sh
-echo 1 >/proc/sys/net/ipv4/conf/eth2/arp_notify
-echo 0 >/proc/sys/net/ipv6/conf/eth2/accept_ra
-echo 1 >/proc/sys/net/ipv6/conf/eth2/ndisc_notify
-[${namespace}] ip
+[${namespace}]
+sysctl net.ipv4.conf.eth2.arp_notify=1
+sysctl net.ipv6.conf.eth2.accept_ra=0
+sysctl net.ipv6.conf.eth2.ndisc_notify=1
 address replace 192.168.7.9/24 dev eth2
 address replace 2001:db8:7::9/64 dev eth2 nodad
 link set eth2 up
@@ -113,8 +116,7 @@ route replace 8000::/1 via 2001:db8:7::1 dev eth2 onlink
 route replace default via 169.254.1.1 dev eth0 onlink table 7600
 route replace ::/0 via fe80::1 dev eth0 onlink table 7600
 rule add from 10.240.4.2 lookup 7600 pref 7600
-[${namespace}] ip -6
-rule add from fd73::2 lookup 7600 pref 7600`,
+-6 rule add from fd73::2 lookup 7600 pref 7600`,
     );
   });
 
@@ -162,12 +164,17 @@ rule add from fd73::2 lookup 7600 pref 7600`,
   test('one part missing or wrong → reported and repaired alone', () => {
     const cases: readonly [Partial<ObservedState>, string, string][] = [
       [
-        { addresses: new Set(['eth1 192.168.7.77/24']) },
+        { addresses: addressesOf('192.168.7.77/24') },
         'missing address eth1 192.168.7.9/24',
         'address replace 192.168.7.9/24 dev eth1',
       ],
       [
-        { routes: new Map([...whole.routes, ['0.0.0.0/1', 'via 192.168.7.2 dev eth1']]) },
+        {
+          routes: indexRoutes([
+            ...whole.routes.values(),
+            { destination: '0.0.0.0/1', via: '192.168.7.2', device: 'eth1' },
+          ]),
+        },
         'wrong route 0.0.0.0/1 via 192.168.7.2 dev eth1 instead of via 192.168.7.1 dev eth1 onlink',
         'route replace 0.0.0.0/1 via 192.168.7.1 dev eth1 onlink',
       ],
@@ -177,7 +184,7 @@ rule add from fd73::2 lookup 7600 pref 7600`,
         'route replace 128.0.0.0/1 via 192.168.7.1 dev eth1 onlink',
       ],
       [
-        { rules: new Set() },
+        { rules: new Map() },
         'missing rule from 10.240.4.2 lookup 7600 pref 7600',
         'rule add from 10.240.4.2 lookup 7600 pref 7600',
       ],
@@ -185,7 +192,7 @@ rule add from fd73::2 lookup 7600 pref 7600`,
     for (const [init, difference, line] of cases) {
       const observed = { ...whole, ...init };
       assert.deepEqual(differencesOf(container(link('eth1')), observed), [difference]);
-      assert.equal(stepsOf(container(link('eth1')), observed), `[${namespace}] ip\n${line}`);
+      assert.equal(stepsOf(container(link('eth1')), observed), `[${namespace}]\n${line}`);
     }
   });
 
@@ -199,7 +206,7 @@ rule add from fd73::2 lookup 7600 pref 7600`,
     const observed = { ...whole, links: new Map([['eth1', found]]) };
     assert.equal(
       stepsOf(container(link('eth1', { mtuBytes: 1500 })), observed),
-      `[${namespace}] ip
+      `[${namespace}]
 link set eth1 type macvlan mode bridge
 link set eth1 address 02:67:c0:a8:07:09
 link set eth1 mtu 1500`,
@@ -209,8 +216,8 @@ link set eth1 mtu 1500`,
 
   test('link missing or down → one report; its address and routes are restored', () => {
     const links = new Map<string, never>();
-    const routes = new Map([...whole.routes].filter(([, way]) => !way.includes('eth1')));
-    const gone = { ...whole, links, routes, addresses: new Set<string>() };
+    const routes = new Map([...whole.routes].filter(([, { device }]) => device !== 'eth1'));
+    const gone = { ...whole, links, routes, addresses: addressesOf() };
     assert.deepEqual(differencesOf(container(link('eth1')), gone), ['missing link eth1']);
     assert.match(stepsOf(container(link('eth1')), gone), /route replace 128\.0\.0\.0\/1/);
     const found = {
@@ -226,7 +233,7 @@ link set eth1 mtu 1500`,
   test('removal → deletes all macvlan links', () => {
     assert.equal(
       renderSteps(planRemoval(lanRemoval(namespace), whole)),
-      `[${namespace}] ip\nlink delete eth1`,
+      `[${namespace}]\nlink delete eth1`,
     );
     assert.deepEqual(planRemoval(lanRemoval(namespace), nothing), []);
   });

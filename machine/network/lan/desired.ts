@@ -6,6 +6,7 @@
 import { isIPv6 } from 'node:net';
 import { hardwareAddress } from '#proto/model/network';
 import type { LanAttachment } from '../attachment/container-networking.ts';
+import type { Route, Rule } from '../kernel/objects.ts';
 import {
   containerInterface,
   gatewayAddress,
@@ -14,7 +15,13 @@ import {
   shortId,
 } from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
-import { canonicalIp, type LinkState } from '../sandbox/state.ts';
+import {
+  canonicalIp,
+  indexAddresses,
+  indexRoutes,
+  indexRules,
+  type LinkState,
+} from '../sandbox/state.ts';
 import type { AddressPair } from '../types.ts';
 
 /**
@@ -45,8 +52,6 @@ export interface LanContainer {
   readonly links: readonly LanLink[];
 }
 
-type Route = readonly [destination: string, nextHop: string];
-
 /** What the container needs for one of its links. The first one has the routes for answers. */
 export function lanPart(container: LanContainer, link: LanLink): Part {
   const adapt: Part['adapt'] = ({ hasIpv6 }) => partFor(container, link, hasIpv6);
@@ -69,19 +74,23 @@ function partFor(container: LanContainer, link: LanLink, hasIpv6: boolean): Part
   };
   const sources = link === links[0] ? [address.v4, address.v6 ?? []].flat() : [];
   const rules = sources.map(
-    (source) => `from ${source} lookup ${returnTable} pref ${returnRulePriority}`,
+    (source): Rule => ({
+      family: isIPv6(source) ? 6 : 4,
+      source,
+      table: returnTable,
+      priority: returnRulePriority,
+    }),
   );
   return {
     namespace,
     links: new Map([[device, state]]),
-    addresses: new Set(link.addresses.map((each) => `${device} ${each}`)),
-    routes: new Map([
+    addresses: indexAddresses(link.addresses.map((each) => ({ device, address: each }))),
+    routes: indexRoutes([
       ...defaultRoutes(links, link, false),
       ...defaultRoutes(links, link, true),
       ...sources.map((source) => returnRoute(isIPv6(source))),
     ]),
-    rules: new Set(rules.filter((rule) => !rule.includes(':'))),
-    rules6: new Set(rules.filter((rule) => rule.includes(':'))),
+    rules: indexRules(rules),
   };
 }
 
@@ -96,12 +105,12 @@ function defaultRoutes(links: readonly LanLink[], link: LanLink, isV6: boolean):
 }
 
 function returnRoute(isV6: boolean): Route {
-  const destination = `${isV6 ? '::/0' : 'default'} table ${returnTable}`;
-  return routeBy(destination, isV6 ? gatewayAddress6 : gatewayAddress, containerInterface);
+  const [destination, via] = isV6 ? ['::/0', gatewayAddress6] : ['default', gatewayAddress];
+  return { ...routeBy(destination, via, containerInterface), table: returnTable };
 }
 
 function routeBy(destination: string, via: string, device: string): Route {
-  return [destination, `via ${via} dev ${device} onlink`];
+  return { destination, via, device, isOnlink: true };
 }
 
 /**

@@ -6,9 +6,10 @@ import { describe, test } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { NetworkExecutor } from '../executor.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
+import { ModelNamespace } from '../kernel/testing/model-namespace.ts';
 import type { LanContainer, LanLink } from './desired.ts';
 import { ContainerLans } from './lans.ts';
-import { FakeContainer } from './testing/fake-container.ts';
 
 const containerId = 'c0ffee'.repeat(10);
 const namespace = 'test-c-c0ffeec0ffee';
@@ -32,12 +33,20 @@ function container(init: Partial<LanLink> = {}): LanContainer {
 }
 
 function bench(netnsDirectory = '/ns') {
-  const fake = new FakeContainer(namespace);
-  fake.parents.set('eno1', { mtu: 1500, isUp: true });
+  const kernel = new ModelKernel();
+  const [node, inside] = [kernel.namespace(undefined), new ModelNamespace()];
+  kernel.namespaces.set(namespace, inside);
+  inside.addLink({ name: 'eth0' });
+  const setParent = (isUp: boolean): void => {
+    node.state = { ...node.state, links: new Map([['eno1', { mtu: 1500, isUp }]]) };
+  };
+  setParent(true);
+  const lanLinks = (): string[] => [...inside.state.links.keys()].filter((name) => name !== 'eth0');
+  const fake = { kernel, node, inside, setParent, lanLinks };
   /** A restarted agent, which has no state. */
   const start = (): ContainerLans => {
-    const executor = new NetworkExecutor({ netnsDirectory: '/ns' }, { run: fake.run });
-    const deps = { run: fake.run, executor, log: nullLogger, nodeName: () => 'w1' };
+    const executor = new NetworkExecutor({ kernel });
+    const deps = { run: kernel.run, kernel, executor, log: nullLogger, nodeName: () => 'w1' };
     return new ContainerLans({ namespacePrefix: 'test-', netnsDirectory }, deps);
   };
   return { fake, start, lans: start() };
@@ -55,28 +64,28 @@ describe('LANs of containers', () => {
   test('attached again, also after a restart → no change in the kernel', async () => {
     const { fake, start, lans } = bench();
     await lans.attach(container());
-    assert.deepEqual([...fake.links.keys()], ['eth1']);
-    assert.equal(fake.links.get('eth1')?.isUp, true);
-    const before = fake.changes.length;
+    assert.deepEqual(fake.lanLinks(), ['eth1']);
+    assert.equal(fake.inside.state.links.get('eth1')?.isUp, true);
+    const before = fake.kernel.applied.length;
     await lans.attach(container());
     await start().attach(container());
-    assert.equal(fake.changes.length, before);
+    assert.equal(fake.kernel.applied.length, before);
     assert.equal((await lans.verify()).get('lan-id'), '');
-    assert.equal(fake.changes.length, before);
+    assert.equal(fake.kernel.applied.length, before);
   });
 
   test('link and rule removed → reported once and restored', async () => {
     const { fake, lans } = bench();
     await lans.attach(container());
-    fake.lose('eth1');
-    fake.rules.clear();
+    fake.inside.apply({ kind: 'delete-link', name: 'eth1' });
+    fake.inside.state = { ...fake.inside.state, rules: new Map() };
     const found = await lans.verify();
     assert.equal(
       found.get('lan-id'),
       'repaired: container c0ffeec0ffee: missing link eth1\n' +
         'repaired: container c0ffeec0ffee: missing rule from 10.240.4.2 lookup 7600 pref 7600',
     );
-    assert.equal(fake.routes.get('0.0.0.0/1'), 'via 192.168.7.1 dev eth1');
+    assert.equal(fake.inside.state.routes.get('0.0.0.0/1')?.via, '192.168.7.1');
     assert.equal((await lans.verify()).get('lan-id'), '');
   });
 
@@ -108,29 +117,29 @@ describe('LANs of containers', () => {
     for (const [init, message] of cases) {
       await assert.rejects(lans.attach(container(init)), isRefusal(start + message));
     }
-    assert.deepEqual(fake.changes, []);
+    assert.deepEqual(fake.kernel.applied, []);
     assert.equal((await lans.verify()).size, 0, 'refused containers are not checked');
   });
 
   test('no namespace → unavailable', async () => {
     const { fake, lans } = bench();
-    fake.isThere = false;
+    fake.kernel.namespaces.delete(namespace);
     await assert.rejects(lans.attach(container()), (error) => isShoalError(error, 'unavailable'));
   });
 
   test('parent down or removed → reported, with the reason why repair fails', async () => {
     const { fake, lans } = bench();
     await lans.attach(container());
-    fake.parents.set('eno1', { mtu: 1500, isUp: false });
+    fake.setParent(false);
     assert.equal(
       (await lans.verify()).get('lan-id'),
       'the parent, the interface eno1 of this node, is down',
     );
-    fake.parents.delete('eno1');
-    fake.lose('eth1');
+    fake.node.apply({ kind: 'delete-link', name: 'eno1' });
+    fake.inside.apply({ kind: 'delete-link', name: 'eth1' });
     const faults = (await lans.verify()).get('lan-id') ?? '';
     assert.match(faults, /missing link eth1\n.*its parent, the interface eno1, does not exist/);
-    fake.parents.set('eno1', { mtu: 1500, isUp: true });
+    fake.setParent(true);
     await lans.verify();
     assert.equal((await lans.verify()).get('lan-id'), '');
   });
@@ -139,19 +148,19 @@ describe('LANs of containers', () => {
     const { fake, start, lans } = bench();
     await lans.attach(container());
     await start().detach(containerId);
-    assert.equal(fake.links.size, 0);
-    const before = fake.changes.length;
+    assert.equal(fake.lanLinks().length, 0);
+    const before = fake.kernel.applied.length;
     await lans.detach(containerId);
-    fake.isThere = false;
+    fake.kernel.namespaces.delete(namespace);
     await lans.detach(containerId);
-    assert.equal(fake.changes.length, before);
+    assert.equal(fake.kernel.applied.length, before);
     assert.equal((await lans.verify()).size, 0);
   });
 
   test('detached while attaching → nothing left', async () => {
     const { fake, lans } = bench();
     await Promise.all([lans.attach(container()), lans.detach(containerId)]);
-    assert.equal(fake.links.size, 0);
+    assert.equal(fake.lanLinks().length, 0);
   });
 
   test('retain → removes links of other containers, keeps attached ones', async () => {
@@ -162,9 +171,9 @@ describe('LANs of containers', () => {
       await lans.attach(container());
       await lans.retain([]);
       await start().retain([containerId]);
-      assert.equal(fake.links.size, 1);
+      assert.equal(fake.lanLinks().length, 1);
       await start().retain([]);
-      assert.equal(fake.links.size, 0);
+      assert.equal(fake.lanLinks().length, 0);
     } finally {
       await rm(directory, { recursive: true });
     }

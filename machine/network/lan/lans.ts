@@ -83,7 +83,7 @@ export class ContainerLans {
   async verify(): Promise<ReadonlyMap<string, string>> {
     const attached = [...this.#containers];
     if (attached.length === 0) return new Map();
-    const parents = await readParents(this.#deps.run);
+    const parents = await readParents(this.#deps.kernel);
     const faults = new Map<string, Set<string>>();
     const add = (networkId: string, text: string): void => {
       const known = faults.get(networkId) ?? new Set();
@@ -123,10 +123,10 @@ export class ContainerLans {
   }
 
   #partsOf(container: LanContainer): Part[] {
-    const { run, nodeName } = this.#deps;
+    const { kernel, nodeName } = this.#deps;
     return container.links.map((link) => ({
       ...lanPart(container, link),
-      checkNewLinks: async () => checkLink(link, await readParents(run), nodeName()),
+      checkNewLinks: async () => checkLink(link, await readParents(kernel), nodeName()),
     }));
   }
 }

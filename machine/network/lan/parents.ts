@@ -4,7 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import { isInterfaceName, macvlanModes } from '#proto/model/network';
-import type { RunCommand } from '../command.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { LanLink } from './desired.ts';
 
 export interface Parent {
@@ -14,26 +14,10 @@ export interface Parent {
 
 export type Parents = ReadonlyMap<string, Parent>;
 
-interface LinkJson {
-  readonly ifname?: string;
-  readonly flags?: readonly string[];
-  readonly mtu?: number;
-}
-
 /** The node's interfaces, by name. */
-export async function readParents(run: RunCommand): Promise<Parents> {
-  const { code, stdout, stderr } = await run('ip', ['-json', 'link', 'show'], '');
-  if (code !== 0) {
-    throw new ShoalError('internal', `ip cannot show the node's links: ${stderr.trim()}`);
-  }
-  const links = JSON.parse(stdout) as LinkJson[];
-  return new Map(
-    links.flatMap(({ ifname, flags, mtu }) =>
-      ifname === undefined
-        ? []
-        : [[ifname, { mtu: mtu ?? 0, isUp: flags?.includes('UP') === true }] as const],
-    ),
-  );
+export async function readParents(kernel: Kernel): Promise<Parents> {
+  const links = (await kernel.read(undefined))?.links ?? [];
+  return new Map(links.map(({ name, mtu, isUp }) => [name, { mtu, isUp }]));
 }
 
 /** Throws `failed_precondition` when the link cannot be created on this node. */

@@ -13,19 +13,21 @@ import { requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode, TablePort } from '#proto/gen/shoal';
 import { gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
 import { ownAddress } from '../addresses/address-pool.ts';
+import type { Rule } from '../kernel/objects.ts';
 import { hostAddress, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';
 import { peersOf, readyByService, tunnelLink, tunnelState } from '../overlay/desired.ts';
-import { balanceRules, chainOf } from '../sandbox/balancer.ts';
+import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
-import type { NftTable } from '../sandbox/nft-table.ts';
+import type { NftTable, Target } from '../sandbox/nft-table.ts';
 import {
-  markMask,
+  anyNodeMark,
   nodeMark,
   ruleMark,
   tunnelAddress,
   tunnelAddress6,
   tunnelHardware,
 } from '../sandbox/numbers.ts';
+import { indexEntries } from '../sandbox/state.ts';
 import type { MeshPort, TransportProtocol } from '../types.ts';
 import { ByNodes } from './by-nodes.ts';
 import { withTaskPorts } from './task-ports.ts';
@@ -107,48 +109,41 @@ function peeringOf(
   const peers = peersOf(table, own);
   const subnets = hasIpv6 ? table.subnets.flatMap(withIpv6Subnet) : table.subnets;
   const both = { ...table, subnets };
-  const { links, addresses, neighbours, tunnels } = tunnelState(both, own, tunnelPort);
+  const entries = tunnelState(both, own, tunnelPort);
+  const { addresses, routes, neighbours, rules } = entries;
   const probed =
     own.gatewaySubnet === '' ? undefined : ownAddress(requireIpv4Block(own.gatewaySubnet));
-  if (probed !== undefined) addresses.add(`${device} ${probed}/32`);
-  const routes = new Map<string, string>();
+  if (probed !== undefined) addresses.push({ device, address: `${probed}/32` });
+  const hop = { device, isOnlink: true };
   for (const { gatewaySubnet, number } of peers) {
     if (gatewaySubnet === '') continue;
-    routes.set(gatewaySubnet, `via ${tunnelAddress(number)} dev ${device} onlink`);
+    routes.push({ ...hop, destination: gatewaySubnet, via: tunnelAddress(number) });
     if (!hasIpv6) continue;
-    const nextHop = `via ${tunnelAddress6(number)} dev ${device} onlink`;
-    routes.set(gatewaySubnet6Of(gatewaySubnet), nextHop);
+    routes.push({
+      ...hop,
+      destination: gatewaySubnet6Of(gatewaySubnet),
+      via: tunnelAddress6(number),
+    });
   }
-  const rules = new Set<string>();
+  const addReturn = (rule: Omit<Rule, 'family'>, via: string, via6: string): void => {
+    routes.push({ ...hop, destination: 'default', table: rule.table, via });
+    rules.push({ ...rule, family: 4 });
+    if (!hasIpv6) return;
+    routes.push({ ...hop, destination: '::/0', table: rule.table, via: via6 });
+    rules.push({ ...rule, family: 6 });
+  };
   if (hasEgressHook) {
-    neighbours.set(`${returnAddress} dev ${device}`, returnHardware);
-    routes.set(`default table ${returnTable}`, `via ${returnAddress} dev ${device} onlink`);
-    rules.add(`fwmark ${markMask} lookup ${returnTable}`);
-    if (hasIpv6) {
-      neighbours.set(`${returnAddress6} dev ${device}`, returnHardware);
-      routes.set(`::/0 table ${returnTable}`, `via ${returnAddress6} dev ${device} onlink`);
-    }
+    for (const address of hasIpv6 ? [returnAddress, returnAddress6] : [returnAddress])
+      neighbours.push({ address, device, hardware: returnHardware });
+    addReturn({ ...anyNodeMark, table: returnTable }, returnAddress, returnAddress6);
   } else {
     for (const { number } of peers) {
-      const nextHop = `via ${tunnelAddress(number)} dev ${device} onlink`;
-      routes.set(`default table ${returnTablesBase + number}`, nextHop);
-      if (hasIpv6) {
-        const nextHop6 = `via ${tunnelAddress6(number)} dev ${device} onlink`;
-        routes.set(`::/0 table ${returnTablesBase + number}`, nextHop6);
-      }
-      rules.add(`fwmark ${ruleMark(number)} lookup ${returnTablesBase + number}`);
+      const rule = { mark: ruleMark(number), table: returnTablesBase + number };
+      addReturn(rule, tunnelAddress(number), tunnelAddress6(number));
     }
   }
   return {
-    state: {
-      links,
-      addresses,
-      routes,
-      neighbours,
-      tunnels,
-      rules,
-      rules6: hasIpv6 ? rules : new Set(),
-    },
+    state: indexEntries(entries),
     tables: hasEgressHook ? [returnTableOf(peers, device)] : [],
     device,
     probed,
@@ -227,7 +222,7 @@ function publishedPorts(
 ) {
   const ready = readyByService(table, silentNodes);
   const published = new Map<string, string>();
-  const targets = new Map<string, readonly string[]>();
+  const targets = new Map<string, Target>();
   for (const { serviceId, ports, affinity } of table.services) {
     for (const port of ports) {
       const protocol = protocolOf(port);
@@ -238,7 +233,7 @@ function publishedPorts(
       const target = { protocol, targetOf: (address: string) => backends.get(address) ?? 0 };
       published.set(`${protocol} . ${port.published}`, `goto ${chainOf(key)}`);
       const balanced = { key, backends: [...backends.keys()], affinity, port: target };
-      targets.set(chainOf(key), balanceRules(balanced));
+      targets.set(chainOf(key), balanceTarget(balanced));
     }
   }
   return { published, targets };

@@ -78,10 +78,10 @@ const plan = (hasEgressHook: boolean): string =>
 test('mesh plan: new sandbox → tunnel, a route per node, published ports and the return route', () => {
   assert.equal(
     plan(true),
-    `[node] ip
+    `[node]
 link add vx4096 netns S address 02:76:00:00:00:01 mtu 1450 \
 type vxlan id 4096 dstport 4789 local 192.0.2.1 nolearning
-[S] ip
+[S]
 link set vx4096 up
 address replace 169.254.2.1/32 dev vx4096
 address replace 10.255.1.1/32 dev vx4096
@@ -90,11 +90,8 @@ neighbour replace 169.254.255.254 dev vx4096 lladdr 02:76:78:ff:ff:fe nud perman
 route replace 10.255.2.0/24 via 169.254.2.2 dev vx4096 onlink
 route replace default via 169.254.255.254 dev vx4096 onlink table 1000
 rule add fwmark 0x1000000/0xff000000 lookup 1000
-[S] bridge
 fdb replace 02:76:00:00:00:02 dev vx4096 dst 192.0.2.2 self permanent
-[S] sh
-echo 0 >/proc/sys/net/ipv4/conf/vx4096/rp_filter
-[S] nft
+sysctl net.ipv4.conf.vx4096.rp_filter=0
 table ip mesh
 delete table ip mesh
 table ip mesh {
@@ -164,7 +161,7 @@ test('mesh plan: node with IPv6 → the same routes and ports for IPv6', () => {
     'neighbour replace fe80:76::ffff dev vx4096 lladdr 02:76:78:ff:ff:fe nud permanent',
     'route replace fd73:686f:616c::aff:200/120 via fe80:76::2 dev vx4096 onlink',
     'route replace ::/0 via fe80:76::ffff dev vx4096 onlink table 1000',
-    '[S] ip -6\nrule add fwmark 0x1000000/0xff000000 lookup 1000\n[S] bridge',
+    '-6 rule add fwmark 0x1000000/0xff000000 lookup 1000',
     `table ip6 mesh {
   map published { type inet_proto . inet_service : verdict; }
   map marks { type ether_addr : mark; }
@@ -217,11 +214,11 @@ test('mesh plan: target port changes → each task gets connections on its own p
     new Set(),
     settings,
   ).tables;
-  assert.deepEqual(rules.targets.get('svc_tcp_8080'), [
+  assert.deepEqual(rules.targets.get('svc_tcp_8080')?.rules, [
     'meta l4proto tcp dnat ip to numgen inc mod 2 map ' +
       '{ 0 : 10.255.2.7 . 80, 1 : 10.255.2.8 . 8000 }',
   ]);
-  assert.deepEqual(rules.targets.get('svc_tcp_8443'), [
+  assert.deepEqual(rules.targets.get('svc_tcp_8443')?.rules, [
     'meta l4proto tcp dnat ip to numgen inc mod 1 map { 0 : 10.255.2.8 . 443 }',
   ]);
 });
@@ -270,7 +267,7 @@ test('mesh plan: IPv6 without the egress hook → a rule per node and family', (
     text.includes('route replace ::/0 via fe80:76::2 dev vx4096 onlink table 100002'),
     text,
   );
-  assert.ok(text.includes('[S] ip -6\nrule add fwmark 0x1000002 lookup 100002'), text);
+  assert.ok(text.includes('-6 rule add fwmark 0x1000002 lookup 100002'), text);
 });
 
 test('mesh plan: node with another address family → no tunnel entry; other tunnel port → used', () => {

@@ -9,11 +9,11 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
+import { ModelNamespace } from '../kernel/testing/model-namespace.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { parseTable, renderTable } from '../sandbox/nft-table.ts';
 import { emptyState } from '../sandbox/state.ts';
-import { ModelKernel } from '../sandbox/testing/model-kernel.ts';
 import { describeDifference, planChanges } from '../sandbox/testing/plans.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import type { OverlayEndpoint } from './desired.ts';
@@ -68,10 +68,10 @@ test('overlay: backend drains → keeps its connections while its node answers',
 test('overlay plan: new namespace → routes first, then virtual addresses', () => {
   assert.equal(
     renderSteps(planChanges(nothing, desiredOf(front), 'S', keepNoLink)),
-    `[node] ip
+    `[node]
 link add vx4097 netns S address 02:76:00:00:00:01 mtu 1450 \
 type vxlan id 4097 dstport 4789 local 192.0.2.1 nolearning
-[S] ip
+[S]
 link add v-0123456789ab mtu 1450 type veth \
 peer name eth1 mtu 1450 address 02:67:0a:00:01:02 netns c1
 link set vx4097 up
@@ -85,11 +85,8 @@ route replace unreachable 10.0.1.0/24
 route replace 10.0.1.3 via 169.254.2.2 dev vx4097 onlink
 route replace 10.0.1.4 via 169.254.2.2 dev vx4097 onlink
 route replace 10.0.1.2 dev v-0123456789ab
-[S] bridge
 fdb replace 02:76:00:00:00:02 dev vx4097 dst 192.0.2.2 self permanent
-[S] sh
-echo 0 >/proc/sys/net/ipv4/conf/vx4097/rp_filter
-[S] nft
+sysctl net.ipv4.conf.vx4097.rp_filter=0
 table inet balancer
 delete table inet balancer
 table inet balancer {
@@ -153,14 +150,13 @@ test('overlay plan: one backend replaced → new route, then the chain, then the
   };
   assert.equal(
     renderSteps(planChanges(desiredOf(front), desiredOf(after), 'S', keepNoLink)),
-    `[S] ip
+    `[S]
 route replace 10.0.1.5 via 169.254.2.2 dev vx4097 onlink
-[S] nft
 add chain inet balancer svc_web_10_0_1_200
 flush chain inet balancer svc_web_10_0_1_200
 add rule inet balancer svc_web_10_0_1_200 dnat ip to \
 numgen inc mod 2 map { 0 : 10.0.1.2, 1 : 10.0.1.5 }
-[S] ip
+[S]
 route delete 10.0.1.3 via 169.254.2.2 dev vx4097 onlink
 route delete 10.0.1.4 via 169.254.2.2 dev vx4097 onlink`,
   );
@@ -206,7 +202,7 @@ test('overlay plan: two nodes swap addresses → tunnel entries follow', () => {
   };
   const before = at('192.0.2.2', '192.0.2.3');
   const after = at('192.0.2.3', '192.0.2.2');
-  const kernel = new ModelKernel();
+  const kernel = new ModelNamespace();
   kernel.run(planChanges(kernel.observed(before.tables), before, 'S', keepNoLink));
   kernel.run(planChanges(kernel.observed(after.tables), after, 'S', keepNoLink));
   assert.deepEqual([...kernel.state.tunnels].sort(), [...after.state.tunnels].sort());
@@ -231,7 +227,7 @@ test('overlay container: IPv4 and IPv6 → an address and a route for each', () 
   const both = { ...container, addresses: ['10.0.1.2', 'fd00::2'] };
   assert.equal(
     renderSteps(planContainerSide(both, ['10.0.1.0/24', 'fd00::/64'])),
-    `[c1] ip
+    `[c1]
 link set eth1 up
 address replace 10.0.1.2/32 dev eth1
 address replace fd00::2/128 dev eth1 nodad
@@ -295,7 +291,7 @@ const anySilent = fc.subarray(['b', 'c']).map((ids) => new Set(ids));
 test('overlay plan: any sequence of tables → kernel reaches each desired state, and nothing is left to do', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(anyTable, anyPorts, anySilent), { maxLength: 6 }), (steps) => {
-      const kernel = new ModelKernel();
+      const kernel = new ModelNamespace();
       for (const [table, ports, silent] of steps) {
         const desired = desiredOf(table, ports, silent);
         kernel.run(planChanges(kernel.observed(desired.tables), desired, 'S', keepNoLink));
@@ -347,7 +343,7 @@ test('nft table: output of nft → elements and rules', () => {
     [...(table?.maps.get('hairpin6')?.elements.keys() ?? [])],
     ['fd00::2 . fd00::2'],
   );
-  assert.deepEqual(table?.targets.get('svc_api'), [
+  assert.deepEqual(table?.targets.get('svc_api')?.rules, [
     'dnat ip to numgen inc mod 1 map { 0 : 10.0.1.9 }',
   ]);
   assert.equal(table?.hooks.get('prerouting')?.length, 2);

@@ -10,10 +10,11 @@ import { EndpointState } from '#proto/gen/shoal';
 import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { hardwareAddress } from '#proto/model/network';
 import { ownAddress } from '../addresses/address-pool.ts';
+import type { Neighbour, TunnelEntry } from '../kernel/objects.ts';
 import { gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
-import { balanceRules, chainOf } from '../sandbox/balancer.ts';
+import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
-import { isSameList, type NftMap, type NftTable } from '../sandbox/nft-table.ts';
+import { isSameList, type NftMap, type NftTable, type Target } from '../sandbox/nft-table.ts';
 import {
   nodeNumberMax,
   tunnelAddress,
@@ -21,7 +22,7 @@ import {
   tunnelHardware,
 } from '../sandbox/numbers.ts';
 import { sourceTable6 } from '../sandbox/source-check.ts';
-import type { LinkState, SandboxState } from '../sandbox/state.ts';
+import { type Entries, indexEntries, type SandboxState } from '../sandbox/state.ts';
 import { wireguardAddress, wireguardNumberMax } from '../wireguard/numbers.ts';
 
 /** A container of this node on the network. */
@@ -67,16 +68,7 @@ export function desiredOverlay(
 }
 
 /** The tunnel's link, and the entries for all other nodes. */
-export function tunnelState(
-  table: NetworkTable,
-  own: TableNode,
-  tunnelPort: number,
-): {
-  links: Map<string, LinkState>;
-  addresses: Set<string>;
-  neighbours: Map<string, string>;
-  tunnels: Set<string>;
-} {
+export function tunnelState(table: NetworkTable, own: TableNode, tunnelPort: number): Entries {
   const name = tunnelLink(table.vni);
   const tunnel = {
     vni: table.vni,
@@ -84,23 +76,19 @@ export function tunnelState(
     local: tunnelEnd(table, own),
     hardware: tunnelHardware(own.number),
   };
-  const neighbours = new Map<string, string>();
-  const tunnels = new Set<string>();
+  const neighbours: Neighbour[] = [];
+  const tunnels: TunnelEntry[] = [];
   const has6 = hasIpv6(table);
   for (const peer of peersOf(table, own)) {
     const hardware = tunnelHardware(peer.number);
-    neighbours.set(`${tunnelAddress(peer.number)} dev ${name}`, hardware);
-    if (has6) neighbours.set(`${tunnelAddress6(peer.number)} dev ${name}`, hardware);
-    tunnels.add(`${hardware} dev ${name} dst ${tunnelEnd(table, peer)}`);
+    neighbours.push({ device: name, hardware, address: tunnelAddress(peer.number) });
+    if (has6) neighbours.push({ device: name, hardware, address: tunnelAddress6(peer.number) });
+    tunnels.push({ device: name, hardware, address: tunnelEnd(table, peer) });
   }
-  const addresses = [`${name} ${tunnelAddress(own.number)}/32`];
-  if (has6) addresses.push(`${name} ${tunnelAddress6(own.number)}/64`);
-  return {
-    links: new Map([[name, { mtu: table.mtu, isUp: true, tunnel }]]),
-    addresses: new Set(addresses),
-    neighbours,
-    tunnels,
-  };
+  const addresses = [{ device: name, address: `${tunnelAddress(own.number)}/32` }];
+  if (has6) addresses.push({ device: name, address: `${tunnelAddress6(own.number)}/64` });
+  const links = new Map([[name, { mtu: table.mtu, isUp: true, tunnel }]]);
+  return { links, addresses, routes: [], neighbours, tunnels, rules: [] };
 }
 
 function hasIpv6({ subnets }: NetworkTable): boolean {
@@ -132,47 +120,37 @@ function stateOf(
   endpoints: readonly OverlayEndpoint[],
   { tunnelPort }: OverlayOptions,
 ): SandboxState {
-  const { links, addresses, neighbours, tunnels } = tunnelState(table, own, tunnelPort);
+  const entries = tunnelState(table, own, tunnelPort);
+  const { addresses, routes } = entries;
   const device = tunnelLink(table.vni);
-  const routes = new Map(table.subnets.map((subnet) => [subnet, 'unreachable']));
-  addresses.add(`lo ${gatewayAddress}/32`);
+  for (const destination of table.subnets) routes.push({ destination, type: 'unreachable' });
+  addresses.push({ device: 'lo', address: `${gatewayAddress}/32` });
   const nextHops = new Map(
     peersOf(table, own).map(({ nodeId, number }) => [
       nodeId,
-      {
-        4: `via ${tunnelAddress(number)} dev ${device} onlink`,
-        6: `via ${tunnelAddress6(number)} dev ${device} onlink`,
-      },
+      { 4: tunnelAddress(number), 6: tunnelAddress6(number) },
     ]),
   );
   for (const endpoint of table.endpoints) {
     const nextHop = nextHops.get(endpoint.nodeId);
     if (nextHop === undefined) continue;
-    for (const address of endpoint.addresses) routes.set(address, nextHop[familyOf(address)]);
+    for (const destination of endpoint.addresses)
+      routes.push({ destination, via: nextHop[familyOf(destination)], device, isOnlink: true });
   }
-  for (const port of endpoints)
-    addEndpoint(port, table.mtu, { links, addresses, routes, neighbours });
-  return { links, addresses, routes, neighbours, tunnels, rules: new Set(), rules6: new Set() };
+  for (const port of endpoints) addEndpoint(port, table.mtu, entries);
+  return indexEntries(entries);
 }
 
-interface MutableState {
-  readonly links: Map<string, LinkState>;
-  readonly addresses: Set<string>;
-  readonly routes: Map<string, string>;
-  readonly neighbours: Map<string, string>;
-}
-
-function addEndpoint(endpoint: OverlayEndpoint, mtu: number, state: MutableState): void {
+function addEndpoint(endpoint: OverlayEndpoint, mtu: number, state: Entries): void {
   const link = linkName(endpoint.containerId);
   const hardware = endpointHardware(endpoint);
   const veth = { namespace: endpoint.namespace, device: endpoint.device, hardware };
   state.links.set(link, { mtu, isUp: true, veth });
   for (const address of endpoint.addresses) {
-    state.addresses.add(
-      isIPv6(address) ? `${link} ${gatewayAddress6}/64` : `${link} ${gatewayAddress}/32`,
-    );
-    state.routes.set(address, `dev ${link}`);
-    state.neighbours.set(`${address} dev ${link}`, hardware);
+    const own = isIPv6(address) ? `${gatewayAddress6}/64` : `${gatewayAddress}/32`;
+    state.addresses.push({ device: link, address: own });
+    state.routes.push({ destination: address, device: link });
+    state.neighbours.push({ address, device: link, hardware });
   }
 }
 
@@ -238,13 +216,13 @@ function balancerTable(
   const ready = readyByService(table, silentNodes);
   const vips = { 4: new Map<string, string>(), 6: new Map<string, string>() };
   const empty = { 4: new Map<string, string>(), 6: new Map<string, string>() };
-  const targets = new Map<string, readonly string[]>();
+  const targets = new Map<string, Target>();
   for (const service of table.services) {
-    for (const { vip, family, chain, verdict, rules } of balancersOf(service, ready)) {
-      if (rules === undefined) empty[family].set(vip, '');
+    for (const { vip, family, chain, verdict, target } of balancersOf(service, ready)) {
+      if (target === undefined) empty[family].set(vip, '');
       else {
         vips[family].set(vip, verdict);
-        targets.set(chain, rules);
+        targets.set(chain, target);
       }
     }
   }
@@ -276,7 +254,7 @@ interface Balancer {
   readonly chain: string;
   readonly verdict: string;
   /** Undefined without backends. */
-  readonly rules: readonly string[] | undefined;
+  readonly target: Target | undefined;
 }
 
 /** Rows are immutable, so a change of the table renders only the services whose rows it replaced. */
@@ -297,11 +275,11 @@ function balancersOf(
     const family = familyOf(vip);
     const backends = addresses.filter((address) => familyOf(address) === family);
     const key = `${service.serviceId}_${vip}`;
-    const rules =
+    const target =
       backends.length === 0
         ? undefined
-        : balanceRules({ key, backends, affinity: service.affinity });
-    return { vip, family, chain: chainOf(key), verdict: `goto ${chainOf(key)}`, rules };
+        : balanceTarget({ key, backends, affinity: service.affinity });
+    return { vip, family, chain: chainOf(key), verdict: `goto ${chainOf(key)}`, target };
   });
   rendered.set(service, { endpoints, balancers });
   return balancers;

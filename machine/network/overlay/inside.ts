@@ -3,29 +3,27 @@
  * subnets. The default route stays on the gateway network.
  */
 import { isIPv6 } from 'node:net';
+import type { Operation } from '../kernel/operations.ts';
 import { gatewayAddress, gatewayAddress6 } from '../names.ts';
 import type { NetworkStep } from '../types.ts';
 import type { OverlayEndpoint } from './desired.ts';
 
-/** All lines can be repeated. */
+/** All operations can be repeated. */
 export function planContainerSide(
   endpoint: OverlayEndpoint,
   subnets: readonly string[],
 ): NetworkStep[] {
   const { device, addresses, namespace } = endpoint;
-  const lines = [
-    `link set ${device} up`,
-    ...addresses.map((address) =>
-      isIPv6(address)
-        ? `address replace ${address}/128 dev ${device} nodad`
-        : `address replace ${address}/32 dev ${device}`,
-    ),
-    ...subnets.flatMap((subnet) => {
-      const source = addresses.find((address) => isIPv6(address) === subnet.includes(':'));
-      if (source === undefined) return [];
-      const via = isIPv6(source) ? gatewayAddress6 : gatewayAddress;
-      return [`route replace ${subnet} via ${via} dev ${device} onlink src ${source}`];
-    }),
-  ];
-  return [{ kind: 'ip', namespace, lines }];
+  const operations: Operation[] = [{ kind: 'set-link', name: device, isUp: true }];
+  for (const each of addresses) {
+    const address = `${each}/${isIPv6(each) ? 128 : 32}`;
+    operations.push({ kind: 'replace-address', device, address });
+  }
+  for (const destination of subnets) {
+    const source = addresses.find((address) => isIPv6(address) === destination.includes(':'));
+    if (source === undefined) continue;
+    const via = isIPv6(source) ? gatewayAddress6 : gatewayAddress;
+    operations.push({ kind: 'replace-route', destination, via, device, isOnlink: true, source });
+  }
+  return [{ namespace, operations }];
 }

@@ -8,6 +8,7 @@ import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
 import type { NetworkExecutor } from '../executor.ts';
+import { loopbackUp } from '../kernel/operations.ts';
 import { linkName, shortId } from '../names.ts';
 import { type Desired, wholePart, wholeRemoval } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
@@ -141,8 +142,10 @@ export class OverlayNetwork {
       );
     }
     const steps: NetworkStep[] = [
-      { kind: 'sysctl', namespace: sandbox, settings: sandboxSysctls },
-      { kind: 'ip', namespace: sandbox, lines: ['link set lo up'] },
+      {
+        namespace: sandbox,
+        operations: [{ kind: 'set-sysctls', settings: sandboxSysctls }, loopbackUp],
+      },
     ];
     return [
       {

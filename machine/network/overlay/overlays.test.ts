@@ -7,13 +7,13 @@ import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNetworkTable, createTableNode, type NetworkTable } from '#proto/gen/shoal';
 import type { NetworkExecutor } from '../executor.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { overlayNamespace } from '../names.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import type { NetworkStep } from '../types.ts';
 import { Overlays } from './overlays.ts';
 
 const prefix = 's-';
-const noNamespace = 'Cannot open network namespace "x": No such file or directory\n';
 const tableOf = (networkId: string) =>
   createNetworkTable({
     networkId,
@@ -46,12 +46,14 @@ async function duringTidying(
         submitted.push(renderSteps(steps));
       },
     };
+    const kernel = new ModelKernel();
     const tables = new Map<string, NetworkTable>();
     const options = { nodeId: 'a', tunnelPort: 4789, namespacePrefix: prefix, netnsDirectory };
     const overlays = new Overlays(
       { ...options, hasConntrack: false },
       {
-        run: async () => ({ code: 1, stdout: '', stderr: noNamespace }),
+        run: kernel.run,
+        kernel,
         executor: executor as unknown as NetworkExecutor,
         tables: {
           table: (id) => tables.get(id),

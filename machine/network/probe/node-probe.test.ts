@@ -8,8 +8,6 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { CommandResult, RunCommand } from '../command.ts';
 import { listTable } from '../observe.ts';
-import { readUnderlayMtu } from '../overlay/underlay.ts';
-import { observeSandbox } from '../sandbox/observe.ts';
 import { attemptsMax, NodeProbe, repeatPeriodMs } from './node-probe.ts';
 
 const done: CommandResult = { code: 0, stdout: '', stderr: '' };
@@ -70,11 +68,4 @@ test('reading the kernel: a program times out → an error, not an empty result'
     listTable(async () => killed, undefined, 'ip', 'shoal'),
     unavailable,
   );
-  await assert.rejects(
-    readUnderlayMtu(async () => killed, '192.0.2.1'),
-    unavailable,
-  );
-  const slowBridge: RunCommand = async (program) => (program === 'bridge' ? killed : done);
-  const ownership = { ownsDevice: () => true, ownsLoopback: true };
-  await assert.rejects(observeSandbox(slowBridge, 'n', ownership), unavailable);
 });

@@ -5,7 +5,7 @@
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { CommandResult, RunCommand } from '../command.ts';
-import { killedCode } from '../command-shell.ts';
+import { killedCode } from '../command.ts';
 import { findFirewalls } from '../firewall/firewall.ts';
 import type { WireguardMode } from '../wireguard/probe.ts';
 import { probeWireguard } from '../wireguard/probe.ts';

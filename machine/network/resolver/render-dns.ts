@@ -4,6 +4,7 @@
  * container's gateway address as the source, which no other container can use. The gateway
  * namespace passes it to the resolver, so it never meets the node's firewall.
  */
+import type { Operation, TableChange } from '../kernel/operations.ts';
 import { hostAddress, resolverPort } from '../names.ts';
 import type { NetworkStep } from '../types.ts';
 
@@ -12,28 +13,13 @@ export const containerNameserver = '127.0.0.11';
 /** Where containers send their queries. Rules in running containers contain it. */
 export const resolverAddress = hostAddress;
 
-const dnsPort = 53;
-const dnsTable = 'dns';
-
-/** The rules of one container's namespace as one transaction for `nft -f`; can be repeated. */
-export function renderDnsRules(): string {
-  return [
-    `table ip ${dnsTable}`,
-    `delete table ip ${dnsTable}`,
-    `table ip ${dnsTable} {`,
-    '  chain output {',
-    '    type nat hook output priority -100; policy accept;',
-    `    ip daddr ${containerNameserver} meta l4proto { tcp, udp } th dport ${dnsPort} ` +
-      `dnat to ${resolverAddress}:${resolverPort}`,
-    '  }',
-    '  chain postrouting {',
-    '    type nat hook postrouting priority srcnat; policy accept;',
-    `    ip saddr 127.0.0.0/8 ip daddr ${resolverAddress} masquerade`,
-    '  }',
-    '}',
-    '',
-  ].join('\n');
-}
+const redirect: TableChange = {
+  kind: 'redirect-dns',
+  table: { family: 'ip', name: 'dns' },
+  nameserver: containerNameserver,
+  resolver: resolverAddress,
+  resolverPort,
+};
 
 /** Without this setting, packets with a source in 127.0.0.0/8 cannot leave the container. */
 export function dnsSysctls(gatewayDevice: string): Readonly<Record<string, string>> {
@@ -45,6 +31,9 @@ export function dnsSysctls(gatewayDevice: string): Readonly<Record<string, strin
  * is that interface's name inside the container.
  */
 export function planDns(namespace: string, gatewayDevice: string): NetworkStep[] {
-  const settings = dnsSysctls(gatewayDevice);
-  return [{ kind: 'nft', namespace, text: renderDnsRules(), settings }];
+  const operations: Operation[] = [
+    { kind: 'set-sysctls', settings: dnsSysctls(gatewayDevice) },
+    { kind: 'change-tables', changes: [redirect] },
+  ];
+  return [{ namespace, operations }];
 }

@@ -1,27 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import { planDns } from './render-dns.ts';
 import { parseResolvConf, renderHostResolvConf, renderResolvConf } from './resolv-conf.ts';
 
 describe('planDns', () => {
   test('a container → one sysctl and one table in its namespace', () => {
-    const text = `table ip dns
-delete table ip dns
-table ip dns {
-  chain output {
-    type nat hook output priority -100; policy accept;
-    ip daddr 127.0.0.11 meta l4proto { tcp, udp } th dport 53 dnat to 169.254.200.1:10053
-  }
-  chain postrouting {
-    type nat hook postrouting priority srcnat; policy accept;
-    ip saddr 127.0.0.0/8 ip daddr 169.254.200.1 masquerade
-  }
-}
-`;
-    const settings = { 'net.ipv4.conf.eth0.route_localnet': '1' };
-    assert.deepEqual(planDns('shoal-c-1', 'eth0'), [
-      { kind: 'nft', namespace: 'shoal-c-1', text, settings },
-    ]);
+    assert.equal(
+      renderSteps(planDns('shoal-c-1', 'eth0')),
+      `[shoal-c-1]
+sysctl net.ipv4.conf.eth0.route_localnet=1
+redirect DNS from 127.0.0.11 to 169.254.200.1:10053`,
+    );
   });
 });
 

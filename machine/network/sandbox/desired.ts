@@ -1,4 +1,5 @@
 /** The types in which a network describes its desired state to the reconciler. */
+import type { Address, Route } from '../kernel/objects.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
 import type { KeepLink } from './difference.ts';
 import type { NftTable } from './nft-table.ts';
@@ -14,8 +15,8 @@ export interface Part extends Partial<SandboxState> {
   readonly creation?: Creation;
   /** Whether the part owns all links, routes, tunnel entries and rules that the reconciler reads. */
   readonly ownsAll?: boolean;
-  readonly ownsRoute?: (nextHop: string) => boolean;
-  readonly ownsAddress?: (address: string) => boolean;
+  readonly ownsRoute?: (route: Route) => boolean;
+  readonly ownsAddress?: (address: Address) => boolean;
   readonly keepLink?: KeepLink;
   /** Always the same tables, in the same order. */
   readonly tables?: readonly NftTable[];

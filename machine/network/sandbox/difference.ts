@@ -1,24 +1,21 @@
 /**
- * Computes the difference between two states of a namespace, as lines for `ip` and `bridge` and as
+ * Computes the difference between two states of a namespace, as operations for the kernel and as
  * descriptions for reports. Pure.
  */
-
+import { must } from '#lib/assert';
+import { describeRoute } from '../kernel/describe.ts';
+import type { Route } from '../kernel/objects.ts';
+import type { LinkChange, Operation } from '../kernel/operations.ts';
 import type { LinkState, SandboxState } from './state.ts';
-import { emptyState, withoutLinks } from './state.ts';
+import { emptyState, entriesWhere, withoutLinks } from './state.ts';
 
 export interface StateDifference {
   /** Deletes links that must be replaced by others with the same name. Runs in the sandbox. */
-  readonly deleteReplaced: readonly string[];
+  readonly deleteReplaced: readonly Operation[];
   /** Creates links whose socket or other end must be in the node's own namespace. Runs there. */
-  readonly createFromNode: readonly string[];
-  readonly add: readonly string[];
-  /** IPv6 rules, apart because their lines do not tell the family. */
-  readonly addRules6: readonly string[];
-  readonly removeRules6: readonly string[];
-  /** Lines for `bridge`. */
-  readonly addTunnels: readonly string[];
-  readonly removeTunnels: readonly string[];
-  readonly remove: readonly string[];
+  readonly createFromNode: readonly Operation[];
+  readonly add: readonly Operation[];
+  readonly remove: readonly Operation[];
   /** Settings of the links that `add` brings up. */
   readonly sysctls: Readonly<Record<string, string>>;
   /** Names of the new tunnel links. */
@@ -51,39 +48,34 @@ export function difference(
   const replaced = changed.map(([name]) => name).filter((name) => from.links.has(name));
   const base = withoutLinks(from, new Set([...replaced, ...removed, ...keptLinks]));
   const made = [...to.links].filter(([name]) => !base.links.has(name));
-  const routes = routeLines(base, to);
-  const rules = missingIn(base.rules, to.rules);
-  const oldRules = missingIn(to.rules, base.rules);
-  const rules6 = missingIn(base.rules6, to.rules6);
-  const oldRules6 = missingIn(to.rules6, base.rules6);
-  const tunnels = [...to.tunnels].filter((entry) => !base.tunnels.has(entry));
-  const oldTunnels = [...base.tunnels].filter((entry) => !to.tunnels.has(entry));
-  const addresses = [...to.addresses].filter((address) => !base.addresses.has(address));
+  const routes = routeChanges(base, to);
+  const [rules, oldRules] = [missingIn(base.rules, to.rules), missingIn(to.rules, base.rules)];
+  const tunnels = missingIn(base.tunnels, to.tunnels);
+  const oldTunnels = missingIn(to.tunnels, base.tunnels);
+  const addresses = missingIn(base.addresses, to.addresses);
+  const neighbours = entriesWhere(
+    to.neighbours,
+    (key, { hardware }) => base.neighbours.get(key)?.hardware !== hardware,
+  );
   const links = linkChanges(base, to);
   return {
-    deleteReplaced: replaced.map((name) => `link delete ${name}`),
-    createFromNode: made.flatMap(([name, link]) => [
-      ...tunnelLine(name, link, sandbox),
-      ...nodeLine(name, link, sandbox),
-      ...macvlanLine(name, link, sandbox),
-    ]),
+    deleteReplaced: replaced.map(deleteLink),
+    createFromNode: made.flatMap(([name, link]) => createFromNode(name, link, sandbox)),
     add: [
-      ...made.flatMap(([name, link]) => creationLine(name, link)),
-      ...links.lines,
-      ...addresses.map(addressLine),
+      ...made.flatMap(([name, link]) => createInSandbox(name, link)),
+      ...links.operations,
+      ...forEach('replace-address', addresses),
       ...links.afterAddresses,
-      ...neighbourLines(base, to),
-      ...routes.add,
-      ...rules.map((rule) => `rule add ${rule}`),
+      ...forEach('replace-neighbour', neighbours),
+      ...forEach('replace-route', routes.added),
+      ...forEach('add-rule', rules),
+      ...forEach('replace-tunnel-entry', tunnels),
     ],
-    addRules6: rules6.map((rule) => `rule add ${rule}`),
-    removeRules6: oldRules6.map((rule) => `rule delete ${rule}`),
-    addTunnels: tunnels.map((entry) => `fdb replace ${entry} self permanent`),
-    removeTunnels: oldTunnels.map((entry) => `fdb del ${entry} self permanent`),
     remove: [
-      ...routes.remove,
-      ...oldRules.map((rule) => `rule delete ${rule}`),
-      ...removed.map((name) => `link delete ${name}`),
+      ...forEach('delete-route', routes.old),
+      ...forEach('delete-rule', oldRules),
+      ...removed.map(deleteLink),
+      ...forEach('delete-tunnel-entry', oldTunnels),
     ],
     sysctls: links.sysctls,
     newTunnelLinks: made.flatMap(([name, { tunnel }]) => (tunnel === undefined ? [] : [name])),
@@ -94,12 +86,13 @@ export function difference(
       ...removed.map((name) => `extra link ${name}`),
       ...links.descriptions,
       ...addresses
-        .filter((text) => !isNew(text.split(' ')[0], base, to))
-        .map((address) => `missing address ${address}`),
+        .filter(([, { device }]) => !isNew(device, base, to))
+        .map(([key]) => `missing address ${key}`),
       ...routes.descriptions,
-      ...describe('tunnel entry', tunnels, oldTunnels),
-      ...describe('rule', rules, oldRules),
-      ...describe('IPv6 rule', rules6, oldRules6),
+      ...tunnels.map(([key]) => `missing tunnel entry ${key}`),
+      ...oldTunnels.map(([key]) => `extra tunnel entry ${key}`),
+      ...rules.map(([key]) => `missing ${key}`),
+      ...oldRules.map(([key]) => `extra ${key}`),
     ],
   };
 }
@@ -111,11 +104,16 @@ function isSameState(one: SandboxState, other: SandboxState): boolean {
   );
 }
 
-function describe(what: string, missing: readonly string[], extra: readonly string[]): string[] {
-  return [
-    ...missing.map((text) => `missing ${what} ${text}`),
-    ...extra.map((text) => `extra ${what} ${text}`),
-  ];
+/** One operation of this kind for each entry. */
+export function forEach<Kind extends Operation['kind'], T>(
+  kind: Kind,
+  entries: readonly (readonly [string, T])[],
+): (T & { readonly kind: Kind })[] {
+  return entries.map(([, entry]) => ({ ...entry, kind }));
+}
+
+function deleteLink(name: string): Operation {
+  return { kind: 'delete-link', name };
 }
 
 /** A missing link has lost its addresses and routes, too: only the link is reported. */
@@ -123,8 +121,8 @@ function isNew(device: string | undefined, from: SandboxState, to: SandboxState)
   return device !== undefined && to.links.has(device) && !from.links.has(device);
 }
 
-function missingIn(has: ReadonlySet<string>, wants: ReadonlySet<string>): string[] {
-  return [...wants].filter((text) => !has.has(text));
+function missingIn<T>(has: ReadonlyMap<string, T>, wants: ReadonlyMap<string, T>): [string, T][] {
+  return entriesWhere(wants, (key) => !has.has(key));
 }
 
 /** Whether the link must be replaced: the kernel cannot change a tunnel link. */
@@ -140,123 +138,105 @@ function mustReplace(from: LinkState | undefined, to: LinkState): boolean {
   );
 }
 
-function tunnelLine(name: string, { tunnel, mtu }: LinkState, sandbox: string): string[] {
-  if (tunnel === undefined) return [];
-  const { vni, port, local, hardware } = tunnel;
-  return [
-    `link add ${name} netns ${sandbox} address ${hardware} mtu ${mtu} type vxlan ` +
-      `id ${vni} dstport ${port} local ${local} nolearning`,
-  ];
-}
-
-function nodeLine(name: string, link: LinkState, sandbox: string): string[] {
-  const { nodeDevice, replacesNodeDevice, mtu } = link;
+function createFromNode(name: string, link: LinkState, namespace: string): Operation[] {
+  const { mtu, tunnel, macvlan, nodeDevice } = link;
+  if (tunnel !== undefined) {
+    const { hardware, ...vxlan } = tunnel;
+    return [
+      { kind: 'add-link', name, namespace, hardware, mtu, type: { kind: 'vxlan', ...vxlan } },
+    ];
+  }
+  if (macvlan !== undefined) {
+    const parent = must(macvlan.parent, 'a desired macvlan link has a parent');
+    const type = { kind: 'macvlan', parent, mode: macvlan.mode } as const;
+    return [{ kind: 'add-link', name, namespace, hardware: link.hardware, mtu, type }];
+  }
   if (nodeDevice === undefined) return [];
-  const peer = `peer name ${name} mtu ${mtu} netns ${sandbox}`;
+  const type = { kind: 'veth', peer: { name, mtu, namespace } } as const;
   // The node's end may be left from a namespace that has lost its name.
-  const leftover = replacesNodeDevice ? [`link delete ${nodeDevice}`] : [];
-  return [...leftover, `link add name ${nodeDevice} mtu ${mtu} type veth ${peer}`];
+  const leftover = link.replacesNodeDevice ? [deleteLink(nodeDevice)] : [];
+  return [...leftover, { kind: 'add-link', name: nodeDevice, mtu, type }];
 }
 
-function creationLine(name: string, { veth, mtu, isBridge }: LinkState): string[] {
-  if (isBridge === true) return [`link add ${name} mtu ${mtu} type bridge`];
+function createInSandbox(name: string, { veth, mtu, isBridge }: LinkState): Operation[] {
+  if (isBridge === true) return [{ kind: 'add-link', name, mtu, type: { kind: 'bridge' } }];
   if (veth === undefined) return [];
-  return [
-    `link add ${name} mtu ${mtu} type veth peer name ${veth.device} mtu ${mtu} ` +
-      `address ${veth.hardware} netns ${veth.namespace}`,
-  ];
-}
-
-/** Creates the link beside its parent, in the node's namespace, and moves it. */
-function macvlanLine(name: string, link: LinkState, sandbox: string): string[] {
-  if (link.macvlan === undefined) return [];
-  const mtu = link.mtu === undefined ? '' : `mtu ${link.mtu} `;
-  return [
-    `link add link ${link.macvlan.parent} name ${name} netns ${sandbox} ${mtu}` +
-      `address ${link.hardware} type macvlan mode ${link.macvlan.mode}`,
-  ];
+  const peer = { name: veth.device, mtu, hardware: veth.hardware, namespace: veth.namespace };
+  return [{ kind: 'add-link', name, mtu, type: { kind: 'veth', peer } }];
 }
 
 interface LinkChanges {
-  readonly lines: string[];
-  readonly afterAddresses: string[];
+  readonly operations: Operation[];
+  readonly afterAddresses: Operation[];
   readonly sysctls: Record<string, string>;
   readonly descriptions: string[];
 }
 
 function linkChanges(from: SandboxState, to: SandboxState): LinkChanges {
-  const changes: LinkChanges = { lines: [], afterAddresses: [], sysctls: {}, descriptions: [] };
+  const all: LinkChanges = { operations: [], afterAddresses: [], sysctls: {}, descriptions: [] };
   for (const [name, link] of to.links) {
     // A new link is created with its properties, but is down and no port yet.
     const before = from.links.get(name) ?? { ...link, isUp: false, master: 'none' };
-    const faults = from.links.has(name) ? changes.descriptions : [];
-    for (const [title, words, has, wants] of propertiesOf(before, link)) {
+    const faults = from.links.has(name) ? all.descriptions : [];
+    for (const [title, field, has, wants] of propertiesOf(before, link)) {
       if (wants === undefined || has === wants) continue;
-      changes.lines.push(`link set ${name} ${words} ${wants}`);
+      all.operations.push({ kind: 'set-link', name, [field]: wants });
       faults.push(`link ${name} has ${title} ${has ?? 'none'} instead of ${wants}`);
     }
     if (link.isIsolated && before.master !== link.master)
-      changes.lines.push(`link set ${name} type bridge_slave isolated on`);
+      all.operations.push({ kind: 'set-link', name, isIsolated: true });
     if (before.isUp) continue;
     // The kernel announces to a LAN the addresses that a link has when it goes up.
-    (link.macvlan ? changes.afterAddresses : changes.lines).push(`link set ${name} up`);
-    Object.assign(changes.sysctls, link.sysctls);
+    (link.macvlan ? all.afterAddresses : all.operations).push({
+      kind: 'set-link',
+      name,
+      isUp: true,
+    });
+    Object.assign(all.sysctls, link.sysctls);
     faults.push(`link ${name} is down`);
   }
-  return changes;
+  return all;
 }
 
 type Value = string | number | undefined;
-type Property = readonly [title: string, words: string, has: Value, wants: Value];
+type Property = readonly [title: string, field: keyof LinkChange, has: Value, wants: Value];
 
 function propertiesOf(from: LinkState, to: LinkState): Property[] {
   return [
     ['master', 'master', from.master, to.master],
-    ['mode', 'type macvlan mode', from.macvlan?.mode, to.macvlan?.mode],
-    ['the hardware address', 'address', from.hardware, to.hardware],
+    ['mode', 'macvlanMode', from.macvlan?.mode, to.macvlan?.mode],
+    ['the hardware address', 'hardware', from.hardware, to.hardware],
     ['MTU', 'mtu', from.mtu, to.keepsMtu ? undefined : to.mtu],
   ];
 }
 
-function addressLine(text: string): string {
-  const [device = '', address = ''] = text.split(' ');
-  // Skip duplicate address detection: our addresses are unique, and it would delay their use.
-  return `address replace ${address} dev ${device}${address.includes(':') ? ' nodad' : ''}`;
+function routeChanges(from: SandboxState, to: SandboxState) {
+  const added = entriesWhere(to.routes, (key, route) => !isSameHop(from.routes.get(key), route));
+  const old = missingIn(to.routes, from.routes);
+  const reported = added.filter(([, { device }]) => !isNew(device, from, to));
+  const descriptions = [
+    ...reported.map(([key, route]) => {
+      const before = from.routes.get(key);
+      return before === undefined
+        ? `missing route ${key} ${describeHop(route)}`
+        : `wrong route ${key} ${describeHop(before)} instead of ${describeHop(route)}`;
+    }),
+    ...old.map(([key, route]) => `extra route ${key} ${describeHop(route)}`),
+  ];
+  return { added, old, descriptions };
 }
 
-function neighbourLines(from: SandboxState, to: SandboxState): string[] {
-  return [...to.neighbours]
-    .filter(([key, hardware]) => from.neighbours.get(key) !== hardware)
-    .map(([key, hardware]) => `neighbour replace ${key} lladdr ${hardware} nud permanent`);
-}
-
-function routeLines(from: SandboxState, to: SandboxState) {
-  const add: string[] = [];
-  const descriptions: string[] = [];
-  for (const [destination, nextHop] of to.routes) {
-    const before = from.routes.get(destination);
-    if (before === nextHop) continue;
-    add.push(`route replace ${routeText(destination, nextHop)}`);
-    if (isNew(/dev (\S+)/.exec(nextHop)?.[1], from, to)) continue;
-    descriptions.push(
-      before === undefined
-        ? `missing route ${destination} ${nextHop}`
-        : `wrong route ${destination} ${before} instead of ${nextHop}`,
-    );
-  }
-  const old = [...from.routes].filter(([destination]) => !to.routes.has(destination));
-  const remove = old.map(
-    ([destination, nextHop]) => `route delete ${routeText(destination, nextHop)}`,
+function isSameHop(one: Route | undefined, other: Route): boolean {
+  return (
+    one !== undefined &&
+    one.type === other.type &&
+    one.via === other.via &&
+    one.device === other.device &&
+    !one.isOnlink === !other.isOnlink
   );
-  descriptions.push(
-    ...old.map(([destination, nextHop]) => `extra route ${destination} ${nextHop}`),
-  );
-  return { add, remove, descriptions };
 }
 
-function routeText(destination: string, nextHop: string): string {
-  const [address = '', ...table] = destination.split(' ');
-  const [type = '', ...rest] = nextHop.split(' ');
-  const hasType = type === 'unreachable' || type === 'local';
-  return [...(hasType ? [type, address, ...rest] : [address, nextHop]), ...table].join(' ');
+/** Where the route leads, such as `via 10.0.0.1 dev eth0`. */
+export function describeHop({ type, via, device, isOnlink }: Route): string {
+  return describeRoute({ destination: '', type, via, device, isOnlink });
 }

@@ -1,6 +1,7 @@
 /** Manages the namespaces of containers with network `none`, which have only a loopback device. */
 
 import type { NetworkExecutor } from '../executor.ts';
+import { loopbackUp } from '../kernel/operations.ts';
 import { isolatedNamespace, shortId } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
 
@@ -37,20 +38,20 @@ export class IsolatedNamespaces {
     const name = this.#nameOf(containerId);
     if (!this.has(containerId)) {
       await this.#executor.submit(name, [
-        { kind: 'ip', namespace: undefined, lines: [`netns add ${name}`] },
+        { namespace: undefined, operations: [{ kind: 'add-namespace', name }] },
       ]);
       this.#known.add(shortId(containerId));
     }
-    const lines = ['link set lo up'];
-    await this.#executor.submit(name, [{ kind: 'ip', namespace: name, lines }]);
+    await this.#executor.submit(name, [{ namespace: name, operations: [loopbackUp] }]);
     return `${this.#options.netnsDirectory}/${name}`;
   }
 
   async detach(containerId: string): Promise<void> {
     if (!this.has(containerId)) return;
     const name = this.#nameOf(containerId);
-    const lines = [`netns delete ${name}`];
-    await this.#executor.submit(name, [{ kind: 'ip', namespace: undefined, lines }]);
+    await this.#executor.submit(name, [
+      { namespace: undefined, operations: [{ kind: 'delete-namespace', name }] },
+    ]);
     this.#known.delete(shortId(containerId));
   }
 

@@ -2,6 +2,7 @@
 import { must } from '#lib/assert';
 import { nextTurn } from '#lib/slices';
 import type { RunCommand } from '../command.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { listTable } from '../observe.ts';
 import type { NamespaceName } from '../types.ts';
 import type { Part } from './desired.ts';
@@ -15,20 +16,27 @@ export interface KernelReaderOptions {
   readonly ownership: Ownership;
 }
 
+export interface ReaderDeps {
+  readonly kernel: Kernel;
+  /** Runs `nft`, which lists tables. */
+  readonly run: RunCommand;
+}
+
 export class KernelReader {
   readonly #options: KernelReaderOptions;
-  readonly #run: RunCommand;
+  readonly #deps: ReaderDeps;
   readonly #states = new Map<NamespaceName, Promise<ObservedState | undefined>>();
 
-  constructor(options: KernelReaderOptions, run: RunCommand) {
+  constructor(options: KernelReaderOptions, deps: ReaderDeps) {
     this.#options = options;
-    this.#run = run;
+    this.#deps = deps;
   }
 
   /** Undefined when the namespace does not exist. Throws `unavailable`. */
   state(namespace: NamespaceName): Promise<ObservedState | undefined> {
     const state =
-      this.#states.get(namespace) ?? observeSandbox(this.#run, namespace, this.#options.ownership);
+      this.#states.get(namespace) ??
+      observeSandbox(this.#deps.kernel, namespace, this.#options.ownership);
     this.#states.set(namespace, state);
     return state;
   }
@@ -37,7 +45,9 @@ export class KernelReader {
   tableTexts({ namespace, tables = [] }: Part): Promise<string[]> {
     const { netnsDirectory } = this.#options;
     const path = namespace && `${must(netnsDirectory, 'named namespaces have one')}/${namespace}`;
-    return Promise.all(tables.map(({ family, name }) => listTable(this.#run, path, family, name)));
+    return Promise.all(
+      tables.map(({ family, name }) => listTable(this.#deps.run, path, family, name)),
+    );
   }
 
   /** Reformatted tables cannot be compared with the desired ones, so they count as missing. */

@@ -2,6 +2,8 @@
  * Represents an nftables table as data: chains of rules, and maps and sets with elements. Rules are
  * written as the kernel prints them, so that the desired and the observed table can be compared.
  */
+import { must } from '#lib/assert';
+import type { Balancer, Datum, Element, Operation, TableChange } from '../kernel/operations.ts';
 import { entriesWhere } from './state.ts';
 
 /** Prefix of the chains that map elements jump to. */
@@ -15,13 +17,20 @@ export interface NftMap {
   readonly elements: ReadonlyMap<string, string>;
 }
 
+/** A chain that map elements jump to. */
+export interface Target {
+  readonly rules: readonly string[];
+  /** What the rules do. Absent in a table that was read from the kernel. */
+  readonly balancer?: Balancer;
+}
+
 export interface NftTable {
   /** `inet`, `ip`, `ip6` or `netdev`. */
   readonly family: string;
   readonly name: string;
   readonly maps: ReadonlyMap<string, NftMap>;
-  /** Chains that map elements jump to. They are added and removed one by one. */
-  readonly targets: ReadonlyMap<string, readonly string[]>;
+  /** They are added and removed one by one. */
+  readonly targets: ReadonlyMap<string, Target>;
   /** Chains with a hook, which is their first line. A change of one replaces the whole table. */
   readonly hooks: ReadonlyMap<string, readonly string[]>;
 }
@@ -34,44 +43,68 @@ export function renderTable(table: NftTable): string {
     `delete table ${tableId}`,
     `table ${tableId} {`,
     ...[...table.maps].map(([name, { kind, type }]) => `  ${kind} ${name} { type ${type}; }`),
-    ...[...table.targets, ...table.hooks].flatMap(([name, lines]) => [
+    ...[...chainsOf(table)].flatMap(([name, lines]) => [
       `  chain ${name} {`,
       ...lines.map((line) => `    ${line}`),
       '  }',
     ]),
     '}',
-    ...[...table.maps].flatMap(([name, { elements }]) =>
-      elementLines('add', tableId, name, [...elements]),
-    ),
+    ...[...table.maps].flatMap(([name, { elements }]) => {
+      const list = [...elements].map(([key, value]) => (value === '' ? key : `${key} : ${value}`));
+      return list.length === 0 ? [] : [`add element ${tableId} ${name} { ${list.join(', ')} }`];
+    }),
     '',
   ].join('\n');
 }
 
+function chainsOf({ targets, hooks }: NftTable): Map<string, readonly string[]> {
+  return new Map([...[...targets].map(([name, { rules }]) => [name, rules] as const), ...hooks]);
+}
+
 /**
- * Renders the change from one table to another as one transaction; empty when they are equal.
- * Chains of backends are replaced one by one, so that other services keep their turn. A changed
- * hook replaces the whole table.
+ * Plans the change from each table of `from` to that of `to`. Chains of backends are replaced one
+ * by one, so that other services keep their turn. A changed hook replaces the whole table.
  */
-export function renderChange(from: NftTable | undefined, to: NftTable): string {
-  if (from === undefined || !hasSameStructure(from, to)) return renderTable(to);
-  const tableId = `${to.family} ${to.name}`;
+export function planTables(
+  from: readonly (NftTable | undefined)[],
+  to: readonly NftTable[],
+): Operation[] {
+  let text = '';
+  let changes: readonly TableChange[] = [];
+  for (const [index, table] of to.entries()) {
+    const old = from[index];
+    if (old === undefined || !hasSameStructure(old, table)) text += renderTable(table);
+    else changes = changes.concat(changesOf(old, table));
+  }
+  const operations: Operation[] = text === '' ? [] : [{ kind: 'write-tables', text }];
+  if (changes.length > 0) operations.push({ kind: 'change-tables', changes });
+  return operations;
+}
+
+function changesOf(from: NftTable, to: NftTable): TableChange[] {
+  const table = { family: to.family, name: to.name };
   const changed = entriesWhere(
     to.targets,
-    (name, lines) => !isSameList(from.targets.get(name), lines),
+    (name, { rules }) => !isSameList(from.targets.get(name)?.rules, rules),
   );
   const gone = [...from.targets.keys()].filter((name) => !to.targets.has(name));
-  const lines = [
-    ...changed.flatMap(([name, rules]) => [
-      `add chain ${tableId} ${name}`,
-      `flush chain ${tableId} ${name}`,
-      ...rules.map((rule) => `add rule ${tableId} ${name} ${rule}`),
-    ]),
-    ...[...to.maps].flatMap(([name, map]) =>
-      elementChanges(tableId, name, from.maps.get(name), map),
-    ),
-    ...gone.map((name) => `delete chain ${tableId} ${name}`),
+  return [
+    ...changed.map(([chain, target]): TableChange => {
+      const balancer = must(target.balancer, 'a desired target has a balancer');
+      return { kind: 'set-balancer', table, chain, balancer };
+    }),
+    ...[...to.maps].flatMap(([set, { type, elements }]) => {
+      const before = from.maps.get(set)?.elements ?? new Map<string, string>();
+      const old = entriesWhere(before, (key, value) => elements.get(key) !== value);
+      const added = entriesWhere(elements, (key, value) => before.get(key) !== value);
+      const both = [
+        { kind: 'delete-elements', elements: old.map(([key]) => elementOf(type, key, '')) },
+        { kind: 'add-elements', elements: added.map((entry) => elementOf(type, ...entry)) },
+      ] as const;
+      return both.flatMap((each) => (each.elements.length === 0 ? [] : { ...each, table, set }));
+    }),
+    ...gone.map((chain): TableChange => ({ kind: 'delete-chain', table, chain })),
   ];
-  return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
 }
 
 /** Describes what is missing, extra or wrong in `from`, compared with `to`. */
@@ -79,8 +112,7 @@ export function describeChange(from: NftTable | undefined, to: NftTable): string
   const tableId = `${to.family} ${to.name}`;
   if (from === undefined) return [`missing nft table ${tableId}`];
   const found: string[] = [];
-  const chains = (table: NftTable) => new Map([...table.targets, ...table.hooks]);
-  const [before, after] = [chains(from), chains(to)];
+  const [before, after] = [chainsOf(from), chainsOf(to)];
   for (const [name, rules] of after) {
     if (!before.has(name)) found.push(`missing nft chain ${tableId} ${name}`);
     else if (!isSameList(before.get(name), rules)) found.push(`wrong nft chain ${tableId} ${name}`);
@@ -108,14 +140,15 @@ export function parseTable(text: string, targetPrefix: string): NftTable | undef
   const head = /^table (\S+) (\S+) \{/.exec(text);
   if (head === null) return undefined;
   const maps = new Map<string, NftMap>();
-  const targets = new Map<string, readonly string[]>();
+  const targets = new Map<string, Target>();
   const hooks = new Map<string, readonly string[]>();
   for (const [, kind = '', name = '', body = ''] of text.matchAll(
     /\n\t(map|set|chain) (\S+) \{\n([\s\S]*?)\n\t\}/g,
   )) {
     if (kind === 'chain') {
       const lines = body.split('\n').map((line) => line.trim());
-      (name.startsWith(targetPrefix) ? targets : hooks).set(name, lines);
+      if (name.startsWith(targetPrefix)) targets.set(name, { rules: lines });
+      else hooks.set(name, lines);
     } else {
       const type = /type (.*)/.exec(body)?.[1] ?? '';
       const list = /elements = \{([\s\S]*)\}/.exec(body)?.[1] ?? '';
@@ -139,35 +172,33 @@ function parseElements(list: string): Map<string, string> {
   );
 }
 
-function elementChanges(
-  tableId: string,
-  name: string,
-  from: NftMap | undefined,
-  to: NftMap,
-): string[] {
-  const before = from?.elements ?? new Map<string, string>();
-  const old = entriesWhere(before, (key, value) => to.elements.get(key) !== value);
-  const added = entriesWhere(to.elements, (key, value) => before.get(key) !== value);
-  return [
-    ...elementLines(
-      'delete',
-      tableId,
-      name,
-      old.map(([key]) => [key, '']),
-    ),
-    ...elementLines('add', tableId, name, added),
-  ];
+/** Elements are kept as `nft` lists them. The type of their set says what their fields are. */
+function elementOf(type: string, key: string, value: string): Element {
+  const [keyType = '', valueType = ''] = type.split(' : ');
+  if (value === '') return { key: dataOf(keyType, key) };
+  const isJump = valueType === 'verdict';
+  return {
+    key: dataOf(keyType, key),
+    value: isJump ? { goto: value.slice('goto '.length) } : dataOf(valueType, value),
+  };
 }
 
-function elementLines(
-  verb: 'add' | 'delete',
-  tableId: string,
-  name: string,
-  elements: readonly (readonly [string, string])[],
-): string[] {
-  if (elements.length === 0) return [];
-  const list = elements.map(([key, value]) => (value === '' ? key : `${key} : ${value}`));
-  return [`${verb} element ${tableId} ${name} { ${list.join(', ')} }`];
+const datumTypes = new Map<string, Datum['type']>([
+  ['ipv4_addr', 'address'],
+  ['ipv6_addr', 'address'],
+  ['ether_addr', 'hardware'],
+  ['inet_proto', 'protocol'],
+  ['inet_service', 'port'],
+  ['mark', 'mark'],
+]);
+
+function dataOf(types: string, text: string): Datum[] {
+  const values = text.split(' . ');
+  return types.split(' . ').map((name, index) => {
+    const type = must(datumTypes.get(name), `sets of ${name} are known`);
+    const value = values[index] ?? '';
+    return type === 'port' || type === 'mark' ? { type, value: Number(value) } : { type, value };
+  });
 }
 
 /** Whether one table becomes the other without being replaced. */

@@ -12,7 +12,7 @@ export const nodeNumberMax = 250 * 256 - 1;
 
 const markBase = 0x01_00_00_00;
 /** Matches the marks of all nodes in a routing rule. */
-export const markMask = '0x1000000/0xff000000';
+export const anyNodeMark = { mark: markBase, mask: 0xff_00_00_00 } as const;
 
 export function tunnelHardware(number: number): string {
   const bytes = [16, 8, 0].map((shift) => ((number >>> shift) & 0xff).toString(16));
@@ -34,7 +34,7 @@ export function nodeMark(number: number): string {
   return `0x${(markBase + number).toString(16).padStart(8, '0')}`;
 }
 
-/** The node's mark, as `ip rule` prints it. */
-export function ruleMark(number: number): string {
-  return `0x${(markBase + number).toString(16)}`;
+/** The node's mark in a routing rule. */
+export function ruleMark(number: number): number {
+  return markBase + number;
 }

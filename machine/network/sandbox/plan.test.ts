@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { endpointParts } from '../gateway/endpoint.ts';
 import { endpoint, settings } from '../gateway/testing/gateway.ts';
+import { ModelNamespace } from '../kernel/testing/model-namespace.ts';
 import { addressPair } from '../names.ts';
 import { describePart, planPart } from './plan.ts';
-import { ModelKernel } from './testing/model-kernel.ts';
 
 const [own, other] = ['1', '2'].map(
   (id) =>
@@ -18,20 +18,20 @@ const [own, other] = ['1', '2'].map(
 
 test('part: written only in part → one repair completes it and leaves other parts alone', () => {
   assert.ok(own !== undefined && other !== undefined);
-  const whole = new ModelKernel();
+  const whole = new ModelNamespace();
   whole.run(planPart(other, whole.state).steps);
   const { steps } = planPart(own, whole.state);
   whole.run(steps);
-  const [creation = '', ...rest] = steps.flatMap((step) => (step.kind === 'ip' ? step.lines : []));
+  const [creation, ...rest] = steps.flatMap(({ operations }) => operations);
+  assert.ok(creation !== undefined);
   const property = fc.property(fc.subarray(rest), (written) => {
-    const kernel = new ModelKernel();
+    const kernel = new ModelNamespace();
     kernel.run(planPart(other, kernel.state).steps);
-    kernel.run([{ kind: 'ip', namespace: own.namespace, lines: [creation, ...written] }]);
+    kernel.run([{ namespace: own.namespace, operations: [creation, ...written] }]);
     const repair = planPart(own, kernel.state).steps;
-    const lines = repair.flatMap((step) => (step.kind === 'ip' ? step.lines : []));
     assert.deepEqual(
-      lines,
-      rest.filter((line) => !written.includes(line)),
+      repair.flatMap(({ operations }) => operations),
+      rest.filter((operation) => !written.includes(operation)),
     );
     kernel.run(repair);
     assert.deepEqual(kernel.state, whole.state);

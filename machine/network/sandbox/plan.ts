@@ -2,11 +2,13 @@
  * Compares a part with the observed state of its namespace, and orders the steps between them. The
  * work depends on the size of the part, not on that of the namespace. Pure.
  */
+import { must } from '#lib/assert';
+import type { Operation } from '../kernel/operations.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
 import type { Part, Removal } from './desired.ts';
-import { difference, type StateDifference } from './difference.ts';
-import { describeChange, hasSameStructure, type NftTable, renderChange } from './nft-table.ts';
-import { emptyState, type SandboxState } from './state.ts';
+import { difference, forEach, type StateDifference } from './difference.ts';
+import { describeChange, hasSameStructure, type NftTable, planTables } from './nft-table.ts';
+import { emptyState, entriesWhere, type SandboxState } from './state.ts';
 
 export interface ObservedPart extends SandboxState {
   /** In the order of the part's tables; undefined for a missing one. */
@@ -25,10 +27,11 @@ export function planPart(part: Part, observed: ObservedPart): PartPlan {
   const { namespace, tables = [], before = [], after = [] } = part;
   const change = differenceOf(part, observed);
   const from = tables.map((_, index) => remainingTable(observed.tables?.[index], change));
-  const rules = tables.map((table, index) => renderChange(from[index], table)).join('');
-  const steps = stepsOf(change, namespace, rules);
+  const steps = stepsOf(change, namespace, planTables(from, tables));
+  const { deleteReplaced, createFromNode, add, remove } = change;
+  const isForTablesOnly = [deleteReplaced, createFromNode, add, remove].every(isEmpty);
   return {
-    steps: steps.some(({ kind }) => kind !== 'nft') ? [...before, ...steps, ...after] : steps,
+    steps: isForTablesOnly ? steps : [...before, ...steps, ...after],
     newLinks: change.newLinks,
     keepsLinks: change.keptLinks.size > 0,
     replacesTables: tables.some((table, index) => {
@@ -48,39 +51,30 @@ export function describePart(part: Part, observed: ObservedPart): string[] {
 
 /** With `mayHaveName`, a name that has no namespace behind it is deleted first. */
 export function planCreation({ namespace, creation }: Part, mayHaveName: boolean): NetworkStep[] {
-  const pid = creation?.pid;
-  const line = pid === undefined ? `netns add ${namespace}` : `netns attach ${namespace} ${pid}`;
-  return [
-    ...(mayHaveName ? [onNode(`netns delete ${namespace}`)] : []),
-    onNode(line),
-    ...(creation?.steps ?? []),
-  ];
+  const name = must(namespace, "the node's namespace exists");
+  const operations: Operation[] = [{ kind: 'add-namespace', name, pid: creation?.pid }];
+  if (mayHaveName) operations.unshift({ kind: 'delete-namespace', name });
+  return [{ namespace: undefined, operations }, ...(creation?.steps ?? [])];
 }
 
 /** Links go before their namespace, because the kernel destroys a namespace only later. */
 export function planRemoval(removal: Removal, observed: SandboxState | undefined): NetworkStep[] {
   const { namespace, removesLink, removesRules, removesTables = [], removesNamespace } = removal;
-  const last = removesNamespace ? [onNode(`netns delete ${namespace}`)] : [];
+  const last: NetworkStep[] =
+    removesNamespace && namespace !== undefined
+      ? [{ namespace: undefined, operations: [{ kind: 'delete-namespace', name: namespace }] }]
+      : [];
   if (observed === undefined) return last;
   const own = {
     ...emptyState,
     links: new Map([...observed.links].filter(([name, link]) => removesLink(name, link))),
-    ...(removesRules && { rules: observed.rules, rules6: observed.rules6 }),
+    ...(removesRules && { rules: observed.rules }),
   };
-  // `table` creates a missing table first, so the text can be run repeatedly.
-  const text = removesTables
-    .map(({ family, name }) => `table ${family} ${name}\ndelete table ${family} ${name}\n`)
-    .join('');
-  const steps: NetworkStep[] = [
-    ...stepsOf(difference(own, emptyState, namespace ?? ''), namespace, ''),
-    { kind: 'nft', namespace, text },
-    ...last,
-  ];
-  return steps.filter(hasContent);
-}
-
-function onNode(line: string): NetworkStep {
-  return { kind: 'ip', namespace: undefined, lines: [line] };
+  const steps = stepsOf(difference(own, emptyState, namespace ?? ''), namespace, []);
+  const changes = removesTables.map((table) => ({ kind: 'delete-table', table }) as const);
+  if (changes.length > 0)
+    steps.push({ namespace, operations: [{ kind: 'change-tables', changes }] });
+  return [...steps, ...last];
 }
 
 function differenceOf(part: Part, observed: SandboxState): StateDifference {
@@ -89,34 +83,29 @@ function differenceOf(part: Part, observed: SandboxState): StateDifference {
   const own = ownsAll ? observed : ownEntries(desired, observed);
   const change = difference(own, desired, namespace, keepLink);
   if (ownsAddress === undefined) return change;
-  const extra = [...observed.addresses].filter(
-    (text) => ownsAddress(text) && !desired.addresses.has(text),
+  const extra = entriesWhere(
+    observed.addresses,
+    (key, address) => ownsAddress(address) && !desired.addresses.has(key),
   );
-  // Old addresses go last: a link that loses its only address loses its routes.
-  const deletions = extra.map((text) => text.replace(/(\S+) (\S+)/, 'address delete $2 dev $1'));
   return {
     ...change,
-    remove: [...change.remove, ...deletions],
-    descriptions: [...change.descriptions, ...extra.map((text) => `extra address ${text}`)],
+    // Old addresses go last: a link that loses its only address loses its routes.
+    remove: [...change.remove, ...forEach('delete-address', extra)],
+    descriptions: [...change.descriptions, ...extra.map(([key]) => `extra address ${key}`)],
   };
 }
 
 function ownEntries(desired: Part & SandboxState, observed: SandboxState): SandboxState {
   const { ownsRoute } = desired;
-  const ownRoutes = ownsRoute ? [...observed.routes].filter(([, hop]) => ownsRoute(hop)) : [];
+  const ownRoutes = ownsRoute ? [...observed.routes].filter(([, route]) => ownsRoute(route)) : [];
   return {
     links: sharedKeys(observed.links, desired.links),
-    addresses: shared(observed.addresses, desired.addresses),
+    addresses: sharedKeys(observed.addresses, desired.addresses),
     routes: new Map([...sharedKeys(observed.routes, desired.routes), ...ownRoutes]),
     neighbours: sharedKeys(observed.neighbours, desired.neighbours),
-    tunnels: shared(observed.tunnels, desired.tunnels),
-    rules: shared(observed.rules, desired.rules),
-    rules6: shared(observed.rules6, desired.rules6),
+    tunnels: sharedKeys(observed.tunnels, desired.tunnels),
+    rules: sharedKeys(observed.rules, desired.rules),
   };
-}
-
-function shared(observed: ReadonlySet<string>, desired: ReadonlySet<string>): Set<string> {
-  return new Set([...desired].filter((text) => observed.has(text)));
 }
 
 function sharedKeys<V>(
@@ -139,37 +128,32 @@ function remainingTable(
   return table?.family === 'netdev' && deleteReplaced.length > 0 ? undefined : table;
 }
 
-/** New routes are added before the nftables `rules` that use them, and old ones removed after. */
-function stepsOf(change: StateDifference, namespace: NamespaceName, rules: string): NetworkStep[] {
+/** New routes are added before the nftables `tables` that use them, and old ones removed after. */
+function stepsOf(
+  change: StateDifference,
+  namespace: NamespaceName,
+  tables: readonly Operation[],
+): NetworkStep[] {
   const filters = change.newTunnelLinks.map((name) => [`net.ipv4.conf.${name}.rp_filter`, '0']);
-  const steps: NetworkStep[] = [
-    { kind: 'ip', namespace, lines: change.deleteReplaced },
-    { kind: 'ip', namespace: undefined, lines: change.createFromNode },
-    { kind: 'sysctl', namespace, settings: change.sysctls },
-    { kind: 'ip', namespace, lines: change.add },
-    { kind: 'ip', namespace, lines: change.addRules6, family: 6 },
-    { kind: 'bridge', namespace, lines: change.addTunnels },
-    { kind: 'sysctl', namespace, settings: Object.fromEntries(filters) },
-    { kind: 'nft', namespace, text: rules },
-    { kind: 'ip', namespace, lines: change.remove },
-    { kind: 'ip', namespace, lines: change.removeRules6, family: 6 },
-    { kind: 'bridge', namespace, lines: change.removeTunnels },
+  const inSandbox = [
+    ...setSysctls(change.sysctls),
+    ...change.add,
+    ...setSysctls(Object.fromEntries(filters)),
+    ...tables,
   ];
-  return steps.filter(hasContent);
+  return [
+    { namespace, operations: change.deleteReplaced },
+    { namespace: undefined, operations: change.createFromNode },
+    { namespace, operations: inSandbox },
+    { namespace, operations: change.remove },
+  ].filter(({ operations }) => !isEmpty(operations));
 }
 
-function hasContent(step: NetworkStep): boolean {
-  switch (step.kind) {
-    case 'ip':
-    case 'bridge':
-      return step.lines.length > 0;
-    case 'nft':
-      return step.text !== '';
-    case 'sysctl':
-      return Object.keys(step.settings).length > 0;
-    case 'delete-flows':
-      return step.addresses.length > 0;
-    case 'forward-ipv6':
-      return true;
-  }
+/** No operation if there are no settings. */
+export function setSysctls(settings: Readonly<Record<string, string>>): Operation[] {
+  return isEmpty(Object.keys(settings)) ? [] : [{ kind: 'set-sysctls', settings }];
+}
+
+function isEmpty(list: readonly unknown[]): boolean {
+  return list.length === 0;
 }

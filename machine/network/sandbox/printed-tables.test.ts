@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import type { RunCommand } from '../command.ts';
 import { NetworkExecutor } from '../executor.ts';
-import type { NftTable } from './nft-table.ts';
+import type { Operation } from '../kernel/operations.ts';
+import { ModelKernel } from '../kernel/testing/model-kernel.ts';
+import { type NftTable, renderTable } from './nft-table.ts';
 import { describeVerification, Reconciler } from './reconciler.ts';
-import { ModelKernel } from './testing/model-kernel.ts';
 
 function tableOf(rule: string, ...ports: readonly string[]): NftTable {
   const elements = new Map(ports.map((port) => [port, '']));
@@ -16,21 +17,16 @@ function tableOf(rule: string, ...ports: readonly string[]): NftTable {
 /** An `nft` that prints rules in capitals, and so never as they were written. */
 class Bench {
   desired = tableOf('drop', '80');
-  readonly writes: string[] = [];
   onCommand = (): void => undefined;
-  readonly #kernel = new ModelKernel();
+  readonly kernel = Object.assign(new ModelKernel(), { onApplied: () => this.onCommand() });
 
-  readonly #run: RunCommand = async (program, [verb], text) => {
-    if (program === 'ip') return { code: 0, stdout: '', stderr: '' };
+  readonly #run: RunCommand = async (...call) => {
     this.onCommand();
-    if (verb === 'list') return { code: 0, stdout: this.#list(), stderr: '' };
-    this.writes.push(text);
-    try {
-      this.change(text);
-      return { code: 0, stdout: '', stderr: '' };
-    } catch (error) {
-      return { code: 1, stdout: '', stderr: String(error) };
-    }
+    const result = await this.kernel.run(...call);
+    return {
+      ...result,
+      stdout: result.stdout.replace(/drop|accept/, (rule) => rule.toUpperCase()),
+    };
   };
 
   readonly reconciler = new Reconciler(
@@ -42,7 +38,8 @@ class Bench {
     },
     {
       run: this.#run,
-      executor: new NetworkExecutor({ netnsDirectory: '/ns' }, { run: this.#run }),
+      kernel: this.kernel,
+      executor: new NetworkExecutor(this),
     },
   );
 
@@ -51,20 +48,21 @@ class Bench {
   }
 
   get actual(): NftTable | undefined {
-    return this.#kernel.observed([this.desired]).tables[0];
+    return this.kernel.namespace(undefined).table(this.desired);
   }
 
-  change(text: string): void {
-    this.#kernel.run([{ kind: 'nft', namespace: undefined, text }]);
+  change(operation: Operation): void {
+    this.kernel.namespace(undefined).apply(operation);
   }
+}
 
-  #list(): string {
-    if (this.actual === undefined) return '';
-    const ports = [...(this.actual.maps.get('ports')?.elements.keys() ?? [])];
-    const set = `\tset ports {\n\t\ttype inet_service\n\t\telements = { ${ports.join(', ')} }\n\t}`;
-    const rules = this.actual.hooks.get('in')?.join('\n').toUpperCase();
-    return `table ip t {\n${set}\n\tchain in {\n${rules}\n\t}\n}\n`;
-  }
+const deletion: Operation = {
+  kind: 'change-tables',
+  changes: [{ kind: 'delete-table', table: tableOf('') }],
+};
+
+function replacement(rule: string, ...ports: readonly string[]): Operation {
+  return { kind: 'write-tables', text: renderTable(tableOf(rule, ...ports)) };
 }
 
 test('printed tables: one more element → only that is written, once', async () => {
@@ -73,17 +71,17 @@ test('printed tables: one more element → only that is written, once', async ()
   bench.desired = tableOf('drop', '80', '81');
   await Promise.all([bench.reconciler.change(), bench.reconciler.change()]);
   assert.equal(await bench.verify(), '');
-  assert.deepEqual(bench.writes.slice(1), ['add element ip t ports { 81 }\n']);
+  assert.deepEqual(bench.kernel.applied.slice(1), ['add element ip t ports { 81 }']);
 });
 
 test('printed tables: changed by another program → reported once and repaired', async () => {
   const bench = new Bench();
   await bench.reconciler.change();
   for (const [damage, fault] of [
-    ['delete table ip t', 'missing nft table ip t'],
-    ['add rule ip t in accept', 'wrong nft table ip t'],
-    ['add element ip t ports { 22 }', 'extra nft element ip t ports 22'],
-    ['delete element ip t ports { 80 }', 'missing nft element ip t ports 80'],
+    [deletion, 'missing nft table ip t'],
+    [replacement('accept', '80'), 'wrong nft table ip t'],
+    [replacement('drop', '80', '22'), 'extra nft element ip t ports 22'],
+    [replacement('drop'), 'missing nft element ip t ports 80'],
   ] as const) {
     bench.change(damage);
     assert.deepEqual([await bench.verify(), await bench.verify()], [`repaired: ${fault}`, '']);
@@ -94,7 +92,7 @@ test('printed tables: changed by another program → reported once and repaired'
 test('printed tables: a change refers to something that is gone → whole table written', async () => {
   const bench = new Bench();
   await bench.reconciler.change();
-  bench.change('delete table ip t');
+  bench.change(deletion);
   bench.desired = tableOf('drop', '81');
   await bench.reconciler.change();
   assert.deepEqual(bench.actual, bench.desired);
@@ -119,7 +117,7 @@ test('printed tables: desired state changes during each command → no fault, ne
 
 test('printed tables: flushed right after the write → unavailable, then written again', async () => {
   const bench = new Bench();
-  bench.onCommand = () => bench.change('delete table ip t');
+  bench.onCommand = () => bench.change(deletion);
   await assert.rejects(bench.reconciler.change(), (error) => isShoalError(error, 'unavailable'));
   bench.onCommand = () => {};
   assert.equal(await bench.verify(), '');

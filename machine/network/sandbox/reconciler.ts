@@ -8,6 +8,7 @@ import { Limiter } from '#lib/limiter';
 import { renderDifferences } from '#proto/model/mesh/verification';
 import type { RunCommand } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
 import { type Desired, isDevice, isPart, isRemoval, type Part } from './desired.ts';
 import { KernelReader, type KernelReaderOptions } from './kernel-reader.ts';
@@ -37,6 +38,7 @@ export interface WriteResult {
 
 export interface KernelDeps {
   readonly run: RunCommand;
+  readonly kernel: Kernel;
   readonly executor: NetworkExecutor;
 }
 
@@ -184,12 +186,14 @@ export class Reconciler {
       if (backends === undefined) return [];
       const before = this.#backends.get(namespace) ?? [];
       const addresses = [...before].filter((address) => !backends.has(address));
-      return addresses.length === 0 ? [] : [{ kind: 'delete-flows', namespace, addresses }];
+      return addresses.length === 0
+        ? []
+        : [{ namespace, operations: [{ kind: 'delete-flows', addresses }] }];
     });
   }
 
   #newReader(): KernelReader {
-    return new KernelReader(this.#options, this.#deps.run);
+    return new KernelReader(this.#options, this.#deps);
   }
 }
 

@@ -1,15 +1,12 @@
 /**
- * Represents the state of a routing namespace as texts that can be compared: links, addresses,
- * routes, neighbours, tunnel entries and rules. The texts have the form that `ip` and `bridge`
- * accept.
+ * Represents the state of a routing namespace so that it can be compared: links, addresses, routes,
+ * neighbours, tunnel entries and rules. The key of an entry identifies it, and names it in reports.
  */
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { describeRoute, describeRule } from '../kernel/describe.ts';
+import type { Address, Neighbour, Route, Rule, TunnelEntry, Vxlan } from '../kernel/objects.ts';
 
-export interface Tunnel {
-  readonly vni: number;
-  readonly port: number;
-  /** The node's own tunnel address. */
-  readonly local: string;
+export interface Tunnel extends Vxlan {
   readonly hardware: string;
 }
 
@@ -48,32 +45,68 @@ export interface LinkState {
 
 export interface SandboxState {
   readonly links: ReadonlyMap<string, LinkState>;
-  /** `DEVICE ADDRESS/LENGTH` */
-  readonly addresses: ReadonlySet<string>;
-  /**
-   * From `DESTINATION` or `DESTINATION table N` to `via X dev D onlink`, `dev D`, `local dev D` or
-   * `unreachable`. The default route is `default` for IPv4 and `::/0` for IPv6.
-   */
-  readonly routes: ReadonlyMap<string, string>;
-  /** From `ADDRESS dev D` to the hardware address. Unused entries are harmless and stay. */
-  readonly neighbours: ReadonlyMap<string, string>;
-  /** `HARDWARE dev D dst ADDRESS` */
-  readonly tunnels: ReadonlySet<string>;
-  /** `fwmark MARK[/MASK] lookup TABLE` or `from ADDRESS lookup TABLE pref N` */
-  readonly rules: ReadonlySet<string>;
-  /** The same for IPv6. */
-  readonly rules6: ReadonlySet<string>;
+  readonly addresses: ReadonlyMap<string, Address>;
+  readonly routes: ReadonlyMap<string, Route>;
+  /** Unused entries are harmless and stay. */
+  readonly neighbours: ReadonlyMap<string, Neighbour>;
+  readonly tunnels: ReadonlyMap<string, TunnelEntry>;
+  readonly rules: ReadonlyMap<string, Rule>;
 }
 
 export const emptyState: SandboxState = {
   links: new Map(),
-  addresses: new Set(),
+  addresses: new Map(),
   routes: new Map(),
   neighbours: new Map(),
-  tunnels: new Set(),
-  rules: new Set(),
-  rules6: new Set(),
+  tunnels: new Map(),
+  rules: new Map(),
 };
+
+/** Of two entries with the same key, the later one counts. */
+function indexBy<T>(keyOf: (entry: T) => string): (entries: Iterable<T>) => Map<string, T> {
+  return (entries) => {
+    const index = new Map<string, T>();
+    for (const entry of entries) index.set(keyOf(entry), entry);
+    return index;
+  };
+}
+
+export const indexAddresses = indexBy<Address>(({ device, address }) => `${device} ${address}`);
+export const indexRoutes = indexBy<Route>(({ destination, table, metric }) =>
+  table === undefined && metric === undefined
+    ? destination
+    : describeRoute({ destination, table, metric }),
+);
+export const indexNeighbours = indexBy<Neighbour>(
+  (entry) => `${entry.address} dev ${entry.device}`,
+);
+export const indexTunnels = indexBy<TunnelEntry>(
+  ({ hardware, device, address }) => `${hardware} dev ${device} dst ${address}`,
+);
+export const indexRules = indexBy<Rule>(
+  (rule) => `${rule.family === 6 ? 'IPv6 rule' : 'rule'} ${describeRule(rule)}`,
+);
+
+/** A state while it is put together. */
+export interface Entries {
+  readonly links: Map<string, LinkState>;
+  readonly addresses: Address[];
+  readonly routes: Route[];
+  readonly neighbours: Neighbour[];
+  readonly tunnels: TunnelEntry[];
+  readonly rules: Rule[];
+}
+
+export function indexEntries(entries: Entries): SandboxState {
+  return {
+    links: entries.links,
+    addresses: indexAddresses(entries.addresses),
+    routes: indexRoutes(entries.routes),
+    neighbours: indexNeighbours(entries.neighbours),
+    tunnels: indexTunnels(entries.tunnels),
+    rules: indexRules(entries.rules),
+  };
+}
 
 /** An IPv6 address has many spellings; the kernel prints only this one. */
 export function canonicalIp(address: string): string {
@@ -93,23 +126,17 @@ export function entriesWhere<V>(
   return found;
 }
 
-/** The device in an entry; undefined for an entry without one. */
-export function deviceOf(text: string): string | undefined {
-  return /(?:^| )dev (\S+)/.exec(text)?.[1];
-}
-
 /** The state without these links and everything that depends on them. */
 export function withoutLinks(state: SandboxState, names: ReadonlySet<string>): SandboxState {
   if (names.size === 0) return state;
-  const isLeft = (device: string | undefined): boolean =>
-    device === undefined || !names.has(device);
+  const left = <T extends Pick<Route, 'device'>>(entries: ReadonlyMap<string, T>) =>
+    new Map(entriesWhere(entries, (_, { device }) => device === undefined || !names.has(device)));
   return {
-    links: new Map([...state.links].filter(([name]) => isLeft(name))),
-    addresses: new Set([...state.addresses].filter((text) => isLeft(text.split(' ')[0]))),
-    routes: new Map([...state.routes].filter(([, nextHop]) => isLeft(deviceOf(nextHop)))),
-    neighbours: new Map([...state.neighbours].filter(([key]) => isLeft(deviceOf(key)))),
-    tunnels: new Set([...state.tunnels].filter((text) => isLeft(deviceOf(text)))),
+    links: new Map([...state.links].filter(([name]) => !names.has(name))),
+    addresses: left(state.addresses),
+    routes: left(state.routes),
+    neighbours: left(state.neighbours),
+    tunnels: left(state.tunnels),
     rules: state.rules,
-    rules6: state.rules6,
   };
 }

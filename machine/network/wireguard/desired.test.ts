@@ -8,6 +8,7 @@ import { keepNoLink } from '../sandbox/difference.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
 import { emptyState } from '../sandbox/state.ts';
 import { planChanges } from '../sandbox/testing/plans.ts';
+import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import { desiredWireguard, renderConfig, wireguardRules } from './desired.ts';
 import { wireguardNumberMax } from './numbers.ts';
 
@@ -149,9 +150,7 @@ test('overlay: encrypted → tunnels between the mesh addresses, port 4790', () 
   const options = { nodeId: 'a', tunnelPort: 4789 };
   const nothing = { state: emptyState, tables: [] };
   const desired = must(desiredOverlay(secret, [], new Set(), options), 'the node is in the table');
-  const text = planChanges(nothing, desired, 'S', keepNoLink)
-    .flatMap((step) => ('lines' in step ? step.lines : []))
-    .join('\n');
+  const text = renderSteps(planChanges(nothing, desired, 'S', keepNoLink));
   assert.match(text, /type vxlan id 4097 dstport 4790 local 169\.254\.2\.1 nolearning/);
   assert.match(text, /fdb replace 02:76:00:00:00:02 dev vx4097 dst 169\.254\.2\.2 self permanent/);
   assert.ok(!text.includes('192.0.2.'), text);

@@ -11,7 +11,7 @@ import { isWireguardKey } from '#proto/model/wireguard';
 import { ownNode } from '../overlay/desired.ts';
 import type { Part } from '../sandbox/desired.ts';
 import type { NftTable } from '../sandbox/nft-table.ts';
-import { deviceOf } from '../sandbox/state.ts';
+import { indexAddresses, indexRoutes } from '../sandbox/state.ts';
 import {
   wireguardAddress,
   wireguardNumberMax,
@@ -96,10 +96,10 @@ export function wireguardPart({ address, mtu, peers }: DesiredWireguard, link: s
   return {
     namespace: undefined,
     links: new Map([[link, { isUp: true, mtu }]]),
-    addresses: new Set([`${link} ${address}/32`]),
-    routes: new Map(peers.map((peer) => [peer.address, `dev ${link}`])),
-    ownsRoute: (nextHop) => deviceOf(nextHop) === link,
-    ownsAddress: (text) => text.startsWith(`${link} `) && !text.includes(' fe80:'),
+    addresses: indexAddresses([{ device: link, address: `${address}/32` }]),
+    routes: indexRoutes(peers.map((peer) => ({ destination: peer.address, device: link }))),
+    ownsRoute: ({ device }) => device === link,
+    ownsAddress: (each) => each.device === link && !each.address.startsWith('fe80:'),
   };
 }
 

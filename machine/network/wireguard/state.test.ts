@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { describePart, planPart } from '../sandbox/plan.ts';
-import { emptyState, type SandboxState } from '../sandbox/state.ts';
+import { emptyState, indexAddresses, indexRoutes, type SandboxState } from '../sandbox/state.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
 import { wireguardPart } from './desired.ts';
 import { describeDevice, parseDump } from './state.ts';
@@ -29,8 +29,10 @@ function stateOf(isUp: boolean, addresses: string[], routes: string[]): SandboxS
   return {
     ...emptyState,
     links: new Map([[link, { isUp, mtu: 1420 }]]),
-    addresses: new Set([...addresses, 'fe80::1/64'].map((address) => `${link} ${address}`)),
-    routes: new Map(routes.map((route) => [route, `dev ${link}`])),
+    addresses: indexAddresses(
+      [...addresses, 'fe80::1/64'].map((address) => ({ device: link, address })),
+    ),
+    routes: indexRoutes(routes.map((destination) => ({ destination, device: link }))),
   };
 }
 
@@ -77,14 +79,14 @@ test('wireguard state: parts missing or wrong → named', () => {
   ]);
 });
 
-test('wireguard state: lines for ip → add missing parts, delete others', () => {
+test('wireguard state: operations → add missing parts, delete others', () => {
   const observed = stateOf(true, ['169.254.2.7/32'], ['169.254.2.2', '169.254.2.9']);
   assert.equal(
     renderSteps(planPart(wireguardPart(desired, link), observed).steps),
-    `[node] ip
+    `[node]
 address replace 169.254.2.1/32 dev shoal-wg
 route replace 169.254.2.3 dev shoal-wg
-[node] ip
+[node]
 route delete 169.254.2.9 dev shoal-wg
 address delete 169.254.2.7/32 dev shoal-wg`,
   );

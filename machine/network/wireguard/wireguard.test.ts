@@ -6,6 +6,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { createNetworkTable, createTableNode } from '#proto/gen/shoal';
 import { NetworkExecutor } from '../executor.ts';
+import { wireguardRules } from './desired.ts';
 import { WireguardKey } from './key.ts';
 import { wireguardNumberMax } from './numbers.ts';
 import type { WireguardMode } from './probe.ts';
@@ -51,7 +52,8 @@ function bench(mode: WireguardMode = { kind: 'kernel' }, own: 'a' | 'b' = 'a') {
     {
       run: node.run,
       startDetached: async () => assert.fail('the kernel needs no program'),
-      executor: new NetworkExecutor({ netnsDirectory: '/nowhere' }, { run: node.run }),
+      executor: new NetworkExecutor(node),
+      kernel: node.kernel,
       tables: {
         table: (id) => state.tables.find(({ networkId }) => networkId === id),
         tables: () => state.tables,
@@ -83,6 +85,7 @@ test('wireguard: node claims a peer’s key → the peer stays, also after a res
   await wireguard.change();
   assert.equal(allowed(), '169.254.2.3/32');
   const restarted = bench();
+  restarted.node.makeLink();
   restarted.node.device = node.device;
   restarted.state.tables = stolen;
   await restarted.wireguard.change();
@@ -129,15 +132,18 @@ test('wireguard: nodes join and leave → peers and routes follow, handshakes on
   state.tables = [tableOf('a')];
   await wireguard.change();
   assert.equal(node.device?.peers.size, 0);
-  assert.deepEqual([...node.routes], []);
+  assert.deepEqual([...node.own.state.routes], []);
   assert.equal(await wireguard.verify(), '');
 });
 
 test('wireguard: changed by hand → reported and repaired; new handshakes where keys were lost', async () => {
   const { node, state, wireguard } = bench();
   await wireguard.change();
-  node.hasRules = false;
-  node.routes.clear();
+  node.own.apply({
+    kind: 'change-tables',
+    changes: [{ kind: 'delete-table', table: wireguardRules(link) }],
+  });
+  node.own.state = { ...node.own.state, routes: new Map() };
   assert.equal(
     await wireguard.verify(),
     `repaired: missing nft table inet shoal_wg\nrepaired: missing route 169.254.2.2 dev ${link}`,
@@ -160,7 +166,8 @@ test('wireguard: interface of an earlier run → kept without new handshakes; ot
   assert.equal(state.handshakes.length, 1, 'it had no key');
   assert.ok(!node.changes.includes('link add'));
   const next = bench();
-  Object.assign(next.node, { device: node.device, isUp: true, hasRules: true });
+  next.node.own.state = node.own.state;
+  next.node.device = node.device;
   await next.wireguard.change();
   assert.deepEqual(next.state.handshakes, []);
 });

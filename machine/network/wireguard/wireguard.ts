@@ -10,13 +10,14 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { RunCommand, StartDetached } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Operation } from '../kernel/operations.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import { ownNode } from '../overlay/desired.ts';
 import type { Desired, Device } from '../sandbox/desired.ts';
 import { observeNodeLink } from '../sandbox/observe.ts';
 import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
 import type { NetworkTablesView } from '../table-source.ts';
-import type { NetworkStep } from '../types.ts';
 import {
   type DesiredWireguard,
   desiredWireguard,
@@ -60,6 +61,7 @@ export interface WireguardOptions {
 export interface NodeWireguardDeps {
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
+  readonly kernel: Kernel;
   readonly executor: NetworkExecutor;
   readonly tables: NetworkTablesView;
   readonly openProbe: OpenProbe;
@@ -224,7 +226,7 @@ export class NodeWireguard {
       faults: async () => {
         const device = await observeDevice(run, link);
         if (device !== undefined) return describeDevice(device, desired, publicKey, link);
-        const exists = (await observeNodeLink(run, link)).links.has(link);
+        const exists = (await observeNodeLink(this.#deps.kernel, link)).links.has(link);
         return exists ? [`no program answers for WireGuard interface ${link}`] : [];
       },
       apply: async () => {
@@ -255,20 +257,16 @@ export class NodeWireguard {
   async #makeLink(): Promise<void> {
     const { link, mode } = this.#options;
     await this.#program.stop();
-    await this.#submit(deletion(link));
+    await this.#submit({ kind: 'delete-link', name: link });
     if (mode.kind === 'program') await this.#program.start();
-    else {
-      const lines = [`link add ${link} type wireguard`];
-      await this.#submit({ kind: 'ip', namespace: undefined, lines });
-    }
+    else await this.#submit({ kind: 'add-link', name: link, type: { kind: 'wireguard' } });
   }
 
-  /** `wg` reads only files. The shell makes one of its input, so no argument contains the key. */
+  /** The configuration goes to the standard input, so that no argument contains the key. */
   async #configure(desired: DesiredWireguard): Promise<void> {
     const { link, key } = this.#options;
-    const script = `cat | wg syncconf ${link} /dev/stdin`;
     const text = renderConfig(desired, key?.reveal() ?? '');
-    const { code, stderr } = await this.#deps.run('sh', ['-c', script], text);
+    const { code, stderr } = await this.#deps.run('wg', ['syncconf', link, '/dev/stdin'], text);
     if (code === 0) return;
     const reason = stderr.trim().split('\n')[0] || `exit code ${code}`;
     throw new ShoalError('internal', `WireGuard refuses its configuration: ${reason}`);
@@ -290,8 +288,10 @@ export class NodeWireguard {
     this.#deps.clock.schedule(handshakeMs, () => probe.close());
   }
 
-  #submit(step: NetworkStep): Promise<void> {
-    return this.#deps.executor.submit('wireguard', [step]);
+  #submit(operation: Operation): Promise<void> {
+    return this.#deps.executor.submit('wireguard', [
+      { namespace: undefined, operations: [operation] },
+    ]);
   }
 
   async #watchRound(): Promise<number> {
@@ -309,8 +309,4 @@ export class NodeWireguard {
     this.#isWatching = this.#isUp;
     return this.#deps.clock.now() + (this.#isWatching ? programPeriodMs : idlePeriodMs);
   }
-}
-
-function deletion(link: string): NetworkStep {
-  return { kind: 'ip', namespace: undefined, lines: [`link delete ${link}`] };
 }

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
-import { killedCode, type RunCommand } from '#machine/network/command-shell';
+import { killedCode, type RunCommand } from '#machine/network/command';
 import { readFirewalls } from '#machine/network/firewall/firewall';
 import { hostLink } from '#machine/network/names';
 import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';

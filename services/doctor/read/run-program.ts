@@ -1,6 +1,6 @@
 /** Runs a program of the machine, for commands that end soon after. */
 import { execFile } from 'node:child_process';
-import { killedCode, type RunCommand } from '#machine/network/command-shell';
+import { killedCode, type RunCommand } from '#machine/network/command';
 
 const deadlineMs = 20_000;
 /** A ruleset with long lists of blocked addresses. */

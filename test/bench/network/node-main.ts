@@ -12,8 +12,9 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { readProcNet } from '#lib/linux/kernel-files';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
-import { runCommand, startDetached, watchCommand } from '#machine/network/command';
+import { runCommand, startDetached } from '#machine/network/command';
 import { ContainerNetworks } from '#machine/network/container-networks';
+import { openKernel } from '#machine/network/kernel/open';
 import { openProbe } from '#machine/network/mesh/probe-socket';
 import { type ProbeReport, probeNetwork } from '#machine/network/probe/probe';
 import { NodeResolver } from '#machine/network/resolver/node-resolver';
@@ -79,8 +80,8 @@ class NodeAgent {
       {
         ...deps,
         run: runCommand,
+        kernel: openKernel(place, { run: runCommand }),
         startDetached,
-        watchCommand,
         readProcNet,
         openProbe,
         tables: {

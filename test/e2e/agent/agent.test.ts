@@ -48,6 +48,7 @@ import {
 import { durationOfMs } from '#proto/model/time';
 import type { Fixture } from '../runtime/support.ts';
 import { createFixture, image, load, skipReason, until } from '../runtime/support.ts';
+import { kernelIn } from './fake-hosts.ts';
 
 const options = { skip: skipReason() ?? false, timeout: 300_000 };
 const prefix = `sa${process.pid}-`;
@@ -82,6 +83,7 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
   machine ??= await openBareMachine(places, {
     ...shared,
     runtime,
+    kernel: kernelIn(host),
     readResolvConf: () => '',
     startDetached: (program, args) =>
       startDetached('nsenter', [`--net=/run/netns/${host}`, program, ...args]),

@@ -10,6 +10,8 @@ import { systemRandom } from '#lib/random';
 import type { RunCommand } from '#machine/network/command';
 import { runCommand, startDetached } from '#machine/network/command';
 import { ContainerNetworks } from '#machine/network/container-networks';
+import type { Kernel } from '#machine/network/kernel/kernel';
+import { openKernel } from '#machine/network/kernel/open';
 import type { OpenProbe } from '#machine/network/mesh/prober';
 import type { NetworkTable } from '#proto/gen/shoal';
 
@@ -26,12 +28,23 @@ export async function must(program: string, args: readonly string[], input = '')
   return result.stdout;
 }
 
-/** Runs the agent's programs and netlink requests in the namespace of a fake node. */
+/** Runs the agent's programs in the namespace of a fake node. */
 export function runIn(netns: string): RunCommand {
   const path = `${netnsDirectory}/${netns}`;
-  const run: RunCommand = (program, args, input) =>
+  return (program, args, input) =>
     runCommand('nsenter', [`--net=${path}`, program, ...args], input);
-  return Object.assign(run, { netlink: runCommand.netlink?.inside(path) });
+}
+
+export const realKernel: Kernel = openKernel({ netnsDirectory }, { run: runCommand });
+
+/** The kernel of a fake node, whose own namespace is `netns`. */
+export function kernelIn(netns: string): Kernel {
+  return {
+    apply: (namespace, operations) => realKernel.apply(namespace ?? netns, operations),
+    read: (namespace) => realKernel.read(namespace ?? netns),
+    watch: (namespace, onEvent) => realKernel.watch(namespace ?? netns, onEvent),
+    openSocket: (namespace, address) => realKernel.openSocket(namespace ?? netns, address),
+  };
 }
 
 export async function ipIn(netns: string, ...lines: readonly string[]): Promise<void> {
@@ -142,6 +155,7 @@ export class Host {
       },
       {
         run: this.run,
+        kernel: kernelIn(this.netns),
         startDetached: (program, args) =>
           startDetached('nsenter', [`--net=${netnsDirectory}/${this.netns}`, program, ...args]),
         readProcNet: async (name) => (await this.run('cat', [`/proc/net/${name}`], '')).stdout,

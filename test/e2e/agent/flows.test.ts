@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { type RunCommand, runCommand } from '#machine/network/command';
-import { NetworkExecutor } from '#machine/network/executor';
+import { runCommand } from '#machine/network/command';
+import { openKernel } from '#machine/network/kernel/open';
 import { must, netnsDirectory, prefix } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -37,44 +37,35 @@ after(async () => {
   if (isRoot) await must('ip', ['netns', 'delete', netns]);
 });
 
-const noProgram: RunCommand = async (program) => assert.fail(`${program} was started`);
-const ways: Readonly<Record<string, RunCommand>> = {
-  netlink: Object.assign(noProgram, { netlink: runCommand.netlink }),
-  conntrack: (...args) => runCommand(...args),
-};
+const kernel = openKernel({ netnsDirectory }, { run: runCommand });
 
-for (const [way, run] of Object.entries(ways))
-  test(
-    `flows, by ${way}: addresses removed → only their entries deleted, including closed ones`,
-    options,
-    async () => {
-      await conntrack('-F');
-      await conntrack('-F', '-f', 'ipv6');
-      const open = ['-p', 'tcp', '--state', 'ESTABLISHED'];
-      await addFlow('10.0.1.51', '10.0.1.1', ['-p', 'udp']);
-      await addFlow('10.0.1.52', '10.0.1.2', open);
-      await addFlow('10.0.1.53', '10.0.1.3', ['-p', 'tcp', '--state', 'TIME_WAIT']);
-      await addFlow('10.0.1.54', '10.0.1.9', open);
-      await addFlow('fd00::51', 'fd00::1:0:a:0:1', ['-p', 'udp']);
-      await addFlow('fd00::52', 'fd00::9', open);
-      // 10.0.1.4 is removed but is only the client here: the entry belongs to its backend and stays.
-      await addFlow('10.0.1.4', '10.0.1.8', ['-p', 'udp']);
-      const executor = new NetworkExecutor({ netnsDirectory }, { run });
-      await addFlow('10.0.1.55', '10.0.1.5', open);
-      await addFlow('10.0.1.5', '10.0.1.3', open);
-      const others = (await flowBackends()).filter((address) => address !== '10.0.1.5');
-      await executor.submit('test', [
-        { kind: 'delete-flows', namespace: netns, addresses: ['10.0.1.5'] },
-      ]);
-      assert.deepEqual(await flowBackends(), others);
-      const last = [1, 2, 3, 4];
-      await executor.submit('test', [
-        {
-          kind: 'delete-flows',
-          namespace: netns,
-          addresses: last.flatMap((each) => [`10.0.1.${each}`, `fd00:0:0:1:0:a:0:${each}`]),
-        },
-      ]);
-      assert.deepEqual(await flowBackends(), ['10.0.1.8', '10.0.1.9', 'fd00::9']);
-    },
-  );
+test(
+  'flows: addresses removed → only their entries deleted, including closed ones',
+  options,
+  async () => {
+    await conntrack('-F');
+    await conntrack('-F', '-f', 'ipv6');
+    const open = ['-p', 'tcp', '--state', 'ESTABLISHED'];
+    await addFlow('10.0.1.51', '10.0.1.1', ['-p', 'udp']);
+    await addFlow('10.0.1.52', '10.0.1.2', open);
+    await addFlow('10.0.1.53', '10.0.1.3', ['-p', 'tcp', '--state', 'TIME_WAIT']);
+    await addFlow('10.0.1.54', '10.0.1.9', open);
+    await addFlow('fd00::51', 'fd00::1:0:a:0:1', ['-p', 'udp']);
+    await addFlow('fd00::52', 'fd00::9', open);
+    // 10.0.1.4 is removed but is only the client here: the entry belongs to its backend and stays.
+    await addFlow('10.0.1.4', '10.0.1.8', ['-p', 'udp']);
+    await addFlow('10.0.1.55', '10.0.1.5', open);
+    await addFlow('10.0.1.5', '10.0.1.3', open);
+    const others = (await flowBackends()).filter((address) => address !== '10.0.1.5');
+    await kernel.apply(netns, [{ kind: 'delete-flows', addresses: ['10.0.1.5'] }]);
+    assert.deepEqual(await flowBackends(), others);
+    const last = [1, 2, 3, 4];
+    await kernel.apply(netns, [
+      {
+        kind: 'delete-flows',
+        addresses: last.flatMap((each) => [`10.0.1.${each}`, `fd00:0:0:1:0:a:0:${each}`]),
+      },
+    ]);
+    assert.deepEqual(await flowBackends(), ['10.0.1.8', '10.0.1.9', 'fd00::9']);
+  },
+);

@@ -1,107 +1,179 @@
 /**
- * Makes the same changes by netlink in one namespace and by `ip` and `nft` in another, and compares
- * what these programs then show. Needs root.
+ * The contract of `Kernel`. The same operations run by netlink, by `ip` and `nft`, and in the model
+ * of the unit tests. What the programs then show, and what `read` reports, must be equal. Needs root.
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { systemClock } from '#lib/clock';
-import { type RunCommand, runCommand } from '#machine/network/command';
-import { NetworkExecutor } from '#machine/network/executor';
-import { createRelay, operations } from '#machine/network/netlink/relay';
+import { runCommand } from '#machine/network/command';
+import type { Kernel } from '#machine/network/kernel/kernel';
+import { localTable, type Route, type Rule } from '#machine/network/kernel/objects';
+import { loopbackUp, type Operation } from '#machine/network/kernel/operations';
+import { commandKernel } from '#machine/network/kernel/testing/command-kernel';
+import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
+import { listTable } from '#machine/network/observe';
 import { planDns } from '#machine/network/resolver/render-dns';
-import { balanceRules } from '#machine/network/sandbox/balancer';
-import type { NetworkStep } from '#machine/network/types';
-import { must, netnsDirectory, prefix, removeHosts } from './fake-hosts.ts';
+import { balanceTarget } from '#machine/network/sandbox/balancer';
+import { difference } from '#machine/network/sandbox/difference';
+import {
+  describeChange,
+  type NftMap,
+  type NftTable,
+  parseTable,
+  planTables,
+  targetPrefix,
+} from '#machine/network/sandbox/nft-table';
+import { observeSandbox } from '#machine/network/sandbox/observe';
+import { must, netnsDirectory, prefix, realKernel, removeHosts } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;
 const options = { skip: isRoot ? false : 'needs root', timeout: 300_000 };
 const [direct, reference] = [`${prefix}-a`, `${prefix}-b`] as const;
+const model = new ModelKernel();
+const kernels = [
+  [realKernel, direct],
+  [commandKernel(runCommand, netnsDirectory), reference],
+  [model, direct],
+] as const;
 
-const executorOf = (run: RunCommand): NetworkExecutor =>
-  new NetworkExecutor({ netnsDirectory }, { run });
-const noProgram: RunCommand = async (program, _, input) => assert.fail(`${program} got ${input}`);
-const byNetlink = executorOf(Object.assign(noProgram, { netlink: runCommand.netlink }));
-const byPrograms = executorOf((...args) => runCommand(...args));
-
-type Plan = (namespace: string) => NetworkStep[];
-
-function ip(...lines: readonly string[]): Plan {
-  return (namespace) => [
-    { kind: 'ip', namespace, lines: lines.map((line) => line.replace('PEER', `${namespace}p`)) },
-  ];
-}
-
-function nft(...lines: readonly string[]): Plan {
-  return (namespace) => [{ kind: 'nft', namespace, text: `${lines.join('\n')}\n` }];
-}
-
-function veth(number: number): string[] {
-  const peer = `peer name eth${number} mtu 1400 address 02:00:00:00:00:0${number} netns PEER`;
-  return [
-    `link add v-${number} mtu 1400 type veth ${peer}`,
-    `link set v-${number} address 02:00:00:00:01:0${number}`,
-  ];
-}
-
-/** Without what the kernel changes by itself a moment later. */
+/** Without what the kernel chooses at random or changes by itself a moment later. */
 async function show(namespace: string): Promise<string> {
-  const script = `ip -d address; ip -d route; ip -6 -d route; ip neighbour show nud permanent | sort
+  const script = `ip -d address; ip -d route show table all | grep -v 'fe80::.*kernel\\|ff00::/8'
+    ip neighbour show nud permanent | sort; ip -d rule; ip -6 -d rule; bridge fdb | grep dst || true
     ip -n ${namespace}p -d link; nft list ruleset; cat /proc/sys/net/ipv4/conf/*/route_localnet`;
   const text = await must('nsenter', [`--net=${netnsDirectory}/${namespace}`, 'sh', '-ec', script]);
-  return text.replaceAll(namespace, '').replaceAll(/state \w+|NO-CARRIER,|linkdown /g, '');
+  const unstable = /state \w+|NO-CARRIER,|linkdown |\w+_timer +[\d.]+/g;
+  return text.replaceAll(namespace, '').replaceAll(unstable, '');
 }
 
-async function compare(plan: Plan): Promise<string> {
-  await byNetlink.submit('test', plan(direct));
-  await byPrograms.submit('test', plan(reference));
+/** `plan` gets the name of a second namespace. Resolves to what the programs show. */
+async function compare(plan: (other: string) => readonly Operation[]): Promise<string> {
+  for (const [kernel, namespace] of kernels) await kernel.apply(namespace, plan(`${namespace}p`));
   const [actual, expected] = await Promise.all([show(direct), show(reference)]);
   assert.equal(actual, expected);
+  for (const namespace of [direct, `${direct}p`]) {
+    for (const rules of ['marks', 'sources'] as const) {
+      const ownership = {
+        ownsDevice: (name: string) => /^(v-|eth)/.test(name),
+        ownsLoopback: true,
+        rules,
+      };
+      const [real, modelled] = await Promise.all(
+        [realKernel, model].map((kernel) => observeSandbox(kernel, namespace, ownership)),
+      );
+      assert.ok(real !== undefined && modelled !== undefined);
+      // `difference` wants every link up, so those that are down in the model must be reported.
+      const down = [...modelled.links].flatMap(([name, { isUp }]) =>
+        isUp ? [] : `link ${name} is down`,
+      );
+      assert.deepEqual(difference(real, modelled, namespace).descriptions, down);
+    }
+  }
   return actual;
 }
 
+const hardware = (number: number): string => `02:00:00:00:00:${`${number}`.padStart(2, '0')}`;
+const up = (name: string): Operation => ({ kind: 'set-link', name, isUp: true });
+const deleteLink = (name: string): Operation => ({ kind: 'delete-link', name });
+
+function veth(number: number, namespace: string): Operation {
+  const peer = { name: `eth${number}`, mtu: 1400, hardware: hardware(50 + number), namespace };
+  const own = { name: `v-${number}`, mtu: 1400, hardware: hardware(number) };
+  return { kind: 'add-link', ...own, type: { kind: 'veth', peer } };
+}
+
 before(async () => {
-  if (!isRoot) return;
-  const create: Plan = (name) => [
-    { kind: 'ip', namespace: undefined, lines: [`netns add ${name}`, `netns add ${name}p`] },
-  ];
-  await byPrograms.submit('test', create(reference));
-  await byNetlink.submit('test', create(direct));
+  for (const [kernel, name] of isRoot ? kernels : []) {
+    await kernel.apply(
+      undefined,
+      [name, `${name}p`].map((each) => ({ kind: 'add-namespace', name: each })),
+    );
+  }
 });
 after(() => (isRoot ? removeHosts() : undefined));
 
-test('netlink: links, addresses, routes, neighbours → as by ip', options, async () => {
-  const routes = [
-    '10.0.0.2 dev v-1',
-    'default via 10.0.0.2 dev v-1',
-    '10.1.0.0/16 via 10.9.9.9 dev v-1 onlink src 10.0.0.1',
-    'unreachable 10.2.0.0/16',
-    'unreachable fd02::/64',
-    'fd00::2/128 dev v-1',
-    '::/0 via fe80::1 dev v-1 onlink',
+test('kernel: links, addresses, routes, neighbours, rules → as by ip', options, async () => {
+  const device = 'v-1';
+  const routes: Route[] = [
+    { destination: '10.0.0.2', device },
+    { destination: 'default', via: '10.0.0.2', device },
+    { destination: '10.1.0.0/16', via: '10.9.9.9', device, isOnlink: true, source: '10.0.0.1' },
+    { destination: 'default', via: '10.0.0.2', device, table: 70_000 },
+    { destination: '224.0.0.0/4', device, metric: 2 ** 30 },
+    { destination: '10.2.0.0/16', type: 'unreachable' },
+    { destination: 'fd02::/64', type: 'unreachable' },
+    { destination: 'fd00::2', device },
+    { destination: '::/0', via: 'fe80::1', device, isOnlink: true },
+    { destination: '::1', type: 'local', device, table: localTable },
+    { destination: 'ff80::/9', type: 'multicast', device, table: localTable, metric: 7 },
   ];
-  await compare(
-    ip(
-      ...[1, 2, 3, 4].flatMap(veth),
-      'link set lo up',
-      'link set v-1 up',
-      'address replace 10.0.0.1/32 dev v-1',
-      'address replace fd00::1/64 dev v-1 nodad',
-      ...routes.map((route) => `route replace ${route}`),
-      ...['10.0.0.2', 'fd00::2'].map(
-        (to) => `neighbour replace ${to} dev v-1 lladdr 02:00:00:00:00:01 nud permanent`,
-      ),
+  const rules: Rule[] = [
+    { family: 4, mark: 0x100_0000, mask: 0xff00_0000, table: 70_000 },
+    { family: 6, mark: 0x100_0001, table: 100 },
+    { family: 4, source: '10.0.0.1', table: 7600, priority: 7600 },
+    { family: 6, source: 'fd00::1', table: 7600, priority: 7600 },
+  ];
+  const address = { device, address: '10.5.0.1/16' };
+  await compare((other) => [
+    ...[1, 2, 3, 4].map((number) => veth(number, other)),
+    loopbackUp,
+    { kind: 'set-link', name: device, mtu: 1300, hardware: hardware(9), group: 7, isUp: true },
+    { kind: 'replace-address', device, address: '10.0.0.1/32', hasBroadcast: true },
+    { kind: 'replace-address', device, address: 'fd00::1/64' },
+    { kind: 'replace-address', ...address, hasBroadcast: true, isLinkLocal: true },
+    ...routes.map((route): Operation => ({ kind: 'replace-route', ...route })),
+    ...rules.map((rule): Operation => ({ kind: 'add-rule', ...rule })),
+    ...['10.0.0.2', 'fd00::2'].map(
+      (to): Operation => ({
+        kind: 'replace-neighbour',
+        device,
+        address: to,
+        hardware: hardware(1),
+      }),
     ),
-  );
-  const deletions = routes.toReversed().map((route) => `route delete ${route}`);
-  const left = await compare(
-    ip('link delete v-2', 'link delete v-3', ...deletions, 'link delete v-4'),
-  );
+  ]);
+  const left = await compare(() => [
+    ...['v-2', 'v-3'].map(deleteLink),
+    ...routes.toReversed().map((route): Operation => ({ kind: 'delete-route', ...route })),
+    ...rules.map((rule): Operation => ({ kind: 'delete-rule', ...rule })),
+    { kind: 'delete-address', ...address },
+    deleteLink('v-4'),
+  ]);
   assert.deepEqual(left.match(/v-\d(?=@)/g), ['v-1']);
 });
 
-test('netlink: DNS rules of a container, written twice → as by nft', options, async () => {
-  const plan: Plan = (namespace) => planDns(namespace, 'lo');
-  assert.match(await compare((name) => [...plan(name), ...plan(name)]), /masquerade/);
+test('kernel: tunnels, bridges and macvlan links → as by ip and bridge', options, async () => {
+  const tunnel = (name: string, vni: number, local: string): Operation => {
+    const type = { kind: 'vxlan', vni, port: 4789, local } as const;
+    return { kind: 'add-link', name, mtu: 1350, hardware: hardware(vni), type };
+  };
+  const entry = (device: string, address: string) => ({ device, address, hardware: hardware(30) });
+  const macvlan = (name: string, number: number, namespace?: string): Operation => {
+    const type = { kind: 'macvlan', parent: 'v-1', mode: 'private' } as const;
+    return { kind: 'add-link', name, namespace, mtu: 1280, hardware: hardware(number), type };
+  };
+  await compare((other) => [
+    tunnel('v-x4', 20, '10.0.0.1'),
+    tunnel('v-x6', 21, 'fd00::1'),
+    { kind: 'replace-tunnel-entry', ...entry('v-x4', '10.0.0.7') },
+    { kind: 'replace-tunnel-entry', ...entry('v-x4', '10.0.0.8') },
+    { kind: 'replace-tunnel-entry', ...entry('v-x6', 'fd00::8'), hardware: hardware(31) },
+    { kind: 'add-link', name: 'v-br', mtu: 1400, hardware: hardware(22), type: { kind: 'bridge' } },
+    veth(7, other),
+    { kind: 'set-link', name: 'v-7', master: 'v-br' },
+    { kind: 'set-link', name: 'v-7', isIsolated: true },
+    macvlan('eth8', 23, other),
+    macvlan('v-m', 24),
+    { kind: 'set-link', name: 'v-m', macvlanMode: 'bridge' },
+  ]);
+  const shown = await compare(() => [
+    { kind: 'delete-tunnel-entry', ...entry('v-x4', '10.0.0.8') },
+  ]);
+  assert.deepEqual(shown.match(/dst \S+/g), ['dst fd00::8']);
+});
+
+test('kernel: DNS rules of a container, written twice → as by nft', options, async () => {
+  const operations = planDns('', 'lo').flatMap((step) => step.operations);
+  assert.match(await compare(() => [...operations, ...operations]), /masquerade/);
 });
 
 for (const [family, type, address] of [
@@ -110,81 +182,93 @@ for (const [family, type, address] of [
   ['ip', 'ipv4_addr', '10.0.0.'],
   ['ip6', 'ipv6_addr', 'fd00::'],
 ] as const) {
-  test(`netlink: balancers and elements, ${family} with ${type} → as by nft`, options, async () => {
-    const table = `${family} of_${type}`;
-    const prepare = nft(
-      `table ${table} {`,
-      `map vips { type ${type} : verdict; }`,
-      `map ports { type inet_service : ${type} . inet_service; }`,
-      `set bound { type ${type} . inet_proto . inet_service; }`,
-      '}',
-    );
-    await byPrograms.submit('test', [direct, reference].flatMap(prepare));
+  test(`kernel: balancers and elements, ${family} with ${type} → as by nft`, options, async () => {
     const backends = Array.from({ length: 200 }, (_, index) => `${address}${index + 1}`);
     const port = family === 'inet' ? {} : { port: { protocol: 'sctp', targetOf: () => 8080 } };
-    const rules = [true, false].flatMap((affinity) =>
-      balanceRules({ key: 'web', backends, affinity, ...port }),
-    );
-    const listed = await compare(
-      nft(
-        `add chain ${table} web`,
-        ...rules.map((rule) => `add rule ${table} web ${rule}`),
-        `add element ${table} vips { ${address}1 : goto web }`,
-        `add element ${table} ports { 80 : ${address}1 . 8080 }`,
-        `add element ${table} bound { ${address}1 . udp . 53 }`,
+    const contents = [
+      ['vips', `${type} : verdict`, `${address}1`, 'goto svc_true'],
+      ['ports', `inet_service : ${type} . inet_service`, '80', `${address}1 . 8080`],
+      ['bound', `${type} . inet_proto . inet_service`, `${address}1 . udp . 53`, ''],
+      ['marks', 'ether_addr : mark', hardware(1), '0x01000002'],
+      ['nodes', 'mark : ether_addr', '0x01000002', hardware(1)],
+    ] as const;
+    const tableOf = (isFull: boolean): NftTable => ({
+      family,
+      name: `of_${type}`,
+      hooks: new Map(),
+      maps: new Map(
+        contents.map(([name, types, key, value]): [string, NftMap] => [
+          name,
+          {
+            kind: value ? 'map' : 'set',
+            type: types,
+            elements: new Map(isFull ? [[key, value]] : []),
+          },
+        ]),
       ),
-    );
-    for (const rule of rules) assert.ok(listed.includes(rule), rule);
-    await compare(
-      nft(
-        `delete element ${table} vips { ${address}1 }`,
-        `flush map ${table} ports`,
-        `flush chain ${table} web`,
-        `delete chain ${table} web`,
+      targets: new Map(
+        (isFull ? [true, false] : []).map((affinity) => [
+          `svc_${affinity}`,
+          balanceTarget({ key: 'web', backends, affinity, ...port }),
+        ]),
       ),
-    );
+    });
+    let old: NftTable | undefined;
+    for (const table of [false, true, false].map(tableOf)) {
+      await compare(() => planTables([old], [table]));
+      for (const run of [runCommand, model.run]) {
+        const text = await listTable(run, `${netnsDirectory}/${direct}`, family, table.name);
+        assert.deepEqual(describeChange(parseTable(text, targetPrefix), table), []);
+      }
+      old = table;
+    }
   });
 }
 
+for (const [title, kernel] of Object.entries<Kernel>({ kernel: realKernel, model })) {
+  test(
+    `${title}: a change is refused → the error names it, and others go on`,
+    options,
+    async () => {
+      const apply = (...operations: readonly Operation[]) => kernel.apply(direct, operations);
+      const table = { family: 'ip', name: 'of_ipv4_addr' };
+      await apply(veth(5, `${direct}p`), veth(6, `${direct}p`));
+      await Promise.all([
+        assert.rejects(apply(up('absent')), { code: 'internal', message: /link set absent up/ }),
+        assert.rejects(apply(veth(6, `${direct}p`)), /link add v-6.*exists/),
+        apply(deleteLink('v-5'), deleteLink('absent'), {
+          kind: 'delete-route',
+          destination: '10.8.0.0/16',
+        }),
+        assert.rejects(
+          apply({
+            kind: 'change-tables',
+            changes: [
+              { kind: 'delete-table', table },
+              { kind: 'delete-chain', table, chain: 'absent' },
+            ],
+          }),
+          /delete chain ip of_ipv4_addr absent/,
+        ),
+      ]);
+      const names = (await kernel.read(`${direct}p`))?.links.map(({ name }) => name) ?? [];
+      assert.deepEqual([names.includes('eth5'), names.includes('eth6')], [false, true]);
+      const run = kernel === model ? model.run : runCommand;
+      assert.notEqual(await listTable(run, `${netnsDirectory}/${direct}`, 'ip', table.name), '');
+      await assert.rejects(kernel.apply(`${prefix}-absent`, [loopbackUp]), { code: 'internal' });
+      assert.equal(await kernel.read(`${prefix}-absent`), undefined);
+    },
+  );
+}
+
 test(
-  'netlink: kernel refuses a change → the program explains it, others go on',
+  'kernel: one of several links cannot be deleted → only its caller fails',
   options,
   async () => {
-    const executor = executorOf(runCommand);
-    const submit = (owner: string, plan: Plan): Promise<void> =>
-      executor.submit(owner, plan(direct));
     await Promise.all([
-      submit('before', ip(...veth(5), ...veth(6))),
-      assert.rejects(submit('faulty', ip('link set absent up')), /absent up.*Cannot find device/),
-      submit('after', ip('link delete v-5', 'link delete absent')),
-      assert.rejects(
-        submit('rules', nft('table ip half', 'flush chain ip half c')),
-        /No such file/,
-      ),
+      assert.rejects(realKernel.apply(direct, [deleteLink('lo')]), /link delete lo/),
+      realKernel.apply(direct, [deleteLink('v-6')]),
     ]);
-    const shown = await show(direct);
-    assert.match(shown, /v-6@/);
-    assert.doesNotMatch(shown, /v-5@|half/);
-    const elsewhere = executor.submit('test', ip('link set lo up')(`${prefix}-absent`));
-    await assert.rejects(elsewhere, /Cannot open network namespace/);
+    assert.doesNotMatch(await show(direct), /v-6@/);
   },
 );
-
-test('relay: killed during a request → unavailable; the next one works', options, async () => {
-  const relay = createRelay(systemClock);
-  const askPid = async (): Promise<number> =>
-    Number.parseInt((await relay([operations.read('/proc/self/stat')])).data.toString(), 10);
-  const pid = await askPid();
-  process.kill(pid, 'SIGKILL');
-  await assert.rejects(askPid(), { code: 'unavailable', message: 'shoald-netlink has ended' });
-  const next = await askPid();
-  assert.ok(next > 0 && next !== pid);
-});
-
-test('relay: Perl is not installed → nothing is done, so programs run', options, async () => {
-  const { PATH } = process.env;
-  process.env.PATH = '/nowhere';
-  const answer = createRelay(systemClock)([operations.read('/proc/self/stat')]);
-  process.env.PATH = PATH;
-  assert.equal((await answer).done, 0);
-});

@@ -16,7 +16,7 @@ import { NodeResolver } from '#machine/network/resolver/node-resolver';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { noTables } from '#machine/network/table-source';
 import { waitFor } from '../support/wait.ts';
-import { runIn } from './fake-hosts.ts';
+import { kernelIn, runIn } from './fake-hosts.ts';
 
 const netnsDirectory = '/run/netns';
 const prefix = `st${process.pid}-`;
@@ -45,6 +45,7 @@ const networkOptions = {
 };
 const networkDeps = {
   run: onHost,
+  kernel: kernelIn(host),
   readProcNet: async (name: string) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
   clock: systemClock,
   random: systemRandom,

@@ -88,7 +88,7 @@ function socketTable(pid: number, name: string): string[][] {
 /**
  * The descriptors that a session may leave in a daemon: those of clients, processes and logs. What
  * the daemon opens on demand and keeps for reuse does not count: connections with other nodes,
- * unnamed sockets to containerd and to programs that it runs, and the files of `CommandShell`.
+ * unnamed sockets to containerd and to programs that it runs, and the input files of programs.
  */
 function descriptorsOf(pid: number): string[] {
   const tcp = [...socketTable(pid, 'tcp'), ...socketTable(pid, 'tcp6')].map((row) => row[9]);

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { runCommand } from '#machine/network/command';
 import { NetworkExecutor } from '#machine/network/executor';
+import { openKernel } from '#machine/network/kernel/open';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { renderResolvConf } from '#machine/network/resolver/resolv-conf';
 
@@ -74,7 +75,9 @@ describe('resolver in namespaces', {
     await ip('-n', container, 'link', 'set', 'eth0', 'up');
     await ip('-n', container, 'address', 'add', `${address}/32`, 'dev', 'eth0');
     await ip('-n', container, 'route', 'add', '169.254.200.1', 'dev', 'eth0');
-    const executor = new NetworkExecutor({ netnsDirectory }, { run: runCommand });
+    const executor = new NetworkExecutor({
+      kernel: openKernel({ netnsDirectory }, { run: runCommand }),
+    });
     // Apply the plan twice, because it must be idempotent.
     for (let round = 0; round < 2; round++) {
       await executor.submit('test', planDns(container, 'eth0'));

@@ -6,7 +6,7 @@ import { parseIptables } from '#machine/network/firewall/parse-iptables';
 import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
 import { readQuery } from '#machine/network/resolver/packet';
 import { describePart } from '#machine/network/sandbox/plan';
-import { emptyState } from '#machine/network/sandbox/state';
+import { emptyState, indexRoutes } from '#machine/network/sandbox/state';
 import { wireguardPart } from '#machine/network/wireguard/desired';
 import { describeDevice } from '#machine/network/wireguard/state';
 import {
@@ -81,7 +81,9 @@ function wireguardPeers(size: number): Parse {
   const state = {
     ...emptyState,
     links: new Map([['wg0', { isUp: true }]]),
-    routes: new Map(numbers.map((number) => [`10.2.${number}`, 'dev wg0'])),
+    routes: indexRoutes(
+      numbers.map((number) => ({ destination: `10.2.${number}`, device: 'wg0' })),
+    ),
   };
   const device = { publicKey: 'own', port: 0, peers: new Map() };
   return () => [

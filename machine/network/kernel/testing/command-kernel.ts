@@ -9,7 +9,7 @@ import type { Kernel } from '../kernel.ts';
 import type { NamespaceName } from '../objects.ts';
 import type { Operation, TableChange } from '../operations.ts';
 
-export function commandKernel(run: RunCommand, netnsDirectory = '/ns'): Kernel {
+export function commandKernel(run: RunCommand, netnsDirectory: string): Pick<Kernel, 'apply'> {
   const runIn = (namespace: NamespaceName, [program = '', ...args]: string[], input: string) => {
     if (namespace === undefined) return run(program, args, input);
     if (args.includes('-batch')) return run(program, ['-netns', namespace, ...args], input);
@@ -27,7 +27,7 @@ export function commandKernel(run: RunCommand, netnsDirectory = '/ns'): Kernel {
 }
 
 /** The command line, and its input. */
-export function commandOf(operation: Operation): [command: string[], input: string] {
+function commandOf(operation: Operation): [command: string[], input: string] {
   const { kind } = operation;
   if (kind === 'set-sysctls') {
     const lines = Object.entries(operation.settings).map(
@@ -39,11 +39,8 @@ export function commandOf(operation: Operation): [command: string[], input: stri
     return [['nft', '-f', '-'], operation.changes.map(renderChange).join('\n')];
   const text = describeOperation(operation);
   if (kind === 'write-tables') return [['nft', '-f', '-'], text];
-  if (kind === 'delete-flows') return [['conntrack', '-D', ...operation.addresses], text];
-  if (kind === 'forward-ipv6')
-    return [['sh', '-e'], 'echo 1 >/proc/sys/net/ipv6/conf/all/forwarding'];
-  const family = 'family' in operation && operation.family === 6 ? ['-6'] : [];
-  return [[kind.endsWith('-tunnel-entry') ? 'bridge' : 'ip', ...family, '-batch', '-'], text];
+  if (text.startsWith('-6 ')) return [['ip', '-6', '-batch', '-'], text.slice('-6 '.length)];
+  return [[kind.endsWith('-tunnel-entry') ? 'bridge' : 'ip', '-batch', '-'], text];
 }
 
 function renderChange(change: TableChange): string {

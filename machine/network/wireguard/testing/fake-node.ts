@@ -1,6 +1,8 @@
-/** Imitates a node as `ip`, `wg` and `nft` show it. It executes their commands. */
+/** A node for tests: the model of the kernel, and a WireGuard interface as `wg` shows it. */
 import type { RunCommand } from '../../command.ts';
-import { wireguardRules } from '../desired.ts';
+import { describeOperation } from '../../kernel/describe.ts';
+import type { Operation } from '../../kernel/operations.ts';
+import { ModelKernel } from '../../kernel/testing/model-kernel.ts';
 import { wireguardTable } from '../numbers.ts';
 
 interface Device {
@@ -16,12 +18,9 @@ export class FakeNode {
   readonly changes: string[] = [];
   /** Command lines of all programs. */
   readonly arguments: string[] = [];
-  readonly addresses = new Set<string>();
-  readonly routes = new Set<string>();
+  readonly kernel = new ModelKernel();
+  readonly own = this.kernel.namespace(undefined);
   device: Device | undefined;
-  isUp = false;
-  mtu = 1500;
-  hasRules = false;
   /** The error of `wg`, if it is to fail. */
   complaint: string | undefined;
   readonly #publicKey: string;
@@ -29,11 +28,17 @@ export class FakeNode {
   constructor(link: string, publicKey: string) {
     this.link = link;
     this.#publicKey = publicKey;
+    this.kernel.onApplied = (operation) => this.#onApplied(operation);
+  }
+
+  get hasRules(): boolean {
+    return this.own.table({ family: 'inet', name: wireguardTable }) !== undefined;
   }
 
   readonly run: RunCommand = async (program, args, input) => {
     this.arguments.push([program, ...args].join(' '));
-    const stdout = this.#answer(program, args, input);
+    if (program === 'nft') return this.kernel.run(program, args, input);
+    const stdout = args[0] === 'syncconf' ? this.#configure(input) : this.#dump();
     if (stdout === undefined) return { code: 1, stdout: '', stderr: this.complaint ?? 'no such' };
     return { code: 0, stdout, stderr: '' };
   };
@@ -41,39 +46,23 @@ export class FakeNode {
   /** Removes the interface with its addresses and routes. */
   loseLink(): void {
     this.device = undefined;
-    this.isUp = false;
-    this.addresses.clear();
-    this.routes.clear();
+    this.own.apply({ kind: 'delete-link', name: this.link });
   }
 
   makeLink(): void {
     this.device = { publicKey: '(none)', port: '0', peers: new Map() };
+    if (!this.own.state.links.has(this.link)) this.own.addLink({ name: this.link });
   }
 
-  #answer(program: string, args: readonly string[], input: string): string | undefined {
-    if (program === 'sh') return this.complaint === undefined ? this.#configure(input) : undefined;
-    if (program === 'wg') return this.#dump();
-    if (program === 'nft') return args[0] === 'list' ? this.#listRules() : this.#setRules(input);
-    if (args.includes('-json')) return this.#show();
-    for (const line of input.trim().split('\n')) this.#take(line);
-    return '';
-  }
-
-  #take(line: string): void {
-    this.changes.push(line.split(' ').slice(0, 2).join(' '));
-    const words = line.split(' ');
-    if (line.startsWith('link add')) this.makeLink();
-    else if (line.startsWith('link delete')) this.loseLink();
-    else if (words[3] === 'mtu') this.mtu = Number(words[4]);
-    else if (line.startsWith('link set')) this.isUp = true;
-    else if (line.startsWith('address replace')) this.addresses.add(words[2] ?? '');
-    else if (line.startsWith('address delete')) this.addresses.delete(words[2] ?? '');
-    else if (line.startsWith('route replace')) this.routes.add(words[2]?.split('/')[0] ?? '');
-    else this.routes.delete(words[2] ?? '');
+  #onApplied(operation: Operation): void {
+    if (operation.kind === 'add-link') this.makeLink();
+    if (operation.kind === 'delete-link') this.loseLink();
+    if (operation.kind.endsWith('-tables')) this.changes.push(this.hasRules ? 'rules' : 'no rules');
+    else this.changes.push(describeOperation(operation).split(' ').slice(0, 2).join(' '));
   }
 
   #configure(text: string): string | undefined {
-    if (this.device === undefined) return undefined;
+    if (this.device === undefined || this.complaint !== undefined) return undefined;
     this.changes.push('configuration');
     const [own = '', ...peers] = text.split('[Peer]');
     const value = (section: string, name: string): string =>
@@ -98,33 +87,5 @@ export class FakeNode {
       [key, '(none)', endpoint, allowed, '0', '0', '0', 'off'].join('\t'),
     );
     return [['secret', publicKey, port, 'off'].join('\t'), ...lines, ''].join('\n');
-  }
-
-  #listRules(): string | undefined {
-    if (!this.hasRules) return undefined;
-    const chains = [...wireguardRules(this.link).hooks].map(
-      ([name, lines]) => `\tchain ${name} {\n${lines.map((line) => `\t\t${line}\n`).join('')}\t}\n`,
-    );
-    return `table inet ${wireguardTable} {\n${chains.join('\n')}}\n`;
-  }
-
-  #setRules(text: string): string {
-    this.hasRules = text.includes('chain');
-    this.changes.push(this.hasRules ? 'rules' : 'no rules');
-    return '';
-  }
-
-  #show(): string {
-    const ifname = this.link;
-    const links =
-      this.device === undefined ? [] : [{ ifname, mtu: this.mtu, flags: this.isUp ? ['UP'] : [] }];
-    const addresses = [...this.addresses].map((text) => {
-      const [local, length] = text.split('/');
-      return { local, prefixlen: Number(length) };
-    });
-    const routes = [...this.routes].map((dst) => ({ dst, dev: ifname }));
-    return [links, [{ ifname, addr_info: addresses }], routes]
-      .map((array) => JSON.stringify(array))
-      .join('\n');
   }
 }

@@ -1,0 +1,196 @@
+/** The real kernel. Only whole nftables tables need a program; all else is a system call. */
+import { readdirSync } from 'node:fs';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import {
+  createNamespace,
+  deleteNamespace,
+  inNamespace,
+  readSysctl,
+  writeSysctls,
+} from '#lib/linux/namespaces';
+import { isErrno, SystemError } from '#lib/linux/native';
+import { withNetlink } from '#lib/linux/netlink';
+import { openSocket, type SocketAddress } from '#lib/linux/sockets';
+import { type RunCommand, requireFinished } from '../command.ts';
+import { Batches } from './batches.ts';
+import { describeOperation } from './describe.ts';
+import { deleteFlows } from './flows.ts';
+import type { Kernel } from './kernel.ts';
+import type { NamespaceName, Snapshot } from './objects.ts';
+import {
+  isRouting,
+  type Operation,
+  type RoutingOperation,
+  type TableChange,
+} from './operations.ts';
+import { readNamespace } from './read.ts';
+import { deleteLinks, sendRouting } from './routing.ts';
+import { encodeTransaction } from './table-messages.ts';
+import { createWatch, type Watch } from './watch.ts';
+
+/** Runs of `nft` at the same time. More would only wait for the same kernel lock. */
+const processesMax = 8;
+/** An error quotes so much of its operation. A change of a set can have thousands of elements. */
+const quotedCharsMax = 200;
+
+export interface KernelOptions {
+  /** Directory of the named network namespaces. */
+  readonly netnsDirectory: string;
+}
+
+export function openKernel(options: KernelOptions, deps: { readonly run: RunCommand }): Kernel {
+  return new LinuxKernel(options.netnsDirectory, deps.run);
+}
+
+class LinuxKernel implements Kernel {
+  readonly watch: Watch;
+  readonly #directory: string;
+  readonly #run: RunCommand;
+  readonly #limiter = new Limiter(processesMax);
+  /** By the path of a namespace, which is empty for the node's. Both cost as much for one as for many. */
+  readonly #links = new Batches((path, names: readonly string[]) =>
+    deleteLinks(path || undefined, names),
+  );
+  readonly #flows = new Batches((path, all: readonly string[]) =>
+    deleteFlows(path || undefined, all),
+  );
+
+  constructor(directory: string, run: RunCommand) {
+    this.#directory = directory;
+    this.#run = run;
+    this.watch = createWatch(directory);
+  }
+
+  openSocket(namespace: NamespaceName, address: SocketAddress): number {
+    return openSocket(this.#pathOf(namespace), address);
+  }
+
+  read(namespace: NamespaceName): Promise<Snapshot | undefined> {
+    return readNamespace(this.#pathOf(namespace));
+  }
+
+  async apply(namespace: NamespaceName, operations: readonly Operation[]): Promise<void> {
+    for (const group of groupOperations(operations)) {
+      const refusal = await this.#applyGroup(this.#pathOf(namespace), group).catch(
+        (error: unknown) => ({ operation: group[0], error }),
+      );
+      if (refusal !== undefined) throw refusalError(namespace, refusal);
+    }
+  }
+
+  #pathOf(namespace: NamespaceName): string | undefined {
+    return namespace === undefined ? undefined : `${this.#directory}/${namespace}`;
+  }
+
+  async #applyGroup(path: string | undefined, group: Group): Promise<Refusal | undefined> {
+    const [first] = group;
+    if (first.kind === 'delete-link') {
+      const names = group.flatMap((each) => (each.kind === 'delete-link' ? each.name : []));
+      const refusals = await this.#links.add(path ?? '', names);
+      return refusals.find(
+        ({ operation }) => 'name' in operation && names.includes(operation.name),
+      );
+    }
+    if (isRouting(first))
+      return (await sendRouting(path, group.filter(isRouting), this.#directory))[0];
+    if (first.kind === 'change-tables') return changeTables(path, first.changes);
+    await this.#applyAlone(path, first);
+    return undefined;
+  }
+
+  async #applyAlone(
+    path: string | undefined,
+    operation: Exclude<Operation, RoutingOperation | { kind: 'change-tables' }>,
+  ): Promise<void> {
+    switch (operation.kind) {
+      case 'add-namespace':
+        return createNamespace(`${this.#directory}/${operation.name}`, operation.pid);
+      case 'delete-namespace':
+        return deleteNamespace(`${this.#directory}/${operation.name}`);
+      case 'set-sysctls':
+        return writeSysctls(path, operation.settings);
+      case 'forward-ipv6':
+        return forwardIpv6(path);
+      case 'write-tables':
+        return this.#limiter.run(() => this.#writeTables(path, operation.text));
+      case 'delete-flows':
+        return this.#flows.add(path ?? '', operation.addresses);
+    }
+  }
+
+  async #writeTables(path: string | undefined, text: string): Promise<void> {
+    const result = await (path === undefined
+      ? this.#run('nft', ['-f', '-'], text)
+      : this.#run('nsenter', [`--net=${path}`, 'nft', '-f', '-'], text));
+    if (requireFinished('nft', result).code === 0) return;
+    const reason = result.stderr.trim().split('\n').slice(0, 3).join(' ');
+    throw new ShoalError('internal', `nft failed with ${result.code}: ${reason}`);
+  }
+}
+
+type Group = [Operation, ...Operation[]];
+
+interface Refusal {
+  readonly operation: Operation;
+  readonly error: unknown;
+}
+
+/** Puts neighbouring deletions of links together, and other neighbouring routing operations. */
+function groupOperations(operations: readonly Operation[]): Group[] {
+  const groups: Group[] = [];
+  for (const operation of operations) {
+    const last = groups.at(-1);
+    const fits =
+      last !== undefined &&
+      isRouting(last[0]) &&
+      isRouting(operation) &&
+      (last[0].kind === 'delete-link') === (operation.kind === 'delete-link');
+    if (fits) last.push(operation);
+    else groups.push([operation]);
+  }
+  return groups;
+}
+
+async function changeTables(
+  path: string | undefined,
+  changes: readonly TableChange[],
+): Promise<Refusal | undefined> {
+  const { messages, origins } = encodeTransaction(changes);
+  // To add or remove a hook can wait in the kernel.
+  const hasHooks = changes.some(({ kind }) => kind === 'redirect-dns' || kind === 'delete-table');
+  const { failures } = await withNetlink('netfilter', path, (socket) =>
+    socket.send(messages, hasHooks ? 'quick' : 'main'),
+  );
+  const [failure] = failures;
+  if (failure === undefined) return undefined;
+  const origin = origins[failure.index];
+  return {
+    operation: { kind: 'change-tables', changes: origin === undefined ? changes : [origin] },
+    error: new SystemError('make the change', failure.errno, failure.text),
+  };
+}
+
+/**
+ * With forwarding enabled, the kernel ignores router advertisements unless `accept_ra` is 2. A node
+ * that got its default route from them would lose it.
+ */
+function forwardIpv6(path: string | undefined): void {
+  const forwarding = 'net/ipv6/conf/all/forwarding';
+  if (readSysctl(path, forwarding) !== '0') return;
+  for (const device of inNamespace(path, () => readdirSync('/proc/sys/net/ipv6/conf'))) {
+    const key = `net/ipv6/conf/${device}/accept_ra`;
+    if (readSysctl(path, key) === '1') writeSysctls(path, { [key]: '2' });
+  }
+  writeSysctls(path, { [forwarding]: '1' });
+}
+
+/** Passes on an error that is a bug. */
+function refusalError(namespace: NamespaceName, { operation, error }: Refusal): unknown {
+  if (!isShoalError(error) && !(error instanceof Error && 'errno' in error)) return error;
+  const [line = ''] = describeOperation(operation).split('\n');
+  const place = namespace === undefined ? 'on the node' : `in namespace ${namespace}`;
+  const isTransient = isErrno(error, 'EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS');
+  const code = isShoalError(error) ? error.code : isTransient ? 'unavailable' : 'internal';
+  return new ShoalError(code, `"${line.slice(0, quotedCharsMax)}" ${place}: ${error.message}`);
+}

@@ -1,0 +1,188 @@
+/**
+ * Encodes changes of nftables tables as a batch of netlink messages. Unlike `nft`, this does not
+ * read the namespace's chains and sets first, so the cost does not grow with them. Pure.
+ */
+import { must } from '#lib/assert';
+import type { DnsRedirect, Element, TableChange, TableName } from './operations.ts';
+import {
+  type AddSet,
+  anonymousName,
+  compileBalancer,
+  compileDnsMasquerade,
+  compileDnsRedirect,
+  encodeData,
+  fields,
+} from './table-rules.ts';
+import {
+  attribute,
+  bigEndian,
+  concat,
+  flag,
+  inet,
+  inet6,
+  littleEndian,
+  message,
+  nested,
+  octets,
+  terminated,
+} from './wire.ts';
+
+const subsystem = 10;
+const batch = { begin: 16, end: 17 } as const;
+const command = {
+  newTable: 0,
+  deleteTable: 2,
+  newChain: 3,
+  deleteChain: 5,
+  newRule: 6,
+  deleteRules: 8,
+  newSet: 9,
+  newElements: 12,
+  deleteElements: 14,
+} as const;
+const ofChain = { hook: 4, policy: 5, type: 7 } as const;
+const ofSet = { description: 9, id: 10, userData: 13 } as const;
+const ofElements = { list: 3, setId: 4, item: 1, value: 2, verdict: 2 } as const;
+const ruleExpressions = 4;
+const setFlag = { anonymous: 1, constant: 2, map: 8 } as const;
+const verdict = { accept: 1, goto: -4 >>> 0 } as const;
+const families: Readonly<Record<string, number>> = { inet: 1, ip: inet, netdev: 5, ip6: inet6 };
+/** The number of a hook, and the priority at which addresses are translated there. */
+const natHooks = { output: [3, -100 >>> 0], postrouting: [4, 100] } as const;
+/** Tells `nft` that the keys of a set are in the machine's byte order: type, length, value. */
+const keysInHostOrder = concat([octets(0, 4), littleEndian(1)]);
+/** An attribute holds at most 64 KiB. */
+const elementsPerMessage = 128;
+
+export interface Transaction {
+  readonly messages: readonly Buffer[];
+  /** The change to which each message belongs; undefined for the first and the last. */
+  readonly origins: readonly (TableChange | undefined)[];
+}
+
+export function encodeTransaction(changes: readonly TableChange[]): Transaction {
+  const header = concat([octets(0, 0), bigEndian(subsystem, 2)]);
+  const messages = [message(batch.begin, 0, header)];
+  const origins: (TableChange | undefined)[] = [undefined];
+  for (const change of changes) {
+    new TableWriter(change.table, messages).write(change);
+    while (origins.length < messages.length) origins.push(change);
+  }
+  messages.push(message(batch.end, 0, header));
+  return { messages, origins };
+}
+
+/** Appends messages about one table to a transaction. */
+class TableWriter {
+  readonly #table: string;
+  readonly #family: string;
+  readonly #messages: Buffer[];
+
+  constructor({ name, family }: TableName, messages: Buffer[]) {
+    this.#table = name;
+    this.#family = family;
+    this.#messages = messages;
+  }
+
+  write(change: TableChange): void {
+    const table = this.#table;
+    switch (change.kind) {
+      case 'delete-table':
+        this.#deleteTable();
+        break;
+      case 'redirect-dns':
+        this.#redirectDns(change);
+        break;
+      case 'set-balancer':
+        this.#add(command.newChain, flag.create, fields(table, undefined, change.chain));
+        this.#add(command.deleteRules, 0, fields(table, change.chain));
+        this.#addRule(change.chain, compileBalancer(change.balancer, this.#family, this.#addSet));
+        break;
+      case 'delete-chain':
+        this.#add(command.deleteChain, 0, fields(table, undefined, change.chain));
+        break;
+      case 'add-elements':
+      case 'delete-elements': {
+        const type = change.kind === 'add-elements' ? command.newElements : command.deleteElements;
+        this.#addElements(type, fields(table, change.set), change.elements.map(encodeElement));
+        break;
+      }
+    }
+  }
+
+  /** Creates the table first, because deleting a missing one would fail the transaction. */
+  #deleteTable(): void {
+    this.#add(command.newTable, 0, fields(this.#table, 0));
+    this.#add(command.deleteTable, 0, fields(this.#table));
+  }
+
+  #redirectDns(redirect: DnsRedirect): void {
+    this.#deleteTable();
+    this.#add(command.newTable, 0, fields(this.#table, 0));
+    this.#addNatChain('output');
+    this.#addRule('output', compileDnsRedirect(redirect, this.#addSet));
+    this.#addNatChain('postrouting');
+    this.#addRule('postrouting', compileDnsMasquerade(redirect));
+  }
+
+  #addNatChain(hook: keyof typeof natHooks): void {
+    this.#add(
+      command.newChain,
+      flag.create,
+      fields(this.#table, undefined, hook),
+      nested(ofChain.hook, fields(...natHooks[hook])),
+      attribute(ofChain.policy, bigEndian(verdict.accept)),
+      attribute(ofChain.type, terminated('nat')),
+    );
+  }
+
+  #addRule(chain: string, expressions: readonly Buffer[]): void {
+    const rule = [fields(this.#table, chain), nested(ruleExpressions, ...expressions)];
+    this.#add(command.newRule, flag.create | flag.append, ...rule);
+  }
+
+  readonly #addSet: AddSet = ({ keyType, valueType, elements }) => {
+    // The position of its first message is unique in the transaction.
+    const id = this.#messages.length;
+    const [keyBytes, valueBytes] = (elements[0] ?? []).map((data) => data?.length);
+    const flags =
+      setFlag.anonymous | setFlag.constant | (valueType === undefined ? 0 : setFlag.map);
+    this.#add(
+      command.newSet,
+      flag.create,
+      fields(this.#table, anonymousName, flags, keyType, keyBytes, valueType, valueBytes),
+      nested(ofSet.description, fields(elements.length)),
+      attribute(ofSet.id, bigEndian(id)),
+      attribute(ofSet.userData, keysInHostOrder),
+    );
+    const set = [fields(this.#table, anonymousName), attribute(ofElements.setId, bigEndian(id))];
+    this.#addElements(
+      command.newElements,
+      concat(set),
+      elements.map((parts) => fields(...parts)),
+    );
+    return id;
+  };
+
+  /** Only for sets without intervals, whose elements have another encoding. We create no others. */
+  #addElements(type: number, set: Buffer, elements: readonly Buffer[]): void {
+    const items = elements.map((element) => nested(ofElements.item, element));
+    for (let at = 0; at < items.length; at += elementsPerMessage) {
+      const list = nested(ofElements.list, ...items.slice(at, at + elementsPerMessage));
+      this.#add(type, type === command.newElements ? flag.create : 0, set, list);
+    }
+  }
+
+  #add(type: number, flags: number, ...attributes: readonly Buffer[]): void {
+    const family = must(families[this.#family], `${this.#family} is a family of nftables`);
+    const header = octets(family, 0, 0, 0);
+    this.#messages.push(message((subsystem << 8) | type, flags, header, ...attributes));
+  }
+}
+
+function encodeElement({ key, value }: Element): Buffer {
+  if (value === undefined || !('goto' in value))
+    return fields(encodeData(key), value && encodeData(value));
+  const jump = nested(ofElements.verdict, fields(verdict.goto, value.goto));
+  return concat([fields(encodeData(key)), nested(ofElements.value, jump)]);
+}

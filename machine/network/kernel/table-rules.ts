@@ -1,0 +1,168 @@
+/**
+ * Compiles the nftables rules that change with every container: those of its DNS, and the choice of
+ * a backend. The result equals that of `nft`, so `nft` lists them as `describeBalancer` does. The
+ * numbers are those of linux/netfilter/nf_tables.h. Pure.
+ */
+import { must } from '#lib/assert';
+import type { Balancer, Datum, DnsRedirect } from './operations.ts';
+import {
+  addressOf,
+  attribute,
+  bigEndian,
+  concat,
+  hardwareOf,
+  inet,
+  inet6,
+  littleEndian,
+  nested,
+  octets,
+  padded,
+  terminated,
+} from './wire.ts';
+
+/** The kernel numbers sets of this name. In a transaction, rules find them by their ids. */
+export const anonymousName = '__set%d';
+
+const protocols: Readonly<Record<string, number>> = { tcp: 6, udp: 17, sctp: 132 };
+/** Registers have 16 bytes. `afterIpv4` is the part of the first one that begins at byte 4. */
+const register = { first: 1, second: 2, afterIpv4: 9 } as const;
+const metaKey = { family: 15, protocol: 16 } as const;
+const header = { network: 1, transport: 2 } as const;
+const offsets = { saddr: 12, daddr: 16, saddr6: 8, dport: 2 } as const;
+const destinationNat = 1;
+/** Only `nft` reads data types. In a concatenation, each takes six bits. */
+const dataType = { integer: 4, ipv4: 7, ipv6: 8, protocol: 12, port: 13 } as const;
+const dataTypeBits = 6;
+const dnsPort = 53;
+/** The first byte of 127.0.0.0/8. */
+const loopbackByte = 127;
+
+/** A constant set or map that belongs to one rule. */
+export interface AnonymousSet {
+  readonly keyType: number;
+  readonly valueType?: number;
+  readonly elements: readonly (readonly [key: Buffer, value?: Buffer])[];
+}
+
+/** Adds the set to the transaction and returns its id. */
+export type AddSet = (set: AnonymousSet) => number;
+
+/** `ip daddr NAMESERVER meta l4proto { tcp, udp } th dport 53 dnat to RESOLVER:PORT` */
+export function compileDnsRedirect(redirect: DnsRedirect, addSet: AddSet): Buffer[] {
+  const elements = ['tcp', 'udp'].map((name) => [protocolOf(name)] as const);
+  return [
+    ...matchNetwork(offsets.daddr, addressOf(redirect.nameserver)),
+    meta(metaKey.protocol),
+    lookUp(addSet({ keyType: dataType.protocol, elements })),
+    load(header.transport, offsets.dport, 2),
+    equals(bigEndian(dnsPort, 2)),
+    expression('immediate', register.first, addressOf(redirect.resolver)),
+    expression('immediate', register.second, bigEndian(redirect.resolverPort, 2)),
+    translate(inet, register.second),
+  ];
+}
+
+/** `ip saddr 127.0.0.0/8 ip daddr RESOLVER masquerade` */
+export function compileDnsMasquerade({ resolver }: DnsRedirect): Buffer[] {
+  return [
+    ...matchNetwork(offsets.saddr, octets(loopbackByte)),
+    ...matchNetwork(offsets.daddr, addressOf(resolver)),
+    expression('masq'),
+  ];
+}
+
+export function compileBalancer(
+  { backends, protocol, seed }: Balancer,
+  tableFamily: string,
+  addSet: AddSet,
+): Buffer[] {
+  const [family, addressType, portRegister, offset, bytes] = backends[0]?.address.includes(':')
+    ? [inet6, dataType.ipv6, register.second, offsets.saddr6, 16]
+    : [inet, dataType.ipv4, register.afterIpv4, offsets.saddr, 4];
+  const hasPorts = protocol !== undefined;
+  const elements = backends.map(({ address, port }, index) => {
+    const target = concat([addressOf(address), port !== undefined && padded(bigEndian(port, 2))]);
+    return [littleEndian(index), target] as const;
+  });
+  const valueType = hasPorts ? (addressType << dataTypeBits) | dataType.port : addressType;
+  const choice =
+    seed === undefined
+      ? [expression('numgen', register.first, backends.length, 0)]
+      : [
+          ...(tableFamily === 'inet' ? [meta(metaKey.family), equals(octets(family))] : []),
+          load(header.network, offset, bytes, register.second),
+          expression('hash', register.second, register.first, bytes, backends.length, seed),
+        ];
+  return [
+    ...(hasPorts ? [meta(metaKey.protocol), equals(protocolOf(protocol))] : []),
+    ...choice,
+    lookUp(addSet({ keyType: dataType.integer, valueType, elements }), register.first),
+    translate(family, hasPorts ? portRegister : undefined),
+  ];
+}
+
+/** The key or value of an element. In a concatenation, each field fills whole words. */
+export function encodeData(data: readonly Datum[]): Buffer {
+  const parts = data.map(encodeDatum);
+  return concat(parts.length === 1 ? parts : parts.map(padded));
+}
+
+function encodeDatum({ type, value }: Datum): Buffer {
+  switch (type) {
+    case 'address':
+      return addressOf(value);
+    case 'hardware':
+      return hardwareOf(value);
+    case 'protocol':
+      return protocolOf(value);
+    case 'port':
+      return bigEndian(value, 2);
+    case 'mark':
+      return littleEndian(value);
+  }
+}
+
+function protocolOf(name: string): Buffer {
+  return octets(must(protocols[name], `${name} is a transport protocol`));
+}
+
+function matchNetwork(offset: number, data: Buffer): Buffer[] {
+  return [load(header.network, offset, data.length), equals(data)];
+}
+
+function meta(key: number): Buffer {
+  return expression('meta', register.first, key);
+}
+
+function load(base: number, offset: number, bytes: number, into: number = register.first): Buffer {
+  return expression('payload', into, base, offset, bytes);
+}
+
+function equals(data: Buffer): Buffer {
+  return expression('cmp', register.first, 0, data);
+}
+
+function lookUp(setId: number, into?: number): Buffer {
+  return expression('lookup', anonymousName, register.first, into, setId);
+}
+
+function translate(family: number, portRegister: number | undefined): Buffer {
+  return expression('nat', destinationNat, family, register.first, undefined, portRegister);
+}
+
+/** A buffer becomes an attribute that holds NFTA_DATA_VALUE. */
+type Field = number | string | Buffer | undefined;
+
+/** Attributes with the types 1, 2, 3 and so on, as the kernel's enumerations have them. */
+export function fields(...values: readonly Field[]): Buffer {
+  const attributes = values.map((value, index) => {
+    if (value === undefined) return undefined;
+    if (typeof value === 'object') return nested(index + 1, attribute(1, value));
+    return attribute(index + 1, typeof value === 'number' ? bigEndian(value) : terminated(value));
+  });
+  return concat(attributes);
+}
+
+function expression(name: string, ...values: readonly Field[]): Buffer {
+  return nested(1, fields(name), nested(2, fields(...values)));
+}
