@@ -2,7 +2,9 @@
  * `npm run bench -- events`: kills the leader every 10 s for 5 minutes while services are updated.
  * A consumer that follows the leader by cursor must have every event exactly once.
  */
+
 import { isDeepStrictEqual } from 'node:util';
+import type { EventJson, ServiceJson } from '#services/api-types/cluster';
 import { Client } from '#services/cli/client';
 import { followEvents } from '#services/cli/commands/events/follow';
 import type { BenchOptions } from '../measure/options.ts';
@@ -20,17 +22,6 @@ const downMs = 2_000;
 const updatePauseMs = 50;
 const updatesPerRollOut = 100;
 const lastImage = 'counter:last';
-
-interface EventJson {
-  readonly Type: string;
-  readonly cursor: string;
-  readonly Actor: { readonly Attributes: Readonly<Record<string, string>> };
-}
-
-interface ServiceJson {
-  readonly Version: { readonly Index: number };
-  readonly Spec: { readonly TaskTemplate: object };
-}
 
 class Trial {
   readonly #cluster: Cluster;

@@ -1,10 +1,10 @@
 /** `npm run bench -- stacks`: deploys a stack with the docker client, beside Docker Swarm. */
+import type { TaskJson } from '#services/api-types/cluster';
 import { mustRun } from '../e2e/support/command.ts';
 import { ratioAtMost } from '../measure/goal.ts';
 import type { BenchOptions } from '../measure/options.ts';
 import type { Metric } from '../measure/report.ts';
 import { imageOld, obedient } from './cluster/images.ts';
-import type { TaskJson } from './cluster/swarm-api.ts';
 import type { HttpClient } from './http.ts';
 import { type Measurement, type Setting, secondsSince, stepMs } from './skeleton/measurement.ts';
 import { runRounds } from './skeleton/rounds.ts';

@@ -1,4 +1,5 @@
 /** The requests to the Docker API that the measurements need. */
+import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import { HttpClient } from '../http.ts';
 import { until } from '../until.ts';
 import { type Cluster, hostsOf } from './cluster.ts';
@@ -10,20 +11,6 @@ export interface ServiceInit {
   readonly command?: readonly string[];
   /** Places all tasks on this host. */
   readonly on?: string;
-}
-
-interface NodeJson {
-  readonly ID: string;
-  readonly Description: { readonly Hostname: string };
-  readonly Status: { readonly State: string };
-  readonly ManagerStatus?: { readonly Leader?: boolean; readonly Reachability: string };
-}
-
-export interface TaskJson {
-  readonly NodeID?: string;
-  readonly DesiredState: string;
-  readonly Status: { readonly State: string };
-  readonly Spec: { readonly ContainerSpec: { readonly Image: string } };
 }
 
 const settleMs = 120_000;

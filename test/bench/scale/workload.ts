@@ -2,6 +2,7 @@
  * The services of the benchmark. A stack has an overlay network and five services of 20 replicas.
  * In every fourth stack one service publishes a port, so its tasks concern all nodes.
  */
+import type { ServiceJson } from '#services/api-types/cluster';
 import type { HttpClient } from '../http.ts';
 import { until } from '../until.ts';
 
@@ -11,12 +12,6 @@ export const tasksPerStack = names.length * replicas;
 const updatedStacks = 5;
 export const updatedTasks = updatedStacks * tasksPerStack;
 const waiting = { deadlineMs: 300_000, periodMs: 1_000 };
-
-interface ServiceJson {
-  readonly Version: { readonly Index: number };
-  readonly UpdateStatus?: { readonly State: string };
-  readonly ServiceStatus: { readonly RunningTasks: number };
-}
 
 function specOf(stack: number, name: string, version: number): object {
   const Labels = { 'com.docker.stack.namespace': `stack${stack}` };
@@ -50,7 +45,7 @@ export async function deploy(api: HttpClient, stacks: number): Promise<void> {
   await until({ ...waiting, what: 'all tasks run' }, async () => {
     const services = await api.must<ServiceJson[]>('GET', '/services?status=1');
     return (
-      services.every(({ ServiceStatus }) => ServiceStatus.RunningTasks === replicas) || undefined
+      services.every(({ ServiceStatus }) => ServiceStatus?.RunningTasks === replicas) || undefined
     );
   });
 }

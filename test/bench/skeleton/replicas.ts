@@ -1,12 +1,12 @@
 /** Measures time and CPU to start the replicas of a service, and the time to remove them. */
 
+import type { TaskJson } from '#services/api-types/cluster';
 import { shoalTitle } from '../cluster/clusters.ts';
 import { stubborn } from '../cluster/images.ts';
 import {
   containersOf,
   createService,
   type ServiceInit,
-  type TaskJson,
   wantedTasks,
 } from '../cluster/swarm-api.ts';
 import type { HttpClient } from '../http.ts';

@@ -1,12 +1,9 @@
 /** Measures the start of a worker's daemon that had 20 running tasks when it was stopped. */
+import type { InfoJson } from '#services/api-types/node';
 import { HttpClient } from '../http.ts';
 import { until } from '../until.ts';
 import { type Measurement, stepMs } from './measurement.ts';
 import { timeToRun } from './replicas.ts';
-
-interface InfoJson {
-  readonly Swarm: { readonly LocalNodeState: string };
-}
 
 export const restart: Measurement = {
   name: 'daemon start',

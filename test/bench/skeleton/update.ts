@@ -1,12 +1,9 @@
 /** Measures a rolling update, from the request until every task runs the new image. */
+import type { ServiceJson } from '#services/api-types/cluster';
 import { imageNew } from '../cluster/images.ts';
 import { createService, serviceSpec } from '../cluster/swarm-api.ts';
 import { type Measurement, secondsSince } from './measurement.ts';
 import { awaitRunning } from './replicas.ts';
-
-interface ServiceJson {
-  readonly Version: { readonly Index: number };
-}
 
 export const rollingUpdate: Measurement = {
   name: 'rolling update',
@@ -26,7 +23,7 @@ export const rollingUpdate: Measurement = {
     };
     const began = performance.now();
     await client.must('POST', `/services/${init.name}/update?version=${Version.Index}`, changed);
-    await awaitRunning(client, init, (task) => task.Spec.ContainerSpec.Image === imageNew);
+    await awaitRunning(client, init, (task) => task.Spec.ContainerSpec?.Image === imageNew);
     return { update20: secondsSince(began) };
   },
 };

@@ -1,5 +1,7 @@
 /** The calls of buildx's docker-container driver after its pull, with a stand-in for BuildKit. */
+
 import assert from 'node:assert/strict';
+import type { ContainerJson } from '#services/api-types/node';
 import { mustRun } from '../support/command.ts';
 import { lab } from '../support/large-lab.ts';
 
@@ -11,11 +13,6 @@ ENTRYPOINT ["sh", "-c", "exec sleep 100000"]`;
 
 const name = 'buildx_buildkit_builder0';
 const volume = `${name}_state`;
-
-interface BuilderJson {
-  readonly State: { readonly Running: boolean };
-  readonly Mounts: readonly { readonly Name: string }[];
-}
 
 export async function replayBuildx(host: string, image: string): Promise<void> {
   const call = async (method: string, path: string, want: number, body?: object): Promise<void> => {
@@ -45,7 +42,7 @@ export async function replayBuildx(host: string, image: string): Promise<void> {
   await withInput('', 'exec', '-i', name, 'buildctl', 'debug', 'workers');
   const frames = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04'.repeat(10_000);
   assert.ok((await withInput(frames, 'exec', '-i', name, 'buildctl', 'dial-stdio')) === frames);
-  const { State, Mounts } = await lab.get<BuilderJson>(host, `/containers/${name}/json`);
+  const { State, Mounts } = await lab.get<ContainerJson>(host, `/containers/${name}/json`);
   assert.deepEqual([State.Running, Mounts.map(({ Name }) => Name)], [true, [volume]]);
   await call('POST', `/containers/${name}/stop`, 204);
   await call('DELETE', `/containers/${name}?v=1`, 204);

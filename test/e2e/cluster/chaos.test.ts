@@ -3,9 +3,11 @@
  * update a service. Their history must be linearizable: no acknowledged write is lost, no read
  * returns an older value. `npm run sim` runs thousands of such schedules.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { seededRandom } from '#lib/random';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { checkLinearizable } from '../../lin/check.ts';
 import type { Operation } from '../../lin/history.ts';
 import {
@@ -24,11 +26,6 @@ const clients = 3;
  */
 const requestMs = 8_000;
 const seed = Number(process.env.SHOAL_SEED ?? '1');
-
-interface ServiceJson {
-  readonly Version: { readonly Index: number };
-  readonly Spec: { readonly Labels: { readonly value: string } } & Record<string, unknown>;
-}
 
 type Recorded = Operation<RegisterInput, RegisterOutput>;
 
@@ -64,7 +61,7 @@ describe('chaos', () => {
         return undefined;
       }
       const service: ServiceJson = JSON.parse(body);
-      record(client, input, callAt, { kind: 'value', value: Number(service.Spec.Labels.value) });
+      record(client, input, callAt, { kind: 'value', value: Number(service.Spec.Labels?.value) });
       return service;
     } catch (error) {
       // A failed read says nothing about the state, so it is not recorded.
@@ -77,7 +74,7 @@ describe('chaos', () => {
     const value = nextValue++;
     const input: RegisterInput = {
       kind: 'cas',
-      from: Number(found.Spec.Labels.value),
+      from: Number(found.Spec.Labels?.value),
       to: value,
     };
     const callAt = performance.now();

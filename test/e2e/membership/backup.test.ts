@@ -2,10 +2,12 @@
  * Backs up a running swarm and restores it on another machine, with the command line and over HTTP:
  * the same cluster with the same objects, and a clear error for every unusable file.
  */
+
 import assert from 'node:assert/strict';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { SwarmJson } from '#services/api-types/cluster';
 import { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 import {
@@ -29,12 +31,6 @@ before(async () => {
   await writeFile(passphraseFile, `${passphrase}\n`);
 });
 after(() => lab.down());
-
-interface SwarmJson {
-  readonly ID: string;
-  readonly JoinTokens: { readonly Worker: string };
-  readonly TLSInfo: { readonly TrustRoot: string };
-}
 
 const saved: { swarm?: SwarmJson } = {};
 

@@ -2,23 +2,13 @@
  * Helpers to check and change a swarm's membership through the sockets of a lab's hosts. Every wait
  * has a deadline and shows the last state.
  */
+
 import assert from 'node:assert/strict';
+import type { InfoJson } from '#services/api-types/node';
 import type { Lab, NodeJson } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 
 export const deadlineMs = 60_000;
-
-export interface InfoJson {
-  readonly Swarm: {
-    readonly NodeID: string;
-    readonly NodeAddr: string;
-    readonly LocalNodeState: string;
-    readonly ControlAvailable: boolean;
-    readonly Error: string;
-    readonly Warnings?: readonly string[];
-    readonly RemoteManagers: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
-  };
-}
 
 export interface Member extends NodeJson {
   readonly ManagerStatus?: {

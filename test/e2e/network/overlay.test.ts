@@ -2,8 +2,10 @@
  * Overlay networks on five hosts: names, virtual addresses and the mesh. Traffic must go on while
  * services change and daemons crash, and nothing may be left behind.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 import {
@@ -58,19 +60,11 @@ async function createService(
   return containersOf(lab, name, network);
 }
 
-interface ServiceJson {
-  readonly ID: string;
-  readonly Endpoint: {
-    readonly VirtualIPs?: readonly { readonly NetworkID: string; readonly Addr: string }[];
-  };
-  readonly UpdateStatus?: { readonly State: string; readonly Message: string };
-}
-
 async function virtualAddress(service: string): Promise<string> {
   const { Id } = await lab.get<{ Id: string }>('m1', `/networks/${network}`);
   const { Endpoint } = await lab.get<ServiceJson>('m1', `/services/${service}`);
   const found = Endpoint.VirtualIPs?.find(({ NetworkID }) => NetworkID === Id);
-  return found?.Addr.split('/')[0] ?? '';
+  return found?.Addr?.split('/')[0] ?? '';
 }
 
 /** Requires that all requests succeeded, and that there were at least 20. */

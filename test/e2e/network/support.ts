@@ -1,8 +1,10 @@
 /** Helpers of the network tests: commands inside containers, continuous traffic, kernel state. */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { VerifyJson } from '#services/api-types/cluster';
 import type { CommandResult } from '../support/command.ts';
-import type { Lab, TaskJson } from '../support/lab.ts';
+import type { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 
 export interface Container {
@@ -15,13 +17,6 @@ export interface Container {
   readonly address: string;
 }
 
-interface AttachedTask extends TaskJson {
-  readonly NetworksAttachments?: readonly {
-    readonly Network?: { readonly Spec: { readonly Name?: string } };
-    readonly Addresses?: readonly string[];
-  }[];
-}
-
 /** The running containers of a service, with their addresses on `network`. */
 export async function containersOf(
   lab: Lab,
@@ -30,7 +25,7 @@ export async function containersOf(
 ): Promise<Container[]> {
   const nodes = await lab.nodes('m1');
   const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname]));
-  const tasks = (await lab.tasks('m1', service)) as readonly AttachedTask[];
+  const tasks = await lab.tasks('m1', service);
   return tasks
     .filter(({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running')
     .map((task) => {
@@ -199,14 +194,6 @@ export async function kernelState(lab: Lab, host: string): Promise<string> {
 
 /** A repair may take a full check of every node, which a busy machine delays. */
 const verifyWaitMsMax = 90_000;
-
-interface VerifyJson {
-  readonly Healthy: boolean;
-  readonly Networks: readonly {
-    readonly Name: string;
-    readonly Nodes: readonly { readonly Hostname: string; readonly Differences: string }[];
-  }[];
-}
 
 /** Lets every node compare its kernel with the network tables, and repair what differs. */
 export function verifyNetworks(lab: Lab): Promise<VerifyJson> {

@@ -2,8 +2,10 @@
  * Services on two networks, one of which also has IPv6: ping, TCP and UDP by each address, virtual
  * address and name. A service on only one of them must not reach the other.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { ServiceJson } from '#services/api-types/cluster';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 import { askDatagrams, serveDatagrams } from './datagrams.ts';
@@ -13,20 +15,6 @@ const deadlineMs = 60_000;
 const udpPort = 5300;
 
 const docker = (...args: readonly string[]): Promise<string> => lab.mustDocker('m1', ...args);
-
-interface ServiceJson {
-  readonly Endpoint: {
-    readonly VirtualIPs: readonly { readonly NetworkID: string; readonly Addr: string }[];
-  };
-}
-
-interface TaskJson {
-  readonly Slot: number;
-  readonly NetworksAttachments: readonly {
-    readonly Network: { readonly Spec: { readonly Name: string } };
-    readonly Addresses: readonly string[];
-  }[];
-}
 
 async function onEveryHost(name: string, networks: readonly string[], image: readonly string[]) {
   const on = networks.flatMap((network) => ['--network', network]);
@@ -38,10 +26,10 @@ async function onEveryHost(name: string, networks: readonly string[], image: rea
 
 /** All addresses of the service's tasks on a network, by slot. */
 async function addressesOn(service: string, network: string): Promise<Map<number, string[]>> {
-  const tasks = (await lab.tasks('m1', service)) as unknown as readonly TaskJson[];
+  const tasks = await lab.tasks('m1', service);
   return new Map(
     tasks.map(({ Slot, NetworksAttachments }) => {
-      const attachment = NetworksAttachments.find(({ Network }) => Network.Spec.Name === network);
+      const attachment = NetworksAttachments?.find(({ Network }) => Network?.Spec.Name === network);
       return [Slot, (attachment?.Addresses ?? []).map((address) => address.split('/')[0] ?? '')];
     }),
   );
@@ -50,8 +38,8 @@ async function addressesOn(service: string, network: string): Promise<Map<number
 async function virtualAddresses(service: string, network: string): Promise<string[]> {
   const { Id } = await lab.get<{ Id: string }>('m1', `/networks/${network}`);
   const { Endpoint } = await lab.get<ServiceJson>('m1', `/services/${service}`);
-  const own = Endpoint.VirtualIPs.filter(({ NetworkID }) => NetworkID === Id);
-  return own.map(({ Addr }) => Addr.split('/')[0] ?? '');
+  const own = (Endpoint.VirtualIPs ?? []).filter(({ NetworkID }) => NetworkID === Id);
+  return own.map(({ Addr }) => Addr?.split('/')[0] ?? '');
 }
 
 function urlOf(address: string): string {

@@ -1,8 +1,11 @@
 /**
  * A lab for tests: several hosts on one kernel, driven through `infra/lab/lab` and their sockets.
  */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type * as api from '#services/api-types/cluster';
+import type { ContainerSummaryJson } from '#services/api-types/node';
 import { type HttpResponse, httpRequest } from '../../support/http-request.ts';
 import { type CommandResult, mustRun, run } from './command.ts';
 import { keepLogs } from './daemon-logs.ts';
@@ -165,7 +168,7 @@ export class Lab {
   }
 
   /** All containers of a host, including stopped ones. */
-  async containers(host: string): Promise<readonly ContainerJson[]> {
+  async containers(host: string): Promise<readonly ContainerSummaryJson[]> {
     return this.get(host, '/containers/json?all=1');
   }
 
@@ -188,30 +191,15 @@ export class Lab {
   }
 }
 
-export interface NodeJson {
-  readonly ID: string;
+/** A node of the lab, which has reported its name and address. */
+export type NodeJson = api.NodeJson & {
   readonly Description: { readonly Hostname: string };
-  readonly Spec: { readonly Role: string; readonly Availability: string };
-  readonly Status: { readonly State: string; readonly Message?: string; readonly Addr: string };
-  readonly ManagerStatus?: { readonly Leader?: boolean; readonly Reachability: string };
-}
+  readonly Status: { readonly Addr: string };
+};
 
-export interface ContainerJson {
-  readonly Id: string;
-  readonly State: string;
-  readonly Labels: Readonly<Record<string, string>>;
-}
-
-export interface TaskJson {
-  readonly ID: string;
-  readonly NodeID?: string;
+/** A task of a replicated service. */
+export type TaskJson = api.TaskJson & {
   readonly Slot: number;
-  readonly DesiredState: string;
-  readonly Status: {
-    readonly State: string;
-    readonly Err?: string;
-    readonly Message: string;
-    readonly ContainerStatus?: { readonly ContainerID: string; readonly PID: number };
-  };
+  readonly Status: { readonly Message: string };
   readonly Spec: { readonly ContainerSpec: { readonly Image: string } };
-}
+};

@@ -1,8 +1,10 @@
 /** Follows the overview, and gives the cluster and the user to all components. */
+
 import { createContext } from 'preact';
 import { useContext, useRef } from 'preact/hooks';
 import { systemClock, type Timer } from '#lib/clock';
 import { withEither } from '#lib/signal';
+import type { UserSpecJson } from '#services/api-types/users';
 import { Cluster } from '../../model/cluster.ts';
 import type { OverviewMessage } from '../../overview.ts';
 import { get, open, readJsonLines } from './api.ts';
@@ -11,16 +13,9 @@ import { useRedraw, useStream } from './hooks.ts';
 /** A manager sends a message at least every six seconds. */
 const silenceMsMax = 15_000;
 
-export interface User {
-  readonly Name: string;
-  readonly Role: 'viewer' | 'operator' | 'admin';
-  /** Empty for all. */
-  readonly Stacks: readonly string[];
-}
-
 export interface Live {
   readonly cluster: Cluster;
-  readonly user: User;
+  readonly user: UserSpecJson;
   /** By the manager's clock. */
   readonly nowMs: number;
 }
@@ -43,7 +38,7 @@ async function follow(signal: AbortSignal, onChange: (live: Live) => void): Prom
   let watchdog = watch();
   try {
     await withEither([signal, silence.signal], async (either) => {
-      const user = await get<User>('/shoal/v1/whoami', either);
+      const user = await get<UserSpecJson>('/shoal/v1/whoami', either);
       const cluster = new Cluster();
       let isSynced = false;
       let skewMs = 0;
