@@ -53,7 +53,7 @@ test('probe: second start → repeats only failed probes and what can change', a
   );
   await start(false);
   const always = [
-    'sh -e off=$(cat /proc/sys/net/ipv6/conf/default/disable_ipv6)',
+    'grep -qx 0 /proc/sys/net/ipv6/conf/default/disable_ipv6 ',
     'nft -s -t list ruleset ',
     'cat /proc/net/ip_tables_names ',
     'cat /proc/net/ip6_tables_names ',

@@ -2,10 +2,10 @@
  * Tests each feature of the kernel and each program that networks need, in a scratch namespace, so
  * that the node's status shows what is missing before a task needs it.
  */
+import { release } from 'node:os';
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import type { CommandResult, RunCommand } from '../command.ts';
-import { killedCode } from '../command.ts';
+import { type CommandResult, killedCode, type RunCommand } from '../command.ts';
 import { findFirewalls } from '../firewall/firewall.ts';
 import type { WireguardMode } from '../wireguard/probe.ts';
 import { probeWireguard } from '../wireguard/probe.ts';
@@ -37,12 +37,14 @@ export interface ProbeOptions {
 }
 
 interface Probe {
-  readonly program: 'ip' | 'nft' | 'conntrack' | 'sh';
+  readonly program: 'ip' | 'nft' | 'conntrack' | 'grep';
   readonly args: readonly string[];
   readonly input: string;
   /** Completes the sentence "Without …, CONSEQUENCE". */
   readonly feature: string;
   readonly consequence: string;
+  /** Why the feature is missing if the program fails without a message. */
+  readonly reason?: string;
 }
 
 /** More programs at once would slow each other down on a busy machine, until they time out. */
@@ -118,25 +120,23 @@ const ipv6Rules = nftProbe(
 
 /** Fails when IPv6 is disabled by the machine's settings or missing in its kernel. */
 const ipv6Switch: Probe = {
-  program: 'sh',
-  args: ['-e'],
-  // Not with `read`: it reads single bytes, and the kernel returns only the first one that way.
-  input: `off=$(cat /proc/sys/net/ipv6/conf/default/disable_ipv6)
-[ "$off" = 0 ] || { echo "net.ipv6.conf.default.disable_ipv6 is $off" >&2; exit 1; }
-`,
+  program: 'grep',
+  args: ['-qx', '0', '/proc/sys/net/ipv6/conf/default/disable_ipv6'],
+  input: '',
+  reason: 'net.ipv6.conf.default.disable_ipv6 is 1',
   feature: 'IPv6',
   consequence: ipv4Only,
 };
 
 /** The kernel loads the module with the first SCTP socket, so an installed module is enough. */
 const sctp: Probe = {
-  program: 'sh',
-  args: ['-e'],
-  input: `[ -d /proc/net/sctp ] && exit 0
-cd "/lib/modules/$(uname -r)" 2>/dev/null && grep -qs '/sctp.ko' modules.dep modules.builtin && exit 0
-echo 'no such module' >&2
-exit 1
-`,
+  program: 'grep',
+  args: [
+    ...['-qs', '-e', '^SCTP ', '-e', '/sctp.ko', '/proc/net/protocols'],
+    ...['dep', 'builtin'].map((list) => `/lib/modules/${release()}/modules.${list}`),
+  ],
+  input: '',
+  reason: 'no such module',
   feature: 'SCTP (module sctp)',
   consequence:
     'containers on this node cannot serve SCTP ports, but the node forwards them to others',
@@ -185,7 +185,8 @@ export async function probeNetwork(
   ];
   const lacks = [
     ...failed.map(
-      ({ probe, result }) => `Without ${probe.feature}, ${probe.consequence}: ${reasonOf(result)}`,
+      ({ probe, result }) =>
+        `Without ${probe.feature}, ${probe.consequence}: ${reasonOf(result, probe.reason)}`,
     ),
     ...(wireguard?.kind === 'none'
       ? [`Without WireGuard, this node cannot join encrypted networks: ${wireguard.reason}`]
@@ -270,8 +271,8 @@ class ScratchNamespace {
   async #create(): Promise<CommandResult> {
     const create = () => this.#run('ip', ['-batch', '-'], `netns add ${this.#name}\n`);
     const creation = await create();
-    if (creation.code === 0 || !creation.stderr.includes('File exists')) return creation;
-    // A killed probe left the namespace, perhaps with links that this one creates, too.
+    if (creation.code === 0 || creation.code === killedCode) return creation;
+    // A killed probe may have left the namespace, with links that this one creates, too.
     await this.#run('ip', ['netns', 'delete', this.#name], '');
     return create();
   }
@@ -303,6 +304,6 @@ async function tryRun(
   }
 }
 
-function reasonOf({ stderr, code }: CommandResult): string {
-  return stderr.trim().split('\n')[0] || `exit code ${code}`;
+function reasonOf({ stderr, code }: CommandResult, usual = `exit code ${code}`): string {
+  return stderr.trim().split('\n')[0] || usual;
 }
