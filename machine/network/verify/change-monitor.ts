@@ -4,7 +4,7 @@
  * compares rarely.
  */
 import type { Timer } from '#lib/clock';
-import type { Watch } from '../kernel/watch.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { Change } from './changes.ts';
 import { KernelWatch, type KernelWatchDeps, type KernelWatchOptions } from './kernel-watch.ts';
 
@@ -22,8 +22,7 @@ const unhurriedMs = 5_000;
 export const ownChangeMs = 500;
 
 export interface ChangeMonitorDeps extends Omit<KernelWatchDeps, 'watch' | 'onChange'> {
-  /** Without it, no change is reported. */
-  readonly kernel?: { readonly watch: Watch };
+  readonly kernel: Pick<Kernel, 'watch'>;
   /** Compares and repairs. Resolves to false if something could not be repaired. */
   check(): Promise<boolean>;
 }
@@ -51,7 +50,6 @@ export class ChangeMonitor {
     const { kernel, clock } = this.#deps;
     // Our own start makes changes, too.
     this.#checkedAtMs = clock.monotonic();
-    if (kernel === undefined) return;
     const { watch } = kernel;
     const onChange = (change: Change): void => this.#changed(change);
     this.#watch = new KernelWatch(this.#options, { ...this.#deps, watch, onChange });
