@@ -8,8 +8,9 @@ import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Disks } from '#lib/disk/space';
-import { ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { readKernelFile, readProcNet, readResolvConf } from '#lib/linux/kernel-files';
+import { shareDirectory } from '#lib/linux/namespaces';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
@@ -98,6 +99,12 @@ export class Daemon {
     const version = await readVersion();
     const facts = await this.#readMachine(version);
     const sockets = await this.#chooseSockets(groupId);
+    try {
+      // Otherwise the probe's `ip netns add` binds the directory onto itself, which slows runc down.
+      shareDirectory(netnsDirectory);
+    } catch (error) {
+      log.debug('cannot mount a tmpfs for namespaces', { reason: explain(error) });
+    }
     const machine = await Machine.open(
       {
         ...this.#flags,
