@@ -3,7 +3,7 @@
  * not filter packets there, so queries of containers always arrive.
  */
 import { stat } from 'node:fs/promises';
-import { openSocket } from '#lib/linux/sockets';
+import type { Kernel } from '../../kernel/kernel.ts';
 import { type OpenSockets, socketsBy } from './open.ts';
 
 export class GatewaySockets {
@@ -11,9 +11,9 @@ export class GatewaySockets {
   #closeSockets: () => Promise<void> = async () => undefined;
   readonly open: OpenSockets;
 
-  constructor(netnsPath: string) {
-    this.#netnsPath = netnsPath;
-    this.open = socketsBy((address) => openSocket(netnsPath, address));
+  constructor(netnsDirectory: string, namespace: string, kernel: Pick<Kernel, 'openSocket'>) {
+    this.#netnsPath = `${netnsDirectory}/${namespace}`;
+    this.open = socketsBy((address) => kernel.openSocket(namespace, address));
   }
 
   /** The inode of the namespace; undefined while it does not exist. */
