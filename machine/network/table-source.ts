@@ -2,7 +2,12 @@
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task, TaskStatus } from '#proto/gen/swarm';
 import type { HealthReport } from '../containers/health.ts';
-import type { ContainerLink } from './overlay/overlays.ts';
+
+/** A container on a network. */
+export interface ContainerLink {
+  readonly containerId: string;
+  readonly networkId: string;
+}
 
 export interface NetworkTablesView {
   table(networkId: string): NetworkTable | undefined;

@@ -123,3 +123,16 @@ test('tidy: the agent loads node:fs, directly or through other files → a findi
   assert.match(found("import { a } from '#lib/a';"), /^loads lib.a.ts → lib.b.ts → node:fs/);
   assert.equal(found("import type { A } from '#lib/a';"), '');
 });
+
+test('tidy: files import each other, if only for a type → a finding; a diamond → none', () => {
+  const found = (last: string): string =>
+    tidy([
+      makeSource('lib/a.ts', `${head}import { b } from './b.ts';\nimport { c } from './c.ts';`),
+      makeSource('lib/b.ts', `${head}import { c } from './c.ts';`),
+      makeSource('lib/c.ts', head + last),
+    ])
+      .map(({ message }) => message)
+      .join();
+  assert.match(found("import type { B } from './b.ts';"), /cycle: lib.b.ts → lib.c.ts → lib.b.ts$/);
+  assert.equal(found(''), '');
+});

@@ -1,5 +1,6 @@
 /** Style as a test: all rules over all sources and the manual. */
 import { checkBans } from './bans.ts';
+import { checkCycles } from './cycles.ts';
 import { checkHostAccess, checkImports } from './imports.ts';
 import { checkLinks, type Manual } from './links.ts';
 import { checkPatterns } from './patterns.ts';
@@ -16,6 +17,7 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
       ...checkPatterns(source),
       ...checkWords(source),
     ]),
+    ...checkCycles(sources),
     ...checkHostAccess(sources),
     ...(manual === undefined ? [] : checkLinks(manual)),
   ];

@@ -1,4 +1,5 @@
 /** Manages all overlay networks of this node. Each network applies its changed tables by itself. */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
@@ -6,7 +7,7 @@ import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { listNamespaces } from '../observe.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { describeVerification, type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
-import type { NetworkTablesView } from '../table-source.ts';
+import type { ContainerLink, NetworkTablesView } from '../table-source.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { ownNode } from './desired.ts';
@@ -32,12 +33,6 @@ export interface OverlaysDeps extends KernelDeps {
 export interface OverlayRequest extends OverlayEndpoint {
   readonly networkId: string;
   readonly networkName: string;
-}
-
-/** A container on a network. */
-export interface ContainerLink {
-  readonly containerId: string;
-  readonly networkId: string;
 }
 
 export class Overlays {
