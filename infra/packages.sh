@@ -2,7 +2,7 @@
 # The packages of Debian and Ubuntu that Shoal needs, as "COMMAND:PACKAGE". A package is installed
 # only if its command is missing, so a containerd from another source is kept.
 
-# What a node uses; infra/debian/control names the same packages. Perl is part of every Debian.
+# What a node uses; infra/debian/control names the same packages.
 packages_node() {
   printf '%s\n' \
     containerd:containerd runc:runc ip:iproute2 nft:nftables conntrack:conntrack \

@@ -14,7 +14,7 @@ import { renderSpec } from './spec.ts';
 import { plainImage as image, plainHost as info, plainRequest } from './testing/inputs.ts';
 import { emptyUserDatabase as users } from './user.ts';
 
-const specs = join(import.meta.dirname, 'testdata');
+const specs = join(import.meta.dirname, 'testdata/cdi');
 const allGpus: GpuRequest = { driver: '', count: -1, ids: [], capabilities: [] };
 const peers = [
   { pid: 7, request: plainRequest({ id: 'open', namespaces: { ipc: 'shareable' } }) },
