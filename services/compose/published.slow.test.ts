@@ -32,10 +32,17 @@ function isNothing(key: string, value: unknown): boolean {
   return typeof value === 'object' && Object.keys(value).length === 0 && !/Global|Repl/.test(key);
 }
 
+/** The stock client sends several mounts of one target, which a daemon refuses. Compose takes the last. */
+function lastOfEachTarget(mounts: readonly Json[]): Json[] {
+  return [...new Map(mounts.map((mount) => [mount.Target, mount])).values()];
+}
+
 /** Removes what says nothing, and the ids that only the daemon knows. */
 function essential(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) {
-    const items = value.map((item) => essential(item));
+    const items = (key === 'Mounts' ? lastOfEachTarget(value) : value).map((item) =>
+      essential(item),
+    );
     const text = (item: unknown): string => JSON.stringify(item);
     return unordered.has(key) ? items.sort((a, b) => (text(a) < text(b) ? -1 : 1)) : items;
   }
@@ -107,7 +114,10 @@ describe('published stack files', { skip }, () => {
         path: string;
         body: Json;
       }[];
-      const made = stackSpecs(stack, load(stack));
+      // The stock client drops `tmpfs`.
+      const services = Object.keys(load(stack).project.services);
+      const resets = services.map((name) => `${name}: {tmpfs: !reset []}`);
+      const made = stackSpecs(stack, load(stack, `services: {${resets.join(', ')}}`));
       const specs = { ...made, services: made.services.map(withoutDependencies).sort(byName) };
       for (const kind of ['networks', 'secrets', 'configs', 'services'] as const) {
         const expected = recorded.filter(({ path }) => path === `/${kind}/create`);
