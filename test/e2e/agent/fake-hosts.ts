@@ -155,7 +155,8 @@ export class Host {
       },
       {
         run: this.run,
-        kernel: kernelIn(this.netns),
+        // Without notifications, no repair comes before the check that a test asks for.
+        kernel: { ...kernelIn(this.netns), watch: () => () => undefined },
         startDetached: (program, args) =>
           startDetached('nsenter', [`--net=${netnsDirectory}/${this.netns}`, program, ...args]),
         readProcNet: async (name) => (await this.run('cat', [`/proc/net/${name}`], '')).stdout,
