@@ -32,7 +32,7 @@ packages_buildah() {
 # Only for the end-to-end tests.
 packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
-    mkfs.ext4:e2fsprogs
+    mkfs.ext4:e2fsprogs ssh-add:openssh-client
 }
 
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
