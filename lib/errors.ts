@@ -81,6 +81,11 @@ export function codeOfGrpcStatus(status: number): ErrorCode {
   return byGrpcStatus.get(status) ?? 'unknown';
 }
 
+/** Returns the message of a thrown value, without its causes. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** Returns the message of a thrown value and of its causes, for a log line. */
 export function explain(error: unknown): string {
   const parts: string[] = [];
