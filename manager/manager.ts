@@ -7,7 +7,7 @@ import { must } from '#lib/assert';
 import { explain } from '#lib/errors';
 import type { Standing } from '#lib/rpc/authorize';
 import { createClient } from '#lib/rpc/client';
-import type { RpcServer } from '#lib/rpc/server';
+import type { Server } from '#lib/rpc/transport';
 import type { CallOptions, Client, Handlers } from '#lib/rpc/types';
 import {
   AgentService,
@@ -206,7 +206,7 @@ export class Manager {
   }
 
   /** Registers all services of a manager on the server. */
-  serve(server: RpcServer): void {
+  serve(server: Pick<Server, 'handle'>): void {
     const refuse = () => notLeader(this.#leaderAddress());
     const leading = <T>(handlers: T): T | undefined =>
       this.raft.status().isLeader ? handlers : undefined;

@@ -60,14 +60,15 @@ export class Channel {
   }
 
   /** Only for `ClientCall`. Throws `unavailable` after `close`. */
-  createCall(path: string, deadline: number): grpc.experimental.CallStream {
+  createCall(path: string, deadlineMs: number): grpc.experimental.CallStream {
     if (this.#isClosed) {
       throw new ShoalError('unavailable', `the channel to ${this.address} is closed`);
     }
     if (this.#inner.getConnectivityState(false) !== grpc.connectivityState.READY) {
       this.#watchConnecting();
     }
-    return this.#inner.createCall(path, deadline, undefined, null, undefined);
+    // grpc-js compares the deadline with the system's clock.
+    return this.#inner.createCall(path, systemClock.now() + deadlineMs, undefined, null, undefined);
   }
 
   /** Turns grpc-js's status text for a failed connection into the end of an error message. */

@@ -20,8 +20,8 @@ const neverConnected = 'No connection established';
 export interface CallChannel {
   /** Names the server in errors. */
   readonly address: string;
-  /** `deadline` is in milliseconds since 1970, or Infinity. */
-  createCall(path: string, deadline: number): CallTransport;
+  /** The call ends after `deadlineMs`, which may be Infinity. */
+  createCall(path: string, deadlineMs: number): CallTransport;
   /** Turns grpc-js's status text for a failed connection into the end of an error message. */
   explainUnavailable(details: string): string;
 }
@@ -58,9 +58,7 @@ export class ClientCall<Req, Res> {
     this.#channel = channel;
     this.#address = channel.address;
     this.#options = options;
-    const { deadlineMs } = options;
-    const deadline = deadlineMs === undefined ? Number.POSITIVE_INFINITY : Date.now() + deadlineMs;
-    const call = channel.createCall(method.path, deadline);
+    const call = channel.createCall(method.path, options.deadlineMs ?? Number.POSITIVE_INFINITY);
     this.#call = call;
     this.responses = new Inbox({
       onResume: () => call.startRead(),

@@ -1,7 +1,4 @@
-/**
- * The RPC server: serves any number of services on TLS ports and unix sockets. It authorizes each
- * call by the caller's certificate and the method's roles before the handler runs.
- */
+/** The RPC server: serves any number of services on TLS ports and unix sockets. */
 
 import { createServer, type Server as NetServer, type Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
@@ -10,13 +7,12 @@ import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { type RoleProof, type Rules, refusalOf } from './authorize.ts';
+import type { RoleProof, Rules } from './authorize.ts';
 import { anonymousPeer, type Caller, callerOf } from './caller.ts';
 import { releaseLastMessage } from './last-message.ts';
-import { type AnyHandler, ServerCall } from './server-call.ts';
-import type { Method, Service } from './service.ts';
+import { Routes } from './routes.ts';
+import type { Service } from './service.ts';
 import { writeInPieces } from './small-writes.ts';
-import { statusOf } from './status.ts';
 import { enlargeWindows } from './stream-window.ts';
 import { type ServerTls, TlsListener, type TlsListenerOptions } from './tls-listener.ts';
 import type { Handlers } from './types.ts';
@@ -43,27 +39,18 @@ const streamsMaxDefault = 1_000;
 const keepalivePeriodMs = 10_000;
 const keepaliveTimeoutMs = 5_000;
 
-interface Route {
-  readonly method: Method<unknown, unknown>;
-  readonly handler: AnyHandler;
-  readonly proof: RoleProof;
-}
-
 export class RpcServer {
-  readonly #rules: Rules;
   readonly #deps: RpcServerDeps;
   readonly #server: grpc.Server;
-  readonly #routes = new Map<string, Route>();
-  readonly #calls = new Set<ServerCall>();
+  readonly #routes: Routes;
   readonly #tlsListeners = new Set<TlsListener>();
   readonly #localListeners = new Set<NetServer>();
   readonly #localSockets = new Set<Socket>();
   /** Connections that were handed over to grpc-js. */
   readonly #served = new Set<Socket>();
-  #isStopping = false;
 
   constructor(options: RpcServerOptions, deps: RpcServerDeps) {
-    this.#rules = options.rules;
+    this.#routes = new Routes(options.rules, deps);
     this.#deps = deps;
     this.#server = new grpc.Server({
       'grpc.max_receive_message_length': options.messageBytesMax ?? messageBytesMaxDefault,
@@ -75,13 +62,9 @@ export class RpcServer {
   }
 
   /** Adds a service. Methods without a handler answer `unimplemented`. */
-  handle<S extends Service>(service: S, handlers: Handlers<S>, proof: RoleProof = 'state'): void {
-    const byName = handlers as Readonly<Record<string, unknown>>;
-    for (const [name, method] of Object.entries(service.methods)) {
-      const handler = byName[name] as AnyHandler | undefined;
-      const bound = handler?.bind(handlers) ?? unimplemented(method.path);
-      assert(!this.#routes.has(method.path), `${method.path} is handled once`);
-      this.#routes.set(method.path, { method, handler: bound, proof });
+  handle<S extends Service>(service: S, handlers: Handlers<S>, proof?: RoleProof): void {
+    this.#routes.add(service, handlers, proof);
+    for (const method of Object.values(service.methods)) {
       // Only makes the path known to grpc-js: `#intercept` handles the call.
       this.#server.register(method.path, neverCalled, passThrough, passThrough, 'bidi');
     }
@@ -129,16 +112,13 @@ export class RpcServer {
    * Resolves once every connection is closed.
    */
   async stop(deadlineMs: number): Promise<void> {
-    this.#isStopping = true;
     const closed = [
       ...[...this.#tlsListeners].map((listener) => listener.close()),
       ...[...this.#localListeners].map(
         (listener) => new Promise<void>((resolve) => listener.close(() => resolve())),
       ),
     ];
-    for (const call of this.#calls) if (call.isStream) call.end(stopping());
-    await within(this.#deps.clock, deadlineMs, this.#drained());
-    for (const call of this.#calls) call.end(stopping());
+    await this.#routes.stop(() => within(this.#deps.clock, deadlineMs, this.#drained()));
     this.#server.forceShutdown();
     for (const listener of this.#tlsListeners) listener.destroyConnections();
     for (const socket of this.#localSockets) socket.destroy();
@@ -162,7 +142,7 @@ export class RpcServer {
    * bound to the caller of this socket, so that callers cannot be confused.
    */
   #serve(socket: Socket, caller: Caller): void {
-    if (this.#isStopping) {
+    if (this.#routes.isStopping) {
       socket.destroy();
       return;
     }
@@ -188,35 +168,12 @@ export class RpcServer {
   }
 
   #begin(path: string, call: grpc.ServerInterceptingCallInterface, caller: Caller): void {
-    const route = this.#routes.get(path);
-    assert(route !== undefined, `${path} has a route because it was registered`);
-    const policy = { path, roles: route.method.roles, proof: route.proof };
-    const refusal = this.#isStopping
-      ? stopping()
-      : refusalOf(caller, policy, this.#rules, this.#deps.clock.now());
-    if (refusal !== undefined || caller.kind === 'refused') {
-      call.sendStatus(statusOf(refusal ?? stopping()));
-      return;
-    }
-    if (route.method.requestStream) enlargeWindows(call);
-    if (route.method.isFannedOut) writeInPieces(call);
-    const serverCall = new ServerCall(route.method, call, this.#deps, (ended) => {
-      this.#calls.delete(ended);
+    this.#routes.begin(path, call, caller, (method) => {
+      if (method.requestStream) enlargeWindows(call);
+      if (method.isFannedOut) writeInPieces(call);
+      if (method.requestStream || method.responseStream) releaseLastMessage(call);
     });
-    if (serverCall.isStream) releaseLastMessage(call);
-    this.#calls.add(serverCall);
-    serverCall.start(caller.peer, route.handler);
   }
-}
-
-function stopping(): ShoalError {
-  return new ShoalError('unavailable', 'the server is stopping; try another manager');
-}
-
-function unimplemented(path: string): AnyHandler {
-  return () => {
-    throw new ShoalError('unimplemented', `${path} is not served here`);
-  };
 }
 
 function neverCalled(): void {

@@ -2,10 +2,11 @@
  * The events of the cluster, with a bounded backlog. It is part of the replicated state: the store
  * feeds it each commit and carries it in snapshots, so a consumer can continue on any manager.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Wakeup } from '#lib/signal';
+import { nextTurn } from '#lib/slices';
 import type { Backlog, Commit, Journal, ReadTx } from '#manager/store/types';
 import type { StoreEvent } from '#proto/gen/swarm';
 import { cursorOf, endOf, foreignCursor, isBefore, parseCursor } from './cursor.ts';

@@ -71,7 +71,7 @@ export class NodeCalls {
   channel(nodeId: string, { useSession = false } = {}): CallChannel {
     return {
       address: this.#nameOf(nodeId),
-      createCall: (path, deadline) => this.#create(nodeId, path, deadline, useSession),
+      createCall: (path, leftMs) => this.#create(nodeId, path, leftMs, useSession),
       explainUnavailable: (details) => details,
     };
   }
@@ -105,7 +105,7 @@ export class NodeCalls {
     return node === undefined ? `node ${nodeId}` : nameOfNode(node);
   }
 
-  #create(nodeId: string, path: string, deadline: number, useSession: boolean): TunnelCall {
+  #create(nodeId: string, path: string, leftMs: number, useSession: boolean): TunnelCall {
     this.#refuseTooMany(nodeId);
     const { clock, random } = this.#deps;
     const id = newId(random);
@@ -114,7 +114,6 @@ export class NodeCalls {
       const message = `${this.#nameOf(nodeId)} did not finish ${path} before the deadline`;
       tunnel.fail(new ShoalError('deadline_exceeded', message));
     };
-    const leftMs = deadline - clock.now();
     const timer = Number.isFinite(leftMs) ? clock.schedule(leftMs, late) : undefined;
     const tunnel = new TunnelCall(path, {
       onStart: () => void this.#summon(call, useSession),

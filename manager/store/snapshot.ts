@@ -5,6 +5,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { nextTurn } from '#lib/slices';
 import { Reader, Writer } from '#proto/codec/runtime';
 import type { Network } from '#proto/gen/swarm';
 import {
@@ -83,13 +84,6 @@ export async function decodeSnapshot(
   }
   if (rest.length > 0) throw damaged('it ends in the middle of an object');
   return loader.finish();
-}
-
-/** Lets timers and IO run. */
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
 }
 
 function damaged(reason: string, cause?: unknown): ShoalError {

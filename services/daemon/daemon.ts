@@ -4,6 +4,8 @@
  */
 
 import { chown } from 'node:fs/promises';
+import { networkInterfaces } from 'node:os';
+import { readMachine as readResources } from '#agent/description/node-description';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
@@ -13,6 +15,7 @@ import { readKernelFile, readProcNet, readResolvConf } from '#lib/linux/kernel-f
 import { shareDirectory } from '#lib/linux/namespaces';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { systemTransport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
@@ -127,6 +130,9 @@ export class Daemon {
         machine,
         files: new IdentityFiles(disk, dataRoot, lock),
         lock,
+        transport: systemTransport,
+        readMachine: readResources,
+        networkInterfaces,
         daemonCalls: this.#calls,
       },
     );

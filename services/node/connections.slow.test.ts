@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '#lib/clock';
 import { organization, startServer, TestAuthority } from '#lib/rpc/testing/echo';
+import { systemTransport } from '#lib/rpc/transport';
 import { ControlService, ListTasksRequest, ListTasksResponse, Task } from '#proto/gen/swarm';
 import { Connections } from './connections.ts';
 import { materialOf } from './identity/material.ts';
@@ -15,7 +15,7 @@ test('connections: a list of ten thousand tasks → arrives', async () => {
     each.handle(ControlService, { listTasks: async () => ListTasksResponse.create({ tasks }) });
   });
   const pem = { rootCaPem: authority.root.certPem, ...authority.issue() };
-  const connections = new Connections(() => materialOf(pem, organization), systemClock);
+  const connections = new Connections(() => materialOf(pem, organization), systemTransport);
   try {
     const answer = await connections
       .client(ControlService, address)

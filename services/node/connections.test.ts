@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '#lib/clock';
 import { organization, startServer, TestAuthority } from '#lib/rpc/testing/echo';
+import { systemTransport } from '#lib/rpc/transport';
 import { ControlService, ListTasksRequest, ListTasksResponse, Task } from '#proto/gen/swarm';
 import { Connections } from './connections.ts';
 import { materialOf } from './identity/material.ts';
@@ -17,7 +17,7 @@ test('connections: the node is promoted → calls use its new certificate', asyn
   const issue = (unit: string) =>
     materialOf({ rootCaPem: authority.root.certPem, ...authority.issue({ unit }) }, organization);
   let material = issue('swarm-worker');
-  const connections = new Connections(() => material, systemClock);
+  const connections = new Connections(() => material, systemTransport);
   const role = async (): Promise<string | undefined> => {
     const client = connections.client(ControlService, address);
     return (await client.listTasks(ListTasksRequest.create())).tasks[0]?.id;
@@ -35,7 +35,7 @@ test('connections: the node is promoted → calls use its new certificate', asyn
 test('connections: closed while requests arrive → unavailable, no assertion fails', () => {
   const pem = { rootCaPem: '', certPem: '', keyPem: '' };
   const info = { nodeId: '', role: 0, clusterId: '', notBeforeMs: 0, notAfterMs: 0 } as const;
-  const connections = new Connections(() => ({ ...pem, ...info }), systemClock);
+  const connections = new Connections(() => ({ ...pem, ...info }), systemTransport);
   connections.client(ControlService, '192.0.2.1:2377');
   connections.close();
   assert.throws(() => connections.client(ControlService, '192.0.2.1:2377'), {

@@ -3,12 +3,12 @@
  * node's current certificate. An open connection keeps the one it began with, so it is replaced
  * when the node has another role: managers answer some calls only to managers.
  */
-import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { type Channel, type ChannelOptions, openChannel } from '#lib/rpc/channel';
+import type { ChannelOptions } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
 import type { Service } from '#lib/rpc/service';
 import { streamWindowBytes } from '#lib/rpc/stream-window';
+import type { OpenChannel, Transport } from '#lib/rpc/transport';
 import type { Client } from '#lib/rpc/types';
 import { managerServerName } from '#manager/ca/node-certificate';
 import type { NodeRole } from '#proto/gen/swarm';
@@ -28,16 +28,23 @@ const transferPingDeadlineMs = 20_000;
 
 export class Connections {
   readonly #material: () => Material;
-  readonly #clock: Clock;
-  readonly #channels = new Map<string, { readonly channel: Channel; readonly role: NodeRole }>();
+  readonly #transport: Transport;
+  readonly #channels = new Map<
+    string,
+    { readonly channel: OpenChannel; readonly role: NodeRole }
+  >();
   readonly #route: (address: string) => string;
   #closed = false;
 
   /** `route` returns the address to dial for the address of a manager. */
-  constructor(material: () => Material, clock: Clock, route = (address: string) => address) {
+  constructor(
+    material: () => Material,
+    transport: Transport,
+    route = (address: string) => address,
+  ) {
     this.#route = route;
     this.#material = material;
-    this.#clock = clock;
+    this.#transport = transport;
   }
 
   /**
@@ -58,15 +65,17 @@ export class Connections {
   }
 
   /** Opens a separate channel, which the caller closes. */
-  open(address: string, nodeId = '', options: Partial<ChannelOptions> = {}): Channel {
+  open(address: string, nodeId = '', options: Partial<ChannelOptions> = {}): OpenChannel {
     const tls = () => ({
       ...clientTlsOf(this.#material(), managerServerName),
       ...(nodeId === '' ? {} : { commonName: nodeId }),
     });
-    return openChannel(
-      { address: this.#route(address), tls, messageBytesMax, ...options },
-      this.#clock,
-    );
+    return this.#transport.openChannel({
+      address: this.#route(address),
+      tls,
+      messageBytesMax,
+      ...options,
+    });
   }
 
   close(): void {
@@ -75,7 +84,7 @@ export class Connections {
     this.#channels.clear();
   }
 
-  #shared(address: string, nodeId: string, options: Partial<ChannelOptions> = {}): Channel {
+  #shared(address: string, nodeId: string, options: Partial<ChannelOptions> = {}): OpenChannel {
     // API requests may still arrive while the node changes its address or leaves the swarm.
     if (this.#closed) {
       const why = 'it moves to another address, leaves, or its daemon stops';

@@ -7,12 +7,11 @@ import type { ImageCalls } from '#agent/images/image-calls';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { tryConnection } from '#lib/ip/reach';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader-client';
-import { RpcServer } from '#lib/rpc/server';
+import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
 import type { ReadProcNet } from '#machine/network/listeners';
 import { Manager } from '#manager/manager';
@@ -35,6 +34,8 @@ const stopDeadlineMs = 2_000;
 const membershipDeadlineMs = 20_000;
 /** Without a majority the leader cannot commit the removal, and the node leaves anyway. */
 const leaveDeadlineMs = 5_000;
+/** A kernel answers a connection within a round trip, and one lost packet is sent again after 1 s. */
+const machineAnswerMs = 2_000;
 /** From this size on, garbage would take hundreds of megabytes. */
 const largeClusterNodes = 200;
 
@@ -50,6 +51,7 @@ export interface LocalManagerDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly transport: Transport;
   readonly connections: Connections;
   readonly material: () => Material;
   readonly lock: NodeLock;
@@ -74,11 +76,11 @@ export class LocalManager {
   readonly self: Peer;
   /** The control service of the cluster; the leader answers, on whichever node it runs. */
   readonly control: Client<typeof ControlService>;
-  readonly #server: RpcServer;
+  readonly #server: Server;
   readonly #lockReconciler: LockReconciler;
 
   private constructor(options: LocalManagerOptions, deps: LocalManagerDeps, raftKeys: RaftKeys) {
-    const { clock, random, log, connections } = deps;
+    const { clock, random, log, connections, transport } = deps;
     const { clusterId, nodeId } = deps.material();
     const { advertiseAddr: address, paths } = options;
     this.manager = new Manager(
@@ -90,7 +92,10 @@ export class LocalManager {
         log,
         cipher: raftKeys.cipher,
         readTcpTable: deps.readProcNet,
-        isMachineUp,
+        isMachineUp: (target) => {
+          const { host, port } = parseHostPort(target);
+          return transport.isMachineUp(host, port, machineAnswerMs);
+        },
         connect: (target, id) => connections.client(RaftPeerService, target, id),
         connectRelay: (target, id, use) =>
           use === 'transfer'
@@ -117,7 +122,7 @@ export class LocalManager {
       organization: clusterId,
       standingOf: (id: string) => this.manager.standingOf(id),
     };
-    this.#server = new RpcServer({ rules }, { clock, log });
+    this.#server = transport.createServer({ rules }, { clock, log });
     this.manager.serve(this.#server);
     this.#lockReconciler = new LockReconciler({
       ...deps,
@@ -240,7 +245,7 @@ export async function announceLeave(
   raftId: number,
   deps: LocalManagerDeps,
 ): Promise<boolean> {
-  const signal = AbortSignal.timeout(leaveDeadlineMs);
+  const { signal } = new AbortController();
   const ask = { purpose: 'leave the managers', addresses, deadlineMs: leaveDeadlineMs, signal };
   try {
     await askManagers(ask, deps, async (address, leftMs) => {
@@ -249,18 +254,10 @@ export async function announceLeave(
     });
     return true;
   } catch (error) {
-    if (!isShoalError(error) && !signal.aborted) throw error;
+    if (!isShoalError(error)) throw error;
     deps.log.warn('the other managers could not be told that this one leaves', {
-      reason: error instanceof Error ? error.message : String(error),
+      reason: error.message,
     });
     return false;
   }
-}
-
-/** A kernel answers a connection within a round trip, and one lost packet is sent again after 1 s. */
-const machineAnswerMs = 2_000;
-
-async function isMachineUp(address: string): Promise<boolean> {
-  const { host, port } = parseHostPort(address);
-  return (await tryConnection(host, port, machineAnswerMs))?.isRefused ?? true;
 }

@@ -6,18 +6,19 @@
 import type { AgentDeps } from '#agent/types';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { type Channel, type ChannelOptions, connectTimeoutMsDefault } from '#lib/rpc/channel';
+import { type ChannelOptions, connectTimeoutMsDefault } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
 import { RepeatedCall } from '#lib/rpc/repeated-call';
+import type { OpenChannel } from '#lib/rpc/transport';
 import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
 import { DispatcherService } from '#proto/gen/swarm';
 import { heartbeatsPerStream } from '#proto/model/limits';
 
 export function sessionClients(
-  open: (address: string, options: Partial<ChannelOptions>) => Channel,
+  open: (address: string, options: Partial<ChannelOptions>) => OpenChannel,
   clock: Clock,
 ): Pick<AgentDeps, 'connect' | 'connectTables'> {
-  const channels = new Map<string, Channel>();
+  const channels = new Map<string, OpenChannel>();
   return {
     connect: (address, queueMs) => {
       const connectTimeoutMs = connectTimeoutMsDefault + queueMs;

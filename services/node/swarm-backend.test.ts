@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { readMachine } from '#agent/description/node-description';
 import { systemDisks } from '#lib/disk/space';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { systemTransport } from '#lib/rpc/transport';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
@@ -85,6 +87,9 @@ async function withBackend(
           },
         } as unknown as SwarmBackendDeps['machine'],
         runCommand: () => assert.fail('no program runs'),
+        transport: systemTransport,
+        readMachine,
+        networkInterfaces,
         disk: systemDisk,
         disks: systemDisks,
         readProcNet: async () => undefined,

@@ -2,7 +2,7 @@
  * The swarm membership of this daemon as the API sees it: init, join, leave, unlock and restore,
  * and the control service of the cluster. Only one change of membership runs at a time.
  */
-import { networkInterfaces } from 'node:os';
+import type { networkInterfaces } from 'node:os';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
@@ -67,7 +67,9 @@ export interface SwarmBackendOptions extends SwarmNodeOptions {
   readonly defaultAdvertiseAddr: string;
 }
 
-export type SwarmBackendDeps = SwarmNodeDeps;
+export interface SwarmBackendDeps extends SwarmNodeDeps {
+  readonly networkInterfaces: typeof networkInterfaces;
+}
 
 export class SwarmBackend implements Swarm {
   readonly #options: SwarmBackendOptions;
@@ -377,7 +379,7 @@ export class SwarmBackend implements Swarm {
     const moved =
       wantedAddr === ''
         ? node.state
-        : withAdvertiseAddress(node.state, nodeId, wantedAddr, networkInterfaces());
+        : withAdvertiseAddress(node.state, nodeId, wantedAddr, this.#deps.networkInterfaces());
     const managers = [{ nodeId, addr: moved.advertiseAddr }];
     await node.stop();
     const alone = new SwarmNode(this.#options, { ...moved, managers }, node.material, this.#deps);
@@ -412,7 +414,11 @@ export class SwarmBackend implements Swarm {
 
   /** `state` with the address that this machine has now. */
   #withCurrentHost(state: NodeState, nodeId: string): NodeState {
-    const host = currentHost(state, this.#options.defaultAdvertiseAddr, networkInterfaces());
+    const host = currentHost(
+      state,
+      this.#options.defaultAdvertiseAddr,
+      this.#deps.networkInterfaces(),
+    );
     return withHost(state, nodeId, host);
   }
 
@@ -485,6 +491,10 @@ export class SwarmBackend implements Swarm {
   }
 
   #newState(request: Parameters<typeof newNodeState>[0]): NodeState {
-    return newNodeState(request, this.#options.defaultAdvertiseAddr, networkInterfaces());
+    return newNodeState(
+      request,
+      this.#options.defaultAdvertiseAddr,
+      this.#deps.networkInterfaces(),
+    );
   }
 }

@@ -3,9 +3,8 @@
  * It applies the role that the cluster assigns, and alone writes the saved state of the node.
  */
 
-import { arch } from 'node:os';
 import { Agent } from '#agent/agent';
-import { readMachine } from '#agent/description/node-description';
+import type { MachineResources } from '#agent/description/node-description';
 import { imageCalls } from '#agent/images/image-calls';
 import { ImageCopier } from '#agent/images/image-copier';
 import type { AgentMachine } from '#agent/types';
@@ -17,6 +16,7 @@ import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader-client';
+import type { Transport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
@@ -69,11 +69,13 @@ export interface SwarmNodeDeps extends DefaultsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly transport: Transport;
   readonly disk: Disk;
   readonly disks: Disks;
   readonly readProcNet: ReadProcNet;
   readonly machine: AgentMachine & Pick<Machine, 'standalone'>;
   readonly runCommand: RunCommand;
+  readMachine(): MachineResources;
   readKernelFile(path: string): string;
   readonly conditions?: NodeConditions;
   readonly diskWatch?: NodeDisk;
@@ -113,7 +115,7 @@ export class SwarmNode {
     });
     this.#connections = new Connections(
       () => this.#renewer.material,
-      deps.clock,
+      deps.transport,
       (address) => {
         const { advertiseAddr, listenAddr } = this.state;
         return this.isManager && address === advertiseAddr ? localAddressOf(listenAddr) : address;
@@ -342,10 +344,9 @@ export class SwarmNode {
         ...this.#deps,
         images: this.#deps.machine.runtime.images,
         managers: this.images,
-        platform: platformText(nodePlatform(arch())),
+        platform: platformText(nodePlatform(process.arch)),
       }),
       connectRelay: (address, id) => this.#connections.transferClient(RelayService, address, id),
-      readMachine,
       tlsInfo: () => tlsInfoOf(this.material),
       tunnelAddress: () => tunnelAddressOf(this.state),
       saveManagers: (managers) =>

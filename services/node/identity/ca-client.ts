@@ -4,8 +4,9 @@
  */
 import { type Clock, sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import { type Channel, type ClientTls, openChannel } from '#lib/rpc/channel';
+import type { ClientTls } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
+import type { OpenChannel, Transport } from '#lib/rpc/transport';
 import type { Client } from '#lib/rpc/types';
 import { rootDigest } from '#lib/tls/verify';
 import { caServerName } from '#manager/ca/node-certificate';
@@ -37,9 +38,13 @@ export interface CaCall {
 }
 
 /** Fetches the root certificate from `address` and checks that its digest is `digest`. */
-export async function fetchRoot(ask: CaCall, digest: string): Promise<string> {
+export async function fetchRoot(
+  ask: CaCall,
+  digest: string,
+  transport: Transport,
+): Promise<string> {
   const tls: ClientTls = { rootsPem: 'unverified', serverName: caServerName };
-  return await withChannel(ask.address, tls, async (channel) => {
+  return await withChannel(transport, ask.address, tls, async (channel) => {
     const ca = createClient(CAService, channel);
     const reply = await ca.getRootCACertificate(
       GetRootCACertificateRequest.create(),
@@ -79,9 +84,9 @@ export async function requestCertificate(
   ask: CaCall,
   tls: ClientTls,
   request: CertificateRequest,
-  clock: Clock,
+  { clock, transport }: { readonly clock: Clock; readonly transport: Transport },
 ): Promise<Issued> {
-  return await withChannel(ask.address, tls, (channel) =>
+  return await withChannel(transport, ask.address, tls, (channel) =>
     certificateFrom(createClient(NodeCAService, channel), ask, request, clock),
   );
 }
@@ -150,11 +155,12 @@ function callOptions(ask: CaCall): { readonly deadlineMs: number; readonly signa
 }
 
 async function withChannel<R>(
+  transport: Transport,
   address: string,
   tls: ClientTls,
-  use: (channel: Channel) => Promise<R>,
+  use: (channel: OpenChannel) => Promise<R>,
 ): Promise<R> {
-  const channel = openChannel({ address, tls: () => tls });
+  const channel = transport.openChannel({ address, tls: () => tls });
   try {
     return await use(channel);
   } finally {

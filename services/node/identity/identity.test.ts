@@ -22,6 +22,7 @@ import { newId } from '#lib/ids';
 import { nullLogger } from '#lib/log';
 import { seededRandom, systemRandom } from '#lib/random';
 import { RpcServer } from '#lib/rpc/server';
+import { systemTransport } from '#lib/rpc/transport';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { CaService } from '#manager/ca/ca-service';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
@@ -44,7 +45,7 @@ import { expiryProblem, type Material, materialOf, serverTlsOf } from './materia
 import { CertificateRenewer, renewalTimeMs } from './renewer.ts';
 
 const dayMs = 86_400_000;
-const deps = { clock: systemClock, random: systemRandom };
+const deps = { transport: systemTransport, clock: systemClock, random: systemRandom };
 const { signal } = new AbortController();
 
 /** A cluster with one manager: a store, its CA and an RPC server on a free port. */
@@ -351,6 +352,7 @@ suite('identity', () => {
     const old = bootstrapIdentity(cluster.security, 'n1', longAgo, systemRandom).material;
     let attempts = 0;
     const renewer = new CertificateRenewer(old, {
+      transport: systemTransport,
       random: systemRandom,
       clock: hastyClock(),
       log: { ...nullLogger, warn: () => attempts++ },
@@ -388,6 +390,7 @@ suite('identity', () => {
     const clock = new FakeClock(systemClock.now());
     let asked = 0;
     const renewer = new CertificateRenewer(cluster.manager, {
+      transport: systemTransport,
       clock,
       random: seededRandom(3),
       log: nullLogger,
@@ -411,6 +414,7 @@ suite('identity', () => {
     const clock = new WrongClock(100 * dayMs);
     let asked = 0;
     const renewer = new CertificateRenewer(cluster.manager, {
+      transport: systemTransport,
       clock,
       random: systemRandom,
       log: nullLogger,
@@ -437,6 +441,7 @@ suite('identity', () => {
       const clock = new WrongClock(years * 365 * dayMs);
       let asked = 0;
       const renewer = new CertificateRenewer(cluster.manager, {
+        transport: systemTransport,
         clock,
         random: seededRandom(3),
         log: nullLogger,

@@ -4,6 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
+import type { Transport } from '#lib/rpc/transport';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { parseToken } from '#manager/ca/join-token';
@@ -29,7 +30,10 @@ const joinDeadlineMs = 20_000;
  * `invalid_argument` for a malformed token, or with `deadline_exceeded` and the error of each
  * address.
  */
-export async function joinCluster(options: JoinOptions, deps: ManagersDeps): Promise<Material> {
+export async function joinCluster(
+  options: JoinOptions,
+  deps: ManagersDeps & { readonly transport: Transport },
+): Promise<Material> {
   const token = parseToken(options.token);
   if (token.isFips) {
     throw new ShoalError('failed_precondition', 'the cluster accepts only nodes in FIPS mode');
@@ -45,11 +49,11 @@ export async function joinCluster(options: JoinOptions, deps: ManagersDeps): Pro
   return await askManagers(managers, deps, async (address, leftMs) => {
     const endMs = deps.clock.monotonic() + leftMs;
     const ask: CaCall = { address, leftMs, signal: options.signal };
-    const rootCaPem = await fetchRoot(ask, token.rootDigest);
+    const rootCaPem = await fetchRoot(ask, token.rootDigest, deps.transport);
     const tls = { rootsPem: rootCaPem, serverName: caServerName };
     const request = { csrPem, token: options.token, availability: options.availability };
     const rest = { ...ask, leftMs: endMs - deps.clock.monotonic() };
-    const { nodeId, certPem } = await requestCertificate(rest, tls, request, deps.clock);
+    const { nodeId, certPem } = await requestCertificate(rest, tls, request, deps);
     const material = materialOf({ rootCaPem, certPem, keyPem }, `the answer of ${address}`);
     if (material.nodeId !== nodeId) {
       throw new ShoalError(

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { systemTransport } from '#lib/rpc/transport';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { CaService } from '#manager/ca/ca-service';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
@@ -16,7 +17,12 @@ import { CertificateRenewer } from './renewer.ts';
 const dayMs = 86_400_000;
 
 test('own authority: the certificate of the only manager expired while it was off → it signs a new one itself', async () => {
-  const deps = { clock: new FakeClock(), random: seededRandom(1), log: nullLogger };
+  const deps = {
+    transport: systemTransport,
+    clock: new FakeClock(),
+    random: seededRandom(1),
+    log: nullLogger,
+  };
   const nowMs = deps.clock.now();
   const security = createClusterSecurity(deps.random, nowMs - 100 * dayMs);
   const { clusterId: organization } = security;

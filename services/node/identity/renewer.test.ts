@@ -4,6 +4,7 @@ import { systemClock } from '#lib/clock';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom, systemRandom } from '#lib/random';
+import { systemTransport } from '#lib/rpc/transport';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { CaService } from '#manager/ca/ca-service';
 import { createClusterSecurity, rootCaOf } from '#manager/ca/cluster-security';
@@ -20,7 +21,12 @@ const dayMs = 86_400_000;
 const nowMs = systemClock.now();
 const security = createClusterSecurity(systemRandom, nowMs);
 const { material } = bootstrapIdentity(security, 'n1', nowMs, systemRandom);
-const common = { clock: systemClock, random: systemRandom, log: nullLogger };
+const common = {
+  transport: systemTransport,
+  clock: systemClock,
+  random: systemRandom,
+  log: nullLogger,
+};
 
 test('root: a new one cannot be saved → it is saved with the next certificate', async () => {
   const unset = CAConfig.create();
@@ -57,7 +63,14 @@ test('renewal: keeps failing → a warning in the last fifth of the lifetime, no
   ] as const) {
     const clock = new FakeClock(nowMs + days * dayMs);
     const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
-    const options = { clock, random: seededRandom(3), log: nullLogger, files, managers: () => [] };
+    const options = {
+      ...common,
+      clock,
+      random: seededRandom(3),
+      log: nullLogger,
+      files,
+      managers: () => [],
+    };
     const renewer = new CertificateRenewer(material, options);
     renewer.renewNow();
     renewer.start();
@@ -70,7 +83,14 @@ test('renewal: keeps failing → a warning in the last fifth of the lifetime, no
 test('renewal: the certificate begins in the future → tried at once; a failure names the clock', async () => {
   const clock = new FakeClock(nowMs);
   const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
-  const options = { clock, random: seededRandom(3), log: nullLogger, files, managers: () => [] };
+  const options = {
+    ...common,
+    clock,
+    random: seededRandom(3),
+    log: nullLogger,
+    files,
+    managers: () => [],
+  };
   const renewer = new CertificateRenewer(material, options);
   renewer.start();
   await clock.advanceAsync(120_000);

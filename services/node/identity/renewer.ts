@@ -9,6 +9,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { askManagers } from '#lib/rpc/leader-client';
+import type { Transport } from '#lib/rpc/transport';
 import { Wakeup } from '#lib/signal';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
@@ -28,6 +29,7 @@ export interface CertificateRenewerDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly transport: Transport;
   readonly files: IdentityFiles;
   /** `host:port` of the known managers, the likely leader first. */
   managers(): readonly string[];
@@ -221,7 +223,7 @@ export class CertificateRenewer {
       askManagers(options, this.#deps, async (address, leftMs) => {
         const ask = { address, leftMs, signal: this.#abort.signal };
         const tls = clientTlsOf(this.#material, caServerName);
-        const { certPem } = await requestCertificate(ask, tls, request, this.#deps.clock);
+        const { certPem } = await requestCertificate(ask, tls, request, this.#deps);
         return { certPem, address };
       }),
     );

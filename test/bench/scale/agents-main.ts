@@ -3,6 +3,7 @@
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { systemTransport } from '#lib/rpc/transport';
 import { TablesMessage } from '#proto/gen/shoal';
 import { NodeSpecAvailability } from '#proto/gen/swarm';
 import { joinCluster } from '#services/node/identity/join';
@@ -27,7 +28,12 @@ export interface AgentMethods {
 const startPauseMs = 60;
 const joined: (() => SimulatedAgent)[] = [];
 const agents: SimulatedAgent[] = [];
-const deps = { clock: systemClock, random: systemRandom, log: nullLogger };
+const deps = {
+  transport: systemTransport,
+  clock: systemClock,
+  random: systemRandom,
+  log: nullLogger,
+};
 
 TablesMessage.decode = decodeVersions;
 

@@ -10,6 +10,7 @@ import { Reporter } from '#agent/worker/reporter';
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
+import { systemTransport } from '#lib/rpc/transport';
 import { AgentService, RelayService } from '#proto/gen/shoal';
 import {
   AssignmentChangeAssignmentAction,
@@ -53,7 +54,7 @@ export class SimulatedAgent {
   readonly #network: SimulatedNetwork;
 
   constructor(hostname: string, address: string, material: Material) {
-    const connections = new Connections(() => material, systemClock);
+    const connections = new Connections(() => material, systemTransport);
     const { connect, connectTables } = sessionClients(
       (_, options) => connections.open(address, '', options),
       systemClock,
