@@ -4,31 +4,36 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '../network/command.ts';
-import type { ProcessStreams, TerminalSize } from '../runtime/process.ts';
-import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
+import type { ProcessStreams } from '../runtime/process.ts';
+import type { AttachOptions, ContainerInfo, Containers, Runtime } from '../runtime/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';
 import { Execs, type ExecsDeps } from './execs.ts';
 import { killContainer } from './kill.ts';
+import type { Standalone } from './standalone/standalone.ts';
+import type { WaitCondition } from './standalone/waits.ts';
 import { type UsageDeps, watchUsage } from './stats/watch-usage.ts';
 import { listProcesses, type ProcessTable } from './top.ts';
 import type { ContainerUsage } from './usage.ts';
 
-export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
-
-interface OwnContainer {
-  /** The settings that its client has sent. */
-  readonly shown?: { readonly config: Readonly<Record<string, unknown>> } | undefined;
-}
+/** What only the containers of `docker run` and `docker create` can do. */
+export type StandaloneContainers = Pick<
+  Standalone,
+  | 'create'
+  | 'start'
+  | 'restart'
+  | 'remove'
+  | 'update'
+  | 'connect'
+  | 'disconnect'
+  | 'unlink'
+  | 'find'
+  | 'damageOf'
+  | 'onRemoved'
+>;
 
 /** The containers of `docker run`, which have a life of their own on this node. */
-export interface OwnContainers {
-  find(id: string): OwnContainer | undefined;
-  attach(id: string, options: AttachOptions): Promise<ProcessStreams>;
-  rename(id: string, name: string): Promise<void>;
-  wait(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number>;
-  kill(id: string, signal: string): Promise<void>;
-  stopContainer(id: string, graceMs: number | undefined): Promise<boolean>;
-}
+export type OwnContainers = StandaloneContainers &
+  Pick<Standalone, 'attach' | 'rename' | 'wait' | 'kill' | 'stopContainer'>;
 
 export interface NodeContainersDeps extends ExecsDeps, UsageDeps, ContainerFilesDeps {
   readonly runtime: Runtime;
@@ -46,6 +51,28 @@ export class NodeContainers {
     this.execs = new Execs(deps);
     this.files = new ContainerFiles(deps);
   }
+
+  get standalone(): StandaloneContainers {
+    return this.#deps.own;
+  }
+
+  get #runtime(): Containers {
+    return this.#deps.runtime.containers;
+  }
+
+  // These calls are the same for both kinds of containers.
+  readonly list: Containers['list'] = (...args) => this.#runtime.list(...args);
+  readonly inspect: Containers['inspect'] = (...args) => this.#runtime.inspect(...args);
+  readonly logs: Containers['logs'] = (...args) => this.#runtime.logs(...args);
+  readonly logAttributes: Containers['logAttributes'] = (...args) =>
+    this.#runtime.logAttributes(...args);
+  readonly writtenBytes: Containers['writtenBytes'] = (...args) =>
+    this.#runtime.writtenBytes(...args);
+  readonly changes: Containers['changes'] = (...args) => this.#runtime.changes(...args);
+  readonly commit: Containers['commit'] = (...args) => this.#runtime.commit(...args);
+  readonly resize: Containers['resize'] = (...args) => this.#runtime.resize(...args);
+  readonly pause: Containers['pause'] = (...args) => this.#runtime.pause(...args);
+  readonly resume: Containers['resume'] = (...args) => this.#runtime.resume(...args);
 
   /** Whether `docker run` or `docker create` made the container. */
   isStandalone(id: string): boolean {
@@ -90,18 +117,6 @@ export class NodeContainers {
     if (state !== 'running' && state !== 'paused') return false;
     await runtime.containers.stop(id, graceMs ?? taskGraceMs);
     return true;
-  }
-
-  resize(id: string, size: TerminalSize): Promise<void> {
-    return this.#deps.runtime.containers.resize(id, size);
-  }
-
-  pause(id: string): Promise<void> {
-    return this.#deps.runtime.containers.pause(id);
-  }
-
-  resume(id: string): Promise<void> {
-    return this.#deps.runtime.containers.resume(id);
   }
 
   /** `psArgs` are options of ps(1). */

@@ -11,7 +11,6 @@ import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { NodeContainers } from '#machine/containers/containers';
 import type { NodeDefaults } from '#machine/containers/defaults';
 import type { Requester } from '#machine/containers/exec-record';
-import type { Standalone } from '#machine/containers/standalone/standalone';
 import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import type { LocalRegistry } from '#machine/images/registry-server/local-registry';
 import type { ImageTransfers } from '#machine/images/transfer/transfers';
@@ -184,25 +183,6 @@ export interface EngineInfo {
 export type AgentStatus = MachineContainerStatus;
 export type { AttachmentRequest, BridgeAddresses, NetworkAttachments };
 
-/** Standalone containers: those that `docker run` and `docker create` make on this node. */
-export type StandaloneContainers = Pick<
-  Standalone,
-  | 'create'
-  | 'start'
-  | 'restart'
-  | 'stopContainer'
-  | 'kill'
-  | 'remove'
-  | 'update'
-  | 'wait'
-  | 'connect'
-  | 'disconnect'
-  | 'unlink'
-  | 'find'
-  | 'damageOf'
-  | 'onRemoved'
->;
-
 /** A local volume of this node. */
 export interface VolumeInfo {
   readonly name: string;
@@ -221,7 +201,8 @@ export interface NetworkReports {
 
 export interface Backend {
   readonly swarm: Swarm;
-  readonly runtime: Runtime;
+  /** Images, events and features of the runtime. */
+  readonly runtime: Omit<Runtime, 'containers'>;
   /** The cluster's events; undefined unless a manager runs on this node. */
   events(): EventLog | undefined;
   /** Only with `--nats-url`. */
@@ -238,8 +219,7 @@ export interface Backend {
   readonly imageTransfers: ImageTransfers;
   readonly builds: Pick<Builds, 'build' | 'prepare' | 'prune' | 'cacheRecords'>;
   readonly localRegistry: Pick<LocalRegistry, 'open'>;
-  readonly standalone: StandaloneContainers;
-  /** All containers of this node. */
+  /** The only way to this node's containers, which `access/confine` limits for each user. */
   readonly containers: NodeContainers;
   /** The networks that users have created on this node alone. */
   readonly bridges: Pick<

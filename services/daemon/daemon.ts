@@ -288,9 +288,9 @@ function labelsOf(labels: readonly string[]): Record<string, string> {
 }
 
 function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineInfo): Backend {
-  const { runtime, containers, standalone, networks, volumes, volumeArchives } = machine;
+  const { runtime, containers, networks, volumes, volumeArchives } = machine;
   return {
-    ...{ swarm, runtime, containers, standalone, volumeArchives },
+    ...{ swarm, runtime, containers, volumeArchives },
     bridges: networks.bridges,
     registries: runtime.registries,
     imageTransfers: runtime.imageTransfers,

@@ -18,7 +18,6 @@ import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { Networks } from '../../network/networks.ts';
 import type { ProcessStreams } from '../../runtime/process.ts';
 import type { AttachOptions, ContainerInfo } from '../../runtime/types.ts';
-import type { WaitCondition } from '../containers.ts';
 import type { HealthReport } from '../health.ts';
 import { isKill, killContainer } from '../kill.ts';
 import { Connections } from './connections.ts';
@@ -42,6 +41,7 @@ import {
   type StandaloneRequest,
   type WantedNetwork,
 } from './types.ts';
+import type { WaitCondition } from './waits.ts';
 
 export interface StandaloneDeps extends ContainerReconcilerDeps {
   readonly disk: Disk;

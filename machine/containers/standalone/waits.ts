@@ -1,6 +1,7 @@
 /** Requests that wait for the end or the removal of a standalone container. */
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
-import type { WaitCondition } from '../containers.ts';
+
+export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
 
 interface Waiting {
   readonly condition: WaitCondition;

@@ -48,7 +48,7 @@ export class EventHub {
   }
 
   start(): void {
-    const { conditions, runtime, bridges, standalone, localVolumes } = this.#deps.backend;
+    const { conditions, runtime, bridges, containers, localVolumes } = this.#deps.backend;
     for (const condition of conditions?.all ?? [])
       this.#onCondition({ condition, hasEnded: false });
     for (const event of runtime.takeEarlyEvents?.() ?? []) this.#onRuntime(event);
@@ -58,7 +58,9 @@ export class EventHub {
       bridges.onEvent(({ action, network, containerId }) =>
         this.emit(networkEvent(action, { ...network, driver: 'bridge' }, containerId)),
       ),
-      standalone.onRemoved((info) => this.#onContainer({ kind: 'remove', id: info.id, info })),
+      containers.standalone.onRemoved((info) =>
+        this.#onContainer({ kind: 'remove', id: info.id, info }),
+      ),
       localVolumes.watch((change) => {
         if (change !== undefined) this.emit(volumeEvent(change.action, change.name));
       }),
@@ -167,7 +169,7 @@ export class EventHub {
       return;
     }
     // A standalone container is gone only with its record, which holds its name.
-    if (event.kind === 'remove' && this.#deps.backend.standalone.find(event.id)) return;
+    if (event.kind === 'remove' && this.#deps.backend.containers.standalone.find(event.id)) return;
     this.#onContainer(event);
   }
 
@@ -200,7 +202,7 @@ export class EventHub {
     const known = this.#containers.get(event.id);
     if (known !== undefined && event.kind !== 'start') return known;
     try {
-      const info = await this.#deps.backend.runtime.containers.inspect(event.id);
+      const info = await this.#deps.backend.containers.inspect(event.id);
       if (info !== undefined) this.#remember(info);
       return info ?? known;
     } catch (error) {

@@ -35,7 +35,6 @@ import type {
   LocalNodeState,
   NetworkAttachments,
   NetworkReports,
-  StandaloneContainers,
   SwarmMembership,
   VolumeInfo,
 } from '../backend.ts';
@@ -140,7 +139,6 @@ export class FakeBackend implements Backend {
     attach: () => reject('no networks'),
     detach: () => reject('no networks'),
   };
-  standalone: StandaloneContainers = new FakeStandalone();
   readonly containers: NodeContainers;
   /** The answer of every program of the node. */
   commandResult = { code: 0, stdout: '', stderr: '' };
@@ -156,12 +154,14 @@ export class FakeBackend implements Backend {
   /** Tests replace it to simulate a cluster that does not answer. */
   control: Client<typeof ControlService>;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, standalone = new FakeStandalone()) {
     this.runtime = new FakeRuntime({}, { clock });
     this.#events = new EventLog({ laneBytesMax: 100_000 }, { clock, catchUp: async () => {} });
     this.store = createTestStore(clock, {}, nullLogger, this.#events);
     this.#controlDeps = controlDeps(this.store, clock);
     this.control = controlClient(this.#controlDeps);
+    const attach = (id: string) => this.runtime.containers.attach(id);
+    const rename = (id: string, name: string) => this.runtime.containers.rename(id, name);
     this.containers = new NodeContainers({
       runtime: this.runtime,
       clock,
@@ -170,14 +170,7 @@ export class FakeBackend implements Backend {
       runCommand: async () => this.commandResult,
       readKernelFile: (path) => this.kernelFiles.get(path) ?? '',
       holdVolumes: async () => () => undefined,
-      own: {
-        find: (id) => this.standalone.find(id),
-        attach: (id) => this.runtime.containers.attach(id),
-        rename: (id, name) => this.runtime.containers.rename(id, name),
-        wait: (id, condition, signal) => this.standalone.wait(id, condition, signal),
-        kill: (id, signal) => this.standalone.kill(id, signal),
-        stopContainer: (id, graceMs) => this.standalone.stopContainer(id, graceMs),
-      },
+      own: Object.assign(standalone, { attach, rename }),
     });
   }
 

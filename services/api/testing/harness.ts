@@ -13,8 +13,8 @@ import type { MemoryStore } from '#manager/store/store';
 import { JoinTokens, NodeRole, RootCA } from '#proto/gen/swarm';
 import type { NetworkOptions } from '../access/tls/options.ts';
 import { ApiServer } from '../api.ts';
-import type { StandaloneContainers } from '../backend.ts';
 import { FakeBackend, type SwarmRole } from './fake-backend.ts';
+import type { FakeStandalone } from './fake-standalone.ts';
 import { clusterId, makeNode, managerId, workerId } from './objects.ts';
 
 /** Fills the store with a cluster of one manager, `m1`, and one worker, `w1`. */
@@ -59,13 +59,12 @@ export class Harness {
     directory: string,
     clock: Clock,
     log: Logger,
-    standalone: StandaloneContainers | undefined,
+    standalone: FakeStandalone | undefined,
     network: NetworkOptions | undefined,
   ) {
     this.directory = directory;
     this.clock = clock;
-    this.backend = new FakeBackend(clock);
-    if (standalone !== undefined) this.backend.standalone = standalone;
+    this.backend = new FakeBackend(clock, standalone);
     this.server = new ApiServer(
       { hosts: [`unix://${join(directory, 'docker.sock')}`], version: '0.1.0', network },
       { backend: this.backend, clock, random: seededRandom(1), log },
@@ -76,7 +75,7 @@ export class Harness {
     clock: Clock = new FakeClock(),
     swarmRole: SwarmRole = 'manager',
     log: Logger = nullLogger,
-    standalone: StandaloneContainers | undefined = undefined,
+    standalone: FakeStandalone | undefined = undefined,
     network: NetworkOptions | undefined = undefined,
   ): Promise<Harness> {
     const directory = await mkdtemp(join(tmpdir(), 'shoal-api-'));

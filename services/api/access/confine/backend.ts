@@ -58,38 +58,32 @@ function confinedSwarm(swarm: Swarm, scope: Scope, control: Control): Swarm {
   });
 }
 
-function confinedContainers(backend: Backend, scope: Scope): Partial<Backend> {
-  const { runtime, containers } = backend;
+function confinedContainers(backend: Backend, scope: Scope): Backend['containers'] {
+  const { containers } = backend;
   const { user } = scope;
   const sees = (container: ContainerInfo): boolean => {
     const task = taskOf(backend, container);
     return task === undefined ? scope.isWholeSwarm : scope.seesTask(task);
   };
-  return {
-    runtime: replacing(runtime, {
-      containers: replacing(runtime.containers, {
-        list: async (...args) => (await runtime.containers.list(...args)).filter(sees),
-        inspect: async (id) => {
-          const container = await runtime.containers.inspect(id);
-          return container && sees(container) ? container : undefined;
-        },
-      }),
+  return replacing(containers, {
+    list: async () => (await containers.list()).filter(sees),
+    inspect: async (id) => {
+      const container = await containers.inspect(id);
+      return container && sees(container) ? container : undefined;
+    },
+    execs: replacing(containers.execs, {
+      create: (place, request, startElsewhere) => {
+        if (request.isPrivileged) throw refusal(user, 'run a privileged command', 'ask an admin');
+        execOwners.set(request, user);
+        return containers.execs.create(place, request, startElsewhere);
+      },
+      get: (id) => {
+        const exec = containers.execs.get(id);
+        if (deepEqual(execOwners.get(exec.request), user)) return exec;
+        throw new ShoalError('not_found', `No such exec instance: ${id}`);
+      },
     }),
-    containers: replacing(containers, {
-      execs: replacing(containers.execs, {
-        create: (place, request, startElsewhere) => {
-          if (request.isPrivileged) throw refusal(user, 'run a privileged command', 'ask an admin');
-          execOwners.set(request, user);
-          return containers.execs.create(place, request, startElsewhere);
-        },
-        get: (id) => {
-          const exec = containers.execs.get(id);
-          if (deepEqual(execOwners.get(exec.request), user)) return exec;
-          throw new ShoalError('not_found', `No such exec instance: ${id}`);
-        },
-      }),
-    }),
-  };
+  });
 }
 
 /** The options of a network share may hold its password. */
@@ -103,7 +97,7 @@ export function confinedBackend(backend: Backend, scope: Scope, control: Control
     throw refusal(user, "change a node's bridge networks", 'use --driver overlay');
   };
   return replacing(backend, {
-    ...confinedContainers(backend, scope),
+    containers: confinedContainers(backend, scope),
     archive: backend.archive && replacing(backend.archive, confinedArchive(backend.archive, scope)),
     swarm: confinedSwarm(backend.swarm, scope, control),
     bridges: replacing(backend.bridges, {

@@ -71,7 +71,7 @@ const changeKinds: Readonly<Record<FileChange['kind'], number>> = {
 
 async function changes({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { id } = await requireContainer(backend, request.param('id'));
-  const found = await backend.runtime.containers.changes(id, request.signal);
+  const found = await backend.containers.changes(id, request.signal);
   const listed = found.map(({ path, kind }) => ({ Path: path, Kind: changeKinds[kind] }));
   return json(listed.length === 0 ? null : listed);
 }

@@ -43,7 +43,7 @@ async function attach(deps: RouteDeps, request: ApiRequest, isWebSocket = false)
       untilMs: undefined,
     };
     return connectionAnswer(streamType(request, tty), async (connection) => {
-      for await (const lines of backend.runtime.containers.logs(id, query, connection.signal)) {
+      for await (const lines of backend.containers.logs(id, query, connection.signal)) {
         const chunks = lines.map(({ stream, data }) =>
           tty || isWebSocket ? data : frame(stream, data),
         );
@@ -93,13 +93,13 @@ async function top({ backend, events }: RouteDeps, request: ApiRequest): Promise
 }
 
 async function pause(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { containers, runtime } = deps.backend;
+  const { containers } = deps.backend;
   const container = await requireContainer(deps.backend, request.param('id'));
   const { id, state } = container;
   if (state === 'paused') throw new HttpError(409, `Container ${id} is already paused`);
   if (state !== 'running') throw new HttpError(409, `Container ${id} is not running`);
   await orConflict(containers.pause(id));
-  deps.events.emitContainer('pause', (await runtime.containers.inspect(id)) ?? container);
+  deps.events.emitContainer('pause', (await containers.inspect(id)) ?? container);
   return empty(204);
 }
 

@@ -73,7 +73,7 @@ async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const pauses = wantsPause && (await tryPause(deps, container));
   try {
     const wanted = { name, author, comment, createdBy, config };
-    const imageID = await backend.runtime.containers.commit(id, wanted, request.signal);
+    const imageID = await backend.containers.commit(id, wanted, request.signal);
     emitImageEvent(deps, 'create', imageID, imageID);
     if (name !== '') emitImageEvent(deps, 'tag', imageID, name);
     deps.events.emitContainer('commit', container, {

@@ -3,7 +3,7 @@
 import { ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { filterInTurns } from '#lib/slices';
-import type { WaitCondition } from '#machine/containers/containers';
+import type { WaitCondition } from '#machine/containers/standalone/waits';
 import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
 import { stopGraceMs } from '#proto/model/spec-defaults';
 import { taskIdLabel } from '#proto/model/task-name';
@@ -48,7 +48,7 @@ async function selectContainers(
 async function list({ backend, clock }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const localIds = localNetworkIds(backend);
   const agentStatusOf = (id: string) => backend.agentStatus(id);
-  const containers = await backend.runtime.containers.list();
+  const containers = await backend.containers.list();
   const images = new Map<string, ImageInfo>();
   for (const image of await backend.runtime.images.list()) {
     images.set(image.name, image).set(image.configDigest, image);

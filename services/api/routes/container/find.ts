@@ -9,7 +9,7 @@ const fullIdPattern = /^[0-9a-f]{64}$/;
 
 /** Throws `not_found`, or `invalid_argument` if several ids have this prefix. */
 export async function requireContainer(backend: Backend, wanted: string): Promise<ContainerInfo> {
-  const { containers: all } = backend.runtime;
+  const { containers: all } = backend;
   // The usual case. A list takes longer the more containers there are.
   const known = fullIdPattern.test(wanted) ? await all.inspect(wanted) : undefined;
   if (known !== undefined) return known;

@@ -78,7 +78,7 @@ export async function logs({ backend }: RouteDeps, request: ApiRequest): Promise
     hasTimestamps: request.flag('timestamps'),
     hasDetails: request.flag('details'),
   };
-  const { containers } = backend.runtime;
+  const { containers } = backend;
   const attributes = format.hasDetails ? await containers.logAttributes(container.id) : {};
   const lines = containers.logs(container.id, { ...query, acceptsRuns: true }, request.signal);
   const chunks = render(lines, format, renderAttributes(attributes));

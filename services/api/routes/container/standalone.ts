@@ -4,9 +4,10 @@
  */
 
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { StandaloneContainers } from '#machine/containers/containers';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
-import type { Backend, StandaloneContainers } from '../../backend.ts';
+import type { Backend } from '../../backend.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
 import { type Peer, type Peers, peerNamesOf } from '../../convert/run/peers.ts';
 import { Reader } from '../../convert/run/reader.ts';
@@ -31,7 +32,7 @@ async function requireStandalone(
   request: ApiRequest,
   allowsDamage = false,
 ): Promise<{ readonly standalone: StandaloneContainers; readonly container: ContainerInfo }> {
-  const { standalone } = backend;
+  const { standalone } = backend.containers;
   const container = await requireContainer(backend, request.param('id'));
   if (standalone.find(container.id) !== undefined) return { standalone, container };
   const damage = standalone.damageOf(container.id);
@@ -85,7 +86,7 @@ async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
     ...(request.asksFor('1.52') ? emptyBindings(host) : []),
     ...ignoredSecurityOptions(host, features.hasAppArmor),
   ];
-  const Id = await backend.standalone.create(await withLinks(backend, wanted));
+  const Id = await backend.containers.standalone.create(await withLinks(backend, wanted));
   return json({ Id, Warnings }, 201);
 }
 
@@ -110,11 +111,11 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend, clock } = deps;
-  const { standalone } = backend;
+  const { standalone } = backend.containers;
   const filters = request.filters(['label', 'label!', 'until']);
   const [until] = filters.get('until');
   const beforeMs = until === undefined ? clock.now() : parseUntil(until, clock.now());
-  const ended = (await backend.runtime.containers.list()).filter(
+  const ended = (await backend.containers.list()).filter(
     ({ id, labels, state, createdAt }) =>
       standalone.find(id)?.phase === 'down' &&
       state !== 'running' &&
@@ -126,7 +127,7 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const ids: string[] = [];
   let SpaceReclaimed = 0;
   for (const { id } of ended) {
-    const bytes = await backend.runtime.containers.writtenBytes(id, request.signal);
+    const bytes = await backend.containers.writtenBytes(id, request.signal);
     if (!(await tryRemove(standalone, id))) continue;
     ids.push(id);
     SpaceReclaimed += bytes;

@@ -26,7 +26,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     );
   }
   const { resources } = await orConflict(
-    backend.standalone.update(container.id, (now) => changeSettings(body, now)),
+    backend.containers.standalone.update(container.id, (now) => changeSettings(body, now)),
   );
   deps.events.emitContainer('update', container);
   const ignored = ignoredLimits(resources, backend.runtime.features);

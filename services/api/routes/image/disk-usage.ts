@@ -20,12 +20,12 @@ import { containersByImage, imageIdOf } from './users.ts';
 
 /** Sizes of a container. This reads all its files, so it is only for clients that ask for it. */
 export async function sizesJson(
-  { runtime }: Backend,
+  { containers }: Backend,
   { id }: ContainerInfo,
   image: ImageInfo | undefined,
   signal: AbortSignal,
 ) {
-  const SizeRw = await runtime.containers.writtenBytes(id, signal);
+  const SizeRw = await containers.writtenBytes(id, signal);
   return { SizeRw, SizeRootFs: SizeRw + (image?.sizeBytes ?? 0) };
 }
 
@@ -182,7 +182,7 @@ async function usage(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const types = wantedTypes(request);
   const [records, all] = await Promise.all([
     backend.runtime.images.list(),
-    backend.runtime.containers.list(),
+    backend.containers.list(),
   ]);
   const images = types.has('image') ? imageUsage(records, all) : undefined;
   const containers = types.has('container')

@@ -25,14 +25,14 @@ async function list(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   // Clients before API 1.41 send a name as a parameter of its own.
   const patterns = [...filters.get('reference'), ...request.texts('filter').filter(Boolean)];
   const isChosen = await imageFilter(deps, filters, filters.flag('dangling'));
-  const { runtime } = deps.backend;
+  const { containers, runtime } = deps.backend;
   const records = await runtime.images.list();
   const images = groupImages(records);
   const layers = request.flag('shared-size') ? layerUsage(images) : undefined;
   const chosen = await withMatchingNames(await filterInTurns(images, isChosen), patterns);
   const [hasManifests, hasCounts] = [request.flag('manifests'), request.speaks('1.51')];
   const users = containersByImage(
-    hasManifests || hasCounts ? await runtime.containers.list() : [],
+    hasManifests || hasCounts ? await containers.list() : [],
     records,
   );
   const summaries = chosen.map((image) => {
@@ -54,8 +54,8 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const info = await requestedImage(backend, request);
   const details = imageJson(await withNames(backend, info));
   if (!request.flag('manifests')) return json(details);
-  const { containers, images } = backend.runtime;
-  const users = containersByImage(await containers.list(), await images.list());
+  const { containers, runtime } = backend;
+  const users = containersByImage(await containers.list(), await runtime.images.list());
   return json({ ...details, Manifests: manifestsJson(info, users.get(info.configDigest) ?? []) });
 }
 

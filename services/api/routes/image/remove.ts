@@ -42,9 +42,9 @@ async function removeImage(
 }
 
 export async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { images, containers } = deps.backend.runtime;
+  const { containers, runtime } = deps.backend;
   const wanted = request.param('name');
-  const all = await images.list();
+  const all = await runtime.images.list();
   const damaged = findDamaged(deps.backend, wanted);
   if (damaged !== undefined) {
     const { name } = damaged;
@@ -72,7 +72,7 @@ export async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answe
   const named = await imagesOfServices(deps, request.signal);
   const records = await backend.runtime.images.list();
   // Read last, to include every user that has found an image on this node until now.
-  const used = usedImageIds(await backend.runtime.containers.list(), backend.tasks(), records);
+  const used = usedImageIds(await backend.containers.list(), backend.tasks(), records);
   const all = groupImages(records);
   const rest = new Set(all);
   const changes: Change[] = [];

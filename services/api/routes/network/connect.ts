@@ -55,7 +55,7 @@ function emit(
 
 /** `Config.MacAddress` holds for the container's first network, also when it is connected again. */
 function configuredHardware(backend: Backend, id: string, target: string): EndpointSettings {
-  const { config, hostConfig } = backend.standalone.find(id)?.shown ?? {};
+  const { config, hostConfig } = backend.containers.standalone.find(id)?.shown ?? {};
   const mode = hostConfig?.NetworkMode === 'default' ? 'bridge' : hostConfig?.NetworkMode;
   const isFirst = mode === (backend.bridges.find(target)?.name ?? target);
   return isFirst ? hardwareOf(new Reader(config, 'Config')) : {};
@@ -78,7 +78,7 @@ export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Prom
     if (target === 'bridge') checkPredefinedEndpoint(endpoint, 'EndpointConfig');
     else if (!isLocal) requireAttachments(backend, target);
     const hardware = configuredHardware(backend, container.id, target);
-    await backend.standalone.connect(container.id, { target, ...hardware, ...endpoint });
+    await backend.containers.standalone.connect(container.id, { target, ...hardware, ...endpoint });
     emit(deps, 'connect', networksOfContainer(backend, container.id), target, container);
     return empty(200);
   }
@@ -146,7 +146,7 @@ export async function disconnectNetwork(deps: RouteDeps, request: ApiRequest): P
   const container = await containerOf(backend, body);
   const before = networksOfContainer(backend, container.id);
   if (backend.containers.isStandalone(container.id)) {
-    await backend.standalone.disconnect(container.id, wanted);
+    await backend.containers.standalone.disconnect(container.id, wanted);
     emit(deps, 'disconnect', before, wanted, container);
     return empty(200);
   }

@@ -27,7 +27,7 @@ async function containersWhere(
   subnets: readonly string[],
   addressesOf: (network: NetworkStatus, agentStatus: AgentStatus) => readonly string[] | undefined,
 ) {
-  const containers = await backend.runtime.containers.list();
+  const containers = await backend.containers.list();
   const entries = containers.flatMap(({ id, name, labels }) => {
     const agentStatus = backend.agentStatus(id);
     const addresses = agentStatus?.network && addressesOf(agentStatus.network, agentStatus);

@@ -41,7 +41,7 @@ async function findLinked(backend: Backend, { name, alias }: Link): Promise<Link
     if (!isShoalError(error, 'not_found')) throw error;
     throw new ShoalError('invalid_argument', `cannot link to ${name}: ${error.message}`);
   });
-  const record = backend.standalone.find(container.id);
+  const record = backend.containers.standalone.find(container.id);
   if (record === undefined || !isOnBridge(record.place)) {
     const reason = 'it is not on the network bridge: join its network with --network';
     throw new ShoalError('invalid_argument', `cannot link to ${name}: ${reason}`);
@@ -77,6 +77,6 @@ export async function removeLink({ backend }: RouteDeps, request: ApiRequest): P
   if (owner === undefined || alias === undefined) {
     throw new ShoalError('invalid_argument', `${link} is not a link: want CONTAINER/ALIAS`);
   }
-  await backend.standalone.unlink((await requireContainer(backend, owner)).id, alias);
+  await backend.containers.standalone.unlink((await requireContainer(backend, owner)).id, alias);
   return empty(204);
 }

@@ -44,7 +44,7 @@ async function askRuntime<T>(
 
 async function countContainers({ backend }: RouteDeps) {
   const counts = { running: 0, paused: 0, stopped: 0 };
-  for (const { state } of await backend.runtime.containers.list()) {
+  for (const { state } of await backend.containers.list()) {
     if (state === 'running') counts.running++;
     else if (state === 'paused') counts.paused++;
     else counts.stopped++;

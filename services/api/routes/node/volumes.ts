@@ -58,7 +58,7 @@ export async function volumeBytes(
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(filterKeys);
   const dangling = filters.flag('dangling');
-  const users = volumeUsers(dangling === undefined ? [] : await backend.runtime.containers.list());
+  const users = volumeUsers(dangling === undefined ? [] : await backend.containers.list());
   const isNamed = filters.patterns('name');
   const volumes = await filterInTurns<ListedVolume>(
     await backend.volumes(),
@@ -117,7 +117,7 @@ function anonymousName(random: RouteDeps['random']): string {
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('name');
-  const containers = await backend.runtime.containers.list();
+  const containers = await backend.containers.list();
   try {
     await backend.localVolumes.remove(name, usersOf(name, containers, backend.tasks()));
   } catch (error) {
@@ -146,7 +146,7 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
   for (const volume of chosen) {
     const { name } = volume;
     // Read again for each volume: measuring and removing the one before may have taken long.
-    const containers = await backend.runtime.containers.list();
+    const containers = await backend.containers.list();
     if (usersOf(name, containers, backend.tasks()).length > 0) continue;
     const bytes = await volumeBytes(backend, volume);
     if (!(await isRemoved(backend, name))) continue;
@@ -159,7 +159,7 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
 
 /** False if the volume has come into use or was removed in the meantime. */
 async function isRemoved(backend: Backend, name: string): Promise<boolean> {
-  const containers = await backend.runtime.containers.list();
+  const containers = await backend.containers.list();
   try {
     await backend.localVolumes.remove(name, usersOf(name, containers, backend.tasks()));
     return true;
