@@ -64,6 +64,39 @@ export function isShoalError(error: unknown, code?: ErrorCode): error is ShoalEr
   return error instanceof ShoalError && (code === undefined || error.code === code);
 }
 
+/** The code of a `ShoalError`, or that of a system error from Node.js, such as `ENOENT`. */
+type AnyCode = ErrorCode | `E${Uppercase<string>}`;
+
+export function hasCode(error: unknown, ...wanted: readonly AnyCode[]): boolean {
+  return error instanceof Error && 'code' in error && wanted.some((code) => code === error.code);
+}
+
+/**
+ * Returns the result of `action`, or undefined if its object or file does not exist: if it fails
+ * with `not_found`, `ENOENT` or one of `others`.
+ */
+export async function unlessMissing<T>(
+  action: Promise<T>,
+  ...others: readonly AnyCode[]
+): Promise<T | undefined> {
+  try {
+    return await action;
+  } catch (error) {
+    if (hasCode(error, 'not_found', 'ENOENT', ...others)) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the result of `parse`, or undefined if it throws `invalid_argument`. */
+export function unlessInvalid<T>(parse: () => T): T | undefined {
+  try {
+    return parse();
+  } catch (error) {
+    if (isShoalError(error, 'invalid_argument')) return undefined;
+    throw error;
+  }
+}
+
 export function grpcStatusOf(code: ErrorCode): number {
   return codes[code].grpc;
 }
