@@ -96,6 +96,57 @@ for (const [name, withDisk] of [
         assert.equal(await disk.read(join(root, 'a/deep/file')), undefined);
       }));
 
+    it('overwritten → an open handle sees the new content; the first permissions stay', () =>
+      withDisk(async (disk, root) => {
+        const path = join(root, 'hosts');
+        await disk.overwrite(path, 'a long text', 0o644);
+        const file = await disk.open(path, 'read');
+        await disk.overwrite(path, 'short', 0o600);
+        assert.equal(Buffer.from(await file.read(0, 99)).toString(), 'short');
+        await file.close();
+        assert.equal((await disk.stat(path))?.permissions, 0o644);
+      }));
+
+    it('access and time set → stat reports them; nothing there → undefined', () =>
+      withDisk(async (disk, root) => {
+        const path = join(root, 'file');
+        await disk.create(path, '', 0o600);
+        // Only root can give a file away.
+        const [uid, gid] = [process.getuid?.() || 1234, process.getgid?.() || 1235];
+        await disk.setAccess(path, { uid, gid, permissions: 0o4766 });
+        const modifiedMs = 1_700_000_000_123;
+        await disk.setModified(path, modifiedMs);
+        assert.deepEqual(await disk.stat(path), { uid, gid, permissions: 0o4766, modifiedMs });
+        assert.equal((await disk.stat(`${root}/`))?.permissions, 0o700);
+        assert.equal(await disk.stat(join(root, 'none')), undefined);
+        assert.equal(await disk.stat(join(path, 'below')), undefined);
+      }));
+
+    it('real path → without `..`; ENOENT if nothing is there', () =>
+      withDisk(async (disk, root) => {
+        await disk.makeDurableDirectory(join(root, 'a/b'), 0o755);
+        assert.equal(await disk.realPath(`${root}/a/b/..`), join(await disk.realPath(root), 'a'));
+        await assert.rejects(disk.realPath(join(root, 'none')), { code: 'ENOENT' });
+      }));
+
+    it('directory renamed → it replaces an empty directory, and no other', () =>
+      withDisk(async (disk, root) => {
+        const [staging, data] = [join(root, 'staging'), join(root, 'data')];
+        for (const path of [`${staging}/deep`, data]) await disk.makeDirectory(path, 0o755);
+        await disk.overwrite(`${staging}/deep/file`, 'x', 0o644);
+        assert.equal(await disk.hasEntries(data), false);
+        await disk.rename(staging, data);
+        assert.equal(await read(disk, `${data}/deep/file`), 'x');
+        assert.deepEqual(
+          [await disk.hasEntries(data), await disk.hasEntries(staging)],
+          [true, false],
+        );
+        await disk.makeDirectory(staging, 0o755);
+        await assert.rejects(disk.rename(staging, data), { code: 'ENOTEMPTY' });
+        await disk.removeUntrusted([staging, data, join(root, 'none')]);
+        assert.deepEqual(await disk.list(root), []);
+      }));
+
     it('written at offsets → read back; shorter at the end of the file', () =>
       withDisk(async (disk, root) => {
         await disk.makeDurableDirectory(join(root, 'a/b'));
@@ -193,6 +244,20 @@ describe('memory disk faults', () => {
     disk.failNext('sync', /f$/);
     await assert.rejects(file.sync(), /EIO/);
     await file.sync();
+  });
+
+  it('power cut after a sync of the file system → all files survive, except in the tmpfs', async () => {
+    const memory = new MemoryDisk();
+    const disk = memory.mount();
+    for (const directory of ['/data', '/run/secrets']) {
+      await disk.makeDirectory(directory, 0o700);
+      await disk.overwrite(`${directory}/file`, 'text', 0o600);
+      assert.equal(await disk.isInMemory(directory), directory !== '/data');
+    }
+    await disk.syncFileSystem('/data', 'the file');
+    memory.powerCut(seededRandom(1));
+    assert.deepEqual(memory.paths(), ['/data/file']);
+    assert.equal(await read(memory.mount(), '/data/file'), 'text');
   });
 
   it('bit flipped → content differs in that bit', async () => {

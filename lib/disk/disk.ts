@@ -28,6 +28,16 @@ export interface DiskFile {
   close(): Promise<void>;
 }
 
+export interface FileAccess {
+  readonly uid: number;
+  readonly gid: number;
+  readonly permissions: number;
+}
+
+export interface FileStatus extends FileAccess {
+  readonly modifiedMs: number;
+}
+
 export interface Disk {
   /** A crash keeps or loses each aligned piece of this size of a write as a whole. */
   readonly sectorBytes: number;
@@ -40,7 +50,23 @@ export interface Disk {
    * `EEXIST` if the name is taken, even by a symbolic link. Other failures may leave a part of it.
    */
   create(path: string, content: string | Uint8Array, permissions: number): Promise<void>;
-  /** Replaces `to` if it exists. Durable after `syncDirectory`. */
+  /**
+   * Replaces the content of a file in place, so that mounts of the file show it. Creates a missing
+   * file with `permissions`. It syncs nothing.
+   */
+  overwrite(path: string, content: string | Uint8Array, permissions: number): Promise<void>;
+  /** Describes a file or directory, or returns undefined if there is none. Follows links. */
+  stat(path: string): Promise<FileStatus | undefined>;
+  /** Sets the owner and the exact permissions of a file. It syncs nothing. */
+  setAccess(path: string, access: FileAccess): Promise<void>;
+  /** Sets the modification time of a file. It syncs nothing. */
+  setModified(path: string, atMs: number): Promise<void>;
+  /** Returns the path without symbolic links and `..`. Rejects with `ENOENT` if nothing is there. */
+  realPath(path: string): Promise<string>;
+  /**
+   * Replaces `to` if it exists; a directory replaces only an empty one. Durable after
+   * `syncDirectory`.
+   */
   rename(from: string, to: string): Promise<void>;
   /** Does nothing if the file does not exist. Durable after `syncDirectory`. */
   remove(path: string): Promise<void>;
@@ -49,12 +75,23 @@ export interface Disk {
    * syncs nothing.
    */
   removeTree(directory: string): Promise<void>;
+  /**
+   * Removes trees that a container has written to, however deep they are. Rejects with
+   * `ShoalError('unavailable')` if anything stays, also a mount point. It syncs nothing.
+   */
+  removeUntrusted(paths: readonly string[]): Promise<void>;
   /** Returns the sorted names in a directory, or an empty list if it does not exist. */
   list(directory: string): Promise<string[]>;
+  /** Whether the directory exists and is not empty. It does not read the whole directory. */
+  hasEntries(directory: string): Promise<boolean>;
+  /** Whether the directory is on a file system whose files never reach a disk. */
+  isInMemory(directory: string): Promise<boolean>;
   /** Creates the directory and its parents, unless they exist. It syncs nothing. */
   makeDirectory(directory: string, permissions: number): Promise<void>;
-  /** Creates the directory and its parents for the owner only. They are durable once it resolves. */
-  makeDurableDirectory(directory: string): Promise<void>;
+  /** Creates the directory and its parents. They are durable once it resolves. */
+  makeDurableDirectory(directory: string, permissions?: number): Promise<void>;
   /** Makes created, renamed and removed names in `directory` durable. */
   syncDirectory(directory: string): Promise<void>;
+  /** Makes everything on the file system of `path` durable. `what` names the files in the error. */
+  syncFileSystem(path: string, what: string): Promise<void>;
 }

@@ -6,19 +6,29 @@
 
 import { constants, write } from 'node:fs';
 import {
+  chmod,
+  chown,
   type FileHandle,
   mkdir,
   open,
+  opendir,
   readdir,
   readFile,
+  realpath,
   rename,
   rm,
   rmdir,
+  stat,
+  statfs,
+  utimes,
+  writeFile,
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ShoalError } from '../errors.ts';
+import { syncFileSystem } from '../files/sync.ts';
 import { type Disk, type DiskFile, type OpenMode, ownerOnly } from './disk.ts';
-import { withPath } from './problem.ts';
+import { ignoreMissing, isMissing, withPath } from './problem.ts';
+import { removeTrees } from './remove-trees.ts';
 
 const flags: Readonly<Record<OpenMode, number>> = {
   read: constants.O_RDONLY,
@@ -26,12 +36,11 @@ const flags: Readonly<Record<OpenMode, number>> = {
   durable: constants.O_RDWR | constants.O_CREAT | constants.O_DSYNC,
 };
 
-/** Directory levels that belong to raft: a member's directory, and `wal/` or `snapshots/` in it. */
+/** Directory levels that belong to the caller, such as `raft/wal` or a volume's `NAME/_data`. */
 const ownLevels = 2;
 
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
-}
+/** The numbers of tmpfs and ramfs in statfs(2). */
+const memoryFileSystems: ReadonlySet<number> = new Set([0x01021994, 0x858458f6]);
 
 /** Whether a directory cannot be removed because it is a mount point or contains one. */
 function isKeptByMount(error: unknown): boolean {
@@ -159,6 +168,25 @@ export const systemDisk: Disk = {
       await handle.close();
     }
   },
+  overwrite: (path, content, mode) =>
+    writeFile(path, content, { mode }).catch((error: unknown) => {
+      throw withPath(error, path);
+    }),
+  stat: async (path) => {
+    try {
+      const { uid, gid, mode, mtimeMs } = await stat(path);
+      return { uid, gid, permissions: mode & 0o7777, modifiedMs: Math.round(mtimeMs) };
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === 'ENOTDIR' ? undefined : ignoreMissing(error);
+    }
+  },
+  setAccess: async (path, { uid, gid, permissions }) => {
+    // The owner comes first, because a change of it clears the setuid and setgid bits.
+    await chown(path, uid, gid);
+    await chmod(path, permissions);
+  },
+  setModified: (path, atMs) => utimes(path, new Date(atMs), new Date(atMs)),
+  realPath: (path) => realpath(path),
   rename,
   remove: (path) => rm(path, { force: true }),
   removeTree: async (directory) => {
@@ -169,20 +197,18 @@ export const systemDisk: Disk = {
       await removeAroundMounts(directory);
     }
   },
-  list: async (directory) => {
-    try {
-      return (await readdir(directory)).sort();
-    } catch (error) {
-      if (isMissing(error)) return [];
-      throw error;
-    }
+  removeUntrusted: removeTrees,
+  list: async (directory) => ((await readdir(directory).catch(ignoreMissing)) ?? []).sort(),
+  hasEntries: async (directory) => {
+    const entries = await opendir(directory).catch(ignoreMissing);
+    return entries !== undefined && (await entries.read().finally(() => entries.close())) !== null;
   },
+  isInMemory: async (directory) => memoryFileSystems.has((await statfs(directory)).type),
   makeDirectory,
-  makeDurableDirectory: async (directory) => {
-    const first = await mkdir(directory, { recursive: true, mode: ownerOnly.directory });
-    // Every new directory is an entry in its parent, which must be synced. Always sync the levels
-    // that belong to raft: if they exist, the process that created them may have died before its
-    // sync.
+  makeDurableDirectory: async (directory, mode = ownerOnly.directory) => {
+    const first = await mkdir(directory, { recursive: true, mode });
+    // Every new directory is an entry in its parent, which must be synced. Always sync the
+    // caller's levels: if they exist, the process that created them may have died before its sync.
     let isAboveNew = first === undefined;
     for (let at = directory, level = 1; ; at = dirname(at), level++) {
       await syncDirectory(dirname(at));
@@ -191,4 +217,5 @@ export const systemDisk: Disk = {
     }
   },
   syncDirectory,
+  syncFileSystem,
 };

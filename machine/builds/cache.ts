@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { isShoalError } from '#lib/errors';
 import { treeBytes } from '#lib/files/tree-bytes';
-import { removeTrees } from '../volumes/remove-tree.ts';
 import type { Buildah, BuildahPaths } from './buildah/buildah.ts';
 import { Generations } from './buildah/generations.ts';
 import { DirectoryCopies } from './context/copies.ts';

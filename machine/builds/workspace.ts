@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { systemDisk } from '#lib/disk/system-disk';
 import { codeOf } from '#lib/files/walk';
-import { removeTrees } from '../volumes/remove-tree.ts';
 
 export interface WorkspaceRoots {
   readonly disk: string;

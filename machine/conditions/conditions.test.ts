@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { deferred } from '#lib/signal';
@@ -83,17 +81,16 @@ test('disk watch: removals on a full disk → the reserve is spent as needed, an
   assert.equal(disk.pieces, piecesMax);
 });
 
-test('reserve: filled, spent and filled again → all files are back', async (t) => {
-  const root = await mkdtemp(join(tmpdir(), 'shoal-reserve-'));
-  t.after(() => rm(root, { recursive: true }));
-  const folder = join(root, 'reserve');
-  const reserve = new Reserve(folder, { random: systemRandom });
+test('reserve: filled, spent and filled again → all files are back', async () => {
+  const disk = new MemoryDisk().mount();
+  const folder = '/data/reserve';
+  const reserve = new Reserve(folder, { disk, random: systemRandom });
   assert.equal(await reserve.spend(), false);
   await reserve.fill();
   assert.equal(await reserve.spend(), true);
-  assert.equal((await readdir(folder)).length, piecesMax - 1);
+  assert.equal((await disk.list(folder)).length, piecesMax - 1);
   await reserve.fill();
-  assert.equal((await readdir(folder)).length, piecesMax);
+  assert.equal((await disk.list(folder)).length, piecesMax);
 });
 
 test('conditions: very many → the list is cut, but keeps those that refuse tasks', () => {

@@ -3,9 +3,8 @@
  * before each start, because the address may change when the node restarts.
  */
 
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemDisk } from '#lib/disk/system-disk';
+import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { hostGateway } from '#proto/model/network';
 import { hostAddress } from '../network/names.ts';
@@ -72,17 +71,22 @@ export function etcPaths(directory: string): Readonly<Record<string, string>> {
 }
 
 /** Overwrites the files in place, so that a container that mounts them sees the new content. */
-export async function writeEtcFiles(directory: string, info: EtcFilesInput): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o755 });
+export async function writeEtcFiles(
+  disk: Disk,
+  directory: string,
+  info: EtcFilesInput,
+): Promise<void> {
+  await disk.makeDirectory(directory, 0o755);
   await Promise.all([
-    writeFile(join(directory, 'hosts'), renderHosts(info), { mode: 0o644 }),
-    writeFile(join(directory, 'hostname'), `${info.hostname}\n`, { mode: 0o644 }),
-    writeFile(join(directory, 'resolv.conf'), info.resolvConf, { mode: 0o644 }),
+    disk.overwrite(join(directory, 'hosts'), renderHosts(info), 0o644),
+    disk.overwrite(join(directory, 'hostname'), `${info.hostname}\n`, 0o644),
+    disk.overwrite(join(directory, 'resolv.conf'), info.resolvConf, 0o644),
   ]);
 }
 
 /** Changes the address of the hostname, and keeps the lines that the container has added. */
 export async function replaceOwnAddress(
+  disk: Disk,
   directory: string,
   {
     hostname,
@@ -91,11 +95,11 @@ export async function replaceOwnAddress(
   }: Pick<EtcFilesInput, 'hostname' | 'domainname' | 'address'>,
 ): Promise<void> {
   const path = join(directory, 'hosts');
-  const lines = (await systemDisk.read(path))?.toString().split('\n') ?? [];
+  const lines = (await disk.read(path))?.toString().split('\n') ?? [];
   const names = `\t${ownNames(hostname, domainname)}`;
   const index = lines.findLastIndex((line) => line.endsWith(names));
   if (index < 0 || lines[index] === `${address}${names}`) return;
-  await writeFile(path, lines.with(index, `${address}${names}`).join('\n'));
+  await disk.overwrite(path, lines.with(index, `${address}${names}`).join('\n'), 0o644);
 }
 
 /** The mounts that give a container these files. */
@@ -111,11 +115,6 @@ export function fileMount(source: string, target: string, access: 'ro' | 'rw'): 
 }
 
 /** The content of the node's own resolv.conf; empty if there is none. */
-export async function readNodeResolvConf(): Promise<string> {
-  try {
-    return await readFile('/etc/resolv.conf', 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
-    throw error;
-  }
+export async function readNodeResolvConf(disk: Disk): Promise<string> {
+  return (await disk.read('/etc/resolv.conf'))?.toString() ?? '';
 }

@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { Mount } from '#proto/gen/swarm';
 import {
@@ -49,7 +50,7 @@ async function inDirectory(
   const directory = await mkdtemp(join(tmpdir(), 'shoal-mounts-'));
   const volumes = new LocalVolumes(
     { directory: join(directory, 'volumes'), apiSocket: join(directory, 'api.sock') },
-    { clock: new FakeClock(), readMounts: async () => mountinfo },
+    { clock: new FakeClock(), disk: systemDisk, readMounts: async () => mountinfo },
   );
   const context = templateContextOf(createTask({ id: 'task1', slot: 2 }), undefined);
   const runtime = new FakeRuntime({}, { clock: new FakeClock() });
@@ -60,7 +61,12 @@ async function inDirectory(
   const prepareAll: Bench['prepareAll'] = (mounts, imageVolumes) =>
     prepareMounts(
       { mounts: mounts.map(createMount), imageVolumes, taskId: 'task1', context },
-      { volumes, fill, findImage: async (reference) => runtime.addImage(reference) },
+      {
+        disk: systemDisk,
+        volumes,
+        fill,
+        findImage: async (reference) => runtime.addImage(reference),
+      },
     );
   const prepare: Bench['prepare'] = async (mount) => (await prepareAll([mount], []))[0];
   try {
@@ -225,7 +231,8 @@ test('mounts: a subpath that becomes a symbolic link after the creation → the 
     const runtime = new FakeRuntime({}, { clock: new FakeClock() });
     runtime.addImage('busybox');
     await runtime.containers.create(requestOf('c1', 'busybox', [], { mounts: [mount] }));
-    const start = () => startWithVolumes('c1', { runtime, volumes }, async () => 'started');
+    const start = () =>
+      startWithVolumes('c1', { disk: systemDisk, runtime, volumes }, async () => 'started');
     assert.equal(await start(), 'started');
     await rm(inner, { recursive: true });
     await assert.rejects(start(), {
@@ -341,7 +348,12 @@ test('a task whose mount no admin has approved → refused if the volume has opt
           context: templateContextOf(createTask({ slot: 2 }), undefined),
           ...{ imageVolumes: [], taskId: 'task1' },
         },
-        { volumes, fill: async () => {}, findImage: () => assert.fail('no image is mounted') },
+        {
+          disk: systemDisk,
+          volumes,
+          fill: async () => {},
+          findImage: () => assert.fail('no image is mounted'),
+        },
       );
     await prepare('plain');
     await assert.rejects(

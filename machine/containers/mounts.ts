@@ -1,7 +1,7 @@
 /** Finds or creates the sources of a container's mounts on this node, and renders the mounts. */
 import { createHash } from 'node:crypto';
-import { mkdir, stat } from 'node:fs/promises';
 import { isAbsolute, posix } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import type { Mount, TaskVolumes } from '#proto/gen/swarm';
 import { createMount, MountType } from '#proto/gen/swarm';
@@ -31,8 +31,14 @@ export interface MountInput {
   readonly localVolumes?: TaskVolumes | undefined;
 }
 
-export interface MountDeps {
+/** The parts of the machine that mounts need. */
+export interface MountParts {
+  readonly disk: Disk;
+  readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
+}
+
+export interface MountDeps extends Omit<MountParts, 'runtime'> {
   /** Finds an image that is to be mounted, or pulls it. */
   findImage(reference: string): Promise<ImageInfo>;
   /** Copies what the image has at `path` into a volume that is still empty. */
@@ -42,7 +48,7 @@ export interface MountDeps {
 /** The volumes of this node, each of which starts with the image's content at its path. */
 export function mountDepsOf(
   image: ImageInfo,
-  { volumes, runtime }: { readonly volumes: LocalVolumes; readonly runtime: Runtime },
+  { disk, volumes, runtime }: MountParts,
   signal: AbortSignal,
   findImage: MountDeps['findImage'],
 ): MountDeps {
@@ -55,6 +61,7 @@ export function mountDepsOf(
     );
   };
   return {
+    disk,
     volumes,
     findImage,
     fill: (volume, path) =>
@@ -147,19 +154,19 @@ async function prepareMount(
   }
 }
 
-async function prepareBindSource(mount: Mount, { volumes }: MountDeps): Promise<string> {
+async function prepareBindSource(mount: Mount, { disk, volumes }: MountDeps): Promise<string> {
   if (!isAbsolute(mount.source)) {
     throw invalid(mount, `bind source "${mount.source}" is not absolute`);
   }
   const source = await volumes.bindSource(mount.source);
-  if (await exists(source)) {
+  if ((await disk.stat(source)) !== undefined) {
     await requirePropagation(mount, source, volumes);
     return source;
   }
   if (mount.bindOptions?.createmountpoint !== true || isSocketPath(mount.source)) {
     throw invalid(mount, `bind source path does not exist: ${source}`);
   }
-  await mkdir(source, { recursive: true, mode: 0o755 });
+  await disk.makeDirectory(source, 0o755);
   await requirePropagation(mount, source, volumes);
   return source;
 }
@@ -179,21 +186,10 @@ async function requirePropagation(
   throw invalid(mount, `${reason}: run "mount --make-rshared ${found.point}" on the node`);
 }
 
-async function exists(path: string): Promise<boolean> {
-  try {
-    await stat(path);
-    return true;
-  } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return false;
-    throw error;
-  }
-}
-
 async function prepareVolume(
   mount: Mount,
   { taskId, context, demands }: OneMountInput,
-  { volumes, fill }: MountDeps,
+  { disk, volumes, fill }: MountDeps,
 ): Promise<{ readonly source: string; readonly volume: string }> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
   const driver = driverConfig?.name ?? '';
@@ -220,14 +216,14 @@ async function prepareVolume(
   return volumes.use([volume.name], async () => {
     // A subpath can only be mounted if the volume has content already.
     if (!nocopy && subpath === '') await fill(volume, mount.target);
-    return { source: await subpathOf(volume, subpath), volume: volume.name };
+    return { source: await subpathOf(disk, volume, subpath), volume: volume.name };
   });
 }
 
 /** Calls `start` once the file systems of the container's volumes are mounted. */
 export async function startWithVolumes<T>(
   id: string,
-  { runtime, volumes }: { readonly runtime: Runtime; readonly volumes: LocalVolumes },
+  { disk, runtime, volumes }: MountParts,
   start: () => Promise<T>,
 ): Promise<T> {
   const info = await runtime.containers.inspect(id);
@@ -237,7 +233,7 @@ export async function startWithVolumes<T>(
   const names = mounted.map(({ volume }) => volume);
   return volumes.use(names, async () => {
     for (const { volume, source } of mounted)
-      await requireUnmoved(await volumes.find(volume), source);
+      await requireUnmoved(disk, await volumes.find(volume), source);
     return start();
   });
 }
@@ -245,7 +241,7 @@ export async function startWithVolumes<T>(
 /** Call after the removal of a container. Volumes that it lent with `--volumes-from` stay. */
 export function removeAnonymousVolumes(
   ownerId: string,
-  { runtime, volumes }: { readonly runtime: Runtime; readonly volumes: LocalVolumes },
+  { runtime, volumes }: Omit<MountParts, 'disk'>,
 ): Promise<void> {
   return volumes.removeOwnedBy(ownerId, async (name) => {
     const all = await runtime.containers.list();

@@ -3,6 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import type { RunCommand } from '../network/command.ts';
 import { SecretFiles } from './secret-files.ts';
 
@@ -29,7 +30,7 @@ const never: RunCommand = () => Promise.reject(new Error('not expected'));
 
 test('container files: written twice → readable as their mode allows, mounted read-only', () =>
   inFolder(async (folder) => {
-    const files = new SecretFiles(join(folder, 'secrets'), never);
+    const files = new SecretFiles(join(folder, 'secrets'), { disk: systemDisk, runCommand: never });
     await files.write('c1', [file('/run/secrets/a', 0o400)]);
     const mounts = await files.write('c1', [file('/run/secrets/a', 0o400), file('/b', 0o755)]);
     assert.deepEqual(
@@ -52,10 +53,11 @@ test('container files: directory on a disk → tmpfs mounted once; without it no
     const directory = join(folder, 'secrets');
     const commands: string[] = [];
     let code = 32;
-    const files = new SecretFiles(directory, async (program, args) => {
+    const runCommand: RunCommand = async (program, args) => {
       commands.push([program, ...args].join(' '));
       return { code, stdout: '', stderr: 'mount: permission denied\n' };
-    });
+    };
+    const files = new SecretFiles(directory, { disk: systemDisk, runCommand });
     const write = (id = 'c1') => files.write(id, [file('/a', 0o444)]);
     await assert.rejects(write(), /is on a disk.*\(mount: permission denied\)/);
     assert.deepEqual(await readdir(directory), []);

@@ -2,9 +2,9 @@
  * Secrets and configs as files for containers. They are written only to a file system in memory,
  * below a directory that only root can read.
  */
-import { existsSync } from 'node:fs';
-import { chmod, chown, mkdir, rm, statfs, writeFile } from 'node:fs/promises';
+
 import { join } from 'node:path';
+import { type Disk, ownerOnly } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '../network/command.ts';
 import type { MountRequest } from '../runtime/types.ts';
@@ -19,19 +19,24 @@ export interface SecretFile {
   readonly mode: number;
 }
 
-/** The numbers of tmpfs and ramfs in statfs(2). */
-const memoryFileSystems: ReadonlySet<number> = new Set([0x01021994, 0x858458f6]);
-
 /** Read-only, but executable if the file's mode says so: configs are often start scripts. */
 const mountOptions = ['bind', 'rprivate', 'ro', 'nosuid', 'nodev', 'exec'];
 
+export interface SecretFilesDeps {
+  readonly disk: Disk;
+  /** Mounts a tmpfs if the directory is on a disk. */
+  readonly runCommand: RunCommand;
+}
+
 export class SecretFiles {
   readonly #directory: string;
+  readonly #disk: Disk;
   readonly #runCommand: RunCommand;
   #isReady: Promise<void> | undefined;
 
-  constructor(directory: string, runCommand: RunCommand) {
+  constructor(directory: string, { disk, runCommand }: SecretFilesDeps) {
     this.#directory = directory;
+    this.#disk = disk;
     this.#runCommand = runCommand;
   }
 
@@ -46,29 +51,27 @@ export class SecretFiles {
       throw error;
     });
     const directory = join(this.#directory, containerId);
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await this.#disk.makeDirectory(directory, ownerOnly.directory);
     return Promise.all(
       files.map(async ({ target, data, uid, gid, mode }, index) => {
         const source = join(directory, String(index));
-        await rm(source, { force: true });
-        await writeFile(source, data, { mode: 0o600 });
-        await chown(source, uid, gid);
-        await chmod(source, mode);
+        await this.#disk.remove(source);
+        await this.#disk.overwrite(source, data, ownerOnly.file);
+        await this.#disk.setAccess(source, { uid, gid, permissions: mode });
         return { type: 'bind', source, target, options: mountOptions, isInternal: true };
       }),
     );
   }
 
-  async remove(containerId: string): Promise<void> {
-    const directory = join(this.#directory, containerId);
-    if (existsSync(directory)) await rm(directory, { recursive: true, force: true });
+  remove(containerId: string): Promise<void> {
+    return this.#disk.removeTree(join(this.#directory, containerId));
   }
 
   /** Mounts a tmpfs if the directory is on a disk. Throws `failed_precondition` if that fails. */
   async #prepare(): Promise<void> {
     const directory = this.#directory;
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-    if (memoryFileSystems.has((await statfs(directory)).type)) return;
+    await this.#disk.makeDirectory(directory, ownerOnly.directory);
+    if (await this.#disk.isInMemory(directory)) return;
     const options = ['-t', 'tmpfs', '-o', 'mode=700,nosuid,nodev', 'shoal-secrets', directory];
     const { code, stderr } = await this.#runCommand('mount', options, '');
     if (code === 0) return;

@@ -1,19 +1,17 @@
 /** What a task's container mounts from this machine: volumes, files in /etc, secrets and configs. */
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RunCommand } from '../network/command.ts';
-import type { ImageInfo, MountRequest, Runtime } from '../runtime/types.ts';
-import type { LocalVolumes } from '../volumes/volumes.ts';
+import type { ImageInfo, MountRequest } from '../runtime/types.ts';
 import { type EtcFilesInput, etcMounts, readNodeResolvConf, writeEtcFiles } from './etc-files.ts';
 import {
   type MountDeps,
   type MountInput,
+  type MountParts,
   mountDepsOf,
   prepareMounts,
   removeAnonymousVolumes,
   startWithVolumes,
 } from './mounts.ts';
-import { type SecretFile, SecretFiles } from './secret-files.ts';
+import { type SecretFile, SecretFiles, type SecretFilesDeps } from './secret-files.ts';
 
 export interface TaskFilesOptions {
   readonly dataRoot: string;
@@ -21,12 +19,7 @@ export interface TaskFilesOptions {
   readonly execRoot: string;
 }
 
-export interface TaskFilesDeps {
-  readonly runtime: Runtime;
-  readonly volumes: LocalVolumes;
-  /** Mounts a tmpfs if `execRoot` is on a disk. */
-  readonly runCommand: RunCommand;
-}
+export type TaskFilesDeps = MountParts & SecretFilesDeps;
 
 export class TaskFiles {
   readonly #directory: string;
@@ -36,7 +29,7 @@ export class TaskFiles {
   constructor(options: TaskFilesOptions, deps: TaskFilesDeps) {
     this.#directory = join(options.dataRoot, 'containers');
     this.#deps = deps;
-    this.#secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps.runCommand);
+    this.#secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps);
   }
 
   /** Finds or creates the sources of the mounts. New volumes start with the content of `image`. */
@@ -56,7 +49,7 @@ export class TaskFiles {
 
   /** The content of the machine's own resolv.conf; empty if there is none. */
   readResolvConf(): Promise<string> {
-    return readNodeResolvConf();
+    return readNodeResolvConf(this.#deps.disk);
   }
 
   /** Writes the container's files in /etc and returns their mounts. */
@@ -66,7 +59,7 @@ export class TaskFiles {
     access: 'ro' | 'rw',
   ): Promise<MountRequest[]> {
     const directory = join(this.#directory, containerId);
-    await writeEtcFiles(directory, input);
+    await writeEtcFiles(this.#deps.disk, directory, input);
     return etcMounts(directory, access);
   }
 
@@ -83,6 +76,6 @@ export class TaskFiles {
   async remove(taskId: string, containerId: string): Promise<void> {
     await removeAnonymousVolumes(taskId, this.#deps);
     await this.#secrets.remove(containerId);
-    await rm(join(this.#directory, containerId), { recursive: true, force: true });
+    await this.#deps.disk.removeTree(join(this.#directory, containerId));
   }
 }

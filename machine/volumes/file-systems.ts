@@ -3,8 +3,9 @@
  * that a new daemon finds what an earlier one has mounted.
  */
 import { lookup } from 'node:dns/promises';
-import { readFile, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
+import { ignoreMissing } from '#lib/disk/problem';
 import { explain, ShoalError } from '#lib/errors';
 import type { VolumeOptions } from '#proto/model/validate/volume-options';
 import type { RunCommand } from '../network/command.ts';
@@ -22,6 +23,7 @@ import {
 } from './file-system.ts';
 
 export interface FileSystemsDeps {
+  readonly disk: Disk;
   /** Without it, volumes with options are refused. */
   readonly runCommand?: RunCommand;
   /** Reads /proc/self/mountinfo. */
@@ -40,17 +42,26 @@ const refuseCommands: RunCommand = async () => {
   throw new ShoalError('unimplemented', 'volumes with options cannot be mounted here');
 };
 
+/** A missing table must not pass for an empty one: a removal would delete the files of a share. */
+async function readMounts(disk: Disk): Promise<string> {
+  const table = await disk.read('/proc/self/mountinfo');
+  if (table !== undefined) return table.toString();
+  throw new ShoalError('failed_precondition', '/proc/self/mountinfo is missing: mount /proc');
+}
+
 export class FileSystems {
   /** The directory of all volumes. */
   readonly #root: string;
+  readonly #disk: Disk;
   readonly #runCommand: RunCommand;
   readonly #readMounts: () => Promise<string>;
   readonly #resolveHost: (name: string) => Promise<string>;
 
   constructor(root: string, deps: FileSystemsDeps) {
     this.#root = root;
+    this.#disk = deps.disk;
     this.#runCommand = deps.runCommand ?? refuseCommands;
-    this.#readMounts = deps.readMounts ?? (() => readFile('/proc/self/mountinfo', 'utf8'));
+    this.#readMounts = deps.readMounts ?? (() => readMounts(deps.disk));
     this.#resolveHost = deps.resolveHost ?? (async (name) => (await lookup(name)).address);
   }
 
@@ -69,7 +80,7 @@ export class FileSystems {
 
   /** The mount that has `path`; undefined if the kernel's table does not tell. */
   async mountContaining(path: string): Promise<ContainingMount | undefined> {
-    return mountContaining(await this.#readMounts(), await realpath(path));
+    return mountContaining(await this.#readMounts(), await this.#disk.realPath(path));
   }
 
   /**
@@ -77,12 +88,7 @@ export class FileSystems {
    * paths below it could block while a server does not answer.
    */
   async #realRoot(): Promise<string> {
-    try {
-      return await realpath(this.#root);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return this.#root;
-      throw error;
-    }
+    return (await this.#disk.realPath(this.#root).catch(ignoreMissing)) ?? this.#root;
   }
 
   /** Mounts what the options describe, unless it is mounted or they describe nothing. */

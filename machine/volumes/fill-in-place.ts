@@ -4,10 +4,9 @@
  */
 import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { systemDisk } from '#lib/disk/system-disk';
-import { syncFileSystem } from '#lib/files/sync';
-import { hasEntries } from './records.ts';
-import { removeTrees } from './remove-tree.ts';
 
 const stagingPrefix = '.shoal-new-';
 
@@ -37,7 +36,7 @@ export async function fillInPlace(
     for (const directory of [notes, dirname(notes)]) await systemDisk.syncDirectory(directory);
     await mkdir(staging, { mode: 0o755 });
     if (!(await gather(staging))) return;
-    await syncFilling(staging);
+    await syncFilling(systemDisk, staging);
     // Gathering takes time: a container, here or on another node, may have written in the meantime.
     if ((await readdir(mountpoint)).length > 1 || (await isUsed())) return;
     const { uid, gid, mode } = await stat(staging);
@@ -57,9 +56,10 @@ export async function fillInPlace(
  * Makes the first content of a volume durable before it gets its place, so that a power cut leaves
  * no empty files. Most images have an empty directory there, which needs no sync of the whole disk.
  */
-export async function syncFilling(staging: string): Promise<void> {
-  if (await hasEntries(staging)) await syncFileSystem(staging, "the volume's first content");
-  else await systemDisk.syncDirectory(staging);
+export async function syncFilling(disk: Disk, staging: string): Promise<void> {
+  if (await disk.hasEntries(staging))
+    await disk.syncFileSystem(staging, "the volume's first content");
+  else await disk.syncDirectory(staging);
 }
 
 function pathOf(directory: string, name: Buffer): Buffer {
@@ -67,13 +67,8 @@ function pathOf(directory: string, name: Buffer): Buffer {
 }
 
 async function removeUnfinished({ mountpoint, notes }: Places): Promise<void> {
-  let names: readonly string[];
-  try {
-    names = await readdir(notes);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    throw error;
-  }
+  if ((await systemDisk.stat(notes)) === undefined) return;
+  const names = await systemDisk.list(notes);
   const ours = names.filter((name) => name.startsWith(stagingPrefix));
   if (ours.length > 0) await removeTrees(ours.map((name) => join(mountpoint, name)));
   await removeTrees([notes]);

@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -43,7 +44,7 @@ class Bench {
   open(directory = this.directory): LocalVolumes {
     const readMounts = async (): Promise<string> =>
       this.mounted.map((point) => `1 1 0:5 / ${point} rw - tmpfs tmpfs rw`).join('\n');
-    const deps = { clock: new FakeClock(), runCommand: this.#run, readMounts };
+    const deps = { clock: new FakeClock(), disk: systemDisk, runCommand: this.#run, readMounts };
     return new LocalVolumes({ directory }, { ...deps, resolveHost: async () => '192.0.2.1' });
   }
 

@@ -1,9 +1,11 @@
 /** Volumes whose record is damaged, and volumes that a task expects but does not find. */
+
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NodeConditions } from '../conditions/node-conditions.ts';
@@ -33,7 +35,7 @@ async function open(t: TestContext): Promise<Bench> {
   const clock = new FakeClock();
   const volumes = new LocalVolumes(
     { directory },
-    { clock, conditions, readMounts: async () => '' },
+    { clock, conditions, disk: systemDisk, readMounts: async () => '' },
   );
   await volumes.create(request('other'));
   const { mountpoint } = await volumes.create(request('db'));

@@ -3,10 +3,10 @@
  * cannot be read makes its own volume damaged, and has no effect on the others.
  */
 
-import { mkdir, opendir, readdir, rename } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { writeDurable } from '#lib/disk/durable';
-import { systemDisk } from '#lib/disk/system-disk';
+import { join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
+import { damagedPath, writeDurable } from '#lib/disk/durable';
+import { ignoreMissing } from '#lib/disk/problem';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { printable } from '#lib/text/printable';
@@ -47,6 +47,7 @@ const parallelReadsMax = 64;
 const listedNamesLengthMax = 200;
 
 export interface VolumeRecordsDeps {
+  readonly disk: Disk;
   readonly log: Logger;
   isMounted(path: string): Promise<boolean>;
   /** Called when a record turns out to be damaged, or whole again. */
@@ -80,7 +81,7 @@ export class VolumeRecords {
   }
 
   async list(): Promise<readonly Volume[]> {
-    const names = await namesIn(this.#directory);
+    const names = await this.#deps.disk.list(this.#directory);
     const present = new Set(names);
     for (const name of this.#damages.keys()) if (!present.has(name)) this.forget(name);
     const volumes: (Volume | undefined)[] = [];
@@ -112,11 +113,13 @@ export class VolumeRecords {
 
   /** Returns the record, or what is wrong with its file; undefined if there is no volume. */
   async #read(path: string, mountpoint: string): Promise<VolumeRecord | string | undefined> {
+    const { disk } = this.#deps;
     try {
-      const bytes = await systemDisk.read(path);
+      const bytes = await disk.read(path);
       if (bytes !== undefined) return parseRecord(bytes.toString());
       // An interrupted creation leaves an empty directory without a record.
-      const hasData = (await this.#deps.isMounted(mountpoint)) || (await hasEntries(mountpoint));
+      const hasData =
+        (await this.#deps.isMounted(mountpoint)) || (await disk.hasEntries(mountpoint));
       return hasData ? 'is missing' : undefined;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
@@ -145,20 +148,18 @@ export class VolumeRecords {
   /** Durably creates the directory for a volume's data, unless it exists. */
   async makeDirectory(name: string): Promise<void> {
     const data = join(this.#directory, name, dataDirectory);
-    const first = await mkdir(data, { recursive: true, mode: 0o755 });
-    if (first === undefined) return;
-    for (let made = data; made.length >= first.length; made = dirname(made)) {
-      await systemDisk.syncDirectory(dirname(made));
-    }
+    const { disk } = this.#deps;
+    if ((await disk.stat(data)) === undefined) await disk.makeDurableDirectory(data, 0o755);
   }
 
   /** Durably writes the record. A damaged one is kept beside it, because it may show the options. */
   async write(name: string, record: VolumeRecord): Promise<void> {
     const path = join(this.#directory, name, recordFile);
-    if (this.#damages.has(name)) await rename(path, `${path}.damaged`).catch(ignoreMissing);
-    await writeDurable(systemDisk, path, JSON.stringify(record));
+    const { disk } = this.#deps;
+    if (this.#damages.has(name)) await disk.rename(path, damagedPath(path)).catch(ignoreMissing);
+    await writeDurable(disk, path, JSON.stringify(record));
     // The directory may be from a creation that was interrupted before it was durable.
-    await systemDisk.syncDirectory(this.#directory);
+    await disk.syncDirectory(this.#directory);
   }
 }
 
@@ -187,25 +188,4 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 function isTexts(value: unknown): value is Texts {
   return isObject(value) && Object.values(value).every((field) => typeof field === 'string');
-}
-
-export function ignoreMissing(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-  throw error;
-}
-
-/** Sorted; none if the directory does not exist. */
-export async function namesIn(directory: string): Promise<string[]> {
-  return ((await readdir(directory).catch(ignoreMissing)) ?? []).sort();
-}
-
-/** False if the directory does not exist. */
-export async function hasEntries(directory: string): Promise<boolean> {
-  const entries = await opendir(directory).catch(ignoreMissing);
-  if (entries === undefined) return false;
-  try {
-    return (await entries.read()) !== null;
-  } finally {
-    await entries.close();
-  }
 }

@@ -2,11 +2,9 @@
  * Remembers which volumes users have removed, with an empty file for each. This tells a volume that
  * was given up from one that is missing, for example because its disk is not mounted.
  */
-import { mkdir, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { systemDisk } from '#lib/disk/system-disk';
-import { ignoreMissing, namesIn } from './records.ts';
+import { type Disk, ownerOnly } from '#lib/disk/disk';
 
 /** Not a valid name of a volume, so every version ignores it. */
 const removalsDirectory = '.removed';
@@ -22,13 +20,15 @@ export interface Removal {
 export class Removals {
   readonly #directory: string;
   readonly #clock: Clock;
+  readonly #disk: Disk;
   /** The time of each removal, by name. Undefined until the files were read. */
   #times: Map<string, number> | undefined;
 
   /** `volumes` is the directory of all volumes. */
-  constructor(volumes: string, clock: Clock) {
+  constructor(volumes: string, { clock, disk }: { readonly clock: Clock; readonly disk: Disk }) {
     this.#directory = join(volumes, removalsDirectory);
     this.#clock = clock;
+    this.#disk = disk;
   }
 
   /** Newest first. */
@@ -44,28 +44,28 @@ export class Removals {
   /** Durably notes the removal as the newest one, also if the clock was set back. */
   async add(name: string): Promise<void> {
     const before = await this.list();
-    const at = new Date(Math.max(this.#clock.now(), (before[0]?.atMs ?? 0) + 1));
+    const atMs = Math.max(this.#clock.now(), (before[0]?.atMs ?? 0) + 1);
     // The managers learn of it even if the disk takes no more files.
-    (await this.#load()).set(name, at.getTime());
+    (await this.#load()).set(name, atMs);
     const others = before.filter((removal) => removal.name !== name);
     for (const oldest of others.slice(removalsMax - 1)) await this.forget(oldest.name);
     const path = join(this.#directory, name);
-    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
-    await writeFile(path, '');
-    await utimes(path, at, at);
-    await systemDisk.syncDirectory(this.#directory);
+    await this.#disk.makeDirectory(this.#directory, ownerOnly.directory);
+    await this.#disk.overwrite(path, '', ownerOnly.file);
+    await this.#disk.setModified(path, atMs);
+    await this.#disk.syncDirectory(this.#directory);
   }
 
   async forget(name: string): Promise<void> {
-    if ((await this.#load()).delete(name)) await rm(join(this.#directory, name), { force: true });
+    if ((await this.#load()).delete(name)) await this.#disk.remove(join(this.#directory, name));
   }
 
   async #load(): Promise<Map<string, number>> {
     if (this.#times !== undefined) return this.#times;
     const times = new Map<string, number>();
-    for (const name of await namesIn(this.#directory)) {
-      const info = await stat(join(this.#directory, name)).catch(ignoreMissing);
-      if (info !== undefined) times.set(name, Math.round(info.mtimeMs));
+    for (const name of await this.#disk.list(this.#directory)) {
+      const info = await this.#disk.stat(join(this.#directory, name));
+      if (info !== undefined) times.set(name, info.modifiedMs);
     }
     this.#times ??= times;
     return this.#times;

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { LocalVolumes } from './volumes.ts';
 
@@ -20,7 +21,7 @@ async function makeDeep(directory: string): Promise<void> {
 
 test('remove: a tree deeper than the longest path → only the note of the removal is left', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-volumes-'));
-  const volumes = new LocalVolumes({ directory }, { clock: new FakeClock() });
+  const volumes = new LocalVolumes({ directory }, { clock: new FakeClock(), disk: systemDisk });
   const request = { name: 'v1', labels: {}, options: {}, ownerTaskId: '' };
   const { mountpoint } = await volumes.create(request);
   await makeDeep(mountpoint);

@@ -1,19 +1,20 @@
 /** Resolves the directories that `volume-subpath` names, so that none leads out of its volume. */
-import { realpath } from 'node:fs/promises';
+
 import { join, sep } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Volume } from './records.ts';
 
 /** Returns a directory of the volume's data. Throws if it does not exist or leads elsewhere. */
-export async function subpathOf(volume: Volume, path: string): Promise<string> {
+export async function subpathOf(disk: Disk, volume: Volume, path: string): Promise<string> {
   if (path === '') return volume.mountpoint;
   const refused = (cause?: unknown): ShoalError =>
     new ShoalError('invalid_argument', `volume ${volume.name} has no folder "${path}" inside it`, {
       cause,
     });
   try {
-    const root = await realpath(volume.mountpoint);
-    const target = await realpath(join(root, path));
+    const root = await disk.realPath(volume.mountpoint);
+    const target = await disk.realPath(join(root, path));
     if (target !== root && !target.startsWith(root + sep)) throw refused();
     return target;
   } catch (error) {
@@ -25,9 +26,13 @@ export async function subpathOf(volume: Volume, path: string): Promise<string> {
  * Throws if `source`, which `subpathOf` returned earlier, would now lead elsewhere: a container with
  * the same volume may have put a symbolic link there meanwhile.
  */
-export async function requireUnmoved(volume: Volume | undefined, source: string): Promise<void> {
+export async function requireUnmoved(
+  disk: Disk,
+  volume: Volume | undefined,
+  source: string,
+): Promise<void> {
   if (volume === undefined || source === volume.mountpoint) return;
-  if ((await realpath(source).catch(() => undefined)) === source) return;
+  if ((await disk.realPath(source).catch(() => undefined)) === source) return;
   throw new ShoalError(
     'failed_precondition',
     `volume ${volume.name}: ${source} is gone or has become a symbolic link: restore it, or ` +

@@ -3,6 +3,7 @@ import { link, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk } from '#lib/disk/system-disk';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { LocalVolumes, type Volume } from './volumes.ts';
@@ -19,7 +20,7 @@ function gatherer(text: string): (directory: string) => Promise<boolean> {
 
 async function withVolume(story: (volumes: LocalVolumes, volume: Volume) => Promise<void>) {
   const directory = await mkdtemp(join(tmpdir(), 'shoal-volumes-'));
-  const volumes = new LocalVolumes({ directory }, { clock: new FakeClock() });
+  const volumes = new LocalVolumes({ directory }, { clock: new FakeClock(), disk: systemDisk });
   try {
     const request = { name: 'v1', labels: {}, options: {}, ownerTaskId: '' };
     await story(volumes, await volumes.create(request));
@@ -34,7 +35,7 @@ const contentOf = ({ mountpoint }: Volume): Promise<string> =>
 test('bind source: the directory of volumes before the first volume → created', () =>
   withVolume(async (_volumes, { mountpoint }) => {
     const directory = join(mountpoint, 'volumes');
-    const empty = new LocalVolumes({ directory }, { clock: new FakeClock() });
+    const empty = new LocalVolumes({ directory }, { clock: new FakeClock(), disk: systemDisk });
     assert.deepEqual(await readdir(await empty.bindSource(directory)), []);
   }));
 

@@ -2,10 +2,9 @@
  * The local volumes of this node: a directory each, with the data and a small metadata file. The
  * directories are authoritative; nothing is cached.
  */
-import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { systemDisk } from '#lib/disk/system-disk';
+import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { treeBytes } from '#lib/files/tree-bytes';
 import { KeyedMutex } from '#lib/keyed-mutex';
@@ -22,16 +21,8 @@ import type { ContainingMount } from './file-system.ts';
 import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
 import { fillInPlace, syncFilling } from './fill-in-place.ts';
 import { dockerVolumes, resolveNodePath } from './node-paths.ts';
-import {
-  dataDirectory,
-  hasEntries,
-  ignoreMissing,
-  namePattern,
-  type Volume,
-  VolumeRecords,
-} from './records.ts';
+import { dataDirectory, namePattern, type Volume, VolumeRecords } from './records.ts';
 import { type Removal, Removals } from './removals.ts';
-import { removeTrees } from './remove-tree.ts';
 
 export type { Removal, Volume };
 
@@ -85,6 +76,7 @@ export class LocalVolumes {
   readonly #directory: string;
   readonly #apiSocket: string;
   readonly #clock: Clock;
+  readonly #disk: Disk;
   readonly #log: Logger;
   readonly #records: VolumeRecords;
   readonly #removals: Removals;
@@ -103,10 +95,12 @@ export class LocalVolumes {
     this.#directory = options.directory;
     this.#apiSocket = options.apiSocket ?? '';
     this.#clock = deps.clock;
+    this.#disk = deps.disk;
     this.#fileSystems = new FileSystems(options.directory, deps);
     this.#log = deps.log ?? nullLogger;
-    this.#removals = new Removals(options.directory, deps.clock);
+    this.#removals = new Removals(options.directory, deps);
     this.#records = new VolumeRecords(options.directory, {
+      disk: deps.disk,
       log: this.#log,
       isMounted: (path) => this.#fileSystems.isMounted(path),
       onChange: () => {
@@ -129,9 +123,9 @@ export class LocalVolumes {
   /** Where a bind mount of `source` leads; creates the directory of volumes if it is that. */
   async bindSource(source: string): Promise<string> {
     const own = { apiSocket: this.#apiSocket, volumes: this.#directory };
-    const hasDockerVolumes = await hasEntries(dockerVolumes);
+    const hasDockerVolumes = await this.#disk.hasEntries(dockerVolumes);
     const path = resolveNodePath(source, { ...own, hasDockerVolumes });
-    if (path === own.volumes) await mkdir(path, { recursive: true });
+    if (path === own.volumes) await this.#disk.makeDirectory(path, 0o755);
     return path;
   }
 
@@ -195,7 +189,7 @@ export class LocalVolumes {
   async #requireData(name: string, present: Volume | undefined): Promise<void> {
     if (present !== undefined) {
       if (hasFileSystem(present.options)) return;
-      if ((await stat(present.mountpoint).catch(ignoreMissing)) !== undefined) return;
+      if ((await this.#disk.stat(present.mountpoint)) !== undefined) return;
     } else if (namePattern.test(name) && (await this.#removals.has(name))) {
       // The newest removals are always reported. The leader then stops expecting the volume.
       await this.#noteRemoval(name);
@@ -211,7 +205,9 @@ export class LocalVolumes {
 
   /** Files in the volume's own directory show that it has no file system, even without a record. */
   async #hasOwnFiles({ mountpoint }: Volume): Promise<boolean> {
-    return !(await this.#fileSystems.isMounted(mountpoint)) && (await hasEntries(mountpoint));
+    return (
+      !(await this.#fileSystems.isMounted(mountpoint)) && (await this.#disk.hasEntries(mountpoint))
+    );
   }
 
   async #create(request: VolumeRequest): Promise<Volume> {
@@ -284,23 +280,23 @@ export class LocalVolumes {
     gather: (directory: string) => Promise<boolean>,
   ): Promise<void> {
     const isTaken = async (): Promise<boolean> =>
-      (await hasEntries(mountpoint)) || (await isUsed());
+      (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
     const staging = join(this.#directory, name, stagingDirectory);
     if (hasFileSystem(options)) {
       return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
     }
     if (await isTaken()) return;
-    await removeTrees([staging]);
-    await mkdir(staging, { mode: 0o755 });
+    await this.#disk.removeUntrusted([staging]);
+    await this.#disk.makeDirectory(staging, 0o755);
     try {
       if (!(await gather(staging))) return;
-      await syncFilling(staging);
+      await syncFilling(this.#disk, staging);
       // Gathering takes time: a container may have mounted the directory in the meantime.
       if (await isTaken()) return;
-      await rename(staging, mountpoint);
-      await systemDisk.syncDirectory(join(this.#directory, name));
+      await this.#disk.rename(staging, mountpoint);
+      await this.#disk.syncDirectory(join(this.#directory, name));
     } finally {
-      await removeTrees([staging]);
+      await this.#disk.removeUntrusted([staging]);
     }
   }
 
@@ -333,10 +329,10 @@ export class LocalVolumes {
     // The record goes last, so that after a failure the volume still exists and can be removed
     // again.
     const contents = [dataDirectory, stagingDirectory, replacementDirectory];
-    await removeTrees(contents.map((name) => join(folder, name)));
+    await this.#disk.removeUntrusted(contents.map((name) => join(folder, name)));
     if (isNoted) await this.#noteRemoval(name);
-    await rm(folder, { recursive: true, force: true });
-    await systemDisk.syncDirectory(this.#directory);
+    await this.#disk.removeTree(folder);
+    await this.#disk.syncDirectory(this.#directory);
     this.#records.forget(name);
     this.#changed({ action: 'destroy', name });
   }
@@ -382,11 +378,11 @@ export class LocalVolumes {
     if (volume.damage !== undefined) {
       if (await this.#fileSystems.isMounted(volume.mountpoint)) return;
       // An empty directory may be the place of a share, whose options are lost.
-      const hasFiles = await hasEntries(volume.mountpoint);
+      const hasFiles = await this.#disk.hasEntries(volume.mountpoint);
       if (!hasFiles) throw new ShoalError('failed_precondition', volume.damage);
     }
     await this.#fileSystems.mount(volume.options, volume.mountpoint);
-    if (!this.#replaced.has(name)) await finishReplacements(this.#placeOf(volume));
+    if (!this.#replaced.has(name)) await finishReplacements(this.#disk, this.#placeOf(volume));
   }
 
   #placeOf({ name, mountpoint, options }: Volume): ReplaceablePlace {

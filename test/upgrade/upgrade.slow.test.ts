@@ -172,7 +172,7 @@ async function readNode(saved: SavedCluster, node: string): Promise<unknown> {
   const records = await openRecords(join(folder, 'standalone'), { disk, log: strictLog });
   const volumes = new LocalVolumes(
     { directory: join(folder, 'volumes') },
-    { clock: new FakeClock() },
+    { clock: new FakeClock(), disk },
   );
   const format = { kind: 'network', version: 1 };
   const bridges = await RecordFiles.open<BridgeNetwork>(join(folder, 'bridges'), format, {

@@ -183,7 +183,7 @@ export class Node {
     this.#cut = cut;
     this.#stop = new AbortController();
     const log = streamLogger('debug', { write: (line: string) => void this.log.push(line) });
-    const shared = { clock: this.clock, random: seededRandom(1), log };
+    const shared = { clock: this.clock, random: seededRandom(1), log, disk: systemDisk };
     const dependencies = new DependencyStore(
       new SavedDependencies(this.directory, { disk: systemDisk, sealing, log }),
     );
@@ -196,7 +196,7 @@ export class Node {
       ...shared,
       runtime,
       network: this.network,
-      taskFiles: new TaskFiles(roots, { runtime, volumes, runCommand }),
+      taskFiles: new TaskFiles(roots, { ...shared, runtime, volumes, runCommand }),
       dependencies,
       describeNode: () => createNodeDescription({ hostname: 'node1' }),
     });

@@ -2,11 +2,13 @@
  * An in-memory disk for tests and the simulator. It distinguishes durable from merely written data,
  * and injects faults on request: lost or torn writes, flipped bits, a full disk, a failing sync.
  * Operations settle in the order in which they were issued. A power cut loses no directory.
+ * There are no symbolic links.
  */
+import { resolve } from 'node:path';
 import { ShoalError } from '../../errors.ts';
 import type { Random } from '../../random.ts';
-import { type Disk, type DiskFile, type OpenMode, ownerOnly } from '../disk.ts';
-import { MemoryInode } from './memory-inode.ts';
+import { type Disk, type DiskFile, type FileStatus, type OpenMode, ownerOnly } from '../disk.ts';
+import { MemoryInode, statusOf } from './memory-inode.ts';
 
 export type DiskOperation = 'write' | 'sync' | 'open' | 'rename' | 'remove' | 'syncDirectory';
 
@@ -22,6 +24,8 @@ export interface MemoryDiskOptions {
   readonly capacityBytes?: number;
   /** Awaited by each operation before it takes effect. The simulator uses it for latency. */
   readonly delay?: (operation: DiskOperation, path: string) => Promise<void>;
+  /** A directory that is a tmpfs: a power cut empties it. Default: `/run`. */
+  readonly tmpfs?: string;
 }
 
 /** A directory change that is not synced yet. */
@@ -32,6 +36,18 @@ interface NameChange {
 
 function directoryOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
+
+function isWithin(directory: string, path: string): boolean {
+  return `${path}/`.startsWith(`${directory}/`);
+}
+
+/** Gives the entry `from` and all entries below it their names under `to`. */
+function moveEntries<T>(entries: Map<string, T>, from: string, to: string): void {
+  for (const [path, entry] of [...entries].filter(([each]) => isWithin(from, each))) {
+    entries.delete(path);
+    entries.set(to + path.slice(from.length), entry);
+  }
 }
 
 function bytesOf(content: string | Uint8Array): Uint8Array {
@@ -52,6 +68,7 @@ export class MemoryDisk {
   /** Incremented by each power cut. Handles from an earlier boot fail. */
   #boot = 0;
   readonly #delay: (operation: DiskOperation, path: string) => Promise<void>;
+  readonly #tmpfs: string;
   capacityBytes: number;
   /** `powerCut` tears writes at any byte. A test that damages files by hand may claim more. */
   sectorBytes = 1;
@@ -60,6 +77,7 @@ export class MemoryDisk {
 
   constructor(options: MemoryDiskOptions = {}) {
     this.capacityBytes = options.capacityBytes ?? Number.POSITIVE_INFINITY;
+    this.#tmpfs = options.tmpfs ?? '/run';
     this.#delay = options.delay ?? (() => Promise.resolve());
   }
 
@@ -91,7 +109,7 @@ export class MemoryDisk {
 
   /** Returns the permissions of a file or directory. */
   permissionsOf(path: string): number {
-    return this.#directories.get(path) ?? this.#inode(path).permissions;
+    return this.#directories.get(path) ?? this.#inode(path).status.permissions;
   }
 
   /** Creates a durable file and its directory. */
@@ -112,6 +130,9 @@ export class MemoryDisk {
     const kept = random.integer(this.#unsynced.length + 1);
     for (const change of this.#unsynced.slice(0, kept)) change.apply(this.#durableNames);
     this.#unsynced = [];
+    for (const entries of [this.#durableNames, this.#directories]) {
+      for (const path of entries.keys()) if (isWithin(this.#tmpfs, path)) entries.delete(path);
+    }
     this.#names = new Map(this.#durableNames);
     for (const path of this.#names.keys()) {
       this.#makeDirectory(directoryOf(path), ownerOnly.directory);
@@ -149,24 +170,72 @@ export class MemoryDisk {
         await file.write(0, bytesOf(content));
         await file.sync();
       },
+      overwrite: async (path, content, permissions) => {
+        const find = (): MemoryInode =>
+          this.#names.get(path) ?? this.#createInode(path, permissions);
+        const file = this.#handle(boot, path, await perform('open', path, find), 'write');
+        await file.truncate(0);
+        await file.write(0, bytesOf(content));
+      },
+      stat: (path) => perform('open', path, () => this.#stat(path)),
+      setAccess: (path, access) => perform('write', path, () => this.#setStatus(path, access)),
+      setModified: (path, modifiedMs) =>
+        perform('write', path, () => this.#setStatus(path, { modifiedMs })),
+      realPath: (path) => perform('open', path, () => this.#realPath(path)),
       rename: (from, to) => perform('rename', from, () => this.#rename(from, to)),
       remove: (path) => perform('remove', path, () => this.#remove(path)),
       list: (directory) => perform('open', directory, () => this.#list(directory)),
       removeTree: (directory) => perform('remove', directory, () => this.#removeTree(directory)),
+      removeUntrusted: async (paths) => {
+        for (const path of paths) await perform('remove', path, () => this.#removeTree(path));
+      },
+      hasEntries: (directory) => perform('open', directory, () => this.#list(directory).length > 0),
+      isInMemory: (directory) => perform('open', directory, () => isWithin(this.#tmpfs, directory)),
       makeDirectory: (directory, permissions) =>
         perform('open', directory, () => this.#makeDirectory(directory, permissions)),
-      makeDurableDirectory: (directory) =>
-        perform('syncDirectory', directory, () =>
-          this.#makeDirectory(directory, ownerOnly.directory),
-        ),
+      makeDurableDirectory: (directory, permissions = ownerOnly.directory) =>
+        perform('syncDirectory', directory, () => this.#makeDirectory(directory, permissions)),
       syncDirectory: (directory) =>
         perform('syncDirectory', directory, () => this.#syncDirectory(directory)),
+      syncFileSystem: (path) => perform('sync', path, () => this.#syncAll()),
     };
   }
 
+  #stat(path: string): FileStatus | undefined {
+    const name = resolve('/', path).replace(/\/$/, '');
+    const permissions = this.#directories.get(name);
+    return permissions === undefined ? this.#names.get(name)?.status : statusOf(permissions);
+  }
+
+  #setStatus(path: string, changes: Partial<FileStatus>): void {
+    const inode = this.#inode(path);
+    inode.status = { ...inode.status, ...changes };
+  }
+
+  #realPath(path: string): string {
+    if (this.#stat(path) === undefined) throw systemError('ENOENT', path);
+    return resolve('/', path);
+  }
+
+  #syncAll(): void {
+    for (const inode of this.#names.values()) inode.beginSync()();
+    this.#durableNames = new Map(this.#names);
+    this.#unsynced = [];
+  }
+
+  #renameDirectory(from: string, to: string): void {
+    if (this.#list(to).length > 0) throw systemError('ENOTEMPTY', to);
+    moveEntries(this.#directories, from, to);
+    this.#change(directoryOf(to), (names) => moveEntries(names, from, to));
+  }
+
   #rename(from: string, to: string): void {
-    const inode = this.#inode(from);
     this.#checkDirectory(directoryOf(to));
+    if (this.#directories.has(from)) {
+      this.#renameDirectory(from, to);
+      return;
+    }
+    const inode = this.#inode(from);
     this.#change(directoryOf(to), (names) => {
       names.delete(from);
       names.set(to, inode);
@@ -178,7 +247,7 @@ export class MemoryDisk {
   }
 
   #removeTree(directory: string): void {
-    const isInside = (path: string): boolean => `${path}/`.startsWith(`${directory}/`);
+    const isInside = (path: string): boolean => isWithin(directory, path);
     for (const path of this.paths().filter(isInside)) this.#remove(path);
     for (const path of this.#directories.keys()) if (isInside(path)) this.#directories.delete(path);
   }

@@ -3,6 +3,7 @@
  * unsynced writes in between, each of which a power cut can keep, lose or tear.
  */
 import type { Random } from '../../random.ts';
+import type { FileStatus } from '../disk.ts';
 
 /** A change that is not synced yet. */
 type Pending =
@@ -45,14 +46,19 @@ function applyTo(content: Content, change: Pending): void {
   else content.truncate(change.sizeBytes);
 }
 
+/** The status of a new file or directory. The disk has no clock, and its user is root. */
+export function statusOf(permissions: number): FileStatus {
+  return { uid: 0, gid: 0, permissions, modifiedMs: 0 };
+}
+
 export class MemoryInode {
-  readonly permissions: number;
+  status: FileStatus;
   readonly #durable = new Content();
   #visible = new Content();
   #pending: Pending[] = [];
 
   constructor(permissions: number) {
-    this.permissions = permissions;
+    this.status = statusOf(permissions);
   }
 
   get sizeBytes(): number {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeTrees } from '../../volumes/remove-tree.ts';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { namesIn } from '../workspace.ts';
 
 export interface Copy {

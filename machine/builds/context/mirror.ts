@@ -19,9 +19,9 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { toBytes } from '#lib/files/walk';
 import { makeNode } from '../../containers/archive/node-files.ts';
-import { removeTrees } from '../../volumes/remove-tree.ts';
 import { BuildContext } from './context.ts';
 import { badEntry, type Entry, fileDigest, LineWriter, precedes, readLines } from './listing.ts';
 

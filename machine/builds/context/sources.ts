@@ -2,8 +2,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { assert } from '#lib/assert';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { ignoreFileName, ignorePatterns } from '#lib/files/dockerignore';
-import { removeTrees } from '../../volumes/remove-tree.ts';
 import type { Results } from '../buildah/results.ts';
 import type { BuildRequest, ClientDirectory, ContextSource, FileFilter, Report } from '../types.ts';
 import type { Workspace } from '../workspace.ts';

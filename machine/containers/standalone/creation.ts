@@ -1,5 +1,6 @@
 /** Creates a standalone container with its image, mounts and files, without starting it. */
 import { join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { netnsPathOf } from '../../network/names.ts';
 import type { ContainerRequest, ImageInfo, MountRequest, Runtime } from '../../runtime/types.ts';
@@ -17,6 +18,7 @@ export interface CreationOptions {
 }
 
 export interface CreationDeps {
+  readonly disk: Disk;
   readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
 }
@@ -170,6 +172,6 @@ export async function createContainer(
   );
   // `docker cp` finds these files before the first start, which completes them.
   const files = { hostname: wanted.hostname, address: '', hosts: [], resolvConf: '' };
-  await writeEtcFiles(etcDirectory(options, record.id), files);
+  await writeEtcFiles(deps.disk, etcDirectory(options, record.id), files);
   await deps.runtime.containers.create(wanted);
 }

@@ -4,6 +4,7 @@
  */
 
 import { type Clock, sleep, within } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
@@ -44,6 +45,7 @@ export interface NodeNetworking {
 export type NetworksState = Omit<NodeNetworking, 'signal'> | 'changing' | 'unavailable';
 
 export interface NetworkingDeps extends DefaultsDeps {
+  readonly disk: Disk;
   readonly clock: Clock;
   readonly log: Logger;
   readonly bridges: Bridges;
@@ -203,7 +205,10 @@ export class Networking {
   async updateHosts(record: StandaloneRecord, node: NodeNetworking | undefined): Promise<void> {
     if (record.place.kind !== 'own' || node?.network.find(record.id) === undefined) return;
     const address = this.#ownAddress(record, node);
-    await replaceOwnAddress(this.#folderOf(record.id), { ...record.place, address });
+    await replaceOwnAddress(this.#deps.disk, this.#folderOf(record.id), {
+      ...record.place,
+      address,
+    });
   }
 
   /** Removes everything that the container has on the network. Idempotent. */
@@ -307,9 +312,9 @@ export class Networking {
   async #writeFiles(record: StandaloneRecord, node: NodeNetworking): Promise<void> {
     const { id, place } = record;
     const { defaults = builtInDefaults } = this.#deps;
-    const fromNode = parseResolvConf(await readNodeResolvConf());
+    const fromNode = parseResolvConf(await readNodeResolvConf(this.#deps.disk));
     const render = place.kind === 'own' ? renderResolvConf : renderHostResolvConf;
-    await writeEtcFiles(this.#folderOf(id), {
+    await writeEtcFiles(this.#deps.disk, this.#folderOf(id), {
       hostname: place.hostname,
       ...(place.domainname ? { domainname: place.domainname } : {}),
       address: this.#ownAddress(record, node),

@@ -3,9 +3,9 @@
  * Every step can be repeated after a crash.
  */
 
-import { rm } from 'node:fs/promises';
 import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Bridges } from '../../network/bridge/bridges.ts';
@@ -37,6 +37,7 @@ const stepsPerRoundMax = 100;
 const roundPauseMs = 100;
 
 export interface ContainerReconcilerDeps {
+  readonly disk: Disk;
   readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
   readonly bridges: Bridges;
@@ -257,7 +258,7 @@ export class ContainerReconciler {
     await runtime.containers.remove(id);
     await this.networking.takeDown(id, this.node);
     if (removal === 'with volumes') await removeAnonymousVolumes(id, { runtime, volumes });
-    await rm(etcDirectory(this.#options, id), { recursive: true, force: true });
+    await this.#deps.disk.removeTree(etcDirectory(this.#options, id));
     await this.records.remove(id);
     this.#pauses.forget(id);
     this.presence.changed(id);

@@ -2,10 +2,12 @@
  * A container runtime in memory, for tests and the simulator. They script the behaviour of programs
  * and the images of registries. It passes the same test suite as the real runtime.
  */
-import { mkdir, writeFile } from 'node:fs/promises';
+
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, sleep } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
+import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
@@ -43,6 +45,8 @@ export interface FakeRuntimeOptions {
 
 export interface FakeRuntimeDeps {
   readonly clock: Clock;
+  /** Where `copyOut` writes; the real disk by default. */
+  readonly disk?: Disk;
 }
 
 const killedCode = 137;
@@ -76,6 +80,7 @@ export class FakeRuntime implements Runtime {
   readonly pulls: string[] = [];
   readonly #options: FakeRuntimeOptions;
   readonly #clock: Clock;
+  readonly #disk: Disk;
   readonly #registry = new Set<string>();
   readonly #pullErrors = new Map<string, ShoalError>();
   readonly #images = new Map<string, ImageInfo>();
@@ -86,6 +91,7 @@ export class FakeRuntime implements Runtime {
 
   constructor(options: FakeRuntimeOptions, deps: FakeRuntimeDeps) {
     this.#options = options;
+    this.#disk = deps.disk ?? systemDisk;
     this.#clock = deps.clock;
     for (const name of options.registryImages ?? []) this.publish(name);
     this.images = this.#createImages();
@@ -256,8 +262,8 @@ export class FakeRuntime implements Runtime {
     );
     for (const file of files) {
       const to = join(target, file.path.slice(folder.length));
-      await mkdir(dirname(to), { recursive: true });
-      await writeFile(to, file.text);
+      await this.#disk.makeDirectory(dirname(to), 0o755);
+      await this.#disk.overwrite(to, file.text, 0o644);
     }
     return files.length > 0;
   }

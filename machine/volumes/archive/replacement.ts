@@ -5,10 +5,10 @@
  */
 import { chmod, chown, mkdir, mkdtemp, readdir, rename, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
+import { removeTrees } from '#lib/disk/remove-trees';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, ShoalError } from '#lib/errors';
-import { namesIn } from '../records.ts';
-import { removeTrees } from '../remove-tree.ts';
 
 /** Entries of a volume with this prefix are never part of its content. */
 export const workspacePrefix = '.shoal-restore-';
@@ -66,29 +66,32 @@ export class Replacement {
    * unfinished exchange stays, so that the next user of the volume finishes it.
    */
   async end(): Promise<void> {
-    if ((await namesIn(this.#workspace)).includes('last')) return;
+    if ((await systemDisk.list(this.#workspace)).includes('last')) return;
     // After a commit, interrupted earlier replacements are of no use any more.
-    const isCommitted = !(await namesIn(this.#workspace)).includes('new');
-    const names = isCommitted ? await namesIn(this.#place.notes) : [basename(this.#workspace)];
+    const isCommitted = !(await systemDisk.list(this.#workspace)).includes('new');
+    const names = isCommitted
+      ? await systemDisk.list(this.#place.notes)
+      : [basename(this.#workspace)];
     await removeTrees(names.map((name) => workspaceOf(this.#place, name)));
     await removeTrees(names.map((name) => join(this.#place.notes, name)));
-    if ((await namesIn(this.#place.notes)).length === 0) await removeTrees([this.#place.notes]);
+    if ((await systemDisk.list(this.#place.notes)).length === 0)
+      await removeTrees([this.#place.notes]);
   }
 }
 
 /** Finishes or undoes replacements that a crash has interrupted. None may be under way. */
-export async function finishReplacements(place: ReplaceablePlace): Promise<void> {
-  const names = await namesIn(place.notes);
+export async function finishReplacements(disk: Disk, place: ReplaceablePlace): Promise<void> {
+  const names = await disk.list(place.notes);
   if (names.length === 0) return;
   for (const name of names) {
     const workspace = workspaceOf(place, name);
-    const found = await namesIn(workspace);
+    const found = await disk.list(workspace);
     if (found.includes('next') || found.includes('last')) {
       await exchange(place.mountpoint, workspace);
     }
-    await removeTrees([workspace]);
+    await disk.removeUntrusted([workspace]);
   }
-  await removeTrees([place.notes]);
+  await disk.removeUntrusted([place.notes]);
 }
 
 function workspaceOf({ mountpoint, notes, isMounted }: ReplaceablePlace, name: string): string {
@@ -97,7 +100,7 @@ function workspaceOf({ mountpoint, notes, isMounted }: ReplaceablePlace, name: s
 
 async function exchange(mountpoint: string, workspace: string): Promise<void> {
   const [next, last] = [join(workspace, 'next'), join(workspace, 'last')];
-  if ((await namesIn(workspace)).includes('next')) {
+  if ((await systemDisk.list(workspace)).includes('next')) {
     await systemDisk.syncDirectory(workspace);
     await moveOut(mountpoint, workspace);
     await systemDisk.syncDirectory(mountpoint);

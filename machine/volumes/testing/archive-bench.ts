@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Header, pack } from 'tar-stream';
+import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { FakeRuntime } from '../../runtime/testing/fake.ts';
 import { VolumeArchives } from '../volume-archives.ts';
@@ -18,7 +19,10 @@ export class ArchiveBench {
   constructor(directory: string) {
     const clock = new FakeClock();
     this.directory = directory;
-    this.volumes = new LocalVolumes({ directory: join(directory, 'volumes') }, { clock });
+    this.volumes = new LocalVolumes(
+      { directory: join(directory, 'volumes') },
+      { clock, disk: systemDisk },
+    );
     this.archives = new VolumeArchives({
       volumes: this.volumes,
       runtime: new FakeRuntime({}, { clock }),

@@ -24,6 +24,7 @@ const waitMsMax = 20_000;
 /** A node whose daemon can crash at any time; disk, runtime and network stay. */
 export class World {
   readonly clock = new FakeClock();
+  readonly disk = systemDisk;
   readonly node = new FakeNode();
   readonly bridges = fakeBridges({ isUp: (id) => this.standalone.presence.isUp(id) });
   readonly conditions = new NodeConditions({ log: nullLogger });
@@ -50,7 +51,6 @@ export class World {
       {
         ...this,
         random: seededRandom(1),
-        disk: systemDisk,
         log: nullLogger,
         volumes,
         networks: this.node,

@@ -3,7 +3,7 @@
  * Node's own `rm` uses whole paths, and a tree may be deeper than the kernel accepts in one path.
  */
 import { spawn } from 'node:child_process';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '../errors.ts';
 
 /** Enough for the first messages, which tell the reason. */
 const errorTextLengthMax = 500;
