@@ -4,6 +4,7 @@ import { decodeLoosely } from '#lib/text/text-file';
 import type { ReadTx } from '#manager/store/types';
 import { read } from '#proto/model/settings/read';
 import { settings } from '#proto/model/settings/table';
+import { refuseMisspeltIn } from '#proto/model/settings/validate';
 
 /** One number takes about 150 bytes. */
 const answerBytesMax = 64 * 1024;
@@ -28,6 +29,7 @@ export async function queryPrometheus(
   signal: AbortSignal,
 ): Promise<number> {
   const labels = view.cluster.all()[0]?.spec?.annotations?.labels;
+  refuseMisspeltIn(settings.prometheusUrl, labels);
   const url = read(labels, settings.prometheusUrl);
   const secret = read(labels, settings.prometheusSecret);
   if (url === '') {

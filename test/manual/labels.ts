@@ -11,8 +11,9 @@ function meaning({ help, needs, permission }: Setting): string {
 }
 
 function row(setting: Setting): string[] {
-  const { name, type, initial, flag, partFlags = [], compose = [] } = setting;
-  const flags = [...(flag?.split(' ', 1) ?? []), ...partFlags];
+  const { name, type, initial, flag, listFlag, entryFlags = [], compose = [] } = setting;
+  const all = [flag, listFlag && `--${listFlag.name}`, ...entryFlags.map((one) => one.flag)];
+  const flags = all.flatMap((one) => one?.split(' ', 1) ?? []);
   return [
     code(name),
     meaning(setting),

@@ -11,6 +11,7 @@ import {
   parseIp,
 } from '#lib/ip/ip-block';
 import { IPAMConfig, type NetworkSpec } from '#proto/gen/swarm';
+import { refuseUnknownLabels } from '#proto/model/settings/validate';
 import { invalid, validateLabels } from '#proto/model/validate/common';
 import { isEmpty, validateIpam, wantedPrefix } from '#proto/model/validate/network';
 import { blockOf, specialBlocks, takenBlocks } from '../addresses/local-block.ts';
@@ -52,6 +53,7 @@ export function newNetwork(
   const options = spec.driverConfig?.options ?? {};
   checkName(name, node.networks);
   validateLabels('Labels', labels);
+  refuseUnknownLabels('network', labels);
   validateLabels('Options', options);
   validateOptions(options, spec.ipv6Enabled);
   validateIpam(spec);

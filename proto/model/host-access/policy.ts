@@ -7,6 +7,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Cluster, Node, Service, TaskSpec } from '#proto/gen/swarm';
+import { readStored } from '../settings/read.ts';
 import {
   type Labels,
   type Permission,
@@ -14,7 +15,6 @@ import {
   settings,
   settingsOn,
 } from '../settings/table.ts';
-import { entriesOf } from '../settings/values.ts';
 
 /** The part of the cluster's state that the policy concerns. */
 export interface PolicyView {
@@ -24,7 +24,7 @@ export interface PolicyView {
 
 /** Reads the labels of a cluster. Unknown words allow nothing. */
 export function allowedBy(labels: Labels | undefined): Permission[] {
-  const named = entriesOf(labels?.[settings.allow.name]);
+  const named = readStored(labels, settings.allow);
   return permissions.filter((permission) => named.includes(permission));
 }
 

@@ -2,16 +2,15 @@
 import { isShoalError } from '#lib/errors';
 import { type Node, NodeRole } from '#proto/gen/swarm';
 import { parseImageReference } from '../image-reference.ts';
+import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 
 /** The tags of a `fallback` node count only if no `trusted` node has them. */
 export type TagTrust = 'trusted' | 'fallback' | 'ignored';
 
-/** A mistyped value must not trust a node that the operator wanted to ignore. */
 export function tagTrustOf({ role, spec }: Node): TagTrust {
-  const label = spec?.annotations?.labels[settings.imageTags.name];
-  if (label !== undefined) return label === 'trusted' ? 'trusted' : 'ignored';
-  return role === NodeRole.MANAGER ? 'trusted' : 'fallback';
+  const byRole = role === NodeRole.MANAGER ? 'trusted' : 'fallback';
+  return readStored(spec?.annotations?.labels, settings.imageTags) ?? byRole;
 }
 
 /**

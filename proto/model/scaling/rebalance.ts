@@ -8,6 +8,7 @@ import {
 } from '#proto/gen/swarm';
 import { forStored, invalidLabel, read } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
+import { refuseMisspeltIn } from '../settings/validate.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
 import { timestampOfMs } from '../time.ts';
 import { nodeBoundSources } from '../volumes/node-bound.ts';
@@ -31,6 +32,7 @@ export interface RebalancePolicy {
 export function parseRebalancePolicy(spec: ServiceSpec): RebalancePolicy | undefined {
   const labels = spec.annotations?.labels;
   if (read(labels, settings.rebalance) === 'manual') return undefined;
+  refuseMisspeltIn(settings.rebalance, labels);
   const reason = whyImmovable(spec);
   if (reason !== undefined) throw invalidLabel(settings.rebalance.name, reason);
   return { delayMs: read(labels, settings.rebalanceDelay) };

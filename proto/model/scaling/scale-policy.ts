@@ -2,6 +2,7 @@
 import type { ServiceSpec } from '#proto/gen/swarm';
 import { forStored, invalidLabel, read } from '../settings/read.ts';
 import { type Labels, settings, topicOf } from '../settings/table.ts';
+import { refuseMisspeltIn } from '../settings/validate.ts';
 import { serviceModeOf } from '../spec-defaults.ts';
 
 export interface CpuTarget {
@@ -39,6 +40,7 @@ export function parseScalePolicy(spec: ServiceSpec): ScalePolicy | undefined {
   const labels = spec.annotations?.labels ?? {};
   const first = topicOf(scaleMax).find(({ name }) => labels[name] !== undefined)?.name;
   if (first === undefined) return undefined;
+  refuseMisspeltIn(scaleMax, labels);
   const mode = serviceModeOf(spec);
   if (mode !== 'replicated') {
     throw invalidLabel(first, `only replicated services are autoscaled, and this one is ${mode}`);

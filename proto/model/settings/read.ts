@@ -2,11 +2,15 @@
 import { explain, isShoalError, type ShoalError } from '#lib/errors';
 import { invalid } from '../validate/common.ts';
 import type { Carrier, Labels, Setting } from './table.ts';
+import { entriesOf } from './values.ts';
+
+export function labelsPath(object?: string): string {
+  return object === 'container' ? 'TaskTemplate.ContainerSpec.Labels' : 'Labels';
+}
 
 /** An `invalid_argument` error with the path of the label. */
 export function invalidLabel(name: string, reason: string, carrier?: Carrier): ShoalError {
-  const parent = carrier === 'container' ? 'TaskTemplate.ContainerSpec.' : '';
-  return invalid(`${parent}Labels.${name}`, reason);
+  return invalid(`${labelsPath(carrier)}.${name}`, reason);
 }
 
 /** Adds the path of the label to the errors of `parse`. */
@@ -38,6 +42,26 @@ export function read<S extends Setting>(
   const text = given ?? initial;
   const parse = (): unknown => (text === undefined ? undefined : type.parse(text));
   return parseLabel(name, parse, carrier) as Value<S>;
+}
+
+/**
+ * Like `read`, but accepts any text, because older managers store any label. A list loses its
+ * invalid entries, and another invalid value counts as `ifInvalid` or the default.
+ */
+export function readStored<S extends Setting>(
+  labels: Labels | undefined,
+  { name, type, initial, ifInvalid = initial }: S,
+): Value<S> {
+  const parse = (text: string | undefined): unknown => {
+    try {
+      return text === undefined ? undefined : type.parse(text);
+    } catch {
+      return ifInvalid === undefined ? undefined : type.parse(ifInvalid);
+    }
+  };
+  const text = labels?.[name] ?? initial;
+  if (type.separator === undefined) return parse(text) as Value<S>;
+  return entriesOf(text, type.separator).flatMap((entry) => parse(entry) ?? []) as Value<S>;
 }
 
 /**

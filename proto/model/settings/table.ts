@@ -29,20 +29,24 @@ export interface Setting<T = unknown> {
   readonly help: string;
   /** The default. */
   readonly initial?: string;
+  /** What an invalid stored value counts as, if not as the default. */
+  readonly ifInvalid?: string;
   /** `NAME` or `NAME=VALUE` of the label without which this one has no effect. */
   readonly needs?: string;
   /** What the cluster must allow for any value but the default. */
   readonly permission?: Permission;
   /** The flag of `shoal` that sets the whole value, in commander's notation. */
   readonly flag?: string;
-  /** Flags that each change a part of the value. Their command defines them. */
-  readonly partFlags?: readonly string[];
+  /** The repeatable flag that adds to a list, with the help of its `-add` and `-rm` forms. */
+  readonly listFlag?: { readonly name: string; readonly add: string; readonly remove: string };
+  /** Flags that each add one entry to a list (`host`) or remove it (`private`). */
+  readonly entryFlags?: readonly { entry: string; flag: string; help: string }[];
   /** The keys of a service in a Compose file that set it. */
   readonly compose?: readonly string[];
 }
 
 type Details = Omit<Setting, 'name' | 'topic' | 'on' | 'setBy' | 'type'>;
-type Row = <T, D extends Details>(
+type Row = <T, const D extends Details>(
   name: string,
   type: values.ValueType<T>,
   details: D,
@@ -161,7 +165,11 @@ export const settings = {
   devices: hostAccess('shoal.devices', list(device), {
     initial: '',
     permission: 'devices',
-    partFlags: ['--device'],
+    listFlag: {
+      name: 'device',
+      add: 'Add or update a device',
+      remove: 'Remove a device by its path in the container',
+    },
     compose: ['devices'],
     help: 'Devices of the node (/PATH[:/PATH][:rwm], or a CDI name)',
   }),
@@ -175,7 +183,12 @@ export const settings = {
   namespaces: hostAccess('shoal.host-namespaces', list(word(...hostNamespaces)), {
     initial: '',
     permission: 'host-namespaces',
-    partFlags: ['--pid', '--ipc', '--uts', '--cgroupns'],
+    entryFlags: [
+      { entry: 'pid', flag: '--pid <string>', help: 'PID namespace' },
+      { entry: 'ipc', flag: '--ipc <string>', help: 'IPC namespace' },
+      { entry: 'uts', flag: '--uts <string>', help: 'UTS namespace' },
+      { entry: 'cgroup', flag: '--cgroupns <string>', help: 'Cgroup namespace' },
+    ],
     compose: hostNamespaces,
     help: 'Namespaces that the containers share with their node',
   }),
@@ -195,6 +208,8 @@ export const settings = {
     help: 'Secret with USER:PASSWORD or a token for that server',
   }),
   imageTags: images('shoal.image-tags', word('trusted', 'ignored'), {
+    // A mistyped value must not trust a node that the operator wanted to ignore.
+    ifInvalid: 'ignored',
     help: "Whether the node's image tags count like those of a manager, or never",
   }),
   versionOf: versions('shoal.version-of', text('a name'), {

@@ -3,7 +3,8 @@
  * older managers store any label, and such an object can still be updated and rolled back.
  */
 import { nearestWord } from '#lib/text/nearest-word';
-import { invalidLabel, read } from './read.ts';
+import { invalid } from '../validate/common.ts';
+import { invalidLabel, labelsPath, read } from './read.ts';
 import type { Carrier, Labels, Setting } from './table.ts';
 import { allSettings, settingsOn, topicOf } from './table.ts';
 
@@ -21,13 +22,8 @@ export function validateSettings(
   labels: Labels = {},
   earlier: readonly (Labels | undefined)[],
 ): void {
-  const known = settingsOn(carrier);
-  for (const name of Object.keys(labels)) {
-    if (!name.startsWith('shoal.') || known.some((setting) => setting.name === name)) continue;
-    if (earlier.some((before) => before?.[name] !== undefined)) continue;
-    throw invalidLabel(name, `unknown label: ${adviceFor(name, carrier)}`, carrier);
-  }
-  for (const setting of known) {
+  refuseUnknownLabels(carrier, labels, earlier);
+  for (const setting of settingsOn(carrier)) {
     if (earlier.some((before) => hasSameTopic(setting, labels, before))) continue;
     if (setting.setBy === 'shoal') {
       const reason = 'Shoal writes this label: it cannot be set, changed or removed';
@@ -37,19 +33,52 @@ export function validateSettings(
   }
 }
 
+/** Networks and volumes have no settings, so each `shoal.*` label on them is a mistake. */
+type Labelled = Carrier | 'network' | 'volume';
+
+/** Checks only the names. `path` is that of the labels in the request. */
+export function refuseUnknownLabels(
+  object: Labelled,
+  labels: Labels = {},
+  earlier: readonly (Labels | undefined)[] = [],
+  path: string = labelsPath(object),
+): void {
+  const known = namesOn(object, allSettings);
+  for (const name of Object.keys(labels)) {
+    if (!name.startsWith('shoal.') || known.includes(name)) continue;
+    if (earlier.some((before) => before?.[name] !== undefined)) continue;
+    throw invalid(`${path}.${name}`, `unknown label: ${adviceFor(name, object)}`);
+  }
+}
+
+/**
+ * Throws if a label extends the name of the setting's topic, as `shoal.scale.minn` does, but is
+ * unknown. Such a stored label turns its feature off: with the default in place of the misspelt
+ * minimum, the autoscaler would remove replicas.
+ */
+export function refuseMisspeltIn({ name, on }: Setting, labels: Labels = {}): void {
+  const prefix = `${name.split('.', 2).join('.')}.`;
+  const related = Object.entries(labels).filter(([label]) => `${label}.`.startsWith(prefix));
+  refuseUnknownLabels(on[0], Object.fromEntries(related));
+}
+
+function namesOn(object: Labelled, rows: readonly Setting[]): string[] {
+  return rows.flatMap(({ name, on }) => (on.some((one) => one === object) ? [name] : []));
+}
+
 const places: Readonly<Partial<Record<Carrier, string>>> = {
   service: 'a service (--label, or deploy.labels in a Compose file)',
   container: "a service's containers (--container-label, or labels in a Compose file)",
   cluster: 'the swarm',
 };
 
-function adviceFor(name: string, carrier: Carrier): string {
+function adviceFor(name: string, object: Labelled): string {
   const settable = allSettings.filter(({ setBy }) => setBy !== 'shoal');
   const allNames = settable.map((setting) => setting.name);
   const meant = settable[allNames.indexOf(nearestWord(name, allNames) ?? '')];
-  if (meant?.on.includes(carrier)) return `did you mean ${meant.name}?`;
+  const names = namesOn(object, settable);
+  if (meant && names.includes(meant.name)) return `did you mean ${meant.name}?`;
   if (meant) return `${meant.name} belongs on ${places[meant.on[0]] ?? `a ${meant.on[0]}`}`;
-  const names = settable.flatMap(({ name, on }) => (on.includes(carrier) ? [name] : []));
   const choices = names.length === 0 ? '' : `write one of ${names.join(', ')}, or `;
   return `${choices}use a name that does not begin with "shoal."`;
 }

@@ -16,6 +16,7 @@ import {
 import { type IPAMConfig, NetworkSpec } from '#proto/gen/swarm';
 import { reservedAddressesMax, subnetHostBitsMin, subnetsMax, vniMax } from '../limits.ts';
 import { driverOf, macvlanDriver, mtuOption, overlayDriver, vniOption } from '../network.ts';
+import { refuseUnknownLabels } from '../settings/validate.ts';
 import {
   invalid,
   validateAnnotations,
@@ -31,6 +32,7 @@ export function validateNetworkSpec(spec: NetworkSpec | undefined): asserts spec
   if (spec === undefined) throw invalid('Spec', 'a network needs a spec');
   validateSize(NetworkSpec.encode(spec));
   validateAnnotations('', spec.annotations);
+  refuseUnknownLabels('network', spec.annotations?.labels);
   validateDriver(spec);
   validateIpam(spec);
   if (spec.ingress) validateIngress(spec);

@@ -54,9 +54,10 @@ describe('settings', () => {
   test('each row → its command has its flags, and its default is valid', async () => {
     const service = await ok('service create --help');
     const cluster = await ok('swarm update --help');
-    for (const { name, on, flag, partFlags = [], initial, type } of allSettings) {
+    for (const { name, on, flag, listFlag, entryFlags = [], initial, type } of allSettings) {
       const help = on.includes('cluster') ? cluster : service;
-      for (const one of flag ? [flag] : partFlags)
+      const parts = listFlag ? [`--${listFlag.name}`] : entryFlags.map((one) => one.flag);
+      for (const one of flag ? [flag] : parts)
         assert.ok(help.includes(` ${one.replace(/[<>]/g, '')} `), name);
       if (initial !== undefined) type.parse(initial);
     }
@@ -73,6 +74,9 @@ describe('settings', () => {
       ['node update --label-add shoal.image-tag=trusted n1', /did you mean shoal\.image-tags\?/],
       ['node update --label-add shoal.image-tags=yes n1', /"yes" is not trusted or ignored/],
       ['node update --label-add shoal.zone=a n1', /write one of shoal\.image-tags, or use a name/],
+      ['network create -d overlay --label shoal.affinity=client n', /belongs on a service \(/],
+      ['network create -d bridge --label shoal.x=1 n', /use a name .* \(Labels\.shoal\.x\)/],
+      [`${update} --mount-add src=vv,dst=/v,volume-label=shoal.x=1 a`, /Mounts\[0\].VolumeOptions/],
       ['secret create -l shoal.owner=me s -', /unknown label: use a name that does not begin/],
     ];
     for (const [line, reason] of cases) await refused(line, reason);
@@ -98,6 +102,19 @@ describe('settings', () => {
       await ok(`service rollback -d ${target}a`);
       assert.equal((await api.get('/services/a')).Spec.Labels['shoal.affinity'], 'sticky');
     }
+  });
+
+  test('a service stored with an unknown label of its volume → can be updated', async () => {
+    await ok(`${create} --name b --mount src=vv,dst=/v,volume-label=x=1 nginx`);
+    const { ID } = await api.get('/services/b');
+    await api.backend.store.update((tx) => {
+      const service = structuredClone(must(tx.service.get(ID), 'it exists'));
+      const options = must(service.spec?.task?.container?.mounts[0]?.volumeOptions, 'it has them');
+      Object.assign(options, { labels: { 'shoal.team': 'a' } });
+      tx.update('service', service);
+    });
+    await ok(`${update} --replicas 2 b`);
+    await ok('service rm b');
   });
 
   test('a node, swarm and config stored with an unknown label → can be updated', async () => {

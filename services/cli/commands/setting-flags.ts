@@ -1,16 +1,35 @@
 /** The flags that set `shoal.*` labels. The managers validate the values. */
 import { allSettings, type Labels, type Setting } from '#proto/model/settings/table';
+import { entriesOf } from '#proto/model/settings/values';
+
+/** The values of `entryFlags`. */
+export const entryModes = ['host', 'private'] as const;
 
 export function camel(name: string): string {
   return name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Returns the labels that the given flags set, from commander's options. A false switch gives "". */
-export function flaggedLabels(rows: readonly Setting[], options: object): Record<string, string> {
+/**
+ * Returns the labels that the given flags set, from commander's options. A false switch gives "".
+ * `before` has the lists that `entryFlags` change.
+ */
+export function flaggedLabels(
+  rows: readonly Setting[],
+  options: object,
+  before?: Labels,
+): Record<string, string> {
+  const given = (flag: string): unknown =>
+    Reflect.get(options, camel(flag.replace(/^--| .*/g, '')));
   const labels: Record<string, string> = {};
-  for (const { name, flag = '', type } of rows) {
-    const value: unknown = Reflect.get(options, camel(flag.replace(/^--| .*/g, '')));
+  for (const { name, flag = '', entryFlags = [], type } of rows) {
+    const value = given(flag);
     if (value !== undefined) labels[name] = [value || ''].flat().join(type.separator);
+    if (entryFlags.every((one) => given(one.flag) === undefined)) continue;
+    const present = entriesOf(before?.[name], type.separator);
+    const kept = entryFlags.filter((one) =>
+      given(one.flag) === undefined ? present.includes(one.entry) : given(one.flag) === 'host',
+    );
+    labels[name] = kept.map(({ entry }) => entry).join(type.separator);
   }
   return labels;
 }

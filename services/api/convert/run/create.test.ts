@@ -306,3 +306,15 @@ describe('container create', () => {
     assert.match(refusal({}, {}, { bridge: { Aliases: ['a'] } }), /EndpointsConfig\.bridge/);
   });
 });
+
+test('create: an unknown shoal.* label → refused, unless the image has it', () => {
+  const create = (Labels: object, labels = {}) =>
+    createRequestOf({ ...plain, Labels }, '', {
+      image: makeImage('busybox', 'a', { labels }),
+      cgroupVersion: '2',
+    });
+  assert.throws(() => create({ 'shoal.gpu': 'all' }), /mean shoal\.gpus\? \(Labels\./);
+  for (const label of ['shoal.team', 'shoal.volumes.away']) {
+    assert.equal(create({ [label]: 'move' }, { 'shoal.team': 'a' }).labels[label], 'move');
+  }
+});

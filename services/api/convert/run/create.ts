@@ -16,6 +16,7 @@ import {
   noLogDriver,
   requireLogDriver,
 } from '#proto/model/logging/log-driver';
+import { refuseUnknownLabels } from '#proto/model/settings/validate';
 import { stopContainerDefaultMs } from '../../limits.ts';
 import { type Codec, invalidJson } from '../codec.ts';
 import { healthcheck, ulimit } from '../spec/container-spec.ts';
@@ -186,10 +187,13 @@ export function createRequestOf(
   const { peers = new Map() } = context;
   const check = config.raw('Healthcheck');
   const annotations = host.get('Annotations', textMap, {});
+  const labels = config.get('Labels', textMap, {});
+  // The settings of a service's containers are accepted, because one Compose file may serve both.
+  refuseUnknownLabels('container', labels, [context.image?.labels], 'Labels');
   const request = {
     name,
     image,
-    labels: { ...context.image?.labels, ...config.get('Labels', textMap, {}) },
+    labels: { ...context.image?.labels, ...labels },
     ...commandOf(config, context.image),
     env: config.get('Env', texts, []),
     workingDirectory: config.get('WorkingDir', text, ''),

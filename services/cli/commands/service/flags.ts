@@ -24,10 +24,6 @@ export interface ServiceFlags extends WaitFlags {
   readonly tty?: boolean;
   readonly readOnly?: boolean;
   readonly init?: boolean;
-  readonly pid?: string;
-  readonly ipc?: string;
-  readonly uts?: string;
-  readonly cgroupns?: string;
   readonly shmSize?: string;
   readonly stopSignal?: string;
   readonly stopGracePeriod?: string;

@@ -1,24 +1,12 @@
 /** Applies the flags for privileges, GPUs, host namespaces and /dev/shm to a container's spec. */
 
 import { parseBytes } from '#lib/text/units';
-import { hostNamespaces, settings, settingsOn } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { readStored } from '#proto/model/settings/read';
+import { settings, settingsOn } from '#proto/model/settings/table';
 import type { ContainerSpecJson } from '#services/api-types/specs';
 import { shmMount, shmPath } from '../../../parse/mount.ts';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
-
-function applyNamespaces(container: ContainerSpecJson, flags: ServiceFlags): void {
-  const modes = { pid: flags.pid, ipc: flags.ipc, uts: flags.uts, cgroup: flags.cgroupns };
-  if (Object.values(modes).every((mode) => mode === undefined)) return;
-  const before = entriesOf(container.Labels?.[settings.namespaces.name]);
-  const after = hostNamespaces.filter((kind) =>
-    modes[kind] === undefined ? before.includes(kind) : modes[kind] === 'host',
-  );
-  container.Labels = changedLabels(container.Labels, {
-    [settings.namespaces.name]: after.join(','),
-  });
-}
 
 /** Zero returns to the default size. */
 function applyShmSize(container: ContainerSpecJson, bytes: number): void {
@@ -27,7 +15,7 @@ function applyShmSize(container: ContainerSpecJson, bytes: number): void {
   if (before !== undefined && before.Type !== 'tmpfs') {
     throw new Error(`--shm-size conflicts with the ${before.Type} mount at ${shmPath}`);
   }
-  if (bytes > 0 && entriesOf(container.Labels?.[settings.namespaces.name]).includes('ipc')) {
+  if (bytes > 0 && readStored(container.Labels, settings.namespaces).includes('ipc')) {
     throw new Error(`--shm-size conflicts with --ipc host, which shares the node's ${shmPath}`);
   }
   if (bytes === 0) container.Mounts = mounts.filter((mount) => mount !== before);
@@ -36,8 +24,7 @@ function applyShmSize(container: ContainerSpecJson, bytes: number): void {
 }
 
 export function applyHostAccess(container: ContainerSpecJson, flags: ServiceFlags): void {
-  const changes = flaggedLabels(settingsOn('container'), flags);
+  const changes = flaggedLabels(settingsOn('container'), flags, container.Labels);
   if (Object.keys(changes).length > 0) container.Labels = changedLabels(container.Labels, changes);
-  applyNamespaces(container, flags);
   if (flags.shmSize !== undefined) applyShmSize(container, parseBytes(flags.shmSize));
 }

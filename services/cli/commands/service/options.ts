@@ -2,6 +2,7 @@
 import { type Command, Option } from 'commander';
 import { type Setting, settings, topicOf } from '#proto/model/settings/table';
 import { collect } from '../../collect.ts';
+import { entryModes } from '../setting-flags.ts';
 
 /** Options that may be repeated. `update` has an `-add` and an `-rm` option for each. */
 export const listNames = [
@@ -23,7 +24,7 @@ export const listNames = [
   'ulimit',
   'generic-resource',
   'network',
-  'device',
+  settings.devices.listFlag.name,
 ] as const;
 
 export type ListName = (typeof listNames)[number];
@@ -55,9 +56,13 @@ interface Group {
 }
 
 /** The options for rows of the table of settings. The help names no default for a switch or a list. */
-function optionsOf(...rows: readonly Setting[]): PlainOption[] {
-  return rows.flatMap(({ flag: flags, help: text, initial, type }): PlainOption[] => {
-    if (flags === undefined) return [];
+function optionsOf(...rows: readonly Setting[]): Group['options'] {
+  return rows.flatMap((row): Group['options'] => {
+    const { flag: flags, help: text, initial, type, listFlag, entryFlags = [] } = row;
+    if (listFlag) return [{ ...listFlag, name: listFlag.name as ListName, create: text }];
+    if (flags === undefined) {
+      return entryFlags.map(({ flag, help }) => ({ flags: flag, text: help, choices: entryModes }));
+    }
     if (!flags.includes('<')) return [{ flags, text }];
     if (type.separator !== undefined) return [{ flags, text, isRepeatable: true }];
     return [{ flags, text, choices: type.choices, initial }];
@@ -184,24 +189,9 @@ const container: Group = {
   ],
 };
 
-const namespaceModes = ['host', 'private'];
-
 const hostAccess: Group = {
   heading: 'Host access options (see "swarm update --allow"):',
-  options: [
-    ...optionsOf(settings.privileged),
-    {
-      name: 'device',
-      create: settings.devices.help,
-      add: 'Add or update a device',
-      remove: 'Remove a device by its path in the container',
-    },
-    ...optionsOf(...topicOf(settings.gpus).filter((row) => row !== settings.privileged)),
-    { flags: '--pid <string>', text: 'PID namespace', choices: namespaceModes },
-    { flags: '--ipc <string>', text: 'IPC namespace', choices: namespaceModes },
-    { flags: '--uts <string>', text: 'UTS namespace', choices: namespaceModes },
-    { flags: '--cgroupns <string>', text: 'Cgroup namespace', choices: namespaceModes },
-  ],
+  options: optionsOf(...topicOf(settings.privileged)),
 };
 
 const networking: Group = {
