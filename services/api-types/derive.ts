@@ -6,6 +6,9 @@
 /** The JSON that a codec produces. */
 export type Encoded<Codec> = Codec extends { encode(value: never): infer Json } ? Json : never;
 
+/** What an asynchronous function returns. */
+export type Result<Run extends (...args: never[]) => unknown> = Awaited<ReturnType<Run>>;
+
 /** The item of a list that may be absent. */
 export type Item<List> = List extends readonly (infer Each)[] ? Each : never;
 

@@ -1,5 +1,6 @@
 /** What `shoal doctor` reads of a machine, and what it reports. */
 import type { FirewallTable } from '#machine/network/firewall/verdict';
+import type { InfoJson } from '#services/api-types/node';
 
 /** Topics in the order of the report. */
 export const topics = [
@@ -82,27 +83,17 @@ export interface Machine extends Entrance {
   readonly shellProxy: string;
 }
 
+type InfoField = 'Name' | 'DockerRootDir' | 'HttpProxy' | 'HttpsProxy' | 'NoProxy';
+type Registry = InfoJson['RegistryConfig']['IndexConfigs'][string];
+type SwarmInfo = InfoJson['Swarm'];
+
 /** The fields of the daemon's answers that the checks use. */
-export interface DaemonInfo {
-  /** The hostname of the daemon's machine. */
-  readonly Name: string;
-  readonly DockerRootDir: string;
-  readonly HttpProxy: string;
-  readonly HttpsProxy: string;
-  readonly NoProxy: string;
+export interface DaemonInfo extends Pick<InfoJson, InfoField>, Partial<Pick<InfoJson, 'Warnings'>> {
   readonly RegistryConfig: {
-    readonly IndexConfigs: Readonly<Record<string, { readonly Mirrors: readonly string[] }>>;
+    readonly IndexConfigs: Readonly<Record<string, Pick<Registry, 'Mirrors'>>>;
   };
-  readonly Warnings?: readonly string[] | null;
-  readonly Swarm: {
-    readonly NodeID: string;
-    readonly NodeAddr: string;
-    readonly LocalNodeState: string;
-    readonly ControlAvailable: boolean;
-    readonly Error: string;
-    readonly Warnings?: readonly string[];
-    readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
-    readonly Cluster?: { readonly DataPathPort?: number };
+  readonly Swarm: Omit<SwarmInfo, 'Cluster'> & {
+    readonly Cluster?: Partial<Pick<NonNullable<SwarmInfo['Cluster']>, 'DataPathPort'>>;
   };
 }
 

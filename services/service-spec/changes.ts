@@ -4,10 +4,19 @@ import { isDeepStrictEqual } from 'node:util';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
-import type { FieldChangeJson } from '#services/api-types/history';
 import type { MountJson, ReferenceFileJson, ServiceSpecJson } from '#services/api-types/specs';
 import { essential, modeOf, withNormalLists } from './compare.ts';
 import { imageLabel, stackLabel } from './stack-labels.ts';
+
+/** One field in which two specs differ. */
+export interface FieldChangeJson {
+  /** A path such as `Image`, `Env.DEBUG` or `Resources.Limits.MemoryBytes`. */
+  readonly Field: string;
+  readonly Kind: 'added' | 'removed' | 'changed';
+  /** Both values are absent for environment variables and the data of secrets and configs. */
+  readonly Old?: string;
+  readonly New?: string;
+}
 
 type Fields = Readonly<Record<string, unknown>>;
 

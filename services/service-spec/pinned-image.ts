@@ -1,22 +1,16 @@
 /** Writes the answer of `/distribution/{image}/json` into a spec. */
+import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-
-export interface DistributionJson {
-  readonly Descriptor: { readonly digest: string };
-  readonly Platforms?: readonly PlatformJson[] | null;
-}
-
-interface PlatformJson {
-  readonly architecture?: string;
-  readonly os?: string;
-}
 
 export function withTag(image: string): string {
   return image.slice(image.lastIndexOf('/') + 1).includes(':') ? image : `${image}:latest`;
 }
 
 /** Restricts the tasks to nodes with a platform that the image supports. */
-function withPlatforms(spec: ServiceSpecJson, found: readonly PlatformJson[]): ServiceSpecJson {
+function withPlatforms(
+  spec: ServiceSpecJson,
+  found: DistributionJson['Platforms'],
+): ServiceSpecJson {
   if (found.length === 0) return spec;
   const Platforms = found.map(({ architecture = '', os = '' }) => ({
     Architecture: architecture,

@@ -117,7 +117,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/doctor': ['lib', 'machine/*', 'services/node', 'node'],
+  'services/doctor': ['lib', 'machine/*', 'services/api-types', 'services/node', 'node'],
   'services/metrics': [
     ...shared,
     'machine/*',

@@ -4,9 +4,9 @@
  */
 
 import type { LogSelection } from '#proto/gen/shoal';
-import type { UsageJson } from '#services/api-types/tasks';
 import type { ApiEvent } from '../events/event.ts';
 import type { LogEntry, LogTask } from '../logs/types.ts';
+import type { usageJson } from '../tasks/usage-json.ts';
 
 /** Part of every message about a task, which outlives the task, its service and its node. */
 export interface ArchivedTask {
@@ -49,7 +49,7 @@ export interface StatsSample {
   readonly Time: string;
   readonly Task: ArchivedTask;
   /** As in `/shoal/v1/services/{id}/stats`. The processor time is the mean of the interval. */
-  readonly Usage: UsageJson;
+  readonly Usage: ReturnType<typeof usageJson>;
 }
 
 /** The field `NATS` of `/info`. */

@@ -100,10 +100,8 @@ function defaultsJson(features: RuntimeFeatures, defaults = builtInDefaults) {
 const loopbackBlocks = ['127.0.0.0/8', '::1/128'];
 
 function registriesJson({ insecure, mirrors }: RegistrySettings) {
-  const indexJson = (Name: string, Mirrors: readonly string[], isHub: boolean) => [
-    Name,
-    { Name, Mirrors, Secure: isHub, Official: isHub },
-  ];
+  const indexJson = (Name: string, Mirrors: readonly string[], isHub: boolean) =>
+    [Name, { Name, Mirrors, Secure: isHub, Official: isHub }] as const;
   const hosts = insecure.filter((entry) => !entry.includes('/'));
   return {
     AllowNondistributableArtifactsCIDRs: null,

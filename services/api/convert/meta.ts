@@ -2,16 +2,9 @@
 import type { Meta } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
 
-export interface MetaJson {
-  readonly Version: { readonly Index?: number };
-  readonly CreatedAt: string;
-  readonly UpdatedAt: string;
-}
-
-export function metaJson(meta: Meta | undefined): MetaJson {
-  const index = meta?.version?.index ?? 0;
+export function metaJson(meta: Meta | undefined) {
   return {
-    Version: index === 0 ? {} : { Index: index },
+    Version: ifSet('Index', meta?.version?.index),
     CreatedAt: rfc3339(meta?.createdAt),
     UpdatedAt: rfc3339(meta?.updatedAt),
   };

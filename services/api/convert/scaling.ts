@@ -5,11 +5,6 @@ import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
 import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
 import { replicasOf } from '#proto/model/spec-defaults';
 import { rfc3339 } from '#proto/model/time';
-import type {
-  AutoscaleStatusJson,
-  RebalanceStatusJson,
-  TaskMoveJson,
-} from '#services/api-types/scaling';
 import { ifSet } from './meta.ts';
 
 /** Docker's clients wait until as many tasks run as the spec says, so it must have the live number. */
@@ -19,7 +14,7 @@ export function specWithLiveReplicas(service: Service): ServiceSpec | undefined 
   return { ...spec, replicated: { replicas: desiredReplicas(service) } };
 }
 
-export function autoscaleJson(service: Service): AutoscaleStatusJson | undefined {
+export function autoscaleJson(service: Service) {
   const { autoscale } = service;
   const policy = autoscale && activeScalePolicy(service.spec);
   if (autoscale === undefined || policy === undefined) return undefined;
@@ -27,24 +22,33 @@ export function autoscaleJson(service: Service): AutoscaleStatusJson | undefined
     Replicas: desiredReplicas(service),
     Min: policy.min,
     Max: policy.max,
+    // When and why the autoscaler last changed the number of replicas.
     ...ifSet('ScaledAt', autoscale.scaledAt && rfc3339(autoscale.scaledAt)),
     ...ifSet('Reason', autoscale.reason),
+    // What keeps the autoscaler from following the load.
     ...ifSet('Problem', autoscale.problem),
   };
 }
 
-export function moveJson({ taskId, slot, fromNodeId, toNodeId }: TaskMove): TaskMoveJson {
+function moveJson({ taskId, slot, fromNodeId, toNodeId }: TaskMove) {
   return { TaskID: taskId, Slot: slot, FromNodeID: fromNodeId, ToNodeID: toNodeId };
 }
 
-export function rebalanceJson(status: RebalanceStatus): RebalanceStatusJson {
+/** `truncated` says whether more moves would follow. */
+export function planJson(moves: readonly TaskMove[], truncated: boolean) {
+  return { Moves: moves.map(moveJson), Truncated: truncated };
+}
+
+export function rebalanceJson(status: RebalanceStatus) {
   return {
     State: rebalanceStateTexts[status.state],
     Automatic: status.automatic,
     StartedAt: rfc3339(status.startedAt),
     ...ifSet('FinishedAt', status.finishedAt && rfc3339(status.finishedAt)),
     Moved: status.moved,
+    /** The moves under way. */
     Moves: status.moves.map(moveJson),
+    // What the rebalancing waits for, or why it failed.
     ...ifSet('Message', status.message),
   };
 }

@@ -1,10 +1,11 @@
 /** What a task uses, as the API and the archive show it. */
 
 import type { TaskUsage } from '#proto/gen/shoal';
-import type { UsageJson } from '#services/api-types/tasks';
 
-export function usageJson(usage: TaskUsage): UsageJson {
+/** Sizes are in bytes. */
+export function usageJson(usage: TaskUsage) {
   return {
+    /** Processor time in the last second. */
     CpuNanoseconds: usage.cpuNs,
     Memory: usage.memoryBytes,
     MemoryLimit: usage.memoryLimitBytes,

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ReadStream } from 'node:tty';
 import type { SwarmJson } from '#services/api-types/cluster';
+import type { InfoJson } from '#services/api-types/node';
 import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 
@@ -64,7 +65,7 @@ export async function readSecret(context: Context, prompt: string): Promise<stri
 
 async function unlock(context: Context): Promise<void> {
   const client = context.client();
-  const { Swarm } = await client.get<{ Swarm: { LocalNodeState: string } }>('/info');
+  const { Swarm } = await client.get<InfoJson>('/info');
   if (Swarm.LocalNodeState === 'inactive') throw new Error('This node is not part of a swarm');
   if (Swarm.LocalNodeState !== 'locked') throw new Error('swarm is not locked');
   const UnlockKey = await readSecret(context, 'Enter unlock key: ');

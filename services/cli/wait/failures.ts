@@ -9,11 +9,7 @@ export const failuresMax = 3;
 /** The exit codes of a shell or an init program that cannot execute or find the command. */
 const notExecutedCodes = [126, 127];
 
-type EndedTask = TaskJson & {
-  readonly Status: { readonly ContainerStatus?: { readonly ExitCode?: number } };
-};
-
-function wasNotExecuted({ Status }: EndedTask): boolean {
+function wasNotExecuted({ Status }: TaskJson): boolean {
   if (Status.Err?.includes(' cannot be started: ')) return true;
   return notExecutedCodes.includes(Status.ContainerStatus?.ExitCode ?? 0);
 }

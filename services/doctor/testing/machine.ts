@@ -40,6 +40,7 @@ export const idleInfo: DaemonInfo = {
     LocalNodeState: 'inactive',
     ControlAvailable: false,
     Error: '',
+    RemoteManagers: null,
   },
 };
 

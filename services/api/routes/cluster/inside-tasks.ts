@@ -4,20 +4,14 @@
  */
 
 import { isShoalError, ShoalError } from '#lib/errors';
-import { createListTaskProcessesRequest } from '#proto/gen/shoal';
+import { createListTaskProcessesRequest, type ListTaskProcessesResponse } from '#proto/gen/shoal';
 import {
   ListNodesRequest,
   ListTasksRequest,
   ListTasksRequestFilters,
   type Task,
 } from '#proto/gen/swarm';
-import type {
-  ChosenJson,
-  ExecJson,
-  PlacedJson,
-  StatsJson,
-  TopJson,
-} from '#services/api-types/tasks';
+import { ifSet } from '../../convert/meta.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Handler, type Route, routeMaker } from '../../http/router.ts';
@@ -77,8 +71,28 @@ async function runningTasks({ backend }: RouteDeps, request: ApiRequest) {
   return chooseRunning(wanted, selector, tasks, byId);
 }
 
-function placeJson({ task, name, nodeName }: PlacedTask): PlacedJson {
+/** `Name` is like `web.2`. */
+export function placeJson({ task, name, nodeName }: PlacedTask) {
   return { TaskID: task.id, Name: name, Node: nodeName };
+}
+
+/** `Others` says how many other tasks could have been chosen. */
+export function chosenJson(first: PlacedTask, others: readonly PlacedTask[]) {
+  return { ...placeJson(first), Others: others.length };
+}
+
+export function execJson(Id: string, first: PlacedTask, others: readonly PlacedTask[]) {
+  return { Id, ...chosenJson(first, others) };
+}
+
+/** `problem` says why the node did not answer. */
+export function topJson(placed: PlacedTask, listing?: ListTaskProcessesResponse, problem?: string) {
+  return {
+    ...placeJson(placed),
+    Titles: listing?.titles ?? [],
+    Processes: listing?.processes.map(({ fields }) => fields) ?? [],
+    ...ifSet('Problem', problem),
+  };
 }
 
 /** The answer's `Id` is that of an exec, for `/exec/{id}/start` on this manager. */
@@ -90,7 +104,7 @@ async function exec(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const Id = backend.containers.execs.create({ nodeId, taskId }, wanted, (process, origin) =>
     startInTask(backend.agentOf(nodeId), taskId, process, origin),
   );
-  return json({ Id, ...placeJson(first), Others: others.length } satisfies ExecJson, 201);
+  return json(execJson(Id, first, others), 201);
 }
 
 /** Names the tasks whose nodes do not answer. Fails if none does, or if ps(1) refuses its options. */
@@ -101,19 +115,13 @@ async function top(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const listings = tasks.map(async (placed) => {
     const listing = createListTaskProcessesRequest({ taskId: placed.task.id, psArgs });
     const agent = deps.backend.agentOf(placed.task.nodeId);
-    const { titles, processes } = await agent.listTaskProcesses(listing, { signal });
-    return {
-      ...placeJson(placed),
-      Titles: titles,
-      Processes: processes.map(({ fields }) => fields),
-    };
+    return topJson(placed, await agent.listTaskProcesses(listing, { signal }));
   });
   const results = await Promise.allSettled(listings);
-  const shown = results.map((result, index): TopJson => {
+  const shown = results.map((result, index) => {
     if (result.status === 'fulfilled') return result.value;
     if (!isShoalError(result.reason)) throw result.reason;
-    const { message: Problem } = result.reason;
-    return { ...placeJson(tasks[index] ?? tasks[0]), Titles: [], Processes: [], Problem };
+    return topJson(tasks[index] ?? tasks[0], undefined, result.reason.message);
   });
   const [first] = results;
   const isAnswered = results.some(({ status }) => status === 'fulfilled');
@@ -121,7 +129,8 @@ async function top(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json(shown);
 }
 
-function reportJson({ tasks, problems }: UsageReport): StatsJson {
+/** A task has no `Usage` if its node does not answer. */
+export function reportJson({ tasks, problems }: UsageReport) {
   return {
     Tasks: tasks.map(({ usage, ...placed }) => {
       return { ...placeJson(placed), ...(usage === undefined ? {} : { Usage: usageJson(usage) }) };
@@ -154,7 +163,7 @@ async function stats(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 /** The running task that `exec` chooses, for clients that need several requests. */
 async function chosen(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const [first, ...others] = await runningTasks(deps, request);
-  return json({ ...placeJson(first), Others: others.length } satisfies ChosenJson);
+  return json(chosenJson(first, others));
 }
 
 export function insideTaskRoutes(deps: RouteDeps): readonly Route[] {

@@ -3,8 +3,7 @@
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { GetRebalancePlanRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
-import type { RebalancePlanJson } from '#services/api-types/scaling';
-import { moveJson, rebalanceJson } from '../../convert/scaling.ts';
+import { planJson, rebalanceJson } from '../../convert/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
@@ -26,7 +25,7 @@ async function preview({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const { moves, truncated } = await control
     .getRebalancePlan(GetRebalancePlanRequest.create({ serviceId: id }), callOptions(request))
     .catch(explainOlderLeader);
-  return json({ Moves: moves.map(moveJson), Truncated: truncated } satisfies RebalancePlanJson);
+  return json(planJson(moves, truncated));
 }
 
 function parallelismOf(request: ApiRequest): number {

@@ -5,7 +5,6 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { type IssuedUserResponse, type User, UserSpec } from '#proto/gen/swarm';
 import { localActor } from '#proto/model/events/actor';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
-import type { IssuedJson, UserJson, UserSpecJson } from '#services/api-types/users';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
@@ -13,11 +12,12 @@ import { type Body, readBody } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { callOptions } from './control.ts';
 
-function specJson({ name, role, stacks, shared }: UserSpec): UserSpecJson {
+/** `Stacks` is empty for the whole swarm. An item of `Shared` is like `network:proxy`. */
+export function specJson({ name, role, stacks, shared }: UserSpec) {
   return { Name: name, Role: role, Stacks: stacks, Shared: shared };
 }
 
-function userJson({ id, version, createdAtMs, spec, certificates }: User): UserJson {
+function userJson({ id, version, createdAtMs, spec, certificates }: User) {
   return {
     ID: id,
     Version: { Index: version },
@@ -30,14 +30,17 @@ function userJson({ id, version, createdAtMs, spec, certificates }: User): UserJ
   };
 }
 
-function issuedJson({ backend, reachability }: RouteDeps, issued: IssuedUserResponse): IssuedJson {
+export function issuedJson({ backend, reachability }: RouteDeps, issued: IssuedUserResponse) {
   const { hosts = [], caPem = '' } = reachability?.() ?? {};
   const { clusterId, nodeAddr } = backend.swarm.membership();
   return {
     User: userJson(must(issued.user, 'control returns the user')),
+    /** PEM. */
     Certificate: issued.certPem,
+    /** What the client must trust, as PEM. */
     CA: issued.authorityPem + caPem,
     ClusterID: clusterId,
+    /** The `tcp://` addresses of the manager that answers; empty if it has none. */
     Hosts: hosts,
     NodeAddr: nodeAddr,
   };
@@ -48,7 +51,7 @@ function specOf(name: string, body: Body): UserSpec {
   return { name, role: body.text('Role'), stacks: distinct('Stacks'), shared: distinct('Shared') };
 }
 
-async function allUsers({ backend }: RouteDeps, request: ApiRequest): Promise<UserJson[]> {
+async function allUsers({ backend }: RouteDeps, request: ApiRequest) {
   const { users } = await backend.swarm.control().listUsers({}, callOptions(request));
   return users.map(userJson).sort((a, b) => (a.Name < b.Name ? -1 : 1));
 }

@@ -7,19 +7,19 @@ import {
   type ServiceSpec,
 } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
-import type { FieldChangeJson, ProblemJson, RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { serviceChanges } from '#services/service-spec/changes';
+import { type FieldChangeJson, serviceChanges } from '#services/service-spec/changes';
+import { ifSet } from '../../convert/meta.ts';
 import { updateStateText } from '../../convert/service.ts';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 
-const causeTexts: Readonly<Record<Cause, RevisionJson['Cause']>> = {
+const causeTexts = {
   [Cause.CREATE]: 'create',
   [Cause.UPDATE]: 'update',
   [Cause.SCALE]: 'scale',
   [Cause.ROLLBACK]: 'rollback',
   [Cause.AUTO_ROLLBACK]: 'auto-rollback',
-};
+} as const satisfies Record<Cause, string>;
 
 export function specJson(spec: ServiceSpec): ServiceSpecJson {
   return serviceSpec.encode(spec) as ServiceSpecJson;
@@ -43,51 +43,58 @@ function changesOf(revision: ServiceRevision, before?: ServiceRevision): FieldCh
   return changesJson({ ...base, replicated: previousReplicas ?? base.replicated }, spec, names);
 }
 
-function rolloutJson(
-  { rollout, hasFailed }: ServiceRevision,
-  isCurrent: boolean,
-): Pick<RevisionJson, 'State' | 'Message'> {
-  if (rollout === undefined) return {};
-  const state = hasFailed ? 'failed' : updateStateText(rollout);
-  if (state.endsWith('completed')) return { State: 'completed' };
-  if (hasFailed || state.endsWith('paused')) {
-    return { State: hasFailed ? 'failed' : 'paused', Message: rollout.message };
-  }
-  return { State: isCurrent ? 'updating' : 'superseded' };
+/** How far a rollout came; `failed` if it was rolled back. Undefined if it replaced no tasks. */
+function rolloutState({ rollout, hasFailed }: ServiceRevision, isCurrent: boolean) {
+  if (rollout === undefined) return undefined;
+  if (hasFailed) return 'failed';
+  const state = updateStateText(rollout);
+  if (state.endsWith('completed')) return 'completed';
+  if (state.endsWith('paused')) return 'paused';
+  return isCurrent ? 'updating' : 'superseded';
 }
 
 /** `all` is the whole history, oldest first. */
-export function revisionJson(
-  revision: ServiceRevision,
-  all: readonly ServiceRevision[],
-): RevisionJson {
+export function revisionJson(revision: ServiceRevision, all: readonly ServiceRevision[]) {
   const { createdAt, actor, restored } = revision;
   const isCurrent = revision === all.at(-1);
+  const State = rolloutState(revision, isCurrent);
+  const hasStopped = State === 'failed' || State === 'paused';
   return {
+    /** Counts from 1 in each service. */
     Revision: revision.number,
     Current: isCurrent,
+    // Time and actor are absent if a version without history made the change.
     ...(createdAt === undefined ? {} : { CreatedAt: rfc3339(createdAt) }),
-    ...(actor === '' ? {} : { Actor: actor }),
+    ...ifSet('Actor', actor),
     Cause: causeTexts[revision.cause] ?? 'update',
-    ...(restored === 0 ? {} : { Restored: restored }),
-    ...rolloutJson(revision, isCurrent),
+    // The revision that a rollback restored.
+    ...ifSet('Restored', restored),
+    ...(State && ({ State } as const)),
+    ...(hasStopped && { Message: revision.rollout?.message ?? '' }),
     Image: revision.spec?.task?.container?.image ?? '',
+    /** Null if the spec before it is not known. */
     Changes: changesOf(revision, all[all.indexOf(revision) - 1]),
   };
 }
 
-export function problemJson(problem: ServiceProblem): ProblemJson {
+/** One reason, with all tasks that it keeps from running. `ServiceProblem` describes the fields. */
+export function problemJson(problem: ServiceProblem) {
   return {
+    /** Such as `placement`, `image`, `failing` or `update`. */
     Kind: problem.kind,
+    /** False if it is expected to pass by itself, or is as the spec asks. */
     NeedsAction: problem.needsAction,
     Reason: problem.reason,
     TaskCount: problem.taskCount,
+    /** The first 20. `Node` is a host name, or empty. */
     Tasks: problem.tasks.map(({ id, name, detail }) => ({ ID: id, Name: name, Node: detail })),
     Refusals: problem.refusals.map((refusal) => ({
+      /** Such as `constraint`, `resources` or `availability`. A node can fail several. */
       Condition: refusal.condition,
       Reason: refusal.reason,
       NodeCount: refusal.nodeCount,
       OnlyCount: refusal.onlyCount,
+      /** The first 20, beginning with those that fail the fewest conditions. */
       Nodes: refusal.nodes.map(({ id, name, detail }) => ({ ID: id, Name: name, Detail: detail })),
     })),
     Hints: problem.hints.map(({ text, command }) => ({ Text: text, Command: command })),

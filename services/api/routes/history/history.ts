@@ -4,7 +4,6 @@ import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
 import { requireRevision } from '#proto/model/revision/history';
-import type { ExplanationJson, RevisionJson, RollbackJson } from '#services/api-types/history';
 import { json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Handler, type Route, routeMaker } from '../../http/router.ts';
@@ -36,11 +35,7 @@ function blameOlderLeader(error: unknown): never {
 }
 
 /** All revisions or, if the path names one, that one with its spec. */
-async function history({
-  control,
-  request,
-  service,
-}: Call): Promise<RevisionJson | RevisionJson[]> {
+export async function history({ control, request, service }: Call) {
   const { revisions } = await control
     .listServiceRevisions({ serviceId: service.id }, callOptions(request))
     .catch(blameOlderLeader);
@@ -51,7 +46,7 @@ async function history({
 }
 
 /** Sends the old spec as an update, so that it is checked like one, also against the user's role. */
-async function rollback({ deps, control, request, service }: Call): Promise<RollbackJson> {
+export async function rollback({ deps, control, request, service }: Call) {
   const query = {
     serviceId: service.id,
     revision: revisionNumber(request.text('to')),
@@ -74,11 +69,13 @@ async function rollback({ deps, control, request, service }: Call): Promise<Roll
   const copy = request.flag('dryRun') ? await dryRunBackend(deps, request) : undefined;
   await (copy?.swarm.control() ?? control).updateService(update, callOptions(request));
   return {
+    /** From the spec that the service had to the restored one. */
     Changes: changesJson(must(service.spec, 'a service has a spec'), spec, plan.networkNames),
   };
 }
 
-async function explain({ control, request, service }: Call): Promise<ExplanationJson> {
+/** `Summary` is like `2 of 3 tasks running`. */
+export async function explain({ control, request, service }: Call) {
   const { summary, problems } = await control
     .getServiceExplanation({ serviceId: service.id }, callOptions(request))
     .catch(blameOlderLeader);

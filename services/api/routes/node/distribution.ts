@@ -23,7 +23,14 @@ import { registryAuth } from '../registry-auth.ts';
 /** Media type of an image for several platforms. */
 const indexType = 'application/vnd.oci.image.index.v1+json';
 
-function descriptorJson(mediaType: string, digest: string, size: number, platforms: unknown) {
+type Platform = Pick<ImageInfo, 'architecture' | 'os'>;
+
+export function descriptorJson(
+  mediaType: string,
+  digest: string,
+  size: number,
+  platforms: readonly Platform[],
+) {
   return { Descriptor: { mediaType, digest, size }, Platforms: platforms };
 }
 

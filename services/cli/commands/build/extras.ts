@@ -3,16 +3,10 @@ import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { ignoreRejection } from '#lib/signal';
+import type { QuestionJson } from '#services/api-types/node';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { isRemote, packContext, requireDirectory } from './sources.ts';
-
-/** A line of the build's output. */
-export interface Question {
-  readonly Kind: string;
-  readonly Name: string;
-  readonly Ticket: string;
-}
 
 /** Reads `ID[=SOCKET]`. Returns the id and the path of the socket. */
 async function agentOf(context: Context, text: string): Promise<readonly [string, string]> {
@@ -61,7 +55,7 @@ export class Extras {
   }
 
   /** Rejects if the build cannot go on. */
-  async answer({ Kind, Name, Ticket }: Question): Promise<void> {
+  async answer({ Kind, Name, Ticket }: QuestionJson): Promise<void> {
     const client = this.#context.client();
     const source = (Kind === 'ssh' ? this.#agents : this.#directories).get(Name);
     if (source === undefined) throw new Error(`the daemon asks for the unknown ${Kind} ${Name}`);

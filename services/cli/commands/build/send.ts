@@ -1,11 +1,11 @@
 /** Sends one build to the daemon and prints its output, for `build` and `stack deploy --build`. */
 
 import type { IncomingMessage } from 'node:http';
-import type { ProgressJson } from '#services/api-types/node';
+import type { ProgressJson, QuestionJson } from '#services/api-types/node';
 import { ApiError, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { allRegistryHeaders } from '../stack/registry-auth.ts';
-import { Extras, type Question } from './extras.ts';
+import { Extras } from './extras.ts';
 import { type BuildSource, buildSource } from './sources.ts';
 
 export interface BuildOrder {
@@ -40,7 +40,7 @@ export interface BuildOrder {
 }
 
 interface MessageJson extends ProgressJson {
-  readonly question?: Question;
+  readonly question?: QuestionJson;
   readonly aux?: { readonly ID: string };
 }
 

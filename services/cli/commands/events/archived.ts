@@ -1,15 +1,11 @@
 /** `shoal events --archive`: past events from NATS, which keeps them longer than the managers. */
+import type { EventJson } from '#services/api-types/cluster';
 import { type CallOptions, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 
-interface PlacedEvent {
-  readonly scope: string;
-  readonly Actor: { readonly Attributes: Readonly<Record<string, string>> };
-}
-
 /** Compares with the event itself, because the swarm may no longer know the node. */
 function isFrom(line: string, nodes: readonly string[]): boolean {
-  const { scope, Actor }: PlacedEvent = JSON.parse(line);
+  const { scope, Actor }: EventJson = JSON.parse(line);
   const { 'node.id': id = '', 'node.name': name } = Actor.Attributes;
   return scope !== 'local' || nodes.some((node) => node === name || id.startsWith(node));
 }

@@ -3,13 +3,9 @@
  * As with docker, the client does this, because it knows which command named the image.
  */
 
+import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import {
-  type DistributionJson,
-  distributionPath,
-  withPinnedImage,
-  withTag,
-} from '#services/service-spec/pinned-image';
+import { distributionPath, withPinnedImage, withTag } from '#services/service-spec/pinned-image';
 import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
 

@@ -2,7 +2,9 @@
  * The images that a stack's files build. Services are pinned to the digests that the nodes have:
  * a registry may know the same name as another image.
  */
+
 import { normalImageName } from '#proto/model/revision/lists';
+import type { DistributionJson } from '#services/api-types/node';
 import {
   hasOnlyBuild,
   type PlannedBuild,
@@ -11,7 +13,7 @@ import {
 } from '#services/compose/build/plan';
 import type { Loaded } from '#services/compose/load';
 import { imageNameOf } from '#services/compose/model/build';
-import { type DistributionJson, distributionPath } from '#services/service-spec/pinned-image';
+import { distributionPath } from '#services/service-spec/pinned-image';
 import { ApiError } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';

@@ -1,5 +1,5 @@
 /** `shoal volume ls`: on a manager the volumes of all nodes, elsewhere those of this node. */
-import type { NodeVolumeJson, VolumeJson } from '#services/api-types/node';
+import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
@@ -86,6 +86,6 @@ export async function listVolumes(context: Context, flags: ListFlags): Promise<v
 }
 
 async function isManager(context: Context): Promise<boolean> {
-  const { Swarm } = await context.client().get<{ Swarm?: { ControlAvailable?: boolean } }>('/info');
+  const { Swarm } = await context.client().get<Partial<InfoJson>>('/info');
   return Swarm?.ControlAvailable === true;
 }

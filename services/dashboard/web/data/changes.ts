@@ -1,10 +1,7 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
+import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import {
-  type DistributionJson,
-  distributionPath,
-  withPinnedImage,
-} from '#services/service-spec/pinned-image';
+import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
 import { messageOf } from '../../model/text.ts';
 import { get, post } from './api.ts';
 
