@@ -40,6 +40,16 @@ describe('volumes', () => {
     return web.id;
   }
 
+  test('create: a shoal.* label → refused, unless the volume exists', async () => {
+    const body = { Name: 'data', Labels: { 'shoal.volumes.away': 'move' } };
+    const { status, text } = await create(body);
+    assert.equal(status, 400);
+    assert.match(text, /shoal\.volumes\.away belongs on a service/);
+    assert.deepEqual(await names(), []);
+    await create({ Name: 'data' });
+    assert.equal((await create(body)).status, 201);
+  });
+
   test('create: body of the docker client → 201 and the volume; again → the same volume', async () => {
     const body = { Name: 'data', Driver: 'local', DriverOpts: {}, Labels: { team: 'web' } };
     const made = await create(body);

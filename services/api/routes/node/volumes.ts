@@ -5,6 +5,8 @@ import { filterInTurns } from '#lib/slices';
 import type { ContainerInfo } from '#machine/runtime/types';
 import { containersWith, usersOf } from '#machine/volumes/volume-users';
 import type { Volume } from '#machine/volumes/volumes';
+import { refuseUnknownLabels } from '#proto/model/settings/validate';
+import { refusalOf } from '#proto/model/validate/common';
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { Backend, VolumeInfo } from '../../backend.ts';
 import { inputOf } from '../../convert/codec.ts';
@@ -102,6 +104,10 @@ async function create({ backend, random }: RouteDeps, request: ApiRequest) {
   const labels = textMap.decode(body.raw('Labels') ?? {}, 'Labels');
   const options = textMap.decode(body.raw('DriverOpts') ?? {}, 'DriverOpts');
   const name = wanted === '' ? anonymousName(random) : wanted;
+  for (const refusal of refusalOf(() => refuseUnknownLabels('volume', labels))) {
+    // A script may repeat the request with which an older version created the volume.
+    if (!(await backend.volumes()).some((stored) => stored.name === name)) throw refusal;
+  }
   const volume = await backend.localVolumes.create({
     name,
     labels: wanted === '' ? { ...labels, [anonymousLabel]: '' } : labels,
