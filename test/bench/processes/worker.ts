@@ -1,16 +1,23 @@
 /**
- * A child process and a typed client for its methods. It runs a bundle with the memory settings of
+ * A child process and a typed client for its methods. It runs a bundle with the settings of
  * shoald.
  */
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, execFileSync, fork } from 'node:child_process';
+import { join } from 'node:path';
 import { bundleOf } from './bundle.ts';
 import { type Children, killed } from './children.ts';
 import type { Call, Methods, Reply } from './methods.ts';
 
 /** Longer than any call takes, even on a busy machine. */
 const callMs = 120_000;
-/** The settings for shoald in infra/commands/settings.sh. */
-export const memoryFlags = ['--max-semi-space-size=4'];
+const settings = join(import.meta.dirname, '../../../infra/commands/settings.sh');
+const printFlags = '. "$0"; echo $NODE_MEMORY_FLAG $(compiler_flags "$1")';
+/** The flags of Node.js with which shoald runs. */
+export const daemonFlags = String(
+  execFileSync('sh', ['-c', printFlags, settings, process.execPath]),
+)
+  .trim()
+  .split(' ');
 const mallocArenas = '2';
 
 interface Waiting {
@@ -38,8 +45,8 @@ export class Worker<O extends Methods<O>> {
     // `nsenter` replaces itself by the program, so IPC channel and PID belong to the worker.
     const start =
       netns === undefined
-        ? { execArgv: memoryFlags }
-        : { execPath: 'nsenter', execArgv: [`--net=${netns}`, process.execPath, ...memoryFlags] };
+        ? { execArgv: daemonFlags }
+        : { execPath: 'nsenter', execArgv: [`--net=${netns}`, process.execPath, ...daemonFlags] };
     this.#child = fork(bundleOf(script), {
       ...start,
       env: { ...process.env, MALLOC_ARENA_MAX: mallocArenas },

@@ -11,7 +11,7 @@ import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
 import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
-import { memoryFlags, Worker } from '../processes/worker.ts';
+import { daemonFlags, Worker } from '../processes/worker.ts';
 import { pause, until } from '../until.ts';
 import type { AgentCounts, AgentMethods } from './agents-main.ts';
 
@@ -49,7 +49,7 @@ export class LargeCluster {
       await this.#lab.lab('exec', host, '--', 'ip', 'route', 'add', 'local', block, 'dev', 'lo');
     }
     Object.assign(this.#lab.environment, {
-      SHOALD: `node ${memoryFlags.join(' ')} --import ${probe} dist/services/daemon/main.js`,
+      SHOALD: `node ${daemonFlags.join(' ')} --import ${probe} dist/services/daemon/main.js`,
       SHOAL_LAG_SOCKET: this.#lagSocket,
       SHOALD_ARGS: `--metrics-addr ${metricsAddress}`,
     });
