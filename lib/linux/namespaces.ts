@@ -32,6 +32,7 @@ function home(): number {
 /**
  * Runs `work` inside a namespace, or right here without a path. Sockets and files of /proc/sys/net
  * that it opens stay in that namespace. It must neither await nor start a process or thread.
+ * Meanwhile /proc/net shows the namespace to all threads, so read it only with `readProcNet`.
  * Errors: ENOENT if the namespace does not exist, EINVAL if the file is not a namespace.
  */
 export function inNamespace<T>(netnsPath: string | undefined, work: () => T): T {

@@ -1,7 +1,7 @@
 /**
  * Lists the unix sockets on which programs listen. Reads the kernel's table instead of connecting.
  */
-import { readFile } from 'node:fs/promises';
+import { readProcNet } from '#lib/linux/kernel-files';
 
 export interface ListeningSocket {
   /** Inode of the socket itself, not of its file. */
@@ -26,7 +26,7 @@ export function parseListeningSockets(table: string): ListeningSocket[] {
 
 /** Listening sockets of this network namespace; empty if the kernel's table cannot be read. */
 export async function listeningSockets(): Promise<readonly ListeningSocket[]> {
-  return parseListeningSockets(await readFile('/proc/net/unix', 'utf8').catch(() => ''));
+  return parseListeningSockets((await readProcNet('unix').catch(() => undefined)) ?? '');
 }
 
 /** `/var/run` is a symbolic link to `/run`. */
