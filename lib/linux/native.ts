@@ -39,7 +39,7 @@ export type Call =
   | readonly ['mkfifo' | 'umount2', path: string, flags: number]
   | readonly ['mount', source: string, target: string, type: string, flags: number, data: string]
   | readonly ['recv' | 'send', fd: number, data: Uint8Array, length: number, flags: number]
-  | readonly ['setsockopt', fd: number, level: number, name: number, Int32Array, length: number]
+  | readonly ['setsockopt', fd: number, level: number, name: number, ArrayBufferView, size: number]
   | readonly ['socket', family: number, type: number, protocol: number]
   | readonly ['syscall', call: number, number, number, number]
   | readonly ['unshare', flags: number];

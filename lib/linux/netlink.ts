@@ -5,7 +5,6 @@
 import { closeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ignoreRejection } from '../signal.ts';
 import { inNamespace } from './namespaces.ts';
 import { call, checked, SystemError, tryCall } from './native.ts';
 import { Attributes, aligned, headerBytes } from './netlink-format.ts';
@@ -19,19 +18,20 @@ const { EAGAIN, EINTR, EMSGSIZE, ENODEV } = constants.errno;
 const netlinkFamily = 16;
 /** SOCK_RAW, SOCK_NONBLOCK and SOCK_CLOEXEC. */
 const socketType = 3 | 0x800 | 0x8_0000;
-/** Levels and names for `setsockopt`. */
+/** Levels and names of socket options. */
 const option = {
   sendBuffer: [1, 32],
   receiveBuffer: [1, 33],
   join: [270, 1],
   shortErrors: [270, 10],
   errorTexts: [270, 11],
+  deviceName: [1, 25],
+  deviceIndex: [1, 62],
 } as const;
 const messageType = { error: 2, done: 3 } as const;
 const messageFlag = { dumpInterrupted: 0x10, capped: 0x100 } as const;
 /** MSG_TRUNC: `recv` returns the full length of a datagram that does not fit. */
 const fullLength = 0x20;
-const getDeviceIndex = 0x8933;
 const getDeviceName = 0x8910;
 const errorTextAttribute = 1;
 const deviceNameBytes = 16;
@@ -134,14 +134,18 @@ export class NetlinkSocket {
     this.#fd = fd;
   }
 
-  /** The index of a device in the socket's namespace. Errors: ENODEV. */
+  /**
+   * The index of a device in the socket's namespace. It binds the socket to the device, which
+   * netlink ignores. SIOCGIFINDEX would wait for modprobe if the device is missing. Errors: ENODEV.
+   */
   indexOf(device: string): number {
     const purpose = `find the device ${device}`;
-    if (Buffer.byteLength(device) >= deviceNameBytes) throw new SystemError(purpose, ENODEV);
-    const request = Buffer.alloc(40);
-    request.write(device);
-    call(purpose, 'ioctl', this.#fd, getDeviceIndex, request);
-    return request.readInt32LE(deviceNameBytes);
+    const name = Buffer.from(device);
+    if (name.length === 0 || name.length >= deviceNameBytes) throw new SystemError(purpose, ENODEV);
+    call(purpose, 'setsockopt', this.#fd, ...option.deviceName, name, name.length);
+    const index = new Int32Array(1);
+    call(purpose, 'getsockopt', this.#fd, ...option.deviceIndex, index, Int32Array.of(4));
+    return index[0] ?? 0;
   }
 
   /** The name of the device with an index; undefined if there is none. */
@@ -246,8 +250,9 @@ function closeSocket(protocol: NetlinkProtocol, fd: number): void {
   if (unclosed.length > 1) return;
   setTimeout(() => {
     const thread = performance.now() - lastUseMs > closeDelayMs / 2 ? 'main' : 'slow';
+    // A worker cannot start when no descriptor is free.
     for (const each of unclosed.splice(0))
-      void ignoreRejection(tryCallsOn(thread, ['close', each]));
+      tryCallsOn(thread, ['close', each]).catch(() => tryCall('close', each));
   }, closeDelayMs).unref();
 }
 

@@ -55,13 +55,18 @@ class CallThread {
   hasEnded = false;
   readonly #worker: Worker;
   readonly #waiting: Deferred<number>[] = [];
-  readonly #idle = setTimeout(() => this.#endIfIdle(), idleMsMax).unref();
+  readonly #idle: NodeJS.Timeout;
 
   constructor() {
     const interrupted = constants.errno.EINTR;
     const workerData: Setup = { path: native().path, libraryName, declarations, interrupted };
     const source = `(${serve})(require('node:worker_threads'))`;
-    this.#worker = new Worker(source, { eval: true, execArgv: [], env: {}, workerData });
+    try {
+      this.#worker = new Worker(source, { eval: true, execArgv: [], env: {}, workerData });
+    } catch (cause) {
+      throw new ShoalError('unavailable', 'cannot start a thread for system calls', { cause });
+    }
+    this.#idle = setTimeout(() => this.#endIfIdle(), idleMsMax).unref();
     let cause: unknown;
     this.#worker.on('message', (result: number) => this.#receive(result));
     this.#worker.on('error', (error) => {

@@ -5,6 +5,7 @@ import { closeSync, existsSync, readdirSync, readlinkSync, writeFileSync } from 
 import { constants } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { readProcNet } from '#lib/linux/kernel-files';
 import {
   createNamespace,
   deleteNamespace,
@@ -66,6 +67,25 @@ test(
   },
 );
 
+test(
+  '/proc/net: read during a visit to a namespace → the table of the node',
+  options,
+  async (t) => {
+    await create(t);
+    run('ip link add only-inside type veth');
+    // The threads of the pool must start outside.
+    await readProcNet('dev');
+    const devices = await inNamespace(path, () => {
+      const reading = readProcNet('dev');
+      const isOpen = (): boolean => run(`ls -l /proc/${process.pid}/fd`).includes('/net/dev');
+      for (let look = 0; !isOpen(); look++) assert.ok(look < 1_000, 'the file is not opened');
+      return reading;
+    });
+    assert.match(devices ?? '', /lo:/);
+    assert.doesNotMatch(devices ?? '', /only-inside/);
+  },
+);
+
 test('netlink: a refused message, a long dump → the same on each thread', options, async (t) => {
   await create(t);
   run('ip -batch -', `link set lo up\n${routes(3_000)}`);
@@ -74,7 +94,8 @@ test('netlink: a refused message, a long dump → the same on each thread', opti
   const listRoutes = message(26, dumpFlag, Buffer.alloc(12));
   await withNetlink('route', path, async (socket) => {
     assert.deepEqual([socket.indexOf('lo'), socket.nameOf(1)], [1, 'lo']);
-    assert.throws(() => socket.indexOf('none'), /No such device/);
+    for (const device of ['none', '', 'lo:1'])
+      assert.throws(() => socket.indexOf(device), /No such device/);
     for (const thread of ['main', 'quick', 'slow'] as const) {
       const { failures } = await socket.send([setLoopbackUp, addWithLongPrefix], thread);
       const refused = failures.map(({ index, errno }) => [index, errno]);
