@@ -13,7 +13,13 @@ process.title = 'shoal-output';
 // The reader may have ended.
 process.stdout.on('error', () => undefined);
 createInterface(process.stdin).on('line', (line) => {
-  const stream: StalledStream = JSON.parse(line);
+  let stream: StalledStream;
+  try {
+    stream = JSON.parse(line);
+  } catch {
+    // The daemon was killed in the middle of this line. The next daemon names the stream again.
+    return;
+  }
   copyOutput(stream, systemClock).catch((error: unknown) => {
     const hasEnded = isErrno(error, 'ENOENT', 'ESRCH', 'EBADF');
     if (!hasEnded) process.stdout.write(`${stream.path}: ${explain(error)}\n`);
