@@ -84,10 +84,8 @@ async function run(files: readonly string[]): Promise<readonly string[]> {
     env: values.slow ? { ...process.env, [allRuns]: '1' } : process.env,
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
-  const [code, signal] = await once(child, 'exit');
+  const [code] = await once(child, 'exit');
   if (code === 0) return [];
-  // An assertion of Node.js itself has failed, which no file can be blamed for.
-  if (signal === 'SIGABRT') return [...files];
   const report = join(folder, bundled.failures);
   const hasReport = !child.killed && existsSync(report);
   const failed: string[] = hasReport ? JSON.parse(readFileSync(report, 'utf8')) : [];

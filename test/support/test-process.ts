@@ -15,6 +15,9 @@ if (values.seed !== undefined) {
   const { default: fc } = await import('fast-check');
   fc.configureGlobal({ seed: Number(values.seed) });
 }
+// End with `process.exit`, as shoald does, after all other listeners. Otherwise Node.js frees its
+// native objects, and Node.js 20 has aborted there because one was left (`base_object_count_`).
+process.once('beforeExit', () => process.once('exit', () => process.exit()));
 const endTracking = prepareTracking();
 await import(values.tests);
 if (!values.track) endTracking();
