@@ -5,7 +5,9 @@
 
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { type Duplex, Readable, type Writable } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { messageOf } from '#lib/errors';
 import type { Endpoint } from './connection/contexts.ts';
 import { connectionError, dialerOf } from './connection/dial.ts';
 
@@ -19,6 +21,11 @@ export class ApiError extends Error {
   }
 }
 
+/** Whether the daemon has answered with one of these HTTP statuses. */
+export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiError {
+  return error instanceof ApiError && statuses.includes(error.status);
+}
+
 /** Any object of the API; commands check the fields that they use. */
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -28,7 +35,7 @@ export const staleHeader = 'shoal-stale';
 export interface CallOptions {
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly body?: unknown;
-  readonly stream?: AsyncIterable<Uint8Array>;
+  readonly stream?: AsyncIterable<Uint8Array> | readonly Uint8Array[];
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -63,21 +70,13 @@ function pathOf(path: string, query: CallOptions['query']): string {
   return `${path}?${new URLSearchParams(given as [string, string][])}`;
 }
 
-async function textOf(answer: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of answer) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString();
-}
-
 /** Yields the data of a stream as they arrive. Throws if the connection breaks. */
 export async function* chunksOf(answer: IncomingMessage): AsyncGenerator<Uint8Array> {
   try {
     yield* answer;
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`the daemon closed the connection before the end of its answer: ${why}`, {
-      cause,
-    });
+    const message = `the daemon closed the connection before the end of its answer: ${messageOf(cause)}`;
+    throw new Error(message, { cause });
   }
 }
 
@@ -122,6 +121,21 @@ export class Client {
     headers: CallOptions['headers'] = {},
   ): Promise<T> {
     return this.#json('GET', path, { query, headers });
+  }
+
+  /** Like `get`, but returns undefined if the object does not exist. */
+  async find<T>(path: string, query?: CallOptions['query']): Promise<T | undefined> {
+    try {
+      return await this.get<T>(path, query);
+    } catch (error) {
+      if (hasStatus(error, 404)) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns the objects that match `name=value` filters. */
+  async list<T>(path: string, filters: readonly string[]): Promise<T[]> {
+    return this.get<T[]>(path, { filters: filtersParameter(filters) });
   }
 
   async post<T = Json>(path: string, options: CallOptions = {}): Promise<T> {

@@ -3,6 +3,7 @@
  * flag may be written with its value, `--detach=false`. `.command()` passes both on to subcommands.
  */
 import { Command, type Option } from 'commander';
+import { collect } from './collect.ts';
 import { ShoalHelp } from './help.ts';
 
 const values: Readonly<Record<string, boolean>> = {
@@ -40,6 +41,11 @@ export class ShoalCommand extends Command {
   examples(...lines: readonly string[]): this {
     this.#examples = lines;
     return this;
+  }
+
+  /** Adds an option that may be repeated. Its value is the list of all that were given. */
+  listOption(flags: string, description: string): this {
+    return this.option(flags, description, collect, []);
   }
 
   get exampleLines(): readonly string[] {

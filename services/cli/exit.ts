@@ -1,6 +1,7 @@
-/**
- * Thrown to end the command with a certain exit code, and with the error that caused it, if any.
- */
+/** Ends a command early: with a certain exit code, or at Ctrl-C. */
+import type { Context } from './context.ts';
+
+/** Thrown to end the command with a certain exit code, and with the error that caused it, if any. */
 export class Exit extends Error {
   override readonly name = 'Exit';
   readonly code: number;
@@ -14,3 +15,13 @@ export class Exit extends Error {
 
 /** The exit code of a wait that Ctrl-C has ended, as a shell reports it for other programs. */
 export const interruptedCode = 130;
+
+/** Runs `work` with a signal that Ctrl-C aborts. */
+export async function withInterrupt<T>(
+  context: Context,
+  work: (interrupted: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const interruption = new AbortController();
+  const forget = context.onInterrupt(() => interruption.abort());
+  return work(interruption.signal).finally(forget);
+}

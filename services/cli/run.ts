@@ -3,14 +3,14 @@
  * a command with several names may print several.
  */
 import { type Command, CommanderError } from 'commander';
+import { messageOf } from '#lib/errors';
 import { ApiError } from './client.ts';
 import type { Context } from './context.ts';
 import { Exit } from './exit.ts';
 
 function errorLine(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
   const prefix = error instanceof ApiError ? 'Error response from daemon: ' : 'Error: ';
-  return `${prefix}${message}\n`;
+  return `${prefix}${messageOf(error)}\n`;
 }
 
 function errorText(error: unknown): string {

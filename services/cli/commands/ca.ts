@@ -3,11 +3,10 @@
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
 import { parseDuration } from '#lib/text/duration';
-
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { withInterrupt } from '../exit.ts';
 import { Display } from '../output/progress.ts';
 
 const pollMs = 200;
@@ -69,19 +68,16 @@ async function readProgress(
   return { line, isOver: RootRotationInProgress !== true && behind.length === down.length };
 }
 
-async function follow(context: Context, quiet: boolean): Promise<void> {
+async function follow(context: Context, quiet: boolean, interrupted: AbortSignal): Promise<void> {
   const display = new Display(context, quiet);
-  const interruption = new AbortController();
-  const forget = context.onInterrupt(() => interruption.abort());
   try {
-    while (!interruption.signal.aborted) {
+    while (!interrupted.aborted) {
       const { line, isOver } = await readProgress(context);
       display.show(line);
       if (isOver) return;
-      await context.sleep(pollMs, interruption.signal);
+      await context.sleep(pollMs, interrupted);
     }
   } finally {
-    forget();
     display.leave();
   }
   context.note('The nodes go on renewing their certificates in the background.\n');
@@ -95,7 +91,7 @@ async function ca(context: Context, flags: CaFlags): Promise<void> {
     const body = { ...Spec, CAConfig: await caConfigOf(flags, Spec.CAConfig) };
     await client.post('/swarm/update', { query: { version: String(Version.Index) }, body });
     if (flags.detach === true) return;
-    await follow(context, flags.quiet === true);
+    await withInterrupt(context, (signal) => follow(context, flags.quiet === true, signal));
   }
   const { TLSInfo } = await client.get<SwarmJson>('/swarm');
   context.print(`${(TLSInfo?.TrustRoot ?? '').trimEnd()}\n`);

@@ -2,7 +2,7 @@
 import { access, readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { decodeLoosely } from '#lib/text/text-file';
-import { ApiError } from '../client.ts';
+import { hasStatus } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { saveFile } from '../save-file.ts';
@@ -87,10 +87,6 @@ async function backup(context: Context, file: string, flags: BackupFlags): Promi
   context.note('Keep the passphrase elsewhere: without it the backup is useless.\n');
 }
 
-async function* onlyChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-  yield bytes;
-}
-
 async function restore(context: Context, file: string, flags: RestoreFlags): Promise<void> {
   const content = await readFile(file);
   const { text, former } = await passphraseOf(context, flags, false);
@@ -98,11 +94,10 @@ async function restore(context: Context, file: string, flags: RestoreFlags): Pro
     context.client().post<{ NodeID: string }>('/shoal/v1/cluster/restore', {
       headers: headerOf(passphrase),
       query: { advertiseAddr: flags.advertiseAddr, listenAddr: flags.listenAddr },
-      stream: onlyChunk(content),
+      stream: [content],
     });
   const { NodeID } = await post(text).catch((error: unknown) => {
-    const isRefused = error instanceof ApiError && error.status === 400;
-    if (former === undefined || !isRefused) throw error;
+    if (former === undefined || !hasStatus(error, 400)) throw error;
     return post(former);
   });
   context.print(`Swarm restored: current node (${NodeID}) is now its only manager.\n`);

@@ -7,7 +7,6 @@ import { reachPeers, reachRegistries } from '#services/doctor/read/reach';
 import { findingsAtEntrance, findingsOf, renderReport } from '#services/doctor/report';
 import type { DaemonInfo, Finding, SwarmSettings } from '#services/doctor/types';
 import { ApiError, type Client } from '../client.ts';
-import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { Exit } from '../exit.ts';
@@ -86,7 +85,7 @@ export function doctorCommand(context: Context): Command {
   return new ShoalCommand('doctor')
     .description('Check whether this machine can work in a swarm, and show how to fix it')
     .option('--json', 'Print the findings as JSON')
-    .option('--peer <host:port>', 'Also connect to this manager, before joining', collect, [])
+    .listOption('--peer <host:port>', 'Also connect to this manager, before joining')
     .examples('shoal doctor', 'shoal doctor --peer 192.168.1.10')
     .action((flags: DoctorFlags) => examine(context, flags));
 }

@@ -8,7 +8,6 @@ import { visible } from '#lib/text/visible';
 import type { EventJson } from '#services/api-types/cluster';
 import { parseTimestamp } from '../../parse/timestamp.ts';
 import { filtersParameter } from '../client.ts';
-import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { archivedEvents } from './events/archived.ts';
@@ -115,14 +114,14 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
 export function eventsCommand(context: Context): Command {
   return new ShoalCommand('events')
     .description('Get real time events from the swarm and this node')
-    .option('-f, --filter <filter>', 'Filter output (type, service, stack, by, ...)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (type, service, stack, by, ...)')
     .option('--since <string>', 'Show events since a timestamp or relative time (10m)')
     .option('--until <string>', 'Stream events until this timestamp')
     .option('-a, --all', 'Also show task and cluster events, and who caused each event')
     .option('--after <cursor>', 'Continue after the event with this cursor, or after "oldest"')
     .option('--archive', 'Show past events of the swarm and all nodes from NATS, and end')
     .option('--audit', 'Show who did what, from the oldest kept record')
-    .option('--node <node>', 'Show container and image events of a node, or of "all"', collect, [])
+    .listOption('--node <node>', 'Show container and image events of a node, or of "all"')
     .option('--format <string>', 'Format output: "json" or a template')
     .examples(
       'shoal events --since 10m --filter type=service',

@@ -6,7 +6,6 @@ import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '../client.ts';
-import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { caCommand } from './ca.ts';
@@ -168,7 +167,7 @@ export function initCommand(context: Context): Command {
         '4789',
       ),
     )
-    .option('--default-addr-pool <list>', 'Address pool for networks, in CIDR format', collect, [])
+    .listOption('--default-addr-pool <list>', 'Address pool for networks, in CIDR format')
     .option('--default-addr-pool-mask-length <uint32>', 'Prefix length of each subnet', '24')
     .optionsGroup('Swarm settings:')
     .examples('shoal swarm init', 'shoal swarm init --advertise-addr eth1 --autolock')

@@ -1,9 +1,8 @@
 /** The table of tasks that `service ps` and `node ps` print: newest first, failures indented. */
 
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Client, filtersParameter } from '../client.ts';
 import type { Context } from '../context.ts';
-import { ago, capitalize, ellipsis } from '../output/human.ts';
+import { ago, capitalize, ellipsis, shortId } from '../output/human.ts';
 import { type Column, isTable, renderList } from '../output/list.ts';
 import { compareNatural } from '../output/natural.ts';
 
@@ -34,7 +33,7 @@ function columns(nowMs: number, full: boolean): Column<Row>[] {
     return full ? name : imageOf(name);
   };
   return [
-    { head: 'ID', name: 'ID', cell: ({ task }) => (full ? task.ID : task.ID.slice(0, 12)) },
+    { head: 'ID', name: 'ID', cell: ({ task }) => shortId(task.ID, full) },
     { head: 'NAME', name: 'Name', cell: ({ name }) => name },
     { head: 'IMAGE', name: 'Image', cell: ({ task }) => image(task) },
     { head: 'NODE', name: 'Node', cell: ({ node }) => node },
@@ -78,10 +77,6 @@ function marked(rows: readonly Row[]): Row[] {
     const before = rows[index - 1];
     return before?.name === row.name ? { ...row, name: ` \\_ ${row.name}` } : row;
   });
-}
-
-export async function findTasks(client: Client, filters: readonly string[]): Promise<TaskJson[]> {
-  return client.get<TaskJson[]>('/tasks', { filters: filtersParameter(filters) });
 }
 
 export async function printTasks(

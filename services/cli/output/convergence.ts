@@ -59,7 +59,7 @@ export function slotOf(service: ServiceJson, task: TaskJson): string | number {
   return isGlobal(service) ? (task.NodeID ?? '') : (task.Slot ?? 0);
 }
 
-function isGlobal({ Spec: { Mode } }: ServiceJson): boolean {
+export function isGlobal({ Spec: { Mode } }: ServiceJson): boolean {
   return (Mode?.Global ?? Mode?.GlobalJob) !== undefined;
 }
 

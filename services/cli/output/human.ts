@@ -41,6 +41,11 @@ export function ago(nowMs: number, time: string | undefined): string {
   return `${humanDuration(Math.max(0, nowMs - ms))} ago`;
 }
 
+/** Like `ago`, for a time in seconds since 1970. */
+export function secondsAgo(nowMs: number, seconds: number): string {
+  return ago(nowMs, new Date(seconds * 1000).toISOString());
+}
+
 /** `2026-11-20 22:20:55.356 +0000 utc`: Go's time, as docker shows it in `inspect --pretty`. */
 export function timeText(time: string): string {
   const text = time.replace('T', ' ').replace(/0*Z$/, '').replace(/\.$/, '');

@@ -1,7 +1,7 @@
 /** `node inspect --pretty`, with docker's fields and headings. */
 import type { NodeJson } from '#services/api-types/cluster';
 import { capitalize, humanMemory, timeText } from './human.ts';
-import { labelLines, lines, section } from './pretty.ts';
+import { block, labelLines, lines, section } from './pretty.ts';
 
 const nanosPerCpu = 1e9;
 
@@ -20,16 +20,13 @@ function plugins({ Description }: NodeJson): string {
 
 function status({ Status, Spec, Description }: NodeJson): string {
   const isLacks = Status.Message === Description.Lacks?.join('; ');
-  return lines(
-    [
-      ['State', capitalize(Status.State)],
-      ['Message', isLacks ? undefined : Status.Message],
-      ['Availability', capitalize(Spec.Availability)],
-      ['Address', Status.Addr],
-      ['Data Path Address', Description.DataPathAddr],
-    ],
-    ' ',
-  );
+  return block('Status', [
+    ['State', capitalize(Status.State)],
+    ['Message', isLacks ? undefined : Status.Message],
+    ['Availability', capitalize(Spec.Availability)],
+    ['Address', Status.Addr],
+    ['Data Path Address', Description.DataPathAddr],
+  ]);
 }
 
 /** Missing kernel features, one per line; the status message has them in one line. */
@@ -39,33 +36,24 @@ function lacks({ Description }: NodeJson): string {
 
 function manager({ ManagerStatus }: NodeJson): string {
   if (ManagerStatus === undefined) return '';
-  return lines(
-    [
-      ['Address', ManagerStatus.Addr],
-      ['Raft Status', capitalize(ManagerStatus.Reachability)],
-      ['Leader', ManagerStatus.Leader === true ? 'Yes' : 'No'],
-    ],
-    ' ',
-  );
+  return block('Manager Status', [
+    ['Address', ManagerStatus.Addr],
+    ['Raft Status', capitalize(ManagerStatus.Reachability)],
+    ['Leader', ManagerStatus.Leader === true ? 'Yes' : 'No'],
+  ]);
 }
 
 function machine({ Description }: NodeJson): string {
   const { Platform, Resources } = Description;
-  const platform = lines(
-    [
-      ['Operating System', Platform?.OS],
-      ['Architecture', Platform?.Architecture],
-    ],
-    ' ',
-  );
-  const resources = lines(
-    [
-      ['CPUs', (Resources?.NanoCPUs ?? 0) / nanosPerCpu],
-      ['Memory', humanMemory(Resources?.MemoryBytes ?? 0)],
-    ],
-    ' ',
-  );
-  return section('Platform', platform) + section('Resources', resources);
+  const platform = block('Platform', [
+    ['Operating System', Platform?.OS],
+    ['Architecture', Platform?.Architecture],
+  ]);
+  const resources = block('Resources', [
+    ['CPUs', (Resources?.NanoCPUs ?? 0) / nanosPerCpu],
+    ['Memory', humanMemory(Resources?.MemoryBytes ?? 0)],
+  ]);
+  return platform + resources;
 }
 
 function trust({ Description }: NodeJson): string {
@@ -93,9 +81,9 @@ export function renderNode(node: NodeJson): string {
       ['Hostname', node.Description.Hostname],
       ['Joined at', timeText(node.CreatedAt)],
     ]),
-    section('Status', status(node)),
+    status(node),
     section('Lacks', lacks(node)),
-    section('Manager Status', manager(node)),
+    manager(node),
     machine(node),
     section('Plugins', plugins(node)),
     lines([['Engine Version', engine?.EngineVersion]]),

@@ -8,7 +8,7 @@ import type { JobScheduleJson, ServiceJson } from '#services/api-types/cluster';
 import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#services/api-types/specs';
 import { shmPath } from '../../parse/mount.ts';
 import { ago, humanMemory } from './human.ts';
-import { labelLines, lines, section } from './pretty.ts';
+import { block, labelLines, lines, section } from './pretty.ts';
 
 const nanosPerCpu = 1e9;
 
@@ -34,39 +34,33 @@ function modeLines({ Spec }: ServiceJson): string {
 function updateStatus({ UpdateStatus }: ServiceJson, nowMs: number): string {
   if (UpdateStatus?.State === undefined) return '';
   const { State, Message, StartedAt, CompletedAt } = UpdateStatus;
-  const body = lines(
-    [
-      ['State', State],
-      ['Started', ago(nowMs, StartedAt)],
-      ['Completed', ago(nowMs, CompletedAt)],
-      ['Message', Message],
-    ],
-    ' ',
-  );
-  return section('UpdateStatus', body);
+  return block('UpdateStatus', [
+    ['State', State],
+    ['Started', ago(nowMs, StartedAt)],
+    ['Completed', ago(nowMs, CompletedAt)],
+    ['Message', Message],
+  ]);
 }
 
 function autoscaling({ AutoscaleStatus }: ServiceJson, nowMs: number): string {
   if (AutoscaleStatus === undefined) return '';
   const { Min, Max, ScaledAt, Reason, Problem } = AutoscaleStatus;
-  const rows = [
+  return block('Autoscaling', [
     ['Range', `${Min} to ${Max} replicas`],
     ['Scaled', ScaledAt && `${ago(nowMs, ScaledAt)}, ${Reason}`],
     ['Problem', Problem],
-  ] as const;
-  return section('Autoscaling', lines(rows, ' '));
+  ]);
 }
 
 function rebalancing({ RebalanceStatus }: ServiceJson, nowMs: number): string {
   if (RebalanceStatus === undefined) return '';
   const { State, Automatic, StartedAt, Moved, Message } = RebalanceStatus;
-  const rows = [
+  return block('Rebalancing', [
     ['State', State],
     ['Started', `${ago(nowMs, StartedAt)}${Automatic ? ', automatically' : ''}`],
     ['Tasks moved', Moved],
     ['Message', Message],
-  ] as const;
-  return section('Rebalancing', lines(rows, ' '));
+  ]);
 }
 
 function schedule({ Spec, JobStatus }: ServiceJson, nowMs: number): string {
@@ -77,18 +71,14 @@ function schedule({ Spec, JobStatus }: ServiceJson, nowMs: number): string {
   const times = Spec.Labels?.[settings.schedule.name];
   const never = times === undefined ? 'never: the schedule was removed' : 'never: it is invalid';
   const isQueued = NextExecution !== undefined && Date.parse(NextExecution) < nowMs;
-  const body = lines(
-    [
-      ['Times', times],
-      ['Timezone', Spec.Labels?.[settings.timezone.name] ?? settings.timezone.initial],
-      ['Next run', isQueued ? 'when the present one has ended' : (NextExecution ?? never)],
-      ['Last run', hasRun ? ago(nowMs, LastExecution) : 'none'],
-      ['Result', hasRun ? runResult(Schedule) : undefined],
-      ['Skipped', SkippedAt && `${SkippedAt}: ${SkipReason}`],
-    ],
-    ' ',
-  );
-  return section('Schedule', body);
+  return block('Schedule', [
+    ['Times', times],
+    ['Timezone', Spec.Labels?.[settings.timezone.name] ?? settings.timezone.initial],
+    ['Next run', isQueued ? 'when the present one has ended' : (NextExecution ?? never)],
+    ['Last run', hasRun ? ago(nowMs, LastExecution) : 'none'],
+    ['Result', hasRun ? runResult(Schedule) : undefined],
+    ['Skipped', SkippedAt && `${SkippedAt}: ${SkipReason}`],
+  ]);
 }
 
 function runResult({ FinishedAt, CompletedTasks = 0, FailedTasks = 0 }: JobScheduleJson): string {
@@ -115,43 +105,36 @@ function placement({ Spec }: ServiceJson): string {
 
 function rollout(kind: 'Update' | 'Rollback', config: UpdateConfigJson | null | undefined): string {
   if (config === undefined || config === null) return '';
-  const body = lines(
-    [
-      ['Parallelism', config.Parallelism ?? 0],
-      ['Delay', duration(config.Delay)],
-      ['On failure', config.FailureAction],
-      ['Monitoring Period', duration(config.Monitor)],
-      ['Max failure ratio', config.MaxFailureRatio ?? 0],
-      [`${kind} order`, config.Order],
-    ],
-    ' ',
-  );
-  return section(`${kind}Config`, body);
+  return block(`${kind}Config`, [
+    ['Parallelism', config.Parallelism ?? 0],
+    ['Delay', duration(config.Delay)],
+    ['On failure', config.FailureAction],
+    ['Monitoring Period', duration(config.Monitor)],
+    ['Max failure ratio', config.MaxFailureRatio ?? 0],
+    [`${kind} order`, config.Order],
+  ]);
 }
 
 function container(spec: ContainerSpecJson): string {
   const words = (list: readonly string[] | undefined): string => (list ?? []).join(' ');
   const shmBytes = spec.Mounts?.find(({ Target }) => Target === shmPath)?.TmpfsOptions?.SizeBytes;
-  return lines(
-    [
-      ['Image', spec.Image],
-      ['Command', words(spec.Command)],
-      ['Args', words(spec.Args)],
-      ['Env', words(spec.Env)],
-      ['Dir', spec.Dir],
-      ['User', spec.User],
-      ['Init', spec.Init],
-      ['Privileged', spec.Labels?.[settings.privileged.name]],
-      ['Devices', words(entriesOf(spec.Labels?.[settings.devices.name]))],
-      ['GPUs', spec.Labels?.[settings.gpus.name]],
-      ['Host namespaces', words(entriesOf(spec.Labels?.[settings.namespaces.name]))],
-      ['Shm size', shmBytes ? humanMemory(shmBytes) : undefined],
-      ['Capabilities added', words(spec.CapabilityAdd)],
-      ['Capabilities dropped', words(spec.CapabilityDrop)],
-      ['Ulimits', words(spec.Ulimits?.map(({ Name, Soft, Hard }) => `${Name}=${Soft}:${Hard}`))],
-    ],
-    ' ',
-  );
+  return block('ContainerSpec', [
+    ['Image', spec.Image],
+    ['Command', words(spec.Command)],
+    ['Args', words(spec.Args)],
+    ['Env', words(spec.Env)],
+    ['Dir', spec.Dir],
+    ['User', spec.User],
+    ['Init', spec.Init],
+    ['Privileged', spec.Labels?.[settings.privileged.name]],
+    ['Devices', words(entriesOf(spec.Labels?.[settings.devices.name]))],
+    ['GPUs', spec.Labels?.[settings.gpus.name]],
+    ['Host namespaces', words(entriesOf(spec.Labels?.[settings.namespaces.name]))],
+    ['Shm size', shmBytes ? humanMemory(shmBytes) : undefined],
+    ['Capabilities added', words(spec.CapabilityAdd)],
+    ['Capabilities dropped', words(spec.CapabilityDrop)],
+    ['Ulimits', words(spec.Ulimits?.map(({ Name, Soft, Hard }) => `${Name}=${Soft}:${Hard}`))],
+  ]);
 }
 
 function swap(resources: ServiceJson['Spec']['TaskTemplate']['Resources']): string {
@@ -190,26 +173,12 @@ function mounts({ Mounts }: ContainerSpecJson): string {
 }
 
 /** The files that a container gets from secrets or configs. */
-function files(
-  items: readonly { readonly target: string | undefined; readonly source: string }[] | undefined,
-): string {
-  return (items ?? [])
-    .map(
-      ({ target, source }) => lines([['Target', target]], ' ') + lines([['Source', source]], '  '),
-    )
-    .join('');
-}
-
-function configs({ Configs }: ContainerSpecJson): string {
-  return files(
-    Configs?.map(({ File, ConfigName }) => ({ target: File?.Name, source: ConfigName })),
-  );
-}
-
-function secrets({ Secrets }: ContainerSpecJson): string {
-  return files(
-    Secrets?.map(({ File, SecretName }) => ({ target: File?.Name, source: SecretName })),
-  );
+function files(spec: ContainerSpecJson): string {
+  const file = (target: string | undefined, source: string): string =>
+    lines([['Target', target]], ' ') + lines([['Source', source]], '  ');
+  const configs = (spec.Configs ?? []).map(({ File, ConfigName }) => file(File?.Name, ConfigName));
+  const secrets = (spec.Secrets ?? []).map(({ File, SecretName }) => file(File?.Name, SecretName));
+  return section('Configs', configs.join('')) + section('Secrets', secrets.join(''));
 }
 
 function resources(head: string, values: ResourcesJson | undefined): string {
@@ -239,17 +208,13 @@ function health({ Healthcheck }: ContainerSpecJson): string {
   if (Healthcheck === undefined) return '';
   const time = (value: unknown): string => durationText(typeof value === 'number' ? value : 0);
   const { Interval, Timeout, StartPeriod, Retries, Test } = Healthcheck;
-  const body = lines(
-    [
-      ['Interval', time(Interval)],
-      ['Retries', Number(Retries ?? 0)],
-      ['StartPeriod', time(StartPeriod)],
-      ['Timeout', time(Timeout)],
-      ['Test', Array.isArray(Test) ? Test.join(' ') : ''],
-    ],
-    ' ',
-  );
-  return section('Healthcheck', body);
+  return block('Healthcheck', [
+    ['Interval', time(Interval)],
+    ['Retries', Number(Retries ?? 0)],
+    ['StartPeriod', time(StartPeriod)],
+    ['Timeout', time(Timeout)],
+    ['Test', Array.isArray(Test) ? Test.join(' ') : ''],
+  ]);
 }
 
 export function renderService(service: ServiceJson, nowMs: number): string {
@@ -269,10 +234,9 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     placement(service),
     rollout('Update', Spec.UpdateConfig),
     rollout('Rollback', Spec.RollbackConfig),
-    section('ContainerSpec', container(ContainerSpec)),
+    container(ContainerSpec),
     section('Mounts', mounts(ContainerSpec)),
-    section('Configs', configs(ContainerSpec)),
-    section('Secrets', secrets(ContainerSpec)),
+    files(ContainerSpec),
     logging(service),
     section(
       'Resources',

@@ -18,6 +18,11 @@ export function section(head: string, body: string): string {
   return body === '' ? '' : `${head}:\n${body}`;
 }
 
+/** Renders a heading with indented lines; returns nothing if no line has a value. */
+export function block(head: string, items: readonly Line[]): string {
+  return section(head, lines(items, ' '));
+}
+
 /** Renders `key=value` lines sorted by key; an empty value is omitted. */
 export function labelLines(
   labels: Readonly<Record<string, string>> | null | undefined,

@@ -3,7 +3,7 @@
 import { dependenciesIn } from '#proto/model/depends-on';
 import type { Dependency } from '#proto/model/settings/dependencies';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { ApiError } from '../client.ts';
+import { hasStatus } from '../client.ts';
 import type { Observation, Observer } from './observe.ts';
 import { type Verdict, Watch } from './watch.ts';
 
@@ -65,7 +65,7 @@ async function observeUnmet(
     const runs = seen.tasks.some(({ Status }) => ['running', 'complete'].includes(Status.State));
     return runs && condition !== 'completed' ? undefined : seen;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (hasStatus(error, 404)) return undefined;
     throw error;
   }
 }

@@ -6,7 +6,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { durationText } from '#lib/text/units';
 import type { Context } from '../context.ts';
-import { Exit, interruptedCode } from '../exit.ts';
+import { Exit, interruptedCode, withInterrupt } from '../exit.ts';
 import { Display } from '../output/progress.ts';
 import { Dependencies } from './dependencies.ts';
 import { Observer } from './observe.ts';
@@ -187,9 +187,8 @@ export async function waitFor(
   flags: WaitFlags,
 ): Promise<void> {
   if (flags.detach === true) return;
-  const interruption = new AbortController();
-  const forget = context.onInterrupt(() => interruption.abort());
-  if (await new Wait(context, targets, flags).run(interruption.signal).finally(forget)) return;
+  const wait = new Wait(context, targets, flags);
+  if (await withInterrupt(context, (signal) => wait.run(signal))) return;
   const names = targets.map(({ name }) => name).join(' ');
   context.note(
     `The managers go on in the background: "shoal service ps ${names}" shows how far.\n`,

@@ -4,7 +4,6 @@ import type { Command } from 'commander';
 import { parseBytes, parsePairs } from '#lib/text/units';
 import { envEntry } from '#services/parse/env-file';
 import { filtersParameter } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
@@ -94,28 +93,26 @@ export function buildCommand(context: Context): Command {
   return new ShoalCommand('build')
     .description('Build an image from a Dockerfile')
     .argument('<context>', 'A directory, a URL, or - for STDIN')
-    .option('--add-host <host:ip>', 'Add a line to /etc/hosts of RUN steps', collect, [])
-    .option('--build-arg <name=value>', 'Set a build argument', collect, [])
-    .option(
+    .listOption('--add-host <host:ip>', 'Add a line to /etc/hosts of RUN steps')
+    .listOption('--build-arg <name=value>', 'Set a build argument')
+    .listOption(
       '--build-context <name=source>',
       'Add a directory, URL or docker-image://IMAGE for FROM and --from',
-      collect,
-      [],
     )
     .option('-f, --file <path>', 'The Dockerfile, or - for STDIN (default: CONTEXT/Dockerfile)')
     .option('--iidfile <path>', 'Write the image ID to the file')
-    .option('--label <key=value>', 'Set a label on the image', collect, [])
+    .listOption('--label <key=value>', 'Set a label on the image')
     .option('-m, --memory <bytes>', 'Memory limit of RUN steps')
     .option('--network <network>', 'Network of RUN steps: a name, "host" or "none"')
     .option('--no-cache', 'Run every step again')
-    .option('--no-cache-filter <stage>', 'Run the steps of this stage again', collect, [])
+    .listOption('--no-cache-filter <stage>', 'Run the steps of this stage again')
     .option('--platform <os/arch>', 'Build for this platform')
     .option('--pull', 'Pull base images even if the node has them')
     .option('-q, --quiet', 'Only print the image ID')
-    .option('--secret <secret>', 'Secret for RUN steps: id=NAME,src=FILE or ,env=VAR', collect, [])
+    .listOption('--secret <secret>', 'Secret for RUN steps: id=NAME,src=FILE or ,env=VAR')
     .option('--shm-size <bytes>', 'Size of /dev/shm in RUN steps')
-    .option('--ssh <id[=socket]>', 'Give RUN steps an ssh agent, usually "default"', collect, [])
-    .option('-t, --tag <name[:tag]>', 'Name the image', collect, [])
+    .listOption('--ssh <id[=socket]>', 'Give RUN steps an ssh agent, usually "default"')
+    .listOption('-t, --tag <name[:tag]>', 'Name the image')
     .option('--target <stage>', 'Build this stage instead of the last one')
     .examples('shoal build -t app:1 .', 'shoal build --secret id=npmrc,src=.npmrc -t app:1 .')
     .action((path: string, flags: BuildFlags) => build(context, path, flags));
@@ -127,7 +124,7 @@ export function builderCommand(context: Context): Command {
     .command('prune')
     .description('Remove the build cache')
     .option('-a, --all', 'No effect: images do not depend on the cache')
-    .option('--filter <filter>', 'Only remove older results (until=24h)', collect, [])
+    .listOption('--filter <filter>', 'Only remove older results (until=24h)')
     .option('-f, --force', 'Do not prompt for confirmation')
     .option('--keep-storage <bytes>', 'Stop when the cache is this small')
     .examples('shoal builder prune --filter until=168h')

@@ -1,9 +1,9 @@
 /** Attaches the user to a container's main process, and `shoal attach`. */
 
-import type { IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import type { ContainerJson } from '#services/api-types/node';
-import { ApiError, path } from '../../client.ts';
+import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
@@ -25,20 +25,10 @@ export async function readContainer(context: Context, name: string): Promise<Con
   return context.client().get<ContainerJson>(path`/containers/${name}/json`);
 }
 
-async function codeOf(ended: IncomingMessage): Promise<number> {
-  let text = '';
-  for await (const chunk of ended) text += String(chunk);
-  return (JSON.parse(text) as { StatusCode: number }).StatusCode;
-}
-
 /** Whether the user has left the process with the detach keys. */
 async function isStillRunning(context: Context, id: string): Promise<boolean> {
-  try {
-    return (await readContainer(context, id)).State.Status === 'running';
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return false;
-    throw error;
-  }
+  const container = await context.client().find<ContainerJson>(path`/containers/${id}/json`);
+  return container?.State.Status === 'running';
 }
 
 /**
@@ -75,9 +65,9 @@ export async function attachUser(
       ended.destroy();
       return 0;
     }
-    const code = await codeOf(ended);
+    const { StatusCode } = (await json(ended)) as { StatusCode: number };
     if (failures.length > 0) throw failures[0];
-    return code;
+    return StatusCode;
   } finally {
     endResize();
     endInterrupt();

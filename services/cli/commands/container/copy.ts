@@ -1,7 +1,8 @@
 /** `shoal cp` and `shoal service cp`: files out of and into containers, by the rules of `docker cp`. */
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
-import { ApiError, chunksOf, path } from '../../client.ts';
+import { messageOf } from '#lib/errors';
+import { chunksOf, hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isLocalDirectory, localTarget, packLocal, unpackLocal } from './copy-local.ts';
@@ -47,7 +48,7 @@ class RemoteFiles {
       answer.resume();
       return statOf(answer);
     } catch (error) {
-      if (error instanceof ApiError && error.status === 404) return undefined;
+      if (hasStatus(error, 404)) return undefined;
       // This answer has no text.
       throw new Error(await this.#reason(path), { cause: error });
     }
@@ -70,7 +71,7 @@ class RemoteFiles {
       (await this.#context.client().open('GET', this.#route, { query })).destroy();
       return 'the log of shoald says why';
     } catch (error) {
-      return error instanceof Error ? error.message : String(error);
+      return messageOf(error);
     }
   }
 

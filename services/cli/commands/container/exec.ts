@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { envEntry, parseEnvFile } from '../../../parse/env-file.ts';
 import { path } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
@@ -106,8 +105,8 @@ export function addExecFlags(command: ShoalCommand): ShoalCommand {
     .passThroughOptions()
     .option('-d, --detach', 'Run command in the background')
     .option('--detach-keys <string>', 'Override the key sequence for detaching (ctrl-p,ctrl-q)')
-    .option('-e, --env <list>', 'Set environment variables', collect, [])
-    .option('--env-file <list>', 'Read in a file of environment variables', collect, [])
+    .listOption('-e, --env <list>', 'Set environment variables')
+    .listOption('--env-file <list>', 'Read in a file of environment variables')
     .option('-i, --interactive', 'Keep STDIN open even if not attached')
     .option('--privileged', 'Give extended privileges to the command')
     .option('-t, --tty', 'Allocate a pseudo-TTY')

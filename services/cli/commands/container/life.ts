@@ -4,7 +4,7 @@ import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
-import { forEachName } from '../each.ts';
+import { changeEach } from '../each.ts';
 import { attachUser, readContainer } from './attach.ts';
 import { requireKeyboard } from './session.ts';
 
@@ -32,10 +32,9 @@ async function start(
     if (code !== 0) throw new Exit(code);
     return;
   }
-  await forEachName(names, async (name) => {
-    await context.client().post(path`/containers/${name}/start`);
-    context.print(`${name}\n`);
-  });
+  await changeEach(context, names, (name) =>
+    context.client().post(path`/containers/${name}/start`),
+  );
 }
 
 async function stop(
@@ -43,10 +42,9 @@ async function stop(
   names: readonly string[],
   { time }: { readonly time?: string },
 ): Promise<void> {
-  await forEachName(names, async (name) => {
-    await context.client().post(path`/containers/${name}/stop`, { query: { t: time } });
-    context.print(`${name}\n`);
-  });
+  await changeEach(context, names, (name) =>
+    context.client().post(path`/containers/${name}/stop`, { query: { t: time } }),
+  );
 }
 
 interface RemoveFlags {
@@ -63,10 +61,9 @@ async function remove(
     force: force === true ? '1' : undefined,
     v: volumes === true ? '1' : undefined,
   };
-  await forEachName(names, async (name) => {
-    await context.client().delete(path`/containers/${name}`, query);
-    context.print(`${name}\n`);
-  });
+  await changeEach(context, names, (name) =>
+    context.client().delete(path`/containers/${name}`, query),
+  );
 }
 
 /** A command that does one thing to each container. */
@@ -76,10 +73,9 @@ function simpleCommand(context: Context, name: string, description: string): Com
     .argument('<container...>')
     .examples(`shoal ${name} web`)
     .action((names: string[]) =>
-      forEachName(names, async (container) => {
-        await context.client().post(`${path`/containers/${container}`}/${name}`);
-        context.print(`${container}\n`);
-      }),
+      changeEach(context, names, (container) =>
+        context.client().post(`${path`/containers/${container}`}/${name}`),
+      ),
     );
 }
 

@@ -3,16 +3,14 @@
 import type { Command } from 'commander';
 import type { ContainerSummaryJson } from '#services/api-types/node';
 import { filtersParameter, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago, ellipsis, shortId } from '../../output/human.ts';
+import { ellipsis, labelsText, secondsAgo, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 import { imageOf } from '../tasks.ts';
 
 const commandCharsMax = 20;
-const msPerSecond = 1000;
 
 function portText({
   IP,
@@ -26,23 +24,16 @@ function portText({
 
 function containerColumns(nowMs: number, full: boolean): Column<ContainerSummaryJson>[] {
   const cut = (text: string): string => (full ? text : ellipsis(text, commandCharsMax));
-  const created = (seconds: number): string =>
-    ago(nowMs, new Date(seconds * msPerSecond).toISOString());
-  const labels = ({ Labels }: ContainerSummaryJson): string =>
-    Object.entries(Labels ?? {})
-      .map(([key, value]) => `${key}=${value}`)
-      .sort()
-      .join(',');
   return [
     { head: 'CONTAINER ID', name: 'ID', cell: ({ Id }) => shortId(Id, full) },
     { head: 'IMAGE', name: 'Image', cell: ({ Image }) => (full ? Image : imageOf(Image)) },
     { head: 'COMMAND', name: 'Command', cell: ({ Command }) => `"${cut(Command)}"` },
-    { head: 'CREATED', name: 'RunningFor', cell: ({ Created }) => created(Created) },
+    { head: 'CREATED', name: 'RunningFor', cell: ({ Created }) => secondsAgo(nowMs, Created) },
     { head: 'STATUS', name: 'Status', cell: ({ Status }) => Status },
     { head: 'PORTS', name: 'Ports', cell: ({ Ports }) => (Ports ?? []).map(portText).join(', ') },
     { head: 'NAMES', name: 'Names', cell: (c) => c.Names.map((n) => n.slice(1)).join(',') },
     { head: 'STATE', name: 'State', cell: ({ State }) => State, hidden: true },
-    { head: 'LABELS', name: 'Labels', cell: labels, hidden: true },
+    { head: 'LABELS', name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
   ];
 }
 
@@ -75,12 +66,7 @@ export function containerCommands(context: Context): Command[] {
   const list = new ShoalCommand('ps')
     .description('List containers')
     .option('-a, --all', 'Show all containers (default shows just running)')
-    .option(
-      '-f, --filter <filter>',
-      'Filter output (ancestor, id, label, name, status)',
-      collect,
-      [],
-    )
+    .listOption('-f, --filter <filter>', 'Filter output (ancestor, id, label, name, status)')
     .option('-n, --last <int>', 'Show n last created containers (includes all states)')
     .option('-l, --latest', 'Show the latest created container (includes all states)')
     .option('--no-trunc', 'Do not truncate output')

@@ -1,4 +1,5 @@
 /** Builds the API request of `shoal run` and `create` from the flags. Pure. */
+import { parsePairs } from '#lib/text/units';
 import type { MountJson } from '#services/api-types/specs';
 import { envEntry, type Lookup } from '../../../parse/env-file.ts';
 import { parseMount } from '../../../parse/mount.ts';
@@ -43,15 +44,6 @@ export interface CreateBody {
 interface EndpointJson {
   readonly Aliases: readonly string[];
   readonly IPAMConfig?: { readonly IPv4Address: string; readonly IPv6Address: string };
-}
-
-function labelsOf(labels: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    labels.map((text) => {
-      const at = text.indexOf('=');
-      return at === -1 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
-    }),
-  );
 }
 
 /** Parses a restart policy such as `on-failure:3`, with the maximum number of restarts. */
@@ -123,7 +115,7 @@ export function createBody(
       ? { OpenStdin: true, AttachStdin: isAttached, StdinOnce: isAttached }
       : {}),
     ...(flags.tty === true ? { Tty: true } : {}),
-    Labels: labelsOf(flags.label),
+    Labels: parsePairs(flags.label),
     ...(flags.macAddress === undefined ? {} : { MacAddress: flags.macAddress }),
     User: flags.user ?? '',
     WorkingDir: flags.workdir ?? '',

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import type { ContainerStatsJson } from '#services/api-types/node';
 import type { UsageJson } from '#services/api-types/tasks';
-import { ApiError, type Client, path } from '../../client.ts';
+import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { shortId } from '../../output/human.ts';
@@ -47,27 +47,20 @@ interface StatsFlags {
   readonly trunc: boolean;
 }
 
-/** Undefined if the container was removed since it was listed. */
-async function readStats(client: Client, id: string): Promise<ContainerStatsJson | undefined> {
-  try {
-    return await client.get<ContainerStatsJson>(path`/containers/${id}/stats`, { stream: 'false' });
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
-    throw error;
-  }
-}
-
 async function stats(context: Context, names: readonly string[], flags: StatsFlags): Promise<void> {
   const client = context.client();
   const query = { all: flags.all === true ? '1' : undefined };
   const isLive = flags.stream && context.console().size() !== undefined;
+  // Undefined if the container was removed since it was listed.
+  const readStats = (id: string): Promise<ContainerStatsJson | undefined> =>
+    client.find(path`/containers/${id}/stats`, { stream: 'false' });
   do {
     const ids =
       names.length > 0
         ? names
         : (await client.get<{ Id: string }[]>('/containers/json', query)).map(({ Id }) => Id);
     // Each answer takes a second, because it compares two samples.
-    const found = await Promise.all(ids.map((id) => readStats(client, id)));
+    const found = await Promise.all(ids.map(readStats));
     const missing = names.find((_name, index) => found[index] === undefined);
     if (missing !== undefined) throw new Error(`No such container: ${missing}`);
     const rows = found.flatMap((each) =>

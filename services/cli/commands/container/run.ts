@@ -5,8 +5,7 @@
 
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
-import { ApiError, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
+import { hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
@@ -46,8 +45,7 @@ async function create(context: Context, body: CreateBody, name?: string): Promis
   try {
     return await ask();
   } catch (error) {
-    const isAbsent = error instanceof ApiError && error.status === 404;
-    if (!isAbsent || !/no such image/i.test(error.message)) throw error;
+    if (!hasStatus(error, 404) || !/no such image/i.test(error.message)) throw error;
     context.note(`image ${body.Image} is not on this node: pulling it\n`);
     await pull(context, body.Image, { quiet: true });
     return ask();
@@ -115,25 +113,25 @@ function addFlags(command: ShoalCommand): ShoalCommand {
     .option('-t, --tty', 'Allocate a pseudo-TTY')
     .optionsGroup('Container options:')
     .option('--entrypoint <string>', 'Overwrite the default entrypoint of the image')
-    .option('-e, --env <list>', 'Set environment variables', collect, [])
+    .listOption('-e, --env <list>', 'Set environment variables')
     .option('-h, --hostname <string>', 'Container host name')
-    .option('-l, --label <list>', 'Set metadata on a container', collect, [])
+    .listOption('-l, --label <list>', 'Set metadata on a container')
     .option('-u, --user <string>', 'Username or UID (<name|uid>[:<group|gid>])')
     .option('-w, --workdir <string>', 'Working directory inside the container')
     .optionsGroup('Storage options:')
-    .option('--mount <mount>', 'Attach a filesystem mount to the container', collect, [])
-    .option('-v, --volume <list>', 'Bind mount a volume', collect, [])
+    .listOption('--mount <mount>', 'Attach a filesystem mount to the container')
+    .listOption('-v, --volume <list>', 'Bind mount a volume')
     .option('--read-only', "Mount the container's root filesystem as read only")
     .optionsGroup('Network options:')
-    .option('--network <network>', 'Connect a container to a network', collect, [])
-    .option('--network-alias <list>', 'Add network-scoped alias for the container', collect, [])
+    .listOption('--network <network>', 'Connect a container to a network')
+    .listOption('--network-alias <list>', 'Add network-scoped alias for the container')
     .option('--ip <string>', 'IPv4 address on the first network')
     .option('--ip6 <string>', 'IPv6 address on the first network')
     .option('--mac-address <string>', 'MAC address on the first network')
-    .option('--link <list>', 'Add a name for another container (name:alias)', collect, [])
-    .option('--add-host <list>', 'Add a line to /etc/hosts (host:ip)', collect, [])
+    .listOption('--link <list>', 'Add a name for another container (name:alias)')
+    .listOption('--add-host <list>', 'Add a line to /etc/hosts (host:ip)')
     .option('-P, --publish-all', 'Publish all exposed ports to random ports')
-    .option('-p, --publish <list>', "Publish a container's port(s) to the host", collect, []);
+    .listOption('-p, --publish <list>', "Publish a container's port(s) to the host");
   addHostFlags(command.optionsGroup('Limits:'), limitFlags);
   addHostFlags(command.optionsGroup('Access to the node and to other containers:'), accessFlags);
   return command;

@@ -1,4 +1,5 @@
 /** The columns of `stats`, as docker shows them. */
+import { humanMemory } from '#lib/text/memory';
 import type { UsageJson } from '#services/api-types/tasks';
 import { humanSize } from '../../output/human.ts';
 
@@ -8,19 +9,6 @@ export const usageHeads = ['CPU %', 'MEM USAGE / LIMIT', 'MEM %', 'NET I/O', 'BL
 export const clearScreen: Uint8Array = Buffer.from('\x1b[H\x1b[J');
 
 const nsPerPercent = 10_000_000;
-const memoryUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-const unitBytes = 1024;
-
-/** Powers of 1024 with four digits, as docker shows memory. */
-export function memorySize(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  while (value >= unitBytes && unit < memoryUnits.length - 1) {
-    value /= unitBytes;
-    unit++;
-  }
-  return `${Number(value.toPrecision(4))}${memoryUnits[unit]}`;
-}
 
 function percent(value: number): string {
   return `${value.toFixed(2)}%`;
@@ -32,7 +20,7 @@ export function usageRow(usage: UsageJson | undefined): readonly string[] {
   const { CpuNanoseconds, Memory, MemoryLimit, Received, Sent, Read, Written, Processes } = usage;
   return [
     percent(CpuNanoseconds / nsPerPercent),
-    `${memorySize(Memory)} / ${memorySize(MemoryLimit)}`,
+    `${humanMemory(Memory)} / ${humanMemory(MemoryLimit)}`,
     percent(MemoryLimit === 0 ? 0 : (Memory / MemoryLimit) * 100),
     `${humanSize(Received)} / ${humanSize(Sent)}`,
     `${humanSize(Read)} / ${humanSize(Written)}`,

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { systemRandom } from '#lib/random';
 import { pagePath } from '#services/dashboard/protocol';
 import { DashboardProxy } from '#services/dashboard/proxy/proxy';
-import { ApiError, type Client } from '../../client.ts';
+import { type Client, hasStatus } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { browserOf, openInBrowser } from './browser.ts';
@@ -23,7 +23,7 @@ async function checkDaemon(client: Client): Promise<void> {
   try {
     (await client.open('GET', '/shoal/v1/overview')).destroy();
   } catch (cause) {
-    if (!(cause instanceof ApiError) || cause.status !== 404) throw cause;
+    if (!hasStatus(cause, 404)) throw cause;
     throw new Error(
       `${client.host} has no dashboard: upgrade its shoald, or choose another manager with -H`,
       { cause },

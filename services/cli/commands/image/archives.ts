@@ -1,6 +1,5 @@
 /** `shoal image save`, `load` and `import`. */
 import { createReadStream } from 'node:fs';
-import { collect } from '../../collect.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { saveFile } from '../../save-file.ts';
@@ -70,7 +69,7 @@ export function addArchiveCommands(image: ShoalCommand, context: Context): void 
     .description('Make an image of the files in a tar archive')
     .argument('<file|URL|->')
     .argument('[repository[:tag]]')
-    .option('-c, --change <list>', 'Apply a Dockerfile instruction to the image', collect, [])
+    .listOption('-c, --change <list>', 'Apply a Dockerfile instruction to the image')
     .option('-m, --message <string>', 'Set the comment of the image')
     .option('--platform <string>', 'Set the platform of the image')
     .examples("shoal image import -c 'CMD /app' files.tar.gz app:1")

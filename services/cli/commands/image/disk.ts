@@ -2,7 +2,6 @@
 
 import type { Command } from 'commander';
 import type { DiskUsageJson } from '#services/api-types/node';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { humanSize, shortId } from '../../output/human.ts';
@@ -107,7 +106,7 @@ export function diskCommand(context: Context): Command {
     .command('prune')
     .description('Remove stopped containers and unused data')
     .option('-a, --all', 'Also remove unused images that have a tag')
-    .option('--filter <filter>', 'Only remove matching objects (label, until)', collect, [])
+    .listOption('--filter <filter>', 'Only remove matching objects (label, until)')
     .option('-f, --force', 'Do not prompt for confirmation')
     .option('--volumes', 'Also remove unused anonymous volumes')
     .examples('shoal system prune --all --filter until=168h')

@@ -3,7 +3,6 @@
 import { explain } from '#lib/errors';
 import type { FoundImageJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ellipsis } from '../../output/human.ts';
@@ -98,7 +97,7 @@ export function addRegistryCommands(image: ShoalCommand, context: Context): void
     .command('search')
     .description('Search a registry for images')
     .argument('<term>')
-    .option('-f, --filter <filter>', 'Filter output (is-official, stars)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (is-official, stars)')
     .option('--limit <int>', 'Maximum number of results')
     .option('--no-trunc', 'Do not truncate output')
     .option('--format <string>', 'Format output: "table", "json" or a template')

@@ -2,7 +2,6 @@
  * `shoal network connect` and `disconnect`: attaches containers of this node to further networks.
  */
 import { path } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 
@@ -39,7 +38,7 @@ export function addConnectCommands(network: ShoalCommand, context: Context): voi
     .description('Connect a container to a network')
     .argument('<network>')
     .argument('<container>')
-    .option('--alias <list>', 'Add network-scoped alias for the container', collect, [])
+    .listOption('--alias <list>', 'Add network-scoped alias for the container')
     .option('--ip <string>', 'IPv4 address of the container')
     .option('--ip6 <string>', 'IPv6 address of the container')
     .examples('shoal network connect --alias db backend postgres')

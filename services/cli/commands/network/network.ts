@@ -3,16 +3,15 @@
 import { type Command, Option } from 'commander';
 import type { VerifyJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
-import { ApiError, filtersParameter, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
+import { filtersParameter, hasStatus, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { labelsText, shortId } from '../../output/human.ts';
-import { printInspected } from '../../output/inspect.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { confirms } from '../confirm.ts';
 import { forEachName } from '../each.ts';
+import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addConnectCommands } from './connect.ts';
 import { type CreateFlags, networkBody } from './create.ts';
 import { complaintOf, renderVerification } from './verify.ts';
@@ -36,8 +35,7 @@ function columns(full: boolean): Column<NetworkJson>[] {
 }
 
 async function list(context: Context, flags: ListFlags): Promise<void> {
-  const query = { filters: filtersParameter(flags.filter) };
-  const networks = await context.client().get<NetworkJson[]>('/networks', query);
+  const networks = await context.client().list<NetworkJson>('/networks', flags.filter);
   const sorted = networks.sort((a, b) => compareNatural(a.Name, b.Name));
   const full = !flags.trunc;
   context.print(renderList(sorted, columns(full), ({ Id }) => shortId(Id, full), flags));
@@ -52,28 +50,6 @@ async function create(context: Context, name: string, flags: CreateFlags): Promi
   context.print(`${answer.Id}\n`);
 }
 
-interface InspectFlags {
-  readonly format?: string;
-  readonly verbose?: boolean;
-}
-
-async function inspect(
-  context: Context,
-  names: readonly string[],
-  flags: InspectFlags,
-): Promise<void> {
-  const found: unknown[] = [];
-  const query = flags.verbose === true ? { verbose: 'true' } : {};
-  const look = async (name: string): Promise<void> => {
-    found.push(await context.client().get(path`/networks/${name}`, query));
-  };
-  try {
-    await forEachName(names, look);
-  } finally {
-    printInspected(context, found, flags.format);
-  }
-}
-
 async function remove(
   context: Context,
   names: readonly string[],
@@ -83,8 +59,7 @@ async function remove(
     try {
       await context.client().delete(path`/networks/${name}`);
     } catch (error) {
-      const isGone = error instanceof ApiError && error.status === 404;
-      if (!isGone || flags.force !== true) throw error;
+      if (!hasStatus(error, 404) || flags.force !== true) throw error;
       return;
     }
     context.print(`${name}\n`);
@@ -127,20 +102,20 @@ function createCommand(context: Context): Command {
     .description('Create a network')
     .argument('<name>')
     .option('-d, --driver <string>', 'Network driver (overlay, macvlan, bridge)', 'overlay')
-    .option('-o, --opt <map>', 'Driver options (overlay: encrypted; macvlan: parent=)', collect, [])
-    .option('--label <list>', 'Set metadata on a network', collect, [])
+    .listOption('-o, --opt <map>', 'Driver options (overlay: encrypted; macvlan: parent=)')
+    .listOption('--label <list>', 'Set metadata on a network')
     .option('--attachable', 'Enable manual container attachment')
     .option('--internal', 'Restrict external access to the network')
     .option('--ingress', 'Create swarm routing-mesh network')
     .addOption(new Option('--scope <string>', 'Scope of the network').choices(['local', 'swarm']))
     .optionsGroup('Address options:')
-    .option('--subnet <list>', 'Subnet in CIDR format', collect, [])
-    .option('--gateway <list>', 'Gateway of a subnet', collect, [])
-    .option('--ip-range <list>', 'Allocate container IPs from a sub-range', collect, [])
-    .option('--aux-address <map>', 'Addresses not to allocate (name=ip)', collect, [])
+    .listOption('--subnet <list>', 'Subnet in CIDR format')
+    .listOption('--gateway <list>', 'Gateway of a subnet')
+    .listOption('--ip-range <list>', 'Allocate container IPs from a sub-range')
+    .listOption('--aux-address <map>', 'Addresses not to allocate (name=ip)')
     .option('--ipv6', 'Enable IPv6 networking')
     .option('--ipam-driver <string>', 'IP address management driver', 'default')
-    .option('--ipam-opt <map>', 'Set IPAM driver specific options', collect, [])
+    .listOption('--ipam-opt <map>', 'Set IPAM driver specific options')
     .examples(
       'shoal network create --attachable --opt encrypted backend',
       'shoal network create --subnet 10.20.0.0/16 --gateway 10.20.0.1 backend',
@@ -157,12 +132,7 @@ export function networkCommand(context: Context): Command {
     .description('List networks')
     .option('-q, --quiet', 'Only display network IDs')
     .option('--no-trunc', 'Do not truncate the output')
-    .option(
-      '-f, --filter <filter>',
-      'Filter output (driver, id, label, name, scope, type)',
-      collect,
-      [],
-    )
+    .listOption('-f, --filter <filter>', 'Filter output (driver, id, label, name, scope, type)')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal network ls --filter driver=overlay')
     .action((flags: ListFlags) => list(context, flags));
@@ -173,7 +143,12 @@ export function networkCommand(context: Context): Command {
     .option('-f, --format <string>', 'Format output: "json" or a template')
     .option('-v, --verbose', 'Include services, tasks and nodes')
     .examples('shoal network inspect --verbose backend')
-    .action((names: string[], flags: InspectFlags) => inspect(context, names, flags));
+    .action((names: string[], flags: InspectFlags & { verbose?: boolean }) => {
+      const query = flags.verbose === true ? { verbose: 'true' } : {};
+      return inspectNames(context, names, flags, (name) =>
+        context.client().get(path`/networks/${name}`, query),
+      );
+    });
   network
     .command('rm')
     .alias('remove')
@@ -186,7 +161,7 @@ export function networkCommand(context: Context): Command {
     .command('prune')
     .description('Remove all unused networks')
     .option('-f, --force', 'Do not prompt for confirmation')
-    .option('--filter <filter>', 'Select networks (label, label!, until)', collect, [])
+    .listOption('--filter <filter>', 'Select networks (label, label!, until)')
     .examples('shoal network prune --filter until=24h')
     .action((flags: PruneFlags) => prune(context, flags));
   addConnectCommands(network, context);

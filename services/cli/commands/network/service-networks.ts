@@ -6,7 +6,7 @@
 import type { NetworkJson } from '#services/api-types/node';
 import { splitFields } from '../../../parse/mount.ts';
 import { parseNetwork } from '../../../parse/network.ts';
-import { ApiError, type Client, path } from '../../client.ts';
+import { type Client, path } from '../../client.ts';
 
 async function networkId(client: Client, name: string): Promise<string> {
   const network = await client.get<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' });
@@ -15,12 +15,7 @@ async function networkId(client: Client, name: string): Promise<string> {
 
 /** If there is no such network, the spec may still contain the name itself. */
 export async function networkIdOrName(client: Client, name: string): Promise<string> {
-  try {
-    return await networkId(client, name);
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return name;
-    throw error;
-  }
+  return (await client.find<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' }))?.Id ?? name;
 }
 
 /** Returns the flag's value with the network's id in place of its name. */

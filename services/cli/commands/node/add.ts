@@ -8,7 +8,6 @@ import { access } from 'node:fs/promises';
 import type { Command } from 'commander';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { Client } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
@@ -90,7 +89,7 @@ export function addCommand(context: Context): Command {
     .option('--manager', 'Join it as a manager')
     .addOption(availabilityOption())
     .option('--package <file>', 'Package to install there: a .deb, or a .tgz of npm')
-    .option('--ssh-option <list>', 'Option for ssh, as in its configuration file', collect, [])
+    .listOption('--ssh-option <list>', 'Option for ssh, as in its configuration file')
     .examples(
       'shoal node add root@192.168.1.12',
       'shoal node add --package shoal_0.3.0_amd64.deb admin@192.168.1.12',

@@ -4,8 +4,7 @@ import { type Command, Option } from 'commander';
 import { parsePairs } from '#lib/text/units';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
-import { type Client, filtersParameter, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
+import { type Client, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { markedVersion, newestVersion, versionOf } from '../../output/engine-version.ts';
@@ -13,9 +12,9 @@ import { capitalize } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { renderNode } from '../../output/pretty-node.ts';
-import { forEachName } from '../each.ts';
+import { changeEach, forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { findTasks, printFound, type TaskFlags } from '../tasks.ts';
+import { printFound, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
@@ -73,7 +72,7 @@ function columns(self: string, nodes: readonly NodeJson[]): Column<NodeJson>[] {
 
 async function list(context: Context, flags: ListOptions & { filter: string[] }): Promise<void> {
   const client = context.client();
-  const nodes = await client.get<NodeJson[]>('/nodes', { filters: filtersParameter(flags.filter) });
+  const nodes = await client.list<NodeJson>('/nodes', flags.filter);
   const self = flags.quiet === true ? '' : (await client.get<InfoJson>('/info')).Swarm.NodeID;
   const sorted = nodes.sort((a, b) =>
     compareNatural(a.Description.Hostname ?? '', b.Description.Hostname ?? ''),
@@ -132,7 +131,8 @@ async function ps(context: Context, names: readonly string[], flags: TaskFlags):
   const tasks: TaskJson[] = [];
   const finding = forEachName(names.length === 0 ? ['self'] : names, async (name) => {
     const { ID } = await findNode(context, name);
-    tasks.push(...(await findTasks(context.client(), [`node=${ID}`, ...(flags.filter ?? [])])));
+    const filters = [`node=${ID}`, ...(flags.filter ?? [])];
+    tasks.push(...(await context.client().list<TaskJson>('/tasks', filters)));
   });
   await printFound(context, finding, tasks, flags);
 }
@@ -150,11 +150,9 @@ function addLooking(node: ShoalCommand, context: Context): void {
     .command('ls')
     .description('List nodes in the swarm')
     .option('-q, --quiet', 'Only display IDs')
-    .option(
+    .listOption(
       '-f, --filter <filter>',
       'Filter output (id, label, node.label, membership, name, role)',
-      collect,
-      [],
     )
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal node ls --filter role=manager')
@@ -166,7 +164,7 @@ function addLooking(node: ShoalCommand, context: Context): void {
     .option('--no-trunc', 'Do not truncate output')
     .option('--no-resolve', 'Do not map IDs to names')
     .option('-q, --quiet', 'Only display task IDs')
-    .option('-f, --filter <filter>', 'Filter output (desired-state, id, name)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name)')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal node ps', 'shoal node ps --filter desired-state=running worker1')
     .action((names: string[], flags: TaskFlags) => ps(context, names, flags));
@@ -195,8 +193,8 @@ function addChanging(node: ShoalCommand, context: Context): void {
         'drain',
       ]),
     )
-    .option('--label-add <list>', 'Add or update a node label (key=value)', collect, [])
-    .option('--label-rm <list>', 'Remove a node label', collect, [])
+    .listOption('--label-add <list>', 'Add or update a node label (key=value)')
+    .listOption('--label-rm <list>', 'Remove a node label')
     .examples(
       'shoal node update --availability drain worker1',
       'shoal node update --label-add zone=a worker1',
@@ -220,11 +218,10 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .argument('<node...>')
     .option('-f, --force', 'Remove a node even if it is not down')
     .examples('shoal node rm worker3')
-    .action((names: string[], flags: { force?: boolean }) =>
-      forEachName(names, async (name) => {
-        const query = flags.force === true ? { force: '1' } : {};
-        await context.client().delete(path`/nodes/${name}`, query);
-        context.print(`${name}\n`);
-      }),
-    );
+    .action((names: string[], flags: { force?: boolean }) => {
+      const query = flags.force === true ? { force: '1' } : {};
+      return changeEach(context, names, (name) =>
+        context.client().delete(path`/nodes/${name}`, query),
+      );
+    });
 }

@@ -1,5 +1,6 @@
 /** Reads the data of a secret or config, as bytes. */
 import { createReadStream } from 'node:fs';
+import { messageOf } from '#lib/errors';
 import type { Context } from '../../context.ts';
 
 /** More than the daemon accepts, so that its refusal names the limit. */
@@ -18,8 +19,7 @@ export async function readData(context: Context, file: string): Promise<Buffer> 
       if (size > dataBytesMax) break;
     }
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`error reading from ${name}: ${why}`, { cause });
+    throw new Error(`error reading from ${name}: ${messageOf(cause)}`, { cause });
   }
   if (size === 0) throw new Error(`error reading from ${name}: data is empty`);
   return Buffer.concat(chunks).subarray(0, dataBytesMax);

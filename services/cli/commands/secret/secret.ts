@@ -5,8 +5,7 @@ import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
 import type { DataJson } from '#services/api-types/cluster';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { filtersParameter, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
+import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { ago, labelsText, timeText } from '../../output/human.ts';
@@ -14,7 +13,7 @@ import { type Column, type ListOptions, renderList } from '../../output/list.ts'
 import { compareNatural } from '../../output/natural.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
-import { forEachName } from '../each.ts';
+import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { readData } from './read-data.ts';
 import { type UpdateFlags, update } from './update.ts';
@@ -69,8 +68,7 @@ async function list(
   kind: ReferenceKind,
   flags: ListOptions & { readonly filter: readonly string[] },
 ): Promise<void> {
-  const query = { filters: filtersParameter(flags.filter) };
-  const found = await context.client().get<DataJson[]>(`/${kind}s`, query);
+  const found = await context.client().list<DataJson>(`/${kind}s`, flags.filter);
   const sorted = found.sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name));
   context.print(renderList(sorted, columns(kind, context.nowMs()), ({ ID }) => ID, flags));
 }
@@ -100,7 +98,7 @@ function createCommand(context: Context, kind: ReferenceKind): Command {
     .description(`Create a ${kind} from a file or STDIN`)
     .argument(`<${kind}>`)
     .argument(isSecret ? '[file|-]' : '<file|->')
-    .option('-l, --label <list>', `${isSecret ? 'Secret' : 'Config'} labels`, collect, [])
+    .listOption('-l, --label <list>', `${isSecret ? 'Secret' : 'Config'} labels`)
     .option('--template-driver <string>', 'Template driver');
   if (isSecret) command.option('-d, --driver <string>', 'Secret driver');
   return command
@@ -123,7 +121,7 @@ function commandOf(context: Context, kind: ReferenceKind): Command {
     .alias('list')
     .description(`List ${kind}s`)
     .option('-q, --quiet', 'Only display IDs')
-    .option('-f, --filter <filter>', 'Filter output (id, label, name)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (id, label, name)')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples(`shoal ${kind} ls --filter label=tier=back`)
     .action((flags) => list(context, kind, flags));
@@ -161,10 +159,7 @@ function commandOf(context: Context, kind: ReferenceKind): Command {
     .argument(`<${kind}...>`)
     .examples(`shoal ${kind} rm ${kind}1`)
     .action((names: string[]) =>
-      forEachName(names, async (name) => {
-        await context.client().delete(path`/${`${kind}s`}/${name}`);
-        context.print(`${name}\n`);
-      }),
+      changeEach(context, names, (name) => context.client().delete(path`/${`${kind}s`}/${name}`)),
     );
   return group;
 }

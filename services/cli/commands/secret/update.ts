@@ -8,11 +8,11 @@ import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { ApiError, type Client, filtersParameter, path } from '../../client.ts';
+import { type Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
 import { type WaitFlags, waitFor } from '../../wait/wait.ts';
-import { sendService, showWarnings, targetOf } from '../service/change.ts';
+import { sendService, targetOf } from '../service/change.ts';
 import { readData } from './read-data.ts';
 import { type DataReference, dataReferences, withDataIds } from './references.ts';
 
@@ -30,9 +30,9 @@ async function findSpec(
   try {
     return (await client.get<DataJson>(path`/${`${kind}s`}/${name}`)).Spec;
   } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    const filters = filtersParameter([`label=${settings.versionOf.name}=${name}`]);
-    const versions = await client.get<DataJson[]>(`/${kind}s`, { filters });
+    if (!hasStatus(error, 404)) throw error;
+    const filter = `label=${settings.versionOf.name}=${name}`;
+    const versions = await client.list<DataJson>(`/${kind}s`, [filter]);
     const numberOf = ({ Spec }: DataJson): number => versionNumber(Spec.Name);
     const newest = versions.sort((a, b) => numberOf(a) - numberOf(b)).at(-1);
     if (newest === undefined) throw error;
@@ -105,7 +105,7 @@ async function updateServices(
       const service = await client.get<ServiceJson>(path`/services/${ID}`);
       const query = { registryAuthFrom: 'spec' };
       const body = change(service.Spec);
-      showWarnings(context, await sendService(client, service, body, query));
+      await sendService(context, service, body, query);
       waiting.shift();
       context.print(`${Spec.Name}\n`);
       await waitFor(context, [targetOf(service, body)], flags);

@@ -9,13 +9,13 @@ import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { isSameService } from '#services/service-spec/compare';
 import { envEntry, envFileWarnings, parseEnvFile } from '../../../parse/env-file.ts';
-import { type Client, filtersParameter, path } from '../../client.ts';
+import { type Client, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { Exit } from '../../exit.ts';
 import { checkJob, isJob } from '../../output/convergence.ts';
 import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
-import { forEachName } from '../each.ts';
+import { changeEach, forEachName } from '../each.ts';
 import { withNetworkIds } from '../network/service-networks.ts';
 import { readServiceFlags, type ServiceFlags } from './flags.ts';
 import { missingRemovals } from './lists.ts';
@@ -44,14 +44,13 @@ export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
 
 /** Fills in the values that `--env NAME` and `--env-file` take from the user's machine. */
 async function withEnvironment(context: Context, flags: ServiceFlags): Promise<ServiceFlags> {
-  const lookup = (name: string): string | undefined => context.variable(name);
   const env: string[] = [];
   for (const file of flags.envFile ?? []) {
     const text = await readTextFile(file);
-    env.push(...parseEnvFile(text, file, lookup));
+    env.push(...parseEnvFile(text, file, context.variable));
     for (const warning of envFileWarnings(text, file)) context.note(`${warning}\n`);
   }
-  env.push(...flags.lists.env.map((text) => envEntry(text, lookup)));
+  env.push(...flags.lists.env.map((text) => envEntry(text, context.variable)));
   return { ...flags, lists: { ...flags.lists, env } };
 }
 
@@ -103,23 +102,24 @@ export function withAllAddresses(before: ServiceSpecJson, after: ServiceSpecJson
 }
 
 export async function sendService(
-  client: Client,
+  context: Context,
   service: ServiceJson,
   body: ServiceSpecJson,
   query: Record<string, string> = {},
-): Promise<Warnings> {
+): Promise<void> {
   refuseIgnoredReplicas(service, body);
   const version = String(service.Version.Index);
-  return client.post<Warnings>(path`/services/${service.ID}/update`, {
+  const answer = await context.client().post<Warnings>(path`/services/${service.ID}/update`, {
     query: { version, ...query },
     body: withAllAddresses(service.Spec, body),
   });
+  showWarnings(context, answer);
 }
 
 export async function rollback(context: Context, name: string, flags: WaitFlags): Promise<void> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
-  showWarnings(context, await sendService(client, service, service.Spec, { rollback: 'previous' }));
+  await sendService(context, service, service.Spec, { rollback: 'previous' });
   context.print(`${name}\n`);
   await waitFor(context, [{ id: service.ID, name, isRollback: true }], flags);
 }
@@ -136,7 +136,7 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const mayPin = flags.image !== undefined && flags.resolveImage !== false;
   const body = mayPin ? await pinImage(context, spec) : spec;
   const query = { registryAuthFrom: 'spec' };
-  showWarnings(context, await sendService(client, service, body, query));
+  await sendService(context, service, body, query);
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
 }
@@ -146,8 +146,8 @@ async function isUnderWay(client: Client, service: ServiceJson): Promise<boolean
   const { LastExecution = zeroTimeText, Schedule } = service.JobStatus ?? {};
   if (LastExecution === zeroTimeText) return false;
   if (Schedule !== undefined) return Schedule.FinishedAt === undefined;
-  const filters = filtersParameter([`service=${service.ID}`, '_up-to-date=true']);
-  return !checkJob(service, await client.get<TaskJson[]>('/tasks', { filters })).isOver;
+  const filters = [`service=${service.ID}`, '_up-to-date=true'];
+  return !checkJob(service, await client.list<TaskJson>('/tasks', filters)).isOver;
 }
 
 async function runNow(context: Context, name: string, flags: WaitFlags): Promise<void> {
@@ -164,7 +164,7 @@ async function runNow(context: Context, name: string, flags: WaitFlags): Promise
   const ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1;
   const body = { ...service.Spec, TaskTemplate: { ...TaskTemplate, ForceUpdate } };
   const query = { registryAuthFrom: 'spec' };
-  showWarnings(context, await sendService(client, service, body, query));
+  await sendService(context, service, body, query);
   context.print(`${name}\n`);
   await waitFor(context, [{ id: service.ID, name, startsRun: true }], flags);
 }
@@ -202,7 +202,7 @@ async function scale(context: Context, texts: readonly string[], flags: WaitFlag
       throw new Error(`${name}: scale can only be used with replicated or replicated-job mode`);
     }
     const body = { ...service.Spec, Mode: withReplicas(Mode, replicas) };
-    showWarnings(context, await sendService(client, service, body));
+    await sendService(context, service, body);
     context.print(`${name} scaled to ${replicas}\n`);
     targets.push(targetOf(service, body));
   });
@@ -280,9 +280,6 @@ export function addChangeCommands(service: ShoalCommand, context: Context): void
     .argument('<service...>')
     .examples('shoal service rm web')
     .action((names: string[]) =>
-      forEachName(names, async (name) => {
-        await context.client().delete(path`/services/${name}`);
-        context.print(`${name}\n`);
-      }),
+      changeEach(context, names, (name) => context.client().delete(path`/services/${name}`)),
     );
 }

@@ -2,9 +2,10 @@
 
 import { visible } from '#lib/text/visible';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { ApiError, type Client, path } from '../../client.ts';
+import { type Client, hasStatus, path } from '../../client.ts';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { shortId } from '../../output/human.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 
 interface ServiceLogFlags extends LogFlags {
@@ -15,19 +16,8 @@ interface ServiceLogFlags extends LogFlags {
   readonly trunc?: boolean;
 }
 
-const shortIdChars = 12;
 /** Begins the names of the details that tell which task wrote a line. */
 const idPrefix = 'com.docker.swarm.';
-
-/** The object, or undefined if the swarm does not have it. */
-async function find<T>(client: Client, url: string): Promise<T | undefined> {
-  try {
-    return await client.get<T>(url);
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
-    throw error;
-  }
-}
 
 /** Names the tasks that lines come from, such as `web.1.xo6zhqfyfg4s@node1`. */
 class TaskNames {
@@ -55,16 +45,16 @@ class TaskNames {
     const { resolve, taskIds, trunc } = this.#flags;
     const isResolved = resolve !== false;
     const [task, service, node] = await Promise.all([
-      find<TaskJson>(this.#client, path`/tasks/${taskId}`),
-      isResolved ? find<ServiceJson>(this.#client, path`/services/${serviceId}`) : undefined,
-      isResolved ? find<NodeJson>(this.#client, path`/nodes/${nodeId}`) : undefined,
+      this.#client.find<TaskJson>(path`/tasks/${taskId}`),
+      isResolved ? this.#client.find<ServiceJson>(path`/services/${serviceId}`) : undefined,
+      isResolved ? this.#client.find<NodeJson>(path`/nodes/${nodeId}`) : undefined,
     ]);
     // Lines from the archive bring the names of objects that no longer exist.
     const archivedName = (kind: string): string =>
       visible((isResolved && ids.get(`${idPrefix}${kind}.name`)) || idOf(kind));
     const number = task?.Slot ?? Number(ids.get(`${idPrefix}task.slot`) ?? 0);
     const slot = `${service?.Spec.Name ?? archivedName('service')}.${number}`;
-    const shown = trunc === false ? taskId : taskId.slice(0, shortIdChars);
+    const shown = shortId(taskId, trunc === false);
     const name = taskIds === false ? slot : `${slot}.${shown}`;
     // Aligns the lines of a service with ten replicas or more.
     const widthMax = String(service?.Spec.Mode?.Replicated?.Replicas ?? 0).length;
@@ -83,9 +73,9 @@ function partsOf(line: Buffer, hasTime: boolean): readonly [string, string, Buff
 
 async function logs(context: Context, wanted: string, flags: ServiceLogFlags): Promise<void> {
   const client = context.client();
-  const service = await find<ServiceJson>(client, path`/services/${wanted}`);
+  const service = await client.find<ServiceJson>(path`/services/${wanted}`);
   const task =
-    service === undefined ? await find<TaskJson>(client, path`/tasks/${wanted}`) : undefined;
+    service === undefined ? await client.find<TaskJson>(path`/tasks/${wanted}`) : undefined;
   // Managers still know the tasks of a service that was removed a moment ago.
   const url =
     task === undefined
@@ -96,7 +86,7 @@ async function logs(context: Context, wanted: string, flags: ServiceLogFlags): P
   try {
     await print(context, url, query, flags);
   } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 404) throw error;
+    if (!hasStatus(error, 404)) throw error;
     throw new Error(`no such task or service: ${wanted}`);
   }
 }

@@ -3,7 +3,7 @@
 import { neededBy } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
-import { ApiError, type Client } from '../../client.ts';
+import { type Client, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 
 /** Undefined if the daemon or its leader is a Docker Engine or an older Shoal. */
@@ -11,7 +11,7 @@ export async function readPolicy(client: Client): Promise<readonly Permission[] 
   try {
     return (await client.get<{ Allowed: Permission[] }>('/shoal/v1/policy')).Allowed;
   } catch (error) {
-    if (error instanceof ApiError && [404, 501].includes(error.status)) return undefined;
+    if (hasStatus(error, 404, 501)) return undefined;
     throw error;
   }
 }

@@ -3,7 +3,7 @@
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { type Client, filtersParameter } from '../../client.ts';
+import type { Client } from '../../client.ts';
 import { dataReferences, withDataIds } from '../secret/references.ts';
 
 /** Returns the ids of the objects with these names. Throws for an unknown name. */
@@ -14,8 +14,8 @@ async function findIds(
 ): Promise<ReadonlyMap<string, string>> {
   if (names.length === 0) return new Map();
   // The filter matches longer names, too.
-  const filters = filtersParameter(names.map((name) => `name=${name}`));
-  const found = await client.get<DataJson[]>(`/${kind}s`, { filters });
+  const filters = names.map((name) => `name=${name}`);
+  const found = await client.list<DataJson>(`/${kind}s`, filters);
   const ids = new Map(found.map(({ ID, Spec }) => [Spec.Name, ID]));
   const unknown = names.find((name) => !ids.has(name));
   if (unknown !== undefined) throw new Error(`${kind} not found: ${unknown}`);

@@ -3,7 +3,6 @@
 import type { Command } from 'commander';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { type Client, filtersParameter, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isJob } from '../../output/convergence.ts';
@@ -15,7 +14,7 @@ import { renderService } from '../../output/pretty-service.ts';
 import { nextRunText } from '../../output/progress.ts';
 import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { findTasks, imageOf, printFound, type TaskFlags } from '../tasks.ts';
+import { imageOf, printFound, type TaskFlags } from '../tasks.ts';
 import { addChangeCommands } from './change.ts';
 import { addExplainCommand } from './history/explain.ts';
 import { addHistoryCommand } from './history/history.ts';
@@ -85,7 +84,8 @@ async function ps(context: Context, names: readonly string[], flags: TaskFlags):
   const tasks: TaskJson[] = [];
   const finding = forEachName(names, async (name) => {
     const service = await client.get<ServiceJson>(path`/services/${name}`);
-    const found = await findTasks(client, [`service=${service.ID}`, ...(flags.filter ?? [])]);
+    const filters = [`service=${service.ID}`, ...(flags.filter ?? [])];
+    const found = await client.list<TaskJson>('/tasks', filters);
     tasks.push(...found);
     const problem = service.AutoscaleStatus?.Problem;
     if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
@@ -112,7 +112,7 @@ export function serviceCommand(context: Context): Command {
     .command('ls')
     .description('List services')
     .option('-q, --quiet', 'Only display IDs')
-    .option('-f, --filter <filter>', 'Filter output (id, label, mode, name)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (id, label, mode, name)')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal service ls --filter mode=global')
     .action((flags) => list(context, flags));
@@ -123,7 +123,7 @@ export function serviceCommand(context: Context): Command {
     .option('--no-trunc', 'Do not truncate output')
     .option('--no-resolve', 'Do not map IDs to names')
     .option('-q, --quiet', 'Only display task IDs')
-    .option('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal service ps --no-trunc --filter desired-state=running web')
     .action((names: string[], flags: TaskFlags) => ps(context, names, flags));

@@ -1,11 +1,11 @@
 /** Applies flags to a service spec. Pure, so tests need no daemon. */
 
+import { definedFields } from '#lib/objects';
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes, parseCpus, parseInteger, parsePairs, parseRatio } from '#lib/text/units';
 import { settings, settingsOn, topicOf } from '#proto/model/settings/table';
 import type {
   ContainerSpecJson,
-  ResourcesJson,
   ServiceSpecJson,
   UpdateConfigJson,
 } from '#services/api-types/specs';
@@ -18,69 +18,43 @@ import { applyHostAccess } from './host-access.ts';
 import { applyLists } from './lists.ts';
 import { modeAfter } from './mode.ts';
 
-function given<T>(text: T | undefined, apply: (value: T) => void): void {
-  if (text !== undefined) apply(text);
+/** Parses the value of a flag, if the flag is given. */
+function parsed<T>(text: string | undefined, parse: (text: string) => T): T | undefined {
+  return text === undefined ? undefined : parse(text);
+}
+
+function integer(text: string | undefined, name: string, min = 0): number | undefined {
+  return parsed(text, (given) => parseInteger(given, name, min));
 }
 
 function applyContainer(container: ContainerSpecJson, flags: ServiceFlags): void {
-  given(flags.image, (image) => {
-    container.Image = image;
+  const changes: Partial<ContainerSpecJson> = definedFields({
+    Image: flags.image,
+    Args: parsed(flags.args, splitCommand),
+    Command: parsed(flags.entrypoint, splitCommand),
+    Dir: flags.workdir,
+    User: flags.user,
+    Hostname: flags.hostname,
+    TTY: flags.tty,
+    ReadOnly: flags.readOnly,
+    Init: flags.init,
+    StopSignal: flags.stopSignal,
+    StopGracePeriod: parsed(flags.stopGracePeriod, parseDuration),
+    OomScoreAdj: integer(flags.oomScoreAdj, 'oom score', -1000),
   });
-  given(flags.args, (args) => {
-    container.Args = splitCommand(args);
-  });
-  given(flags.entrypoint, (text) => {
-    container.Command = splitCommand(text);
-  });
-  given(flags.workdir, (path) => {
-    container.Dir = path;
-  });
-  given(flags.user, (user) => {
-    container.User = user;
-  });
-  given(flags.hostname, (name) => {
-    container.Hostname = name;
-  });
-  given(flags.tty, (tty) => {
-    container.TTY = tty;
-  });
-  given(flags.readOnly, (readOnly) => {
-    container.ReadOnly = readOnly;
-  });
-  given(flags.init, (init) => {
-    container.Init = init;
-  });
-  given(flags.stopSignal, (signal) => {
-    container.StopSignal = signal;
-  });
-  given(flags.stopGracePeriod, (text) => {
-    container.StopGracePeriod = parseDuration(text);
-  });
-  given(flags.oomScoreAdj, (text) => {
-    container.OomScoreAdj = parseInteger(text, 'oom score', -1000);
-  });
+  Object.assign(container, changes);
   applyHealth(container, flags);
   applyCapabilities(container, flags);
 }
 
 function applyHealth(container: ContainerSpecJson, flags: ServiceFlags): void {
-  const health: Record<string, unknown> = {};
-  given(flags.healthCmd, (command) => {
-    health.Test = command === '' ? [] : ['CMD-SHELL', command];
-  });
-  const durations = [
-    ['Interval', flags.healthInterval],
-    ['Timeout', flags.healthTimeout],
-    ['StartPeriod', flags.healthStartPeriod],
-    ['StartInterval', flags.healthStartInterval],
-  ] as const;
-  for (const [key, text] of durations) {
-    given(text, (duration) => {
-      health[key] = parseDuration(duration);
-    });
-  }
-  given(flags.healthRetries, (text) => {
-    health.Retries = parseInteger(text, 'number of retries');
+  const health = definedFields({
+    Test: parsed(flags.healthCmd, (command) => (command === '' ? [] : ['CMD-SHELL', command])),
+    Interval: parsed(flags.healthInterval, parseDuration),
+    Timeout: parsed(flags.healthTimeout, parseDuration),
+    StartPeriod: parsed(flags.healthStartPeriod, parseDuration),
+    StartInterval: parsed(flags.healthStartInterval, parseDuration),
+    Retries: integer(flags.healthRetries, 'number of retries'),
   });
   const isGiven = Object.keys(health).length > 0;
   if (flags.healthcheck === false) {
@@ -95,22 +69,14 @@ function applyHealth(container: ContainerSpecJson, flags: ServiceFlags): void {
 }
 
 function applyResources(spec: ServiceSpecJson, flags: ServiceFlags): void {
-  const limits: ResourcesJson = {};
-  const reservations: ResourcesJson = {};
-  given(flags.limitCpu, (text) => {
-    limits.NanoCPUs = parseCpus(text);
+  const limits = definedFields({
+    NanoCPUs: parsed(flags.limitCpu, parseCpus),
+    MemoryBytes: parsed(flags.limitMemory, parseBytes),
+    Pids: integer(flags.limitPids, 'number of processes'),
   });
-  given(flags.limitMemory, (text) => {
-    limits.MemoryBytes = parseBytes(text);
-  });
-  given(flags.limitPids, (text) => {
-    limits.Pids = parseInteger(text, 'number of processes');
-  });
-  given(flags.reserveCpu, (text) => {
-    reservations.NanoCPUs = parseCpus(text);
-  });
-  given(flags.reserveMemory, (text) => {
-    reservations.MemoryBytes = parseBytes(text);
+  const reservations = definedFields({
+    NanoCPUs: parsed(flags.reserveCpu, parseCpus),
+    MemoryBytes: parsed(flags.reserveMemory, parseBytes),
   });
   const template = spec.TaskTemplate;
   if (Object.keys(limits).length > 0) {
@@ -128,43 +94,26 @@ function applyResources(spec: ServiceSpecJson, flags: ServiceFlags): void {
 function applySwap(template: ServiceSpecJson['TaskTemplate'], flags: ServiceFlags): void {
   const hasLimit = (template.Resources?.Limits?.MemoryBytes ?? 0) > 0;
   if (flags.limitMemory !== undefined && !hasLimit) delete template.Resources?.SwapBytes;
-  given(flags.memorySwap, (text) => {
+  if (flags.memorySwap !== undefined) {
     if (!hasLimit) throw new Error('--memory-swap needs a memory limit: add --limit-memory');
-    const SwapBytes = text === '-1' ? -1 : parseBytes(text);
+    const SwapBytes = flags.memorySwap === '-1' ? -1 : parseBytes(flags.memorySwap);
     template.Resources = { ...template.Resources, SwapBytes };
-  });
-  given(flags.memorySwappiness, (text) => {
-    const MemorySwappiness = parseInteger(text, 'swappiness', -1);
-    if (MemorySwappiness === -1) delete template.Resources?.MemorySwappiness;
-    else template.Resources = { ...template.Resources, MemorySwappiness };
-  });
+  }
+  const MemorySwappiness = integer(flags.memorySwappiness, 'swappiness', -1);
+  if (MemorySwappiness === undefined) return;
+  if (MemorySwappiness === -1) delete template.Resources?.MemorySwappiness;
+  else template.Resources = { ...template.Resources, MemorySwappiness };
 }
 
 function applyRestart(spec: ServiceSpecJson, flags: ServiceFlags): void {
-  const policy: NonNullable<ServiceSpecJson['TaskTemplate']['RestartPolicy']> = {};
-  given(flags.restartCondition, (condition) => {
-    policy.Condition = condition;
-  });
-  given(flags.restartDelay, (text) => {
-    policy.Delay = parseDuration(text);
-  });
-  given(flags.restartMaxAttempts, (text) => {
-    policy.MaxAttempts = parseInteger(text, 'number of attempts');
-  });
-  given(flags.restartWindow, (text) => {
-    policy.Window = parseDuration(text);
+  const policy = definedFields({
+    Condition: flags.restartCondition,
+    Delay: parsed(flags.restartDelay, parseDuration),
+    MaxAttempts: integer(flags.restartMaxAttempts, 'number of attempts'),
+    Window: parsed(flags.restartWindow, parseDuration),
   });
   if (Object.keys(policy).length === 0) return;
   spec.TaskTemplate.RestartPolicy = { ...spec.TaskTemplate.RestartPolicy, ...policy };
-}
-
-interface RolloutFlags {
-  readonly parallelism: string | undefined;
-  readonly delay: string | undefined;
-  readonly monitor: string | undefined;
-  readonly action: string | undefined;
-  readonly ratio: string | undefined;
-  readonly order: string | undefined;
 }
 
 /** The docker client sends these values as soon as one of the flags is given. */
@@ -176,53 +125,26 @@ const rolloutDefaults: UpdateConfigJson = {
   Order: 'stop-first',
 };
 
-function rolloutOf(flags: RolloutFlags, before: UpdateConfigJson | undefined) {
-  const config: UpdateConfigJson = {};
-  given(flags.parallelism, (text) => {
-    config.Parallelism = parseInteger(text, 'parallelism');
-  });
-  given(flags.delay, (text) => {
-    config.Delay = parseDuration(text);
-  });
-  given(flags.monitor, (text) => {
-    config.Monitor = parseDuration(text);
-  });
-  given(flags.action, (action) => {
-    config.FailureAction = action;
-  });
-  given(flags.ratio, (text) => {
-    config.MaxFailureRatio = parseRatio(text);
-  });
-  given(flags.order, (order) => {
-    config.Order = order;
+function rolloutOf(
+  kind: 'update' | 'rollback',
+  flags: ServiceFlags,
+  before: UpdateConfigJson | undefined,
+): UpdateConfigJson | undefined {
+  const config = definedFields({
+    Parallelism: integer(flags[`${kind}Parallelism`], 'parallelism'),
+    Delay: parsed(flags[`${kind}Delay`], parseDuration),
+    Monitor: parsed(flags[`${kind}Monitor`], parseDuration),
+    FailureAction: flags[`${kind}FailureAction`],
+    MaxFailureRatio: parsed(flags[`${kind}MaxFailureRatio`], parseRatio),
+    Order: flags[`${kind}Order`],
   });
   if (Object.keys(config).length === 0) return before;
   return { ...(before ?? rolloutDefaults), ...config };
 }
 
 function applyRollouts(spec: ServiceSpecJson, flags: ServiceFlags): void {
-  const update = rolloutOf(
-    {
-      parallelism: flags.updateParallelism,
-      delay: flags.updateDelay,
-      monitor: flags.updateMonitor,
-      action: flags.updateFailureAction,
-      ratio: flags.updateMaxFailureRatio,
-      order: flags.updateOrder,
-    },
-    spec.UpdateConfig,
-  );
-  const rollback = rolloutOf(
-    {
-      parallelism: flags.rollbackParallelism,
-      delay: flags.rollbackDelay,
-      monitor: flags.rollbackMonitor,
-      action: flags.rollbackFailureAction,
-      ratio: flags.rollbackMaxFailureRatio,
-      order: flags.rollbackOrder,
-    },
-    spec.RollbackConfig,
-  );
+  const update = rolloutOf('update', flags, spec.UpdateConfig);
+  const rollback = rolloutOf('rollback', flags, spec.RollbackConfig);
   if (isJob({ Spec: spec }) && (update ?? rollback) !== undefined) {
     throw new Error('update and rollback configuration is not supported for jobs');
   }
@@ -233,10 +155,9 @@ function applyRollouts(spec: ServiceSpecJson, flags: ServiceFlags): void {
 function applyMode(spec: ServiceSpecJson, flags: ServiceFlags): void {
   const mode = modeAfter(spec.Mode, flags);
   if (mode !== undefined) spec.Mode = mode;
-  given(flags.replicasMaxPerNode, (text) => {
-    const MaxReplicas = parseInteger(text, 'number of replicas per node');
-    spec.TaskTemplate.Placement = { ...spec.TaskTemplate.Placement, MaxReplicas };
-  });
+  const MaxReplicas = integer(flags.replicasMaxPerNode, 'number of replicas per node');
+  if (MaxReplicas === undefined) return;
+  spec.TaskTemplate.Placement = { ...spec.TaskTemplate.Placement, MaxReplicas };
 }
 
 function applyLogging(spec: ServiceSpecJson, flags: ServiceFlags): void {
@@ -277,18 +198,16 @@ function applySettings(spec: ServiceSpecJson, flags: ServiceFlags): void {
 /** Returns a copy of `before` with the flags applied. Throws for invalid values. */
 export function applyServiceFlags(before: ServiceSpecJson, flags: ServiceFlags): ServiceSpecJson {
   const spec = structuredClone(before);
-  given(flags.name, (name) => {
-    spec.Name = name;
-  });
+  if (flags.name !== undefined) spec.Name = flags.name;
   applyMode(spec, flags);
   applyContainer(spec.TaskTemplate.ContainerSpec, flags);
   applyResources(spec, flags);
   applyRestart(spec, flags);
   applyRollouts(spec, flags);
   applyLogging(spec, flags);
-  given(flags.endpointMode, (Mode) => {
-    spec.EndpointSpec = { ...spec.EndpointSpec, Mode };
-  });
+  if (flags.endpointMode !== undefined) {
+    spec.EndpointSpec = { ...spec.EndpointSpec, Mode: flags.endpointMode };
+  }
   applyLists(spec, flags);
   applyHostAccess(spec.TaskTemplate.ContainerSpec, flags);
   applySettings(spec, flags);

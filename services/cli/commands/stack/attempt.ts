@@ -1,9 +1,10 @@
 /** Adds to an error which step failed, in the words of the docker client. */
+import { messageOf } from '#lib/errors';
+
 export async function attempt<T>(what: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`failed to ${what}: ${why}`, { cause });
+    throw new Error(`failed to ${what}: ${messageOf(cause)}`, { cause });
   }
 }

@@ -2,12 +2,14 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { explain } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { decodeText } from '#lib/text/text-file';
 import { addDotEnv, parseDotEnv } from '#services/compose/document/dot-env';
 import { type Findings, noFindings, warningsOf } from '#services/compose/document/findings';
 import { type ComposeFile, type Loaded, loadCompose } from '#services/compose/load';
+import type { Lookup } from '#services/parse/env-file';
 import type { Context } from '../../context.ts';
 
 export interface ComposeFlags {
@@ -16,14 +18,6 @@ export interface ComposeFlags {
   readonly profile: readonly string[];
   /** Variables for the files; the user's environment wins. */
   readonly envFile: readonly string[];
-}
-
-type Lookup = (name: string) => string | undefined;
-
-async function readInput(context: Context): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of context.input()) chunks.push(Buffer.from(chunk));
-  return decodeText(Buffer.concat(chunks), 'STDIN');
 }
 
 async function variablesOf(
@@ -54,9 +48,8 @@ async function dotEnvWarnings(path: string, missing: ReadonlySet<string>): Promi
 async function readFiles(context: Context, paths: readonly string[]): Promise<ComposeFile[]> {
   const files: ComposeFile[] = [];
   for (const path of paths) {
-    const isInput = path === '-';
-    const text = isInput ? await readInput(context) : await readTextFile(path);
-    files.push({ name: isInput ? 'STDIN' : path, text });
+    if (path !== '-') files.push({ name: path, text: await readTextFile(path) });
+    else files.push({ name: 'STDIN', text: decodeText(await buffer(context.input()), 'STDIN') });
   }
   return files;
 }

@@ -2,15 +2,16 @@
  * Secrets and configs of a stack. Other data in the file replaces the object under the same name, as
  * with `shoal config update`, unless it belongs to another stack.
  */
+import { stackLabel } from '#proto/model/access/roles';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
 import { changeText, valueChanges } from '#services/service-spec/changes';
 import type { ReferenceKind } from '../../../parse/reference.ts';
-import { ApiError, filtersParameter, path } from '../../client.ts';
+import { ApiError, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
 import { attempt } from './attempt.ts';
-import { otherStackOf, stackLabel } from './objects.ts';
+import { otherStackOf } from './objects.ts';
 
 /** What the daemon answers to other data. */
 const otherData = 'only updates to Labels are allowed';
@@ -89,8 +90,7 @@ export async function deployData(
   showsChanges: boolean,
 ): Promise<void> {
   const client = context.client();
-  const query = { filters: filtersParameter([`name=${spec.Name}`]) };
-  const found = await client.get<DataJson[]>(`/${kind}s`, query);
+  const found = await client.list<DataJson>(`/${kind}s`, [`name=${spec.Name}`]);
   const stored = found.find(({ Spec }) => Spec.Name === spec.Name);
   const object = `${kind} ${spec.Name}`;
   if (stored === undefined) {

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import { ApiError, type CallOptions, Client, path } from '../../client.ts';
+import { type CallOptions, Client, hasStatus, path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 
 const coveredPaths = /^\/(services|networks|secrets|configs)(\/|$)/;
@@ -29,7 +29,7 @@ export class DryRunClient extends Client {
       const { ID } = await real.post<{ ID: string }>('/shoal/v1/dry-runs');
       return new DryRunClient(real, ID);
     } catch (error) {
-      if (error instanceof ApiError && [403, 404].includes(error.status)) return undefined;
+      if (hasStatus(error, 403, 404)) return undefined;
       throw error;
     }
   }

@@ -1,6 +1,5 @@
 /** Says why a service of a stack does not run: which task, where, and what to do. */
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
-import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 
 /** The first pattern that fits the error of a task gives the advice. */
@@ -31,8 +30,7 @@ function isFailure({ Status: { State, Err = '' } }: TaskJson): boolean {
 /** Returns sentences about the newest failure of a service, or an empty text. */
 export async function explainFailure(context: Context, name: string, id: string): Promise<string> {
   const client = context.client();
-  const filters = filtersParameter([`service=${id}`]);
-  const tasks = (await client.get<TaskJson[]>('/tasks', { filters })).filter(isFailure);
+  const tasks = (await client.list<TaskJson>('/tasks', [`service=${id}`])).filter(isFailure);
   const newest = tasks.reduce<TaskJson | undefined>(
     (last, task) => (last === undefined || task.CreatedAt > last.CreatedAt ? task : last),
     undefined,

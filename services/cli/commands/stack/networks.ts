@@ -4,7 +4,6 @@ import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
-import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { networkIdOrName } from '../network/service-networks.ts';
 import { attempt } from './attempt.ts';
@@ -22,8 +21,7 @@ function differences(network: NetworkJson, spec: NetworkSpecJson): string[] {
 }
 
 export async function findNetworks(context: Context): Promise<Map<string, NetworkJson>> {
-  const query = { filters: filtersParameter(['scope=swarm']) };
-  const networks = await context.client().get<NetworkJson[]>('/networks', query);
+  const networks = await context.client().list<NetworkJson>('/networks', ['scope=swarm']);
   return new Map(networks.map((network) => [network.Name, network]));
 }
 

@@ -1,10 +1,10 @@
 /** The objects of a stack: services, networks, secrets and configs with the label of its name. */
 
+import { stackLabel } from '#proto/model/access/roles';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
-import { type Client, filtersParameter } from '../../client.ts';
-
-export const stackLabel = 'com.docker.stack.namespace';
+import type { Client } from '../../client.ts';
+import { compareNatural } from '../../output/natural.ts';
 
 export interface StackObjects {
   readonly services: readonly ServiceJson[];
@@ -33,12 +33,31 @@ export function checkStackName(stack: string): void {
 }
 
 export async function findStack(client: Client, stack: string): Promise<StackObjects> {
-  const query = { filters: filtersParameter([stackFilter(stack)]) };
+  const filters = [stackFilter(stack)];
   const [services, networks, secrets, configs] = await Promise.all([
-    client.get<ServiceJson[]>('/services', query),
-    client.get<NetworkJson[]>('/networks', query),
-    client.get<DataJson[]>('/secrets', query),
-    client.get<DataJson[]>('/configs', query),
+    client.list<ServiceJson>('/services', filters),
+    client.list<NetworkJson>('/networks', filters),
+    client.list<DataJson>('/secrets', filters),
+    client.list<DataJson>('/configs', filters),
   ]);
   return { services, networks, secrets, configs };
+}
+
+export interface StackObject {
+  readonly kind: 'service' | 'secret' | 'config' | 'network';
+  readonly id: string;
+  readonly name: string;
+}
+
+/** Lists the objects by kind and name. Services come first, because they use the other objects. */
+export function inRemovalOrder(found: StackObjects): StackObject[] {
+  const withSpecs = (['service', 'secret', 'config'] as const).map((kind) =>
+    found[`${kind}s`].map(({ ID, Spec }): StackObject => ({ kind, id: ID, name: Spec.Name })),
+  );
+  const networks = found.networks.map(
+    ({ Id, Name }): StackObject => ({ kind: 'network', id: Id, name: Name }),
+  );
+  return [...withSpecs, networks].flatMap((list) =>
+    list.sort((a, b) => compareNatural(a.name, b.name)),
+  );
 }

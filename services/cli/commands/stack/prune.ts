@@ -1,48 +1,27 @@
 /** `stack deploy --prune`: removes objects of the stack that the files no longer contain. */
 
+import { messageOf } from '#lib/errors';
 import { settings } from '#proto/model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
-import { compareNatural } from '../../output/natural.ts';
 import { dataReferences } from '../secret/references.ts';
 import { attempt } from './attempt.ts';
-import type { StackObjects } from './objects.ts';
-
-export interface Leftover {
-  readonly kind: 'service' | 'network' | 'secret' | 'config';
-  readonly id: string;
-  readonly name: string;
-}
+import { inRemovalOrder, type StackObject, type StackObjects } from './objects.ts';
 
 /** Replaced versions of secrets and configs are left to the managers, who keep them for rollbacks. */
-export function leftoversOf(found: StackObjects, specs: StackSpecs): Leftover[] {
-  const without = (list: readonly Leftover[], own: readonly { readonly Name: string }[]) =>
-    list
-      .filter(({ name }) => !own.some(({ Name }) => Name === name))
-      .sort((a, b) => compareNatural(a.name, b.name));
-  const data = (kind: 'secret' | 'config', list: readonly DataJson[]): Leftover[] =>
-    list
-      .filter(({ Spec }) => Spec.Labels?.[settings.versionOf.name] === undefined)
-      .map(({ ID, Spec }) => ({ kind, id: ID, name: Spec.Name }));
-  const services = found.services.map(({ ID, Spec }) => ({ id: ID, name: Spec.Name }));
-  const networks = found.networks.map(({ Id, Name }) => ({ id: Id, name: Name }));
-  return [
-    ...without(
-      services.map((item) => ({ kind: 'service', ...item })),
-      specs.services,
-    ),
-    ...without(data('secret', found.secrets), specs.secrets),
-    ...without(data('config', found.configs), specs.configs),
-    ...without(
-      networks.map((item) => ({ kind: 'network', ...item })),
-      specs.networks,
-    ),
-  ];
+export function leftoversOf(found: StackObjects, specs: StackSpecs): StackObject[] {
+  const isCurrent = ({ Spec }: DataJson): boolean =>
+    Spec.Labels?.[settings.versionOf.name] === undefined;
+  const secrets = found.secrets.filter(isCurrent);
+  const configs = found.configs.filter(isCurrent);
+  return inRemovalOrder({ ...found, secrets, configs }).filter(
+    ({ kind, name }) => !specs[`${kind}s`].some(({ Name }) => Name === name),
+  );
 }
 
-export async function pruneServices(context: Context, all: readonly Leftover[]): Promise<void> {
+export async function pruneServices(context: Context, all: readonly StackObject[]): Promise<void> {
   for (const { id, name } of all.filter(({ kind }) => kind === 'service')) {
     context.print(`Removing service ${name}\n`);
     await attempt(`remove service ${name}`, () => context.client().delete(path`/services/${id}`));
@@ -65,7 +44,7 @@ export function idsUsedBy(services: readonly ServiceJson[]): ReadonlySet<string>
  */
 export async function pruneOthers(
   context: Context,
-  all: readonly Leftover[],
+  all: readonly StackObject[],
   kept: ReadonlySet<string>,
 ): Promise<void> {
   for (const { kind, id, name } of all.filter((item) => item.kind !== 'service')) {
@@ -77,8 +56,7 @@ export async function pruneOthers(
     try {
       await context.client().delete(path`/${`${kind}s`}/${id}`);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      context.note(`${kind} ${name} stays: ${reason}. Deploy again to remove it.\n`);
+      context.note(`${kind} ${name} stays: ${messageOf(error)}. Deploy again to remove it.\n`);
     }
   }
 }

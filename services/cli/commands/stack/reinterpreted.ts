@@ -7,7 +7,6 @@
 import type { ServiceJson } from '#services/api-types/cluster';
 import { noFindings, remark, warningsOf } from '#services/compose/document/findings';
 import type { Loaded } from '#services/compose/load';
-import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { stackFilter } from './objects.ts';
 
@@ -25,9 +24,9 @@ export async function warnOfReinterpreted(
   { interpreted }: Loaded,
 ): Promise<void> {
   if ([...interpreted.values()].every((lines) => lines.length === 0)) return;
-  const query = { filters: filtersParameter([stackFilter(stack)]) };
+  const services = await context.client().list<ServiceJson>('/services', [stackFilter(stack)]);
   const findings = noFindings();
-  for (const { Spec } of await context.client().get<ServiceJson[]>('/services', query)) {
+  for (const { Spec } of services) {
     const running = new Set(Spec.TaskTemplate.ContainerSpec?.Env);
     for (const { place, value } of interpreted.get(Spec.Name.slice(stack.length + 1)) ?? []) {
       if (running.has(`${place.key}=${value}`)) remark(findings, place, warningFor(Spec.Name));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { stackLabel } from '#proto/model/access/roles';
 import { type Answers, type Outcome, shoal } from '../../testing/shoal.ts';
-import { stackLabel } from './objects.ts';
 
 const service = (name: string, stack = 'shop') => ({
   ID: `id-${name}`,

@@ -1,20 +1,19 @@
 /** `shoal stack`: groups of services with the networks, secrets and configs that they use. */
 
 import type { Command } from 'commander';
-import type { ServiceJson } from '#services/api-types/cluster';
+import { stackLabel } from '#proto/model/access/roles';
+import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { renderProject } from '#services/compose/render';
-import { filtersParameter } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
 import { findServices, printServices } from '../service/service.ts';
-import { findTasks, printTasks, type TaskFlags } from '../tasks.ts';
+import { printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { deployStack } from './deploy.ts';
-import { checkStackName, stackFilter, stackLabel } from './objects.ts';
+import { checkStackName, stackFilter } from './objects.ts';
 import { removeStacks } from './remove.ts';
 import type { DeployFlags } from './service-deployer.ts';
 
@@ -26,8 +25,7 @@ const columns: readonly Column<StackRow>[] = [
 ];
 
 async function list(context: Context, flags: ListOptions): Promise<void> {
-  const filters = filtersParameter([`label=${stackLabel}`]);
-  const services = await context.client().get<ServiceJson[]>('/services', { filters });
+  const services = await context.client().list<ServiceJson>('/services', [`label=${stackLabel}`]);
   const counts = new Map<string, number>();
   for (const { Spec } of services) {
     const stack = Spec.Labels?.[stackLabel] ?? '';
@@ -40,7 +38,7 @@ async function list(context: Context, flags: ListOptions): Promise<void> {
 async function ps(context: Context, stack: string, flags: TaskFlags): Promise<void> {
   checkStackName(stack);
   const filters = [stackFilter(stack), ...(flags.filter ?? [])];
-  const tasks = await findTasks(context.client(), filters);
+  const tasks = await context.client().list<TaskJson>('/tasks', filters);
   if (tasks.length === 0) throw new Error(`nothing found in stack: ${stack}`);
   await printTasks(context, tasks, flags);
 }
@@ -71,7 +69,7 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .option('--no-trunc', 'Do not truncate output')
     .option('--no-resolve', 'Do not map IDs to names')
     .option('-q, --quiet', 'Only display task IDs')
-    .option('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (desired-state, id, name, node)')
     .option('--format <string>', format)
     .examples('shoal stack ps --filter desired-state=running shop')
     .action((name: string, flags: TaskFlags) => ps(context, name, flags));
@@ -80,7 +78,7 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
     .description('List the services in the stack')
     .argument('<stack>')
     .option('-q, --quiet', 'Only display IDs')
-    .option('-f, --filter <filter>', 'Filter output (id, label, mode, name)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (id, label, mode, name)')
     .option('--format <string>', format)
     .examples('shoal stack services shop')
     .action((name: string, flags: ListFlags) => services(context, name, flags));
@@ -90,14 +88,12 @@ function addListCommands(stack: ShoalCommand, context: Context): void {
 function addComposeCommand(stack: ShoalCommand, name: string): ShoalCommand {
   return stack
     .command(name)
-    .option(
+    .listOption(
       '-c, --compose-file <path>',
       'Path to a Compose file, or "-" for STDIN; later files change earlier ones',
-      collect,
-      [],
     )
-    .option('--env-file <path>', 'Read variables for the Compose files from a file', collect, [])
-    .option('--profile <name>', 'Include the services of a profile, or "*" for all', collect, []);
+    .listOption('--env-file <path>', 'Read variables for the Compose files from a file')
+    .listOption('--profile <name>', 'Include the services of a profile, or "*" for all');
 }
 
 function addComposeCommands(stack: ShoalCommand, context: Context): void {

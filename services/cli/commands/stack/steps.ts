@@ -10,9 +10,9 @@ import { deployData } from './data.ts';
 import { planVolumes } from './dry-run.ts';
 import { requireExternals } from './externals.ts';
 import { deployNetwork, type KnownNetworks, knownNetworks } from './networks.ts';
-import { findStack } from './objects.ts';
+import { findStack, type StackObject } from './objects.ts';
 import type { OwnImages } from './own-images.ts';
-import { type Leftover, leftoversOf, pruneServices } from './prune.ts';
+import { leftoversOf, pruneServices } from './prune.ts';
 import type { DeployFlags } from './service-deployer.ts';
 import { type Deployed, ServiceDeployer } from './service-deployer.ts';
 
@@ -31,7 +31,7 @@ export interface Applied {
   readonly services: readonly Deployed[];
   /** The services of the stack before the deployment. */
   readonly before: readonly ServiceJson[];
-  readonly leftovers: readonly Leftover[];
+  readonly leftovers: readonly StackObject[];
 }
 
 /** Returns the errors about networks, secrets and configs, by `KIND NAME`. */

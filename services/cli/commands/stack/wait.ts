@@ -4,7 +4,7 @@ import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { rolloutOf } from '../../output/convergence.ts';
 import { ServiceFailure, type Target, type WaitFlags, waitFor } from '../../wait/wait.ts';
-import { continuesRollback, sendService, showWarnings } from '../service/change.ts';
+import { continuesRollback, sendService } from '../service/change.ts';
 import { adviceFor, explainFailure } from './failure.ts';
 import type { Deployed } from './service-deployer.ts';
 
@@ -38,7 +38,7 @@ async function resume(context: Context, id: string): Promise<void> {
   const service = await client.get<ServiceJson>(path`/services/${id}`);
   context.print(`Resuming the update of service ${service.Spec.Name} (id: ${id})\n`);
   const query = { registryAuthFrom: 'spec' };
-  showWarnings(context, await sendService(client, service, service.Spec, query));
+  await sendService(context, service, service.Spec, query);
 }
 
 function targetOf(context: Context, deployed: Deployed): Target {

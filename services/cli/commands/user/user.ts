@@ -3,13 +3,13 @@
 import type { Command } from 'commander';
 import type { UserJson, UserSpecJson } from '#services/api-types/users';
 import { path } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { printInspected, printObject } from '../../output/inspect.ts';
+import { printObject } from '../../output/inspect.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { confirms } from '../confirm.ts';
-import { forEachName } from '../each.ts';
+import { changeEach } from '../each.ts';
+import { type InspectFlags, inspectNames } from '../inspect.ts';
 import type { IssueFlags, issue as issueNow } from './issue.ts';
 
 type List = readonly string[];
@@ -54,17 +54,6 @@ async function list(context: Context, flags: ListOptions): Promise<void> {
   ];
   const users = await context.client().get<UserJson[]>('/shoal/v1/users');
   context.print(renderList(users, columns, ({ Name }) => Name, flags));
-}
-
-async function inspect(context: Context, names: List, format: string | undefined): Promise<void> {
-  const users: unknown[] = [];
-  try {
-    await forEachName(names, async (name) => {
-      users.push(await context.client().get(userPath(name)));
-    });
-  } finally {
-    printInspected(context, users, format);
-  }
 }
 
 async function update(context: Context, name: string, flags: UpdateFlags): Promise<void> {
@@ -121,8 +110,8 @@ function addCertificateCommands(user: ShoalCommand, context: Context): void {
     .alias('create')
     .description('Add a user, with a certificate and a Docker context')
     .requiredOption('--role <string>', roleHelp)
-    .option('--stack <list>', 'Limit the role to a stack', collect, [])
-    .option('--share <list>', 'Allow the use of another object, as KIND:NAME', collect, [])
+    .listOption('--stack <list>', 'Limit the role to a stack')
+    .listOption('--share <list>', 'Allow the use of another object, as KIND:NAME')
     .examples(
       'shoal user add ana --role admin',
       'shoal user add ci --role operator --stack shop --share network:proxy -o ci.tar',
@@ -166,17 +155,19 @@ export function userCommand(context: Context): Command {
     .argument('<name...>')
     .option('-f, --format <string>', formatHelp)
     .examples('shoal user inspect ci')
-    .action((names: List, { format }) => inspect(context, names, format));
+    .action((names: List, flags: InspectFlags) =>
+      inspectNames(context, names, flags, (name) => context.client().get(userPath(name))),
+    );
   user
     .command('update')
     .description('Change the rights of a user')
     .argument('<name>')
     .option('--role <string>', roleHelp)
-    .option('--stack-add <list>', 'Add a stack to those that limit the role', collect, [])
-    .option('--stack-rm <list>', 'Remove a stack', collect, [])
+    .listOption('--stack-add <list>', 'Add a stack to those that limit the role')
+    .listOption('--stack-rm <list>', 'Remove a stack')
     .option('--all-stacks', 'Apply the role to the whole swarm')
-    .option('--share-add <list>', 'Allow the use of another object, as KIND:NAME', collect, [])
-    .option('--share-rm <list>', 'Remove a shared object', collect, [])
+    .listOption('--share-add <list>', 'Allow the use of another object, as KIND:NAME')
+    .listOption('--share-rm <list>', 'Remove a shared object')
     .examples('shoal user update ci --stack-add blog')
     .action((name: string, flags: UpdateFlags) => update(context, name, flags));
   user
@@ -186,10 +177,7 @@ export function userCommand(context: Context): Command {
     .argument('<name...>')
     .examples('shoal user rm ci')
     .action((names: List) =>
-      forEachName(names, async (name) => {
-        await context.client().delete(userPath(name));
-        context.print(`${name}\n`);
-      }),
+      changeEach(context, names, (name) => context.client().delete(userPath(name))),
     );
   user
     .command('whoami')

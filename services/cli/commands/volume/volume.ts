@@ -4,12 +4,11 @@ import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
 import type { VolumeJson } from '#services/api-types/node';
 import { filtersParameter, path } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
 import { confirms } from '../confirm.ts';
-import { forEachName } from '../each.ts';
+import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchives } from './archive.ts';
 import { type ListFlags, listVolumes } from './list.ts';
@@ -33,18 +32,6 @@ async function create(
   };
   const volume = await context.client().post<VolumeJson>('/volumes/create', { body });
   context.print(`${volume.Name}\n`);
-}
-
-async function remove(
-  context: Context,
-  names: readonly string[],
-  { force }: { readonly force?: boolean },
-): Promise<void> {
-  await forEachName(names, async (name) => {
-    const query = { force: force === true ? '1' : undefined };
-    await context.client().delete(path`/volumes/${name}`, query);
-    context.print(`${name}\n`);
-  });
 }
 
 interface PruneFlags {
@@ -75,8 +62,8 @@ export function volumeCommand(context: Context): Command {
     .description('Create a volume')
     .argument('[name]')
     .option('-d, --driver <string>', 'Volume driver (local)', 'local')
-    .option('-o, --opt <map>', 'Driver options (type, device, o)', collect, [])
-    .option('--label <list>', 'Set metadata on a volume', collect, [])
+    .listOption('-o, --opt <map>', 'Driver options (type, device, o)')
+    .listOption('--label <list>', 'Set metadata on a volume')
     .examples('shoal volume create --label team=web data')
     .action((name: string | undefined, flags: CreateFlags) => create(context, name, flags));
   volume
@@ -85,11 +72,9 @@ export function volumeCommand(context: Context): Command {
     .description('List volumes: on a manager the named ones of all nodes, else those of this node')
     .option('--local', 'Only list the volumes of this node')
     .option('-q, --quiet', 'Only display volume names')
-    .option(
+    .listOption(
       '-f, --filter <filter>',
       'Filter output (driver, name; all nodes: node; this node: dangling, label)',
-      collect,
-      [],
     )
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal volume ls --filter node=w1', 'shoal volume ls --local --filter dangling=true')
@@ -110,13 +95,18 @@ export function volumeCommand(context: Context): Command {
     .argument('<volume...>')
     .option('-f, --force', 'Do not error if the volume does not exist')
     .examples('shoal volume rm data')
-    .action((names: string[], flags: { force?: boolean }) => remove(context, names, flags));
+    .action((names: string[], { force }: { force?: boolean }) => {
+      const query = { force: force === true ? '1' : undefined };
+      return changeEach(context, names, (name) =>
+        context.client().delete(path`/volumes/${name}`, query),
+      );
+    });
   volume
     .command('prune')
     .description('Remove unused volumes')
     .option('-a, --all', 'Remove all unused volumes, not just anonymous ones')
     .option('-f, --force', 'Do not prompt for confirmation')
-    .option('--filter <filter>', 'Select volumes (label, label!)', collect, [])
+    .listOption('--filter <filter>', 'Select volumes (label, label!)')
     .examples('shoal volume prune --all')
     .action((flags: PruneFlags) => prune(context, flags));
   addArchives(volume, context);

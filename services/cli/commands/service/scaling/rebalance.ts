@@ -7,10 +7,10 @@ import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scalin
 import { type Client, path } from '../../../client.ts';
 import type { ShoalCommand } from '../../../command.ts';
 import type { Context } from '../../../context.ts';
-import { Exit, interruptedCode } from '../../../exit.ts';
+import { Exit, interruptedCode, withInterrupt } from '../../../exit.ts';
 import { Display } from '../../../output/progress.ts';
 import { renderTable } from '../../../output/table.ts';
-import { forEachName } from '../../each.ts';
+import { changeEach, forEachName } from '../../each.ts';
 
 const pollMs = 200;
 
@@ -97,11 +97,8 @@ async function start(
       (error: unknown) => refusals.set(name, error),
     );
   }
-  const interruption = new AbortController();
-  const { signal } = interruption;
-  const forget = context.onInterrupt(() => interruption.abort());
   const display = new Display(context, flags.quiet === true);
-  const wait = async (name: string): Promise<void> => {
+  const wait = async (name: string, signal: AbortSignal): Promise<void> => {
     if (refusals.has(name)) throw refusals.get(name);
     while (flags.detach !== true && !signal.aborted) {
       const service = await client.get<ServiceJson>(path`/services/${name}`);
@@ -109,17 +106,13 @@ async function start(
       await context.sleep(pollMs, signal);
     }
   };
-  await forEachName(names, (name) => wait(name).finally(() => display.leave())).finally(forget);
-  if (!signal.aborted) return;
+  const isInterrupted = await withInterrupt(context, async (signal) => {
+    await forEachName(names, (name) => wait(name, signal).finally(() => display.leave()));
+    return signal.aborted;
+  });
+  if (!isInterrupted) return;
   context.note('Tasks go on moving in the background: --cancel stops that.\n');
   throw new Exit(interruptedCode);
-}
-
-function cancel(context: Context, names: readonly string[]): Promise<void> {
-  return forEachName(names, async (name) => {
-    await context.client().delete(routeOf(name));
-    context.print(`${name}\n`);
-  });
 }
 
 export function addRebalanceCommand(service: ShoalCommand, context: Context): void {
@@ -138,7 +131,9 @@ export function addRebalanceCommand(service: ShoalCommand, context: Context): vo
     .option('-q, --quiet', 'Suppress progress output')
     .examples('shoal service rebalance --dry-run web', 'shoal service rebalance web worker')
     .action((names: string[], flags: RebalanceFlags) => {
-      if (flags.cancel === true) return cancel(context, names);
+      if (flags.cancel === true) {
+        return changeEach(context, names, (name) => context.client().delete(routeOf(name)));
+      }
       return flags.dryRun === true ? preview(context, names) : start(context, names, flags);
     });
 }
