@@ -96,12 +96,14 @@ export class ContainerReconciler {
       const { node } = this;
       // After a reboot, the addresses on bridge networks are all that is left to release.
       const hasAddresses = !isAlive(info) && this.#deps.bridges.networksOf(id).length > 0;
+      // A container that has ended before it was adopted still has its endpoint and its ports.
+      const hasEndpoint = !isAlive(info) && node?.network.has(id) === true;
       const nowMs = clock.now();
       const step = nextStep({
         record: { ...record, restartAtMs: nowMs + this.#pauses.leftMs(record) },
         info,
         hasNetwork: node !== undefined && (node.swarm !== undefined || !needsSwarm(record.place)),
-        isAttached: hasAddresses || node?.network.find(id) !== undefined,
+        isAttached: hasAddresses || hasEndpoint || node?.network.find(id) !== undefined,
         lacksNetwork: node !== undefined && missingNetworks(record, node).length > 0,
         nowMs,
       });
