@@ -5,7 +5,7 @@
 # What a node uses; infra/debian/control names the same packages.
 packages_node() {
   printf '%s\n' \
-    containerd:containerd runc:runc ip:iproute2 nft:nftables conntrack:conntrack \
+    containerd:containerd runc:runc ip:iproute2 nft:nftables \
     nsenter:util-linux mount:mount ps:procps wg:wireguard-tools
 }
 
@@ -32,7 +32,7 @@ packages_buildah() {
 # Only for the end-to-end tests.
 packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
-    mkfs.ext4:e2fsprogs ssh-add:openssh-client
+    mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack
 }
 
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.

@@ -7,7 +7,7 @@ import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
 import { conditionsOf } from '#proto/model/node/conditions';
-import { probeNetwork } from '../network/probe/probe.ts';
+import { probeBareNode } from '../network/probe/testing/probed-node.ts';
 import { watchPeriodMs, writePeriodMs } from './disk-watch.ts';
 import { conditionsShownMax, NodeConditions } from './node-conditions.ts';
 import { piecesMax, Reserve } from './reserve.ts';
@@ -108,12 +108,7 @@ test('conditions: very many → the list is cut, but keeps those that refuse tas
 });
 
 test('conditions: every sentence of the network probe → a summary of its own words', async () => {
-  const names = { namespacePrefix: 't-', netnsDirectory: '/ns' };
-  const { lacks } = await probeNetwork(names, async (_program, _args, input) => ({
-    code: input.startsWith('netns add') ? 0 : 1,
-    stdout: '',
-    stderr: 'no',
-  }));
+  const { lacks } = await probeBareNode();
   const node = createNode({ description: createNodeDescription({ lacks }) });
   const all = conditionsOf(node, () => true);
   assert.equal(all.length, lacks.length);

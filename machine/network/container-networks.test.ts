@@ -104,7 +104,7 @@ function bench(
     },
     {
       kernel,
-      run: kernel.run,
+      run: () => assert.fail('nothing is encrypted here'),
       startDetached: async () => assert.fail('no program expected'),
       readProcNet: async () => '',
       clock,

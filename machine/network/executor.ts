@@ -19,6 +19,10 @@ export class NetworkExecutor {
     this.#deps = deps;
   }
 
+  get kernel(): Kernel {
+    return this.#deps.kernel;
+  }
+
   /**
    * Runs the steps in order. Rejects with the first error and skips the steps after it. The plans
    * of one owner run one after the other.

@@ -49,7 +49,6 @@ async function bench(
     },
     {
       kernel,
-      run: kernel.run,
       readProcNet: async () => '',
       clock,
       random: seededRandom(1),

@@ -23,7 +23,6 @@ import { listListeners, type ReadProcNet } from './listeners.ts';
 import { addressPair, containerNamespace, sandboxName, shortId } from './names.ts';
 import { observeNode, readPatiently } from './observe.ts';
 import { GatewaySockets } from './resolver/sockets/gateway-sockets.ts';
-import type { ReaderDeps } from './sandbox/kernel-reader.ts';
 import type {
   AddressPair,
   DesiredGateway,
@@ -36,7 +35,9 @@ import type {
 
 export interface NodeNetworkOptions extends GatewayOptions {
   readonly nodeId: string;
-  /** Whether the program `conntrack` is installed (see the probe). */
+  /** Where `ip netns` keeps its names: `/run/netns`. */
+  readonly netnsDirectory: string;
+  /** Whether the kernel can delete tracked connections (see the probe). */
   readonly hasConntrack: boolean;
   /** The managers' address block as an earlier run saved it: running containers use it. */
   readonly clusterBlock?: string | undefined;
@@ -46,7 +47,6 @@ export interface NodeNetworkOptions extends GatewayOptions {
 
 export interface NodeNetworkDeps
   extends Pick<NodeAddressesDeps, 'announced' | 'defaults'>,
-    ReaderDeps,
     ExecutorDeps {
   readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
@@ -105,7 +105,9 @@ export class NodeNetwork {
 
   /** Finds what an earlier run left. Call it once, before anything else. */
   async recover(): Promise<void> {
-    for (const endpoint of await readPatiently(() => findEndpoints(this.#options, this.#deps))) {
+    for (const endpoint of await readPatiently(() =>
+      findEndpoints(this.#options, this.#deps.kernel),
+    )) {
       const { containerId, ports } = endpoint;
       this.#leftovers.set(containerId, endpoint);
       // Pass no listeners: these ports are in use by our own rules, not by processes.

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -18,6 +18,7 @@ import type { RunCommand } from './command.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { linkName } from './names.ts';
 import { Networks } from './networks.ts';
+import { renderTable } from './sandbox/nft-table.ts';
 import { noTables, type SwarmSource } from './table-source.ts';
 
 type Networking = Omit<NodeNetworking, 'signal'>;
@@ -37,8 +38,6 @@ class World {
   commands = 0;
   readonly errors: string[] = [];
   readonly kernel = new ModelKernel();
-  /** The node's rules from an earlier run, as `nft` lists them. */
-  leftRules = 'table ip any {\n}\n';
   /** The standalone containers. */
   records: readonly StandaloneRecord[] = [];
   networking: Networking | undefined;
@@ -55,14 +54,18 @@ class World {
     return done;
   }
 
+  leaveBehind(name: string): Promise<void> {
+    return this.kernel.apply(undefined, [{ kind: 'add-namespace', name }]);
+  }
+
   get isOnline(): boolean {
     return this.networking !== undefined;
   }
 
   async open(folder: string): Promise<void> {
-    const runCommand: RunCommand = async (_program, args) => {
+    const runCommand: RunCommand = async () => {
       this.commands++;
-      return { code: 0, stdout: args.includes('list') ? this.leftRules : '', stderr: '' };
+      return { code: 0, stdout: '', stderr: '' };
     };
     const log: Logger = { ...nullLogger, error: (message) => void this.errors.push(message) };
     const options = { dataRoot: folder, execRoot: folder, netnsDirectory: folder };
@@ -82,7 +85,7 @@ class World {
         runCommand,
         kernel: this.kernel,
         startDetached: () => assert.fail('nothing is encrypted here'),
-        readProcNet: async () => '',
+        readProcNet: async (name) => (name === 'protocols' ? 'SCTP 1\n' : ''),
         readResolvConf: () => '',
       },
     );
@@ -92,12 +95,12 @@ class World {
   }
 }
 
-async function inWorld(story: (world: World, folder: string) => Promise<void>): Promise<void> {
+async function inWorld(story: (world: World) => Promise<void>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-local-'));
   const world = new World();
   await world.open(folder);
   try {
-    await story(world, folder);
+    await story(world);
   } finally {
     await world.networks.close();
     await rm(folder, { recursive: true, force: true });
@@ -116,14 +119,14 @@ describe('networks of a machine', () => {
     }));
 
   test('an earlier run left a network → it is taken over at once', () =>
-    inWorld(async (world, folder) => {
-      await mkdir(join(folder, 'shoal-gw'));
+    inWorld(async (world) => {
+      await world.leaveBehind('shoal-gw');
       await world.networks.leave();
       assert.ok(world.commands > 0);
     }));
 
   test('a container waits for the next swarm → its published ports are free for others', () =>
-    inWorld(async (world, folder) => {
+    inWorld(async (world) => {
       const waiting = plainRecord({
         phase: 'up',
         hasStarted: true,
@@ -132,14 +135,16 @@ describe('networks of a machine', () => {
       });
       world.records = [waiting];
       const device = linkName(waiting.id);
-      await world.kernel.apply(undefined, [{ kind: 'add-namespace', name: 'shoal-gw' }]);
+      await world.leaveBehind('shoal-gw');
       await world.kernel.apply('shoal-gw', [
         { kind: 'add-link', name: device, type: { kind: 'bridge' } },
         { kind: 'replace-route', destination: '172.17.0.5', device },
       ]);
-      world.leftRules =
-        'table ip shoal {\n\tmap tcp_ports {\n\t\telements = { 8080 : 172.17.0.5 . 80 }\n\t}\n}\n';
-      await mkdir(join(folder, 'shoal-gw'));
+      const elements = new Map([['8080', '172.17.0.5 . 80']]);
+      const type = 'inet_service : ipv4_addr . inet_service';
+      const maps = new Map([['tcp_ports', { kind: 'map', type, elements } as const]]);
+      const table = { family: 'ip', name: 'shoal', maps, targets: new Map(), hooks: new Map() };
+      await world.kernel.apply(undefined, [{ kind: 'write-tables', text: renderTable(table) }]);
       await world.networks.leave();
       const hasLeft = () => world.networking?.network.has(waiting.id) === false;
       for (let round = 0; round < roundsMax && !hasLeft(); round++)
@@ -178,9 +183,10 @@ describe('networks of a machine', () => {
     }));
 
   test('tables unknown, as on a locked manager → the networks of an earlier run are not touched', () =>
-    inWorld(async (world, folder) => {
-      await mkdir(join(folder, 'shoal-gw'));
-      await mkdir(join(folder, 'shoal-n-overlay'));
+    inWorld(async (world) => {
+      await world.leaveBehind('shoal-gw');
+      await world.leaveBehind('shoal-n-overlay');
+      world.kernel.applied.length = 0;
       await world.networks.settle();
       await world.clock.advanceAsync(3_600_000);
       assert.deepEqual([world.commands, world.kernel.applied, world.isOnline], [0, [], false]);

@@ -32,7 +32,6 @@ import { openBridges } from './bridge/open-bridges.ts';
 import { ContainerNetworks } from './container-networks.ts';
 import { openProbe } from './mesh/probe-socket.ts';
 import { hostAddress, sandboxName } from './names.ts';
-import { listNamespaces } from './observe.ts';
 import { readUnderlayMtu } from './overlay/underlay.ts';
 import { NodeProbe } from './probe/node-probe.ts';
 import type { ProbeReport } from './probe/probe.ts';
@@ -130,7 +129,7 @@ export class Networks {
     const mtuBytes = Math.min(ethernetMtuBytes, underlayMtuBytes - overhead);
     const canEncrypt = probe.wireguard.kind !== 'none';
     const wireguardKey = canEncrypt
-      ? await loadKey(keyPath(this.#options.dataRoot), log)
+      ? await loadKey(keyPath(this.#options.dataRoot), this.#deps)
       : undefined;
     return { probe, mtuBytes, underlayMtuBytes, wireguardKey };
   }
@@ -177,10 +176,10 @@ export class Networks {
       await this.#suspended?.clear(new Set(this.#deps.presence()?.idsOutsideSwarm()));
       this.#suspended = undefined;
       this.#source = 'none';
-      const { netnsDirectory, namespacePrefix } = this.#options;
+      const { namespacePrefix } = this.#options;
       try {
         // Containers may still run, and the rules of ended ones must be removed.
-        const names = await listNamespaces(netnsDirectory, namespacePrefix);
+        const names = await this.#deps.kernel.listNamespaces(namespacePrefix);
         if (names.has(sandboxName(namespacePrefix))) await this.#require();
       } catch (error) {
         // `docker info` shows the reason, and the next start of a container fails with it.
@@ -236,7 +235,8 @@ export class Networks {
   async bridgeAddresses(): Promise<BridgeAddresses | undefined> {
     const { dataRoot } = this.#options;
     const subnet =
-      (await savedLocalBlock(dataRoot)) ?? (await loadLocalBlock(dataRoot, this.#deps));
+      (await savedLocalBlock(dataRoot, this.#deps.disk)) ??
+      (await loadLocalBlock(dataRoot, this.#deps));
     if (subnet === undefined) return undefined;
     const { bridge } = (this.#deps.defaults ?? builtInDefaults).addressing;
     return { subnet, gateway: bridge?.subnet === subnet ? bridge.gateway : hostAddress };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
-import { probeNetwork } from '#machine/network/probe/probe';
+import { probeBareNode } from '#machine/network/probe/testing/probed-node';
 import { describeLack } from './checks/machine.ts';
 import { parseListeners } from './read/listeners.ts';
 import { reach, reachPeers, reachRegistries } from './read/reach.ts';
@@ -67,11 +67,7 @@ test('doctor: a healthy machine → no finding; with one fault → one finding',
 });
 
 test('doctor: features that the network probe misses → each with a command', async () => {
-  const failing = async () => ({ code: 1, stdout: '', stderr: 'no' });
-  const names = { namespacePrefix: 't-', netnsDirectory: '/ns' };
-  const probe = await probeNetwork(names, async (_, __, input) =>
-    input.startsWith('netns add') ? { code: 0, stdout: '', stderr: '' } : failing(),
-  );
+  const probe = await probeBareNode();
   assert.ok(probe.lacks.length > 8);
   for (const lack of probe.lacks) assert.ok(describeLack(lack).fix, lack);
   const levels = probe.lacks.map((lack) => describeLack(lack).level);

@@ -46,7 +46,7 @@ describe('Debian package', () => {
     const control = read('DEBIAN/control');
     assert.match(control, /^Architecture: all$/m);
     assert.match(control, /^Depends: nodejs \(>= 20\.19\), containerd \| containerd\.io, runc/m);
-    for (const name of ['nftables', 'iproute2', 'conntrack']) {
+    for (const name of ['nftables', 'iproute2']) {
       assert.match(control, new RegExp(`^Depends: .*\\b${name}\\b`, 'm'));
     }
     assert.equal(read('DEBIAN/conffiles'), '/etc/default/shoald\n');

@@ -2,7 +2,7 @@
 # systemd-host.sh ROOT: boots systemd as the first process of a host in namespaces, to try packages
 # and units on it. ROOT is a folder with a Debian system, for example from
 #   debootstrap --variant=minbase --include=systemd-sysv,dbus,containerd,runc,nftables,iproute2,\
-#     conntrack,procps,ca-certificates bookworm ROOT
+#     procps,ca-certificates bookworm ROOT
 # Runs until the host is shut down or this script is killed. The host has cgroup v2 and no network
 # but loopback. Nothing outside of ROOT changes.
 set -euo pipefail

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemDisk as disk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { loadLocalBlock, savedLocalBlock } from './saved-block.ts';
@@ -16,11 +17,11 @@ test('local block: chosen once → kept until a route of the node overlaps, then
   let resolvConf = 'nameserver 10.0.0.1\n';
   const readResolvConf = () => resolvConf;
   const load = (...managers: string[]) =>
-    loadLocalBlock(dataRoot, { kernel, log: nullLogger, readResolvConf }, managers);
+    loadLocalBlock(dataRoot, { disk, kernel, log: nullLogger, readResolvConf }, managers);
   try {
-    assert.equal(await savedLocalBlock(dataRoot), undefined);
+    assert.equal(await savedLocalBlock(dataRoot, disk), undefined);
     const first = await load();
-    assert.equal(await savedLocalBlock(dataRoot), first);
+    assert.equal(await savedLocalBlock(dataRoot, disk), first);
     assert.equal(await readFile(join(dataRoot, 'local-block'), 'utf8'), `${first}\n`);
     await route('172.31.0.0/16');
     assert.equal(await load(), first);

@@ -4,8 +4,8 @@
  * and firewall rules stay valid.
  */
 import { join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
-import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
 import { parseIpBlock } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
@@ -16,6 +16,7 @@ import { parseResolvConf } from '../resolver/resolv-conf.ts';
 import { fixedBlockConflict, freeBlock, isFromPools } from './local-block.ts';
 
 export interface SavedBlockDeps extends DefaultsDeps {
+  readonly disk: Disk;
   readonly kernel: Kernel;
   readonly log: Logger;
   /** The text of the node's own resolv.conf. */
@@ -29,8 +30,8 @@ export interface SavedBlockDeps extends DefaultsDeps {
 const pathIn = (dataRoot: string): string => join(dataRoot, 'local-block');
 
 /** The block that the node chose last; undefined before its first container. */
-export async function savedLocalBlock(dataRoot: string): Promise<string | undefined> {
-  return (await systemDisk.read(pathIn(dataRoot)))?.toString().trim();
+export async function savedLocalBlock(dataRoot: string, disk: Disk): Promise<string | undefined> {
+  return (await disk.read(pathIn(dataRoot)))?.toString().trim();
 }
 
 /**
@@ -43,7 +44,7 @@ export async function ensureLocalBlock(
   managers: readonly string[] = [],
 ): Promise<string> {
   const path = pathIn(dataRoot);
-  const saved = await savedLocalBlock(dataRoot);
+  const saved = await savedLocalBlock(dataRoot, deps.disk);
   const needed = [...nameservers(deps), ...managers.map((address) => address.replace(/:\d+$/, ''))];
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
   const { routes } = await observeNode(deps.kernel);
@@ -59,7 +60,7 @@ export async function ensureLocalBlock(
   );
   if (block === saved) return block;
   // After a failure the next start chooses again, most likely the same block.
-  await writeDurable(systemDisk, path, `${block}\n`).catch((error: unknown) => {
+  await writeDurable(deps.disk, path, `${block}\n`).catch((error: unknown) => {
     deps.log.warn('the local address block was not saved', { path, err: explain(error) });
   });
   return block;
@@ -84,7 +85,7 @@ export async function loadLocalBlock(
 /** Call at the start: replaces a saved block that the operator's settings no longer allow. */
 export async function updateLocalBlock(dataRoot: string, deps: SavedBlockDeps): Promise<void> {
   const { addressing } = deps.defaults ?? builtInDefaults;
-  const saved = parseIpBlock((await savedLocalBlock(dataRoot)) ?? '');
+  const saved = parseIpBlock((await savedLocalBlock(dataRoot, deps.disk)) ?? '');
   const isOutdated = saved !== undefined && !isFromPools(saved, addressing);
   if (isOutdated || addressing.bridge !== undefined) await loadLocalBlock(dataRoot, deps);
 }

@@ -1,7 +1,6 @@
 /** Connects the node's bridge networks to its disk and its kernel. */
 
 import { join } from 'node:path';
-import type { Disk } from '#lib/disk/disk';
 import { RecordFiles, type RecordFormat } from '#lib/disk/record-files';
 import { reportDamage } from '../../conditions/damaged-file.ts';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -12,7 +11,6 @@ import {
   type SavedBlockDeps,
   savedLocalBlock,
 } from '../addresses/saved-block.ts';
-import type { RunCommand } from '../command.ts';
 import { NetworkExecutor } from '../executor.ts';
 import { observeNode } from '../observe.ts';
 import { Bridges, type BridgesDeps } from './bridges.ts';
@@ -37,13 +35,11 @@ export async function openBridges(
   options: SandboxesOptions & { readonly dataRoot: string },
   deps: SavedBlockDeps &
     Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & {
-      readonly disk: Disk;
-      readonly runCommand: RunCommand;
       readonly conditions?: Pick<NodeConditions, 'set'>;
     },
 ): Promise<Bridges> {
   const { dataRoot } = options;
-  const { runCommand: run, kernel } = deps;
+  const { disk, kernel } = deps;
   const records = await RecordFiles.open<BridgeNetwork>(join(dataRoot, 'bridges'), format, deps);
   for (const each of records.damaged.values()) reportDamage(deps.conditions, each, damagedAdvice);
   const { addressing, dns } = deps.defaults ?? builtInDefaults;
@@ -52,7 +48,6 @@ export async function openBridges(
     ...deps,
     records,
     sandboxes: new BridgeSandboxes(options, {
-      run,
       kernel,
       executor,
       networks: () => records.all(),
@@ -60,7 +55,8 @@ export async function openBridges(
     }),
     readNode: async () => ({
       host: await observeNode(kernel),
-      localBlock: (await savedLocalBlock(dataRoot)) ?? (await ensureLocalBlock(dataRoot, deps)),
+      localBlock:
+        (await savedLocalBlock(dataRoot, disk)) ?? (await ensureLocalBlock(dataRoot, deps)),
       needed: [...nameservers(deps), ...dns.nameservers],
       addressing,
     }),

@@ -6,7 +6,7 @@ import {
   linkName,
   sandboxName,
 } from '../names.ts';
-import { listNamespaces, listTable, observeNode } from '../observe.ts';
+import { observeNode } from '../observe.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { MergedWork } from '../sandbox/merged-work.ts';
 import { renderTable } from '../sandbox/nft-table.ts';
@@ -32,7 +32,6 @@ import type { BridgeNetwork, InterfaceSettings, Sandboxes } from './types.ts';
 
 export interface SandboxesOptions {
   readonly namespacePrefix: string;
-  readonly netnsDirectory: string;
 }
 
 export interface SandboxesDeps extends KernelDeps {
@@ -85,12 +84,11 @@ export class BridgeSandboxes implements Sandboxes {
   }
 
   async #repairNeighbours(): Promise<string[]> {
-    const { netnsDirectory, namespacePrefix } = this.#options;
+    const { namespacePrefix } = this.#options;
     const namespace = sandboxName(namespacePrefix);
     const { family, name } = neighboursTable([]);
     if (!(await this.#namespaces()).has(namespace)) return [];
-    const path = `${netnsDirectory}/${namespace}`;
-    if ((await listTable(this.#deps.run, path, family, name)) !== '') return [];
+    if ((await this.#deps.kernel.listTable(namespace, { family, name })) !== '') return [];
     await this.#neighbours.request();
     const isNeeded = this.#deps.networks().some(({ endpoints }) => endpoints.length > 0);
     return isNeeded ? [`missing nft table ${family} ${name}`] : [];
@@ -112,7 +110,7 @@ export class BridgeSandboxes implements Sandboxes {
 
   async removeLeftovers(): Promise<void> {
     const start = bridgeNamespace(this.#options.namespacePrefix, '');
-    for (const name of await listNamespaces(this.#options.netnsDirectory, start)) {
+    for (const name of await this.#deps.kernel.listNamespaces(start)) {
       const shortId = name.slice(start.length);
       const ids = [
         ...this.#deps.networks().map(({ id }) => id),
@@ -142,9 +140,9 @@ export class BridgeSandboxes implements Sandboxes {
   }
 
   #reconcilerOptions(networkId: string) {
-    const { namespacePrefix, netnsDirectory } = this.#options;
+    const { namespacePrefix } = this.#options;
     const ownership = { ownsDevice: isBridgeDevice, ownsLoopback: false };
-    return { name: bridgeNamespace(namespacePrefix, networkId), netnsDirectory, ownership };
+    return { name: bridgeNamespace(namespacePrefix, networkId), ownership };
   }
 
   #sandboxOf(networkId: string): Sandbox {
@@ -202,7 +200,7 @@ export class BridgeSandboxes implements Sandboxes {
   }
 
   #namespaces(): Promise<ReadonlySet<string>> {
-    return listNamespaces(this.#options.netnsDirectory, this.#options.namespacePrefix);
+    return this.#deps.kernel.listNamespaces(this.#options.namespacePrefix);
   }
 
   /** The networks without the containers that have no namespace, as after a reboot. */

@@ -168,25 +168,24 @@ test('firewall: rules of the legacy chain FORWARD → the directions that they d
 const ok = (stdout: string): CommandResult => ({ code: 0, stdout, stderr: '' });
 const absent: CommandResult = { code: 127, stdout: '', stderr: 'it cannot be run' };
 
-/** Answers by command line; other programs are not installed. */
-function machine(answers: Readonly<Record<string, CommandResult>>): RunCommand {
-  return async (program, args) => answers[[program, ...args].join(' ')] ?? absent;
+/** Answers by command line or by file; other programs are not installed. */
+function findOn(answers: Readonly<Record<string, CommandResult>>): Promise<string[]> {
+  const run: RunCommand = async (program, args) => answers[[program, ...args].join(' ')] ?? absent;
+  return findFirewalls(run, async (name) => answers[`/proc/net/${name}`]?.stdout);
 }
 
 const noNft = { 'nft -s -t list ruleset': ok('') };
-const hasFilter = { 'cat /proc/net/ip_tables_names': ok('nat\nfilter\n') };
+const hasFilter = { '/proc/net/ip_tables_names': ok('nat\nfilter\n') };
 const dropping = ok('-P FORWARD DROP\n');
 
 test('firewall: no rules → no warning', async () => {
-  assert.deepEqual(await findFirewalls(machine(noNft)), []);
-  const others = { ...noNft, 'cat /proc/net/ip_tables_names': ok('nat\n') };
-  assert.deepEqual(await findFirewalls(machine(others)), []);
+  assert.deepEqual(await findOn(noNft), []);
+  const others = { ...noNft, '/proc/net/ip_tables_names': ok('nat\n') };
+  assert.deepEqual(await findOn(others), []);
 });
 
 test('firewall: dropping chain → named, with the commands to accept packets', async () => {
-  const found = await findFirewalls(
-    machine({ ...hasFilter, ...noNft, 'iptables-legacy -w 5 -S': dropping }),
-  );
+  const found = await findOn({ ...hasFilter, ...noNft, 'iptables-legacy -w 5 -S': dropping });
   assert.deepEqual(found, [
     'The firewall chain iptables-legacy FORWARD drops what is forwarded from and to containers: ' +
       'accept the interface up0 there, as input and as output: ' +
@@ -197,16 +196,16 @@ test('firewall: dropping chain → named, with the commands to accept packets', 
 test('firewall: iptables-legacy not installed → uses iptables if that is the legacy version', async () => {
   const plain = { ...noNft, ...hasFilter, 'iptables -w 5 -S': dropping };
   for (const version of ['iptables v1.8.9 (legacy)', 'iptables v1.6.1']) {
-    const [found] = await findFirewalls(machine({ ...plain, 'iptables -V': ok(version) }));
+    const [found] = await findOn({ ...plain, 'iptables -V': ok(version) });
     assert.match(found ?? '', /chain iptables-legacy FORWARD/);
   }
   for (const version of [ok('iptables v1.8.9 (nf_tables)'), absent]) {
-    const [found] = await findFirewalls(machine({ ...plain, 'iptables -V': version }));
+    const [found] = await findOn({ ...plain, 'iptables -V': version });
     assert.match(found ?? '', /cannot be read: .* interface up0 there: it cannot be run$/);
   }
 });
 
 test('firewall: nftables cannot be read → warning', async () => {
-  const [found] = await findFirewalls(machine({}));
+  const [found] = await findOn({});
   assert.match(found ?? '', /unknown whether they drop.*: it cannot be run$/);
 });

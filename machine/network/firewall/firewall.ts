@@ -3,6 +3,7 @@
  * legacy ip_tables, which nftables does not show.
  */
 import type { RunCommand } from '../command.ts';
+import type { ReadProcNet } from '../listeners.ts';
 import { hostLink } from '../names.ts';
 import { parseIptables } from './parse-iptables.ts';
 import { parseNftRuleset } from './parse-nft.ts';
@@ -10,7 +11,7 @@ import type { Direction, DroppingChain, FirewallTable } from './verdict.ts';
 import { droppingChains } from './verdict.ts';
 
 interface LegacyTables {
-  /** A file with the names of the tables that exist in the reader's namespace. */
+  /** A file in /proc/net with the names of the tables that exist in the reader's namespace. */
   readonly names: string;
   readonly program: string;
   /** The legacy program under its usual name, or a version for nftables. */
@@ -19,12 +20,12 @@ interface LegacyTables {
 
 const legacyTables: readonly LegacyTables[] = [
   {
-    names: '/proc/net/ip_tables_names',
+    names: 'ip_tables_names',
     program: 'iptables-legacy',
     plainProgram: 'iptables',
   },
   {
-    names: '/proc/net/ip6_tables_names',
+    names: 'ip6_tables_names',
     program: 'ip6tables-legacy',
     plainProgram: 'ip6tables',
   },
@@ -40,10 +41,10 @@ export interface Firewalls {
 }
 
 /** `run` must not reject: a program that is not installed is a failed result. */
-export async function readFirewalls(run: RunCommand): Promise<Firewalls> {
+export async function readFirewalls(run: RunCommand, read: ReadProcNet): Promise<Firewalls> {
   const found = await Promise.all([
     readNft(run),
-    ...legacyTables.map((each) => readLegacy(each, run)),
+    ...legacyTables.map((each) => readLegacy(each, run, read)),
   ]);
   return {
     tables: found.flatMap((each) => (typeof each === 'string' ? [] : each)),
@@ -52,8 +53,8 @@ export async function readFirewalls(run: RunCommand): Promise<Firewalls> {
 }
 
 /** Describes the firewalls for `docker info`; empty when none drops packets of containers. */
-export async function findFirewalls(run: RunCommand): Promise<string[]> {
-  const { tables, problems } = await readFirewalls(run);
+export async function findFirewalls(run: RunCommand, read: ReadProcNet): Promise<string[]> {
+  const { tables, problems } = await readFirewalls(run, read);
   return [...problems, ...droppingChains(tables, hostLink).map(describeChain)];
 }
 
@@ -69,11 +70,11 @@ async function readNft(run: RunCommand): Promise<readonly FirewallTable[] | stri
 async function readLegacy(
   { names, program, plainProgram }: LegacyTables,
   run: RunCommand,
+  read: ReadProcNet,
 ): Promise<readonly FirewallTable[] | string> {
   // The file does not exist where the kernel has no legacy tables. Do not run the legacy program to
   // find out: it would create them.
-  const { stdout } = await run('cat', [names], '');
-  if (!stdout.split('\n').includes('filter')) return [];
+  if (!(await read(names))?.split('\n').includes('filter')) return [];
   const list = ['-w', `${lockWaitSeconds}`, '-S'];
   let result = await run(program, list, '');
   if (result.code !== 0) {
@@ -84,7 +85,7 @@ async function readLegacy(
   if (result.code === 0) return [parseIptables(result.stdout, program)];
   const reason = result.stderr.trim().split('\n')[0] || `exit code ${result.code}`;
   return (
-    `The node has rules of the legacy ip_tables (${names} names the table filter), and they cannot be ` +
+    `The node has rules of the legacy ip_tables (/proc/net/${names} names the table filter), and they cannot be ` +
     `read: if their chain FORWARD drops packets, accept the interface ${hostLink} there: ${reason}`
   );
 }

@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { describeOperation } from '../kernel/describe.ts';
@@ -12,25 +9,24 @@ import { Gateway, type GatewayDeps } from './gateway.ts';
 import { desired, endpoint, settings } from './testing/gateway.ts';
 
 /** A node on which all operations succeed, while links and addresses are always missing. */
-function bench(netnsDirectory: string, init: Partial<GatewayDeps> = {}) {
+function bench(init: Partial<GatewayDeps> = {}, namespaces: readonly string[] = []) {
   const lines: string[] = [];
   const reads: unknown[] = [];
   const empty = new ModelKernel();
-  const kernel: Kernel = {
-    watch: empty.watch,
-    openSocket: empty.openSocket,
+  const kernel = Object.assign<ModelKernel, Partial<Kernel>>(new ModelKernel(), {
+    listNamespaces: async () => new Set(namespaces),
+    listTable: async () => 'table ip any {\n}\n',
     apply: async (_, operations) =>
       void lines.push(...operations.flatMap((each) => describeOperation(each).split('\n'))),
     read: (namespace) => {
       reads.push(namespace);
       return empty.read(undefined);
     },
-  };
+  });
   const gateway = new Gateway(
-    { ...settings, netnsDirectory, hasIpv6: false },
+    { ...settings, hasIpv6: false },
     {
       kernel,
-      run: async () => ({ code: 0, stdout: 'table ip any {\n}\n', stderr: '' }),
       log: nullLogger,
       desired: () => desired,
       exclusive: (_, work) => work(),
@@ -42,7 +38,7 @@ function bench(netnsDirectory: string, init: Partial<GatewayDeps> = {}) {
 }
 
 test('gateway: new node → limits the DNS queries of each container, once', async () => {
-  const { gateway, lines } = bench('/nowhere');
+  const { gateway, lines } = bench();
   await gateway.change();
   await gateway.change();
   const rules = lines.filter((line) => line.includes('@askers'));
@@ -54,7 +50,7 @@ test('gateway: new node → limits the DNS queries of each container, once', asy
 });
 
 test('gateway: a container attaches, also after a restart → the kernel is not read', async () => {
-  const { gateway, lines, reads } = bench('/nowhere');
+  const { gateway, lines, reads } = bench();
   await gateway.ensureSandbox();
   reads.length = 0;
   await gateway.attach(endpoint, false);
@@ -63,19 +59,20 @@ test('gateway: a container attaches, also after a restart → the kernel is not 
   assert.equal(lines.filter((line) => line === 'netns add shoal-c-0123456789ab').length, 1);
 });
 
-test('gateway: containers come and go during a round → neither repaired nor removed', async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), 'shoal-netns-'));
-  t.after(() => rm(folder, { recursive: true }));
+test('gateway: containers come and go during a round → neither repaired nor removed', async () => {
   const coming = { ...endpoint, containerId: 'c'.repeat(64) };
-  for (const letter of 'cd') await writeFile(join(folder, `shoal-c-${letter.repeat(12)}`), '');
+  const namespaces = [...'cd'].map((letter) => `shoal-c-${letter.repeat(12)}`);
   let endpoints: readonly Endpoint[] = [endpoint];
-  const { gateway } = bench(folder, {
-    desired: () => ({ ...desired, endpoints }),
-    exclusive: (_, work) => {
-      endpoints = [coming];
-      return work();
+  const { gateway } = bench(
+    {
+      desired: () => ({ ...desired, endpoints }),
+      exclusive: (_, work) => {
+        endpoints = [coming];
+        return work();
+      },
     },
-  });
+    namespaces,
+  );
   const round = async (): Promise<string[]> =>
     (await gateway.round()).repaired.filter((text) => /^(endpoint|leftover) /.test(text));
   assert.deepEqual(await round(), ['leftover dddddddddddd']);

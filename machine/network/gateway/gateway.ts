@@ -8,8 +8,7 @@ import type { Differences } from '#proto/model/mesh/verification';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
-import { listNamespaces } from '../observe.ts';
-import { KernelReader, type ReaderDeps } from '../sandbox/kernel-reader.ts';
+import { KernelReader } from '../sandbox/kernel-reader.ts';
 import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
 import type { Known } from '../sandbox/write.ts';
 import type { AddressPair, DesiredGateway, Endpoint } from '../types.ts';
@@ -29,11 +28,9 @@ const containersPerRound = 16;
 export interface GatewayOptions extends EndpointSettings {
   /** Whether the node's kernel supports IPv6 (see the probe). */
   readonly hasIpv6: boolean;
-  /** Where `ip netns` keeps its names: `/run/netns`. */
-  readonly netnsDirectory: string;
 }
 
-export interface GatewayDeps extends ExecutorDeps, ReaderDeps, DefaultsDeps {
+export interface GatewayDeps extends ExecutorDeps, DefaultsDeps {
   readonly log: Logger;
   /** The desired state at this moment. */
   desired(): DesiredGateway;
@@ -54,10 +51,11 @@ export class Gateway {
   constructor(options: GatewayOptions, deps: GatewayDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#kernel = { run: deps.run, kernel: deps.kernel, executor: new NetworkExecutor(deps) };
+    this.#kernel = { kernel: deps.kernel, executor: new NetworkExecutor(deps) };
     this.#reconciler = new Reconciler(
       {
-        ...this.#reconcilerOptions('sandbox'),
+        name: 'sandbox',
+        ownership,
         desired: () => gatewayParts(deps.desired(), options, deps.onSandboxRemoved),
         written: async ({ replaced }) => {
           if (replaced.some(({ namespace }) => namespace !== undefined)) await this.#limitQueries();
@@ -102,7 +100,7 @@ export class Gateway {
   /** Removes whatever exists of an endpoint. */
   removePartial(id: string): Promise<void> {
     const removal = endpointRemoval(id, this.#options);
-    return removeOnce(this.#reconcilerOptions(id), this.#kernel, removal);
+    return removeOnce({ name: id, ownership }, this.#kernel, removal);
   }
 
   /** Compares everything with the kernel once. Throws if the sandbox cannot be written. */
@@ -111,9 +109,9 @@ export class Gateway {
     if (failure !== undefined) throw failure;
     // List the endpoints before reading the kernel, so that later ones do not look broken.
     const { endpoints } = this.#deps.desired();
-    const reader = new KernelReader({ ...this.#options, ownership }, this.#deps);
-    const { netnsDirectory, namespacePrefix } = this.#options;
-    const namespaces = await listNamespaces(netnsDirectory, namespacePrefix);
+    const { kernel } = this.#deps;
+    const reader = new KernelReader(kernel, ownership);
+    const namespaces = await kernel.listNamespaces(this.#options.namespacePrefix);
     const broken = await this.#findBroken(endpoints, namespaces, reader);
     const leftovers = await this.#findLeftovers(endpoints, namespaces, reader);
     const remaining = faults.remaining.map(({ text }) => text);
@@ -133,12 +131,8 @@ export class Gateway {
     this.#reconciler.doubt();
     this.#reconciler.isDirty = true;
     const removal = gatewayRemoval(this.#options);
-    await removeOnce(this.#reconcilerOptions('sandbox'), this.#kernel, removal);
+    await removeOnce({ name: 'sandbox', ownership }, this.#kernel, removal);
     await this.#deps.onSandboxRemoved();
-  }
-
-  #reconcilerOptions(name: string) {
-    return { name, netnsDirectory: this.#options.netnsDirectory, ownership };
   }
 
   /**
@@ -149,7 +143,7 @@ export class Gateway {
     const fitting = this.#deps.desired().mesh?.mtuBytes ?? this.#options.mtuBytes;
     const mtuBytes = Math.min(fitting, this.#deps.defaults?.mtuBytes ?? fitting);
     const parts = endpointParts(endpoint, { ...this.#options, mtuBytes }, assumed !== undefined);
-    const options = this.#reconcilerOptions(shortId(endpoint.containerId));
+    const options = { name: shortId(endpoint.containerId), ownership };
     return new Reconciler({ ...options, desired: () => parts, assumed }, this.#kernel).change();
   }
 

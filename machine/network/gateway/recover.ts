@@ -1,26 +1,30 @@
 /** Finds the endpoints of an earlier run by the sandbox's routes and the node's published ports. */
 import { isIPv4 } from 'node:net';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { NamespaceName } from '../kernel/objects.ts';
 import { addressPair, hostTable, sandboxName, sandboxTable, shortIdOfLink } from '../names.ts';
-import { listTable, parseMembers, parsePorts } from '../observe.ts';
-import type { ReaderDeps } from '../sandbox/kernel-reader.ts';
+import { elementsOf, type NftTable, parseTable } from '../sandbox/nft-table.ts';
 import { observeSandbox } from '../sandbox/observe.ts';
-import type { Endpoint } from '../types.ts';
+import type { Endpoint, PublishedPort } from '../types.ts';
 import { ownership } from './desired.ts';
 import type { GatewayOptions } from './gateway.ts';
 
 /** The container ids of the endpoints are short ids. */
 export async function findEndpoints(
-  { hasIpv6, namespacePrefix, netnsDirectory }: GatewayOptions,
-  { kernel, run }: ReaderDeps,
+  { hasIpv6, namespacePrefix }: GatewayOptions,
+  kernel: Kernel,
 ): Promise<Endpoint[]> {
   const sandbox = sandboxName(namespacePrefix);
+  const read = async (namespace: NamespaceName, family: string, name: string) =>
+    parseTable(await kernel.listTable(namespace, { family, name }));
   const [observed, members, ...tables] = await Promise.all([
     observeSandbox(kernel, sandbox, ownership),
-    listTable(run, `${netnsDirectory}/${sandbox}`, 'ip', sandboxTable),
-    ...(hasIpv6 ? ['ip', 'ip6'] : ['ip']).map((each) => listTable(run, undefined, each, hostTable)),
+    read(sandbox, 'ip', sandboxTable),
+    ...(hasIpv6 ? ['ip', 'ip6'] : ['ip']).map((each) => read(undefined, each, hostTable)),
   ]);
-  const [ports = [], ports6 = []] = tables.map(parsePorts);
-  const [closed, bridged] = [parseMembers(members, 'closed'), parseMembers(members, 'bridged')];
+  const [ports = [], ports6 = []] = tables.map(portsIn);
+  const isIn = (set: string, address: string): boolean =>
+    members?.maps.get(set)?.elements.has(address) === true;
   return [...(observed?.routes ?? [])].flatMap(([destination, { device }]): Endpoint[] => {
     const id = shortIdOfLink(device ?? '');
     if (id === undefined || !isIPv4(destination)) return [];
@@ -35,10 +39,26 @@ export async function findEndpoints(
         containerId: id,
         address: pair,
         ports: own.map(({ port }) => port),
-        isInternal: closed.has(destination),
-        isBridged: bridged.has(destination),
+        isInternal: isIn('closed', destination),
+        isBridged: isIn('bridged', destination),
         pid: undefined,
       },
     ];
   });
+}
+
+/** The node's table maps a port, or an address of the node and a port, to an address and a port. */
+function portsIn(table: NftTable | undefined): { address: unknown; port: PublishedPort }[] {
+  return (['tcp', 'udp', 'sctp'] as const).flatMap((protocol) =>
+    ['ports', 'bound']
+      .flatMap((kind) => elementsOf(table?.maps.get(`${protocol}_${kind}`)))
+      .flatMap(({ key, value }) => {
+        const [host, published] = [key.at(-2), key.at(-1)];
+        const [address, target] = value === undefined || 'goto' in value ? [] : value;
+        if (published?.type !== 'port' || target?.type !== 'port') return [];
+        const port = { protocol, publishedPort: published.value, targetPort: target.value };
+        const hostIp = host?.type === 'address' ? { hostIp: host.value } : {};
+        return [{ address: address?.value, port: { ...port, ...hostIp } }];
+      }),
+  );
 }

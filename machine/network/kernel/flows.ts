@@ -14,7 +14,7 @@ import {
   nested,
 } from '#lib/linux/netlink-format';
 
-const command = { get: 0x101, delete: 0x102 } as const;
+const command = { get: 0x101, delete: 0x102, count: 0x105 } as const;
 const cta = { original: 1, reply: 2, id: 12, zone: 18, filter: 25 } as const;
 const tuple = { ip: 1, source4: 1, source6: 3 } as const;
 const filter = { replyFields: 2, source: 1 } as const;
@@ -42,6 +42,16 @@ export async function deleteFlows(
     }
     await deleteListed(socket, new Set(targets.map((target) => target.toString('hex'))));
   });
+}
+
+/** Errors: `SystemError` if the kernel has no netlink interface for tracked connections. */
+export async function checkFlows(netnsPath: string | undefined): Promise<void> {
+  const { failures } = await withNetlink('netfilter', netnsPath, (socket) =>
+    // The request may load a module.
+    socket.send([message(command.count, 0, header(0))], 'quick'),
+  );
+  for (const { errno, text } of failures)
+    throw new SystemError('count tracked connections', errno, text);
 }
 
 function hasFlows(netnsPath: string | undefined): boolean {

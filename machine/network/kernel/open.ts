@@ -1,6 +1,7 @@
 /** The real kernel. Only whole nftables tables need a program; all else is a system call. */
 import { readdirSync } from 'node:fs';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { readdir, stat } from 'node:fs/promises';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import {
   createNamespace,
@@ -9,13 +10,13 @@ import {
   readSysctl,
   writeSysctls,
 } from '#lib/linux/namespaces';
-import { isErrno, SystemError } from '#lib/linux/native';
+import { type ErrnoName, isErrno, SystemError } from '#lib/linux/native';
 import { withNetlink } from '#lib/linux/netlink';
 import { openSocket, type SocketAddress } from '#lib/linux/sockets';
-import { type RunCommand, requireFinished } from '../command.ts';
+import { type CommandResult, type RunCommand, requireFinished } from '../command.ts';
 import { Batches } from './batches.ts';
 import { describeOperation } from './describe.ts';
-import { deleteFlows } from './flows.ts';
+import { checkFlows, deleteFlows } from './flows.ts';
 import type { Kernel } from './kernel.ts';
 import type { NamespaceName, Snapshot } from './objects.ts';
 import {
@@ -23,16 +24,26 @@ import {
   type Operation,
   type RoutingOperation,
   type TableChange,
+  type TableName,
 } from './operations.ts';
 import { readNamespace } from './read.ts';
 import { deleteLinks, sendRouting } from './routing.ts';
-import { encodeTransaction } from './table-messages.ts';
+import { encodeTableQuery, encodeTransaction } from './table-messages.ts';
 import { createWatch, type Watch } from './watch.ts';
 
 /** Runs of `nft` at the same time. More would only wait for the same kernel lock. */
 const processesMax = 8;
 /** An error quotes so much of its operation. A change of a set can have thousands of elements. */
 const quotedCharsMax = 200;
+/** These errors say nothing about the operation: a later attempt may succeed. */
+const transientErrors: readonly ErrnoName[] = [
+  'EMFILE',
+  'ENFILE',
+  'ENOMEM',
+  'ENOBUFS',
+  'EAGAIN',
+  'EINTR',
+];
 
 export interface KernelOptions {
   /** Directory of the named network namespaces. */
@@ -68,6 +79,32 @@ class LinuxKernel implements Kernel {
 
   read(namespace: NamespaceName): Promise<Snapshot | undefined> {
     return readNamespace(this.#pathOf(namespace));
+  }
+
+  async listNamespaces(prefix: string): Promise<ReadonlySet<string>> {
+    // The directory is created with the first namespace.
+    const names = await unlessMissing('the network namespaces', () => readdir(this.#directory));
+    return new Set(names?.filter((name) => name.startsWith(prefix)));
+  }
+
+  async namespaceId(name: string): Promise<number | undefined> {
+    const path = `${this.#directory}/${name}`;
+    return (await unlessMissing(`namespace ${name}`, () => stat(path)))?.ino;
+  }
+
+  readSysctl(namespace: NamespaceName, key: string): Promise<string | undefined> {
+    return unlessMissing(key, async () => readSysctl(this.#pathOf(namespace), key));
+  }
+
+  async listTable(namespace: NamespaceName, table: TableName): Promise<string> {
+    const { family, name } = table;
+    const path = this.#pathOf(namespace);
+    const result = await this.#nft(path, ['list', 'table', family, name], '');
+    if (result.code === 0) return result.stdout;
+    // The exit code is the same for a missing table and for any other failure.
+    if (await lacksTable(path, table)) return '';
+    const message = `nft table ${family} ${name} cannot be read now: ${complaintOf(result)}`;
+    throw new ShoalError('unavailable', message);
   }
 
   async apply(namespace: NamespaceName, operations: readonly Operation[]): Promise<void> {
@@ -116,16 +153,48 @@ class LinuxKernel implements Kernel {
         return this.#limiter.run(() => this.#writeTables(path, operation.text));
       case 'delete-flows':
         return this.#flows.add(path ?? '', operation.addresses);
+      case 'check-flows':
+        return checkFlows(path);
     }
   }
 
   async #writeTables(path: string | undefined, text: string): Promise<void> {
+    const result = await this.#nft(path, ['-f', '-'], text);
+    if (result.code !== 0) throw new ShoalError('internal', complaintOf(result));
+  }
+
+  async #nft(path: string | undefined, args: string[], input: string): Promise<CommandResult> {
     const result = await (path === undefined
-      ? this.#run('nft', ['-f', '-'], text)
-      : this.#run('nsenter', [`--net=${path}`, 'nft', '-f', '-'], text));
-    if (requireFinished('nft', result).code === 0) return;
-    const reason = result.stderr.trim().split('\n').slice(0, 3).join(' ');
-    throw new ShoalError('internal', `nft failed with ${result.code}: ${reason}`);
+      ? this.#run('nft', args, input)
+      : this.#run('nsenter', [`--net=${path}`, 'nft', ...args], input));
+    return requireFinished('nft', result);
+  }
+}
+
+function complaintOf({ code, stderr }: CommandResult): string {
+  return `nft failed with ${code}: ${stderr.trim().split('\n').slice(0, 3).join(' ')}`;
+}
+
+/** Undefined if the file that `read` needs does not exist. Errors: `unavailable`. */
+async function unlessMissing<T>(what: string, read: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    if (isErrno(error, 'ENOENT')) return undefined;
+    throw new ShoalError('unavailable', `${what} cannot be read now: ${explain(error)}`);
+  }
+}
+
+/** False if the table exists, or if that is unknown. */
+async function lacksTable(path: string | undefined, table: TableName): Promise<boolean> {
+  try {
+    const query = [encodeTableQuery(table)];
+    const { failures } = await withNetlink('netfilter', path, (socket) => socket.send(query));
+    for (const { errno } of failures) throw new SystemError('find a table', errno);
+    return false;
+  } catch (error) {
+    // There is no such table, no namespace behind the path, or no nftables in the kernel.
+    return isErrno(error, 'ENOENT', 'EINVAL', 'EPROTONOSUPPORT');
   }
 }
 
@@ -180,7 +249,12 @@ function forwardIpv6(path: string | undefined): void {
   if (readSysctl(path, forwarding) !== '0') return;
   for (const device of inNamespace(path, () => readdirSync('/proc/sys/net/ipv6/conf'))) {
     const key = `net/ipv6/conf/${device}/accept_ra`;
-    if (readSysctl(path, key) === '1') writeSysctls(path, { [key]: '2' });
+    try {
+      if (readSysctl(path, key) === '1') writeSysctls(path, { [key]: '2' });
+    } catch (error) {
+      // Another program has deleted the device since it was listed.
+      if (!isErrno(error, 'ENOENT')) throw error;
+    }
   }
   writeSysctls(path, { [forwarding]: '1' });
 }
@@ -190,7 +264,8 @@ function refusalError(namespace: NamespaceName, { operation, error }: Refusal): 
   if (!isShoalError(error) && !(error instanceof Error && 'errno' in error)) return error;
   const [line = ''] = describeOperation(operation).split('\n');
   const place = namespace === undefined ? 'on the node' : `in namespace ${namespace}`;
-  const isTransient = isErrno(error, 'EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS');
+  const isTransient = isErrno(error, ...transientErrors);
   const code = isShoalError(error) ? error.code : isTransient ? 'unavailable' : 'internal';
-  return new ShoalError(code, `"${line.slice(0, quotedCharsMax)}" ${place}: ${error.message}`);
+  const message = `"${line.slice(0, quotedCharsMax)}" ${place}: ${error.message}`;
+  return new ShoalError(code, message, { details: { reason: error.message } });
 }

@@ -108,7 +108,9 @@ export type Operation =
   /** One transaction of nftables. */
   | { readonly kind: 'change-tables'; readonly changes: readonly TableChange[] }
   /** Deletes the conntrack entries of connections to addresses that have no owner any more. */
-  | { readonly kind: 'delete-flows'; readonly addresses: readonly string[] };
+  | { readonly kind: 'delete-flows'; readonly addresses: readonly string[] }
+  /** Changes nothing, and fails if the kernel cannot delete conntrack entries. */
+  | { readonly kind: 'check-flows' };
 
 export const loopbackUp: Operation = { kind: 'set-link', name: 'lo', isUp: true };
 

@@ -31,6 +31,7 @@ const subsystem = 10;
 const batch = { begin: 16, end: 17 } as const;
 const command = {
   newTable: 0,
+  getTable: 1,
   deleteTable: 2,
   newChain: 3,
   deleteChain: 5,
@@ -70,6 +71,16 @@ export function encodeTransaction(changes: readonly TableChange[]): Transaction 
   }
   messages.push(message(batch.end, 0, header));
   return { messages, origins };
+}
+
+/** The kernel answers with the table, or with an error if it does not exist. */
+export function encodeTableQuery({ family, name }: TableName): Buffer {
+  return tableMessage(family, command.getTable, 0, fields(name));
+}
+
+function tableMessage(family: string, type: number, flags: number, ...parts: Buffer[]): Buffer {
+  const number = must(families[family], `${family} is a family of nftables`);
+  return message((subsystem << 8) | type, flags, octets(number, 0, 0, 0), ...parts);
 }
 
 /** Appends messages about one table to a transaction. */
@@ -174,9 +185,7 @@ class TableWriter {
   }
 
   #add(type: number, flags: number, ...attributes: readonly Buffer[]): void {
-    const family = must(families[this.#family], `${this.#family} is a family of nftables`);
-    const header = octets(family, 0, 0, 0);
-    this.#messages.push(message((subsystem << 8) | type, flags, header, ...attributes));
+    this.#messages.push(tableMessage(this.#family, type, flags, ...attributes));
   }
 }
 

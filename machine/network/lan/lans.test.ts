@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
@@ -32,7 +29,7 @@ function container(init: Partial<LanLink> = {}): LanContainer {
   return { containerId, namespace, address: { v4: '10.240.4.2' }, links: [link(init)] };
 }
 
-function bench(netnsDirectory = '/ns') {
+function bench() {
   const kernel = new ModelKernel();
   const [node, inside] = [kernel.namespace(undefined), new ModelNamespace()];
   kernel.namespaces.set(namespace, inside);
@@ -46,8 +43,8 @@ function bench(netnsDirectory = '/ns') {
   /** A restarted agent, which has no state. */
   const start = (): ContainerLans => {
     const executor = new NetworkExecutor({ kernel });
-    const deps = { run: kernel.run, kernel, executor, log: nullLogger, nodeName: () => 'w1' };
-    return new ContainerLans({ namespacePrefix: 'test-', netnsDirectory }, deps);
+    const deps = { kernel, executor, log: nullLogger, nodeName: () => 'w1' };
+    return new ContainerLans({ namespacePrefix: 'test-' }, deps);
   };
   return { fake, start, lans: start() };
 }
@@ -164,18 +161,12 @@ describe('LANs of containers', () => {
   });
 
   test('retain → removes links of other containers, keeps attached ones', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'shoal-lans-'));
-    try {
-      await writeFile(join(directory, namespace), '');
-      const { fake, start, lans } = bench(directory);
-      await lans.attach(container());
-      await lans.retain([]);
-      await start().retain([containerId]);
-      assert.equal(fake.lanLinks().length, 1);
-      await start().retain([]);
-      assert.equal(fake.lanLinks().length, 0);
-    } finally {
-      await rm(directory, { recursive: true });
-    }
+    const { fake, start, lans } = bench();
+    await lans.attach(container());
+    await lans.retain([]);
+    await start().retain([containerId]);
+    assert.equal(fake.lanLinks().length, 1);
+    await start().retain([]);
+    assert.equal(fake.lanLinks().length, 0);
   });
 });

@@ -4,7 +4,6 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { asRepaired } from '#proto/model/mesh/verification';
 import { containerNamespace, shortId, shortIdOfNamespace } from '../names.ts';
-import { listNamespaces } from '../observe.ts';
 import type { Part } from '../sandbox/desired.ts';
 import { missingNamespace } from '../sandbox/kernel-reader.ts';
 import type { Ownership } from '../sandbox/observe.ts';
@@ -16,7 +15,6 @@ const ownership: Ownership = { ownsDevice: () => true, ownsLoopback: false, rule
 
 export interface ContainerLansOptions {
   readonly namespacePrefix: string;
-  readonly netnsDirectory: string;
 }
 
 export interface ContainerLansDeps extends KernelDeps {
@@ -51,7 +49,7 @@ export class ContainerLans {
     const id = shortId(container.containerId);
     return this.#mutex.run(id, async () => {
       const desired = (): Part[] => this.#partsOf(container);
-      const reconciler = new Reconciler({ ...this.#reconcilerOptions(id), desired }, this.#deps);
+      const reconciler = new Reconciler({ name: id, ownership, desired }, this.#deps);
       await reconciler.change();
       this.#containers.set(id, { container, reconciler });
     });
@@ -63,15 +61,15 @@ export class ContainerLans {
     return this.#mutex.run(id, () => {
       this.#containers.delete(id);
       const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-      return removeOnce(this.#reconcilerOptions(id), this.#deps, [lanRemoval(namespace)]);
+      return removeOnce({ name: id, ownership }, this.#deps, [lanRemoval(namespace)]);
     });
   }
 
   /** Removes the LAN links of other containers, before their namespaces are deleted. */
   async retain(containerIds: readonly string[]): Promise<void> {
-    const { netnsDirectory, namespacePrefix } = this.#options;
+    const { namespacePrefix } = this.#options;
     const kept = new Set(containerIds.map(shortId));
-    const names = await listNamespaces(netnsDirectory, namespacePrefix);
+    const names = await this.#deps.kernel.listNamespaces(namespacePrefix);
     const ids = [...names].flatMap((name) => shortIdOfNamespace(namespacePrefix, name) ?? []);
     // Containers that have attached in this run, or are attaching now, keep their links.
     const isKnown = (id: string): boolean => this.#containers.has(id) || this.#mutex.has(id);
@@ -116,10 +114,6 @@ export class ContainerLans {
     const err = explain(failure);
     this.#deps.log.error('links on a LAN could not be repaired', { containerId, err });
     return [...found, ...links.map(({ networkId }) => [networkId, err] as const)];
-  }
-
-  #reconcilerOptions(name: string) {
-    return { name, netnsDirectory: this.#options.netnsDirectory, ownership };
   }
 
   #partsOf(container: LanContainer): Part[] {

@@ -31,7 +31,6 @@ const ownership: Ownership = { ownsDevice: (name) => /^vx\d+$/.test(name), ownsL
 export interface NodeMeshOptions extends MeshOptions {
   readonly nodeId: string;
   readonly namespacePrefix: string;
-  readonly netnsDirectory: string;
   readonly hasConntrack: boolean;
 }
 

@@ -331,7 +331,7 @@ test('nft table: output of nft → elements and rules', () => {
 \t}
 }
 `;
-  const table = parseTable(text, 'svc_');
+  const table = parseTable(text);
   assert.deepEqual(
     [...(table?.maps.get('vips4')?.elements ?? [])],
     [
@@ -347,5 +347,5 @@ test('nft table: output of nft → elements and rules', () => {
     'dnat ip to numgen inc mod 1 map { 0 : 10.0.1.9 }',
   ]);
   assert.equal(table?.hooks.get('prerouting')?.length, 2);
-  assert.equal(parseTable('', 'svc_'), undefined);
+  assert.equal(parseTable(''), undefined);
 });

@@ -41,7 +41,6 @@ export const ownership: Ownership = {
 export interface OverlayNetworkOptions extends OverlayOptions {
   readonly networkId: string;
   readonly sandbox: string;
-  readonly netnsDirectory: string;
   readonly hasConntrack: boolean;
 }
 
@@ -82,7 +81,6 @@ export class OverlayNetwork {
     this.reconciler = new Reconciler(
       {
         name: options.sandbox,
-        netnsDirectory: options.netnsDirectory,
         ownership,
         desired: () => this.#desired(),
         written: ({ newLinks }) => this.#written(newLinks),

@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
@@ -32,60 +29,55 @@ async function duringTidying(
     readonly goOn: () => Promise<void>;
   }) => Promise<void>,
 ): Promise<void> {
-  const netnsDirectory = await mkdtemp(join(tmpdir(), 'shoal-netns-'));
   const ids = ['one', 'two'];
-  try {
-    for (const id of ids) await writeFile(join(netnsDirectory, overlayNamespace(prefix, id)), '');
-    const submitted: string[] = [];
-    const begun = deferred<string>();
-    const held = deferred<void>();
-    const executor = {
-      submit: async (sandbox: string, steps: readonly NetworkStep[]) => {
-        begun.resolve(sandbox);
-        if (sandbox === (await begun.promise)) await held.promise;
-        submitted.push(renderSteps(steps));
+  const submitted: string[] = [];
+  const begun = deferred<string>();
+  const held = deferred<void>();
+  const executor = {
+    submit: async (sandbox: string, steps: readonly NetworkStep[]) => {
+      begun.resolve(sandbox);
+      if (sandbox === (await begun.promise)) await held.promise;
+      submitted.push(renderSteps(steps));
+    },
+  };
+  const kernel = new ModelKernel();
+  for (const id of ids)
+    await kernel.apply(undefined, [{ kind: 'add-namespace', name: overlayNamespace(prefix, id) }]);
+  const tables = new Map<string, NetworkTable>();
+  const options = { nodeId: 'a', tunnelPort: 4789, namespacePrefix: prefix };
+  const overlays = new Overlays(
+    { ...options, hasConntrack: false },
+    {
+      kernel,
+      executor: executor as unknown as NetworkExecutor,
+      tables: {
+        table: (id) => tables.get(id),
+        tables: () => [...tables.values()],
+        onChange: () => () => undefined,
       },
-    };
-    const kernel = new ModelKernel();
-    const tables = new Map<string, NetworkTable>();
-    const options = { nodeId: 'a', tunnelPort: 4789, namespacePrefix: prefix, netnsDirectory };
-    const overlays = new Overlays(
-      { ...options, hasConntrack: false },
-      {
-        run: kernel.run,
-        kernel,
-        executor: executor as unknown as NetworkExecutor,
-        tables: {
-          table: (id) => tables.get(id),
-          tables: () => [...tables.values()],
-          onChange: () => () => undefined,
-        },
-        clock: new FakeClock(),
-        silentNodes: () => new Set(),
-        wireguard: { ready: async () => undefined },
-      },
-    );
-    await overlays.start();
-    const tidied = overlays.retain([]);
-    const name = await begun.promise;
-    const first = ids.find((id) => overlayNamespace(prefix, id) === name) ?? '';
-    await story({
-      submitted,
-      second: ids.find((id) => id !== first) ?? '',
-      joined: (networkId) => {
-        tables.set(networkId, tableOf(networkId));
-        const containerId = 'c'.repeat(64);
-        const port = { containerId, namespace: 'c1', device: 'eth1', addresses: ['10.0.2.2'] };
-        return overlays.attach({ networkId, networkName: networkId, ...port });
-      },
-      goOn: async () => {
-        held.resolve();
-        await tidied;
-      },
-    });
-  } finally {
-    await rm(netnsDirectory, { recursive: true, force: true });
-  }
+      clock: new FakeClock(),
+      silentNodes: () => new Set(),
+      wireguard: { ready: async () => undefined },
+    },
+  );
+  await overlays.start();
+  const tidied = overlays.retain([]);
+  const name = await begun.promise;
+  const first = ids.find((id) => overlayNamespace(prefix, id) === name) ?? '';
+  await story({
+    submitted,
+    second: ids.find((id) => id !== first) ?? '',
+    joined: (networkId) => {
+      tables.set(networkId, tableOf(networkId));
+      const containerId = 'c'.repeat(64);
+      const port = { containerId, namespace: 'c1', device: 'eth1', addresses: ['10.0.2.2'] };
+      return overlays.attach({ networkId, networkName: networkId, ...port });
+    },
+    goOn: async () => {
+      held.resolve();
+      await tidied;
+    },
+  });
 }
 
 test('overlays: container joins a network during its cleanup → namespace stays', () =>

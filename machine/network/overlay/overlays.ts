@@ -4,7 +4,6 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
-import { listNamespaces } from '../observe.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { describeVerification, type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
 import type { ContainerLink, NetworkTablesView } from '../table-source.ts';
@@ -18,7 +17,6 @@ const tableWaitMs = 5_000;
 
 export interface OverlaysOptions extends OverlayOptions {
   readonly namespacePrefix: string;
-  readonly netnsDirectory: string;
   readonly hasConntrack: boolean;
 }
 
@@ -57,8 +55,8 @@ export class Overlays {
 
   /** Finds the namespaces of an earlier run, and updates those whose network has a table. */
   async start(): Promise<void> {
-    const { netnsDirectory, namespacePrefix } = this.#options;
-    this.#foundNamespaces = await listNamespaces(netnsDirectory, `${namespacePrefix}n-`);
+    const { namespacePrefix } = this.#options;
+    this.#foundNamespaces = await this.#deps.kernel.listNamespaces(`${namespacePrefix}n-`);
     for (const { networkId } of this.#overlayTables()) {
       if (this.#foundNamespaces.has(overlayNamespace(namespacePrefix, networkId)))
         this.#networkFor(networkId);
@@ -87,11 +85,11 @@ export class Overlays {
 
   /** Removes all networks, also those that could not be created. Rejects if one of them stays. */
   async clear(): Promise<void> {
-    const { netnsDirectory, namespacePrefix } = this.#options;
+    const { namespacePrefix } = this.#options;
     await Promise.all([...this.#networks.values()].map(({ reconciler }) => reconciler.settled()));
     this.#networks.clear();
     this.#foundNamespaces = new Set();
-    const names = await listNamespaces(netnsDirectory, overlayNamespace(namespacePrefix, ''));
+    const names = await this.#deps.kernel.listNamespaces(overlayNamespace(namespacePrefix, ''));
     const removals = [...names].map((name) => this.#removeNamespace(name));
     await Promise.allSettled(removals);
     await Promise.all(removals);

@@ -3,15 +3,9 @@
  * not repeat them. Failed probes are repeated at each start: the missing program may have been
  * installed, or the machine was only busy.
  */
-import { readFileSync, statSync } from 'node:fs';
-import { release } from 'node:os';
 import { join } from 'node:path';
+import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
-import { systemDisk } from '#lib/disk/system-disk';
-
-/** The cache is invalid once one of these programs has changed. */
-const programs = ['ip', 'nft', 'nsenter', 'conntrack', 'wg', 'wireguard-go'];
-const folders = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
 export interface ProbeCache {
   hasPassed(probe: string): boolean;
@@ -19,22 +13,24 @@ export interface ProbeCache {
 }
 
 export class BootCache implements ProbeCache {
+  readonly #disk: Disk;
   readonly #path: string;
   readonly #stamp: string;
   readonly #passed: Set<string>;
   #isSaved = true;
 
-  private constructor(path: string, stamp: string, passed: readonly string[]) {
+  private constructor(disk: Disk, path: string, stamp: string, passed: readonly string[]) {
+    this.#disk = disk;
     this.#path = path;
     this.#stamp = stamp;
     this.#passed = new Set(passed);
   }
 
   /** Reads the cache. `stamp` identifies boot and programs; a cache with another one is ignored. */
-  static async open(directory: string, stamp = stampOfMachine()): Promise<BootCache> {
+  static async open(disk: Disk, directory: string, stamp: string): Promise<BootCache> {
     const path = join(directory, 'network-probe.json');
-    const content = await systemDisk.read(path);
-    return new BootCache(path, stamp, parsePassed(content?.toString() ?? '', stamp));
+    const content = await disk.read(path);
+    return new BootCache(disk, path, stamp, parsePassed(content?.toString() ?? '', stamp));
   }
 
   hasPassed(probe: string): boolean {
@@ -50,7 +46,7 @@ export class BootCache implements ProbeCache {
   async save(): Promise<void> {
     if (this.#isSaved) return;
     const content = JSON.stringify({ stamp: this.#stamp, passed: [...this.#passed] });
-    this.#isSaved = await writeDurable(systemDisk, this.#path, content).then(
+    this.#isSaved = await writeDurable(this.#disk, this.#path, content).then(
       () => true,
       () => false,
     );
@@ -66,16 +62,4 @@ function parsePassed(text: string, stamp: string): readonly string[] {
   } catch {
     return [];
   }
-}
-
-function stampOfMachine(): string {
-  const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  const times = programs.map((program) => {
-    for (const folder of folders) {
-      const found = statSync(join(folder, program), { throwIfNoEntry: false });
-      if (found !== undefined) return `${program}:${found.mtimeMs}`;
-    }
-    return program;
-  });
-  return [boot, release(), ...times].join(' ');
 }

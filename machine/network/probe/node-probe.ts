@@ -5,17 +5,21 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import type { RunCommand } from '../command.ts';
 import { BootCache } from './boot-cache.ts';
-import { type ProbeOptions, type ProbeReport, probeNetwork } from './probe.ts';
+import {
+  type ProbeDeps,
+  type ProbeOptions,
+  type ProbeReport,
+  probeNetwork,
+  stampOf,
+} from './probe.ts';
 
 /** Attempts before the networks start with what is known. */
 export const attemptsMax = 3;
 /** Time between the further attempts. */
 export const repeatPeriodMs = 60_000;
 
-export interface NodeProbeDeps {
-  readonly runCommand: RunCommand;
+export interface NodeProbeDeps extends ProbeDeps {
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -35,7 +39,8 @@ export class NodeProbe {
 
   /** Resolves to the features that the networks can use. Skips probes that passed since the boot. */
   async start(): Promise<ProbeReport> {
-    const cache = await BootCache.open(this.#options.execRoot);
+    const stamp = await stampOf(this.#deps);
+    const cache = await BootCache.open(this.#deps.disk, this.#options.execRoot, stamp);
     let report = await this.#attempt(cache);
     for (let attempt = 1; attempt < attemptsMax && report.unanswered.length > 0; attempt++) {
       report = await this.#attempt(cache);
@@ -50,7 +55,7 @@ export class NodeProbe {
   }
 
   async #attempt(cache: BootCache): Promise<ProbeReport> {
-    const report = await probeNetwork(this.#options, this.#deps.runCommand, cache);
+    const report = await probeNetwork(this.#options, this.#deps, cache);
     await cache.save();
     this.warnings = report.warnings;
     const { unanswered: features } = report;

@@ -1,90 +1,90 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CommandResult, RunCommand } from '../command.ts';
-import { probeNetwork } from './probe.ts';
+import { ShoalError } from '#lib/errors';
+import type { ProbeCache } from './boot-cache.ts';
+import { type ProbeReport, probeNetwork } from './probe.ts';
+import { ProbedNode } from './testing/probed-node.ts';
 
-const done: CommandResult = { code: 0, stdout: '', stderr: '' };
-
-/** Probes a machine on which only the commands fail that `fails` names. */
-function probe(fails: (input: string) => boolean) {
-  return probeNetwork({ namespacePrefix: 'test-', netnsDirectory: '/ns' }, async (_, __, input) =>
-    fails(input) ? { code: 1, stdout: '', stderr: 'Error: Unknown device type.\n' } : done,
-  );
+function probe(node: ProbedNode, cache?: ProbeCache): Promise<ProbeReport> {
+  return probeNetwork({ namespacePrefix: 't-' }, node, cache);
 }
 
-test('probe: everything works → no warnings', async () => {
-  const report = await probe(() => false);
-  assert.deepEqual([report.warnings, report.hasMacvlan, report.hasIpv6], [[], true, true]);
+test('probe: everything works → no warnings, and no namespace is left', async () => {
+  const node = new ProbedNode();
+  const { warnings, hasMacvlan, hasIpv6, hasConntrack } = await probe(node);
+  assert.deepEqual([warnings, hasMacvlan, hasIpv6, hasConntrack], [[], true, true, true]);
+  assert.deepEqual(await node.kernel.listNamespaces(''), new Set());
 });
 
-test('probe: no macvlan → a warning; other features are unaffected', async () => {
-  const report = await probe((input) => input.includes('type macvlan'));
+test('probe: no macvlan → a warning with the reason; other features are unaffected', async () => {
+  const node = new ProbedNode();
+  const details = { reason: 'Unknown device type' };
+  node.refuse(/type macvlan/, new ShoalError('internal', '"link add": no', { details }));
+  const report = await probe(node);
   assert.deepEqual(report.warnings, [
     'Without macvlan links (module macvlan), tasks of macvlan networks do not come to this node: ' +
-      'Error: Unknown device type.',
+      'Unknown device type',
   ]);
   assert.deepEqual([report.hasMacvlan, report.hasIpv6], [false, true]);
 });
 
+test('probe: tracked connections → missing if the kernel refuses, unknown if it is busy', async () => {
+  for (const [code, expected] of [
+    ['internal', [false, 1, 0]],
+    ['unavailable', [true, 0, 1]],
+  ] as const) {
+    const node = new ProbedNode();
+    node.refuse(/tracked connections/, new ShoalError(code, 'no'));
+    const { hasConntrack, lacks, unanswered } = await probe(node);
+    assert.deepEqual([hasConntrack, lacks.length, unanswered.length], expected);
+  }
+});
+
+test('probe: SCTP is not loaded → missing unless its module is installed', async () => {
+  const node = Object.assign(new ProbedNode(), { readProcNet: async () => 'TCP 1\n' });
+  assert.match((await probe(node)).lacks.join(), /^Without SCTP .*: no such module$/);
+  node.files.place('/lib/modules/model/modules.dep', 'kernel/net/sctp/sctp.ko.xz:\n');
+  assert.deepEqual((await probe(node)).lacks, []);
+});
+
+test('probe: no namespace can be created → one warning', async () => {
+  const node = new ProbedNode();
+  node.refuse(/netns add/);
+  assert.deepEqual((await probe(node)).warnings, [
+    'Network namespaces cannot be created, so no container starts: no',
+  ]);
+});
+
 test('probe: second start → repeats only failed probes and what can change', async () => {
   const passed = new Set<string>();
-  const memory = {
-    hasPassed: (probe: string) => passed.has(probe),
-    passed: (probe: string) => void passed.add(probe),
+  const cache = { hasPassed: passed.has.bind(passed), passed: passed.add.bind(passed) };
+  const start = async (isMissing: boolean): Promise<string[]> => {
+    const node = new ProbedNode();
+    if (isMissing) node.refuse(/type macvlan/);
+    assert.equal((await probe(node, cache)).hasMacvlan, !isMissing);
+    return node.steps.sort();
   };
-  const runs: string[][] = [];
-  const start = async (isMissing: boolean): Promise<boolean> => {
-    const commands: string[] = [];
-    runs.push(commands);
-    const run: RunCommand = async (program, args, input) => {
-      commands.push([program, ...args, input.trim().split('\n')[0]].join(' '));
-      return isMissing && input.includes('type macvlan') ? { ...done, code: 1 } : done;
-    };
-    const report = await probeNetwork(
-      { namespacePrefix: 't-', netnsDirectory: '/ns' },
-      run,
-      memory,
-    );
-    return report.hasMacvlan;
-  };
-  assert.deepEqual(
-    [await start(true), await start(true), await start(false)],
-    [false, false, true],
-  );
-  await start(false);
   const always = [
-    'grep -qx 0 /proc/sys/net/ipv6/conf/default/disable_ipv6 ',
-    'nft -s -t list ruleset ',
-    'cat /proc/net/ip_tables_names ',
-    'cat /proc/net/ip6_tables_names ',
+    'wg --version',
+    'nft -s -t list ruleset',
+    '/proc/net/ip_tables_names',
+    '/proc/net/ip6_tables_names',
   ];
   const again = [
-    'ip -batch - netns add t-probe',
-    'nsenter --net=/ns/t-probe ip -batch - link add m0 type veth peer name m1',
-    'ip netns delete t-probe ',
+    ...['delete', 'add', 'delete'].map((verb) => `netns ${verb} t-probe`),
+    'link add m0 type veth peer name m1',
+    'link add link m0 name m2 type macvlan mode bridge',
   ];
-  assert.deepEqual(runs[1]?.sort(), [...always, ...again].sort());
-  assert.deepEqual(runs[3]?.sort(), [...always].sort(), 'no namespace is created');
+  await start(true);
+  assert.deepEqual(await start(true), [...always, ...again].sort());
+  await start(false);
+  assert.deepEqual(await start(false), always.sort(), 'no namespace is created');
 });
 
 test('probe: an earlier one was killed → its leftovers cause no false warnings', async () => {
-  const exists: CommandResult = { code: 1, stdout: '', stderr: 'RTNETLINK answers: File exists\n' };
-  const names = new Set(['test-probe']);
-  const links = new Set(['v0', 'm0', 'w0']);
-  const run: RunCommand = async (program, args, input) => {
-    const words = [...args, ...input.split(/\s+/)];
-    const name = words.includes('test-probe') ? 'test-probe' : '';
-    if (program === 'ip' && words.includes('delete')) {
-      names.delete(name);
-      links.clear();
-    } else if (words.includes('netns')) {
-      if (names.has(name)) return exists;
-      names.add(name);
-    } else if (words.includes('add') && words.some((word) => links.has(word))) return exists;
-    return done;
-  };
-  const report = await probeNetwork({ namespacePrefix: 'test-', netnsDirectory: '/ns' }, run);
-  assert.deepEqual([report.warnings, report.hasMacvlan], [[], true]);
-  assert.equal(report.wireguard.kind, 'kernel');
-  assert.equal(names.size, 0);
+  const node = new ProbedNode();
+  await node.kernel.apply(undefined, [{ kind: 'add-namespace', name: 't-probe' }]);
+  for (const name of ['v0', 'm0', 'w0']) node.kernel.namespace('t-probe').addLink({ name });
+  const { warnings, hasMacvlan, wireguard } = await probe(node);
+  assert.deepEqual([warnings, hasMacvlan, wireguard.kind], [[], true, 'kernel']);
 });

@@ -3,7 +3,6 @@
 import type { NetworkExecutor } from '../executor.ts';
 import { loopbackUp } from '../kernel/operations.ts';
 import { isolatedNamespace, shortId } from '../names.ts';
-import { listNamespaces } from '../observe.ts';
 
 export interface IsolatedOptions {
   readonly namespacePrefix: string;
@@ -24,7 +23,7 @@ export class IsolatedNamespaces {
   /** Finds the namespaces of an earlier run. */
   async start(): Promise<void> {
     const start = this.#nameOf('');
-    for (const name of await listNamespaces(this.#options.netnsDirectory, start)) {
+    for (const name of await this.#executor.kernel.listNamespaces(start)) {
       this.#known.add(name.slice(start.length));
     }
   }

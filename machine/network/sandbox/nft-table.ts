@@ -136,7 +136,7 @@ export function describeChange(from: NftTable | undefined, to: NftTable): string
 }
 
 /** Parses the output of `nft list table`; undefined when it is empty. */
-export function parseTable(text: string, targetPrefix: string): NftTable | undefined {
+export function parseTable(text: string): NftTable | undefined {
   const head = /^table (\S+) (\S+) \{/.exec(text);
   if (head === null) return undefined;
   const maps = new Map<string, NftMap>();
@@ -170,6 +170,11 @@ function parseElements(list: string): Map<string, string> {
       return [key, value];
     }),
   );
+}
+
+/** The elements with their fields; none if there is no such map. */
+export function elementsOf(map: NftMap | undefined): Element[] {
+  return map === undefined ? [] : [...map.elements].map((entry) => elementOf(map.type, ...entry));
 }
 
 /** Elements are kept as `nft` lists them. The type of their set says what their fields are. */

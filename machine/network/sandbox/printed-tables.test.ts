@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
-import type { RunCommand } from '../command.ts';
 import { NetworkExecutor } from '../executor.ts';
 import type { Operation } from '../kernel/operations.ts';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
@@ -20,27 +19,21 @@ class Bench {
   onCommand = (): void => undefined;
   readonly kernel = Object.assign(new ModelKernel(), { onApplied: () => this.onCommand() });
 
-  readonly #run: RunCommand = async (...call) => {
-    this.onCommand();
-    const result = await this.kernel.run(...call);
-    return {
-      ...result,
-      stdout: result.stdout.replace(/drop|accept/, (rule) => rule.toUpperCase()),
+  constructor() {
+    const list = this.kernel.listTable.bind(this.kernel);
+    this.kernel.listTable = async (...request) => {
+      this.onCommand();
+      return (await list(...request)).replace(/drop|accept/, (rule) => rule.toUpperCase());
     };
-  };
+  }
 
   readonly reconciler = new Reconciler(
     {
       name: 'tables',
-      netnsDirectory: '/ns',
       ownership: { ownsDevice: () => false, ownsLoopback: false, rules: 'none' },
       desired: () => [{ namespace: undefined, tables: [this.desired], isReformatted: true }],
     },
-    {
-      run: this.#run,
-      kernel: this.kernel,
-      executor: new NetworkExecutor(this),
-    },
+    { kernel: this.kernel, executor: new NetworkExecutor(this) },
   );
 
   async verify(): Promise<string> {

@@ -3,9 +3,8 @@
  * compared with what it printed right after they were written, and elements with the desired ones.
  */
 import { ShoalError } from '#lib/errors';
-import { withoutElements } from '../observe.ts';
 import type { Part } from './desired.ts';
-import { describeChange, type NftTable, parseTable, targetPrefix } from './nft-table.ts';
+import { describeChange, type NftTable, parseTable } from './nft-table.ts';
 
 export class PrintedTables {
   /** Without elements. */
@@ -31,10 +30,15 @@ export class PrintedTables {
       if (withoutElements(text) !== this.#printed.get(keyOf(part, table))) {
         return [`wrong nft table ${table.family} ${table.name}`];
       }
-      const maps = new Map([...table.maps, ...(parseTable(text, targetPrefix)?.maps ?? [])]);
+      const maps = new Map([...table.maps, ...(parseTable(text)?.maps ?? [])]);
       return describeChange({ ...table, maps }, table);
     });
   }
+}
+
+/** The table's text without the elements of its sets and maps, which change often. */
+function withoutElements(table: string): string {
+  return table.replaceAll(/\n\s*elements = \{[^}]*\}/g, '');
 }
 
 function keyOf({ namespace = '' }: Part, { family, name }: NftTable): string {

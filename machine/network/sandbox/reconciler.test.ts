@@ -25,7 +25,6 @@ class Bench {
   readonly reconciler = new Reconciler(
     {
       name: 'net',
-      netnsDirectory: '/ns',
       ownership: { ownsDevice: (name) => name !== 'lo', ownsLoopback: true, rules: 'none' },
       desired: () => [
         {
@@ -39,7 +38,7 @@ class Bench {
       ],
       written: ({ newLinks }) => void this.newLinks.push(...newLinks),
     },
-    { run: this.kernel.run, kernel: this.kernel, executor: new NetworkExecutor(this) },
+    { kernel: this.kernel, executor: new NetworkExecutor(this) },
   );
 
   get routes(): string[] {

@@ -6,17 +6,18 @@
 import { explain, isShoalError, type ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { renderDifferences } from '#proto/model/mesh/verification';
-import type { RunCommand } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { NamespaceName, NetworkStep } from '../types.ts';
 import { type Desired, isDevice, isPart, isRemoval, type Part } from './desired.ts';
-import { KernelReader, type KernelReaderOptions } from './kernel-reader.ts';
+import { KernelReader } from './kernel-reader.ts';
 import { MergedWork } from './merged-work.ts';
+import type { Ownership } from './observe.ts';
 import { PrintedTables } from './printed-tables.ts';
 import { type Known, Write } from './write.ts';
 
-export interface ReconcilerOptions extends KernelReaderOptions {
+export interface ReconcilerOptions {
+  readonly ownership: Ownership;
   /** The owner of the transactions in the executor. */
   readonly name: string;
   /** Called before each write. An empty list leaves the kernel as it is. */
@@ -37,7 +38,6 @@ export interface WriteResult {
 }
 
 export interface KernelDeps {
-  readonly run: RunCommand;
   readonly kernel: Kernel;
   readonly executor: NetworkExecutor;
 }
@@ -193,7 +193,7 @@ export class Reconciler {
   }
 
   #newReader(): KernelReader {
-    return new KernelReader(this.#options, this.#deps);
+    return new KernelReader(this.#deps.kernel, this.#options.ownership);
   }
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
+import { systemDisk as disk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { isWireguardKey } from '#proto/model/wireguard';
 import { keyPath, loadKey, WireguardKey } from './key.ts';
@@ -34,23 +35,23 @@ test('wireguard key: private key → same public key as from wg', () => {
 
 test('wireguard key: first start → created, readable by its owner only; later starts → the same', () =>
   withFolder(async (path) => {
-    const first = await loadKey(path, nullLogger);
+    const first = await loadKey(path, { disk, log: nullLogger });
     assert.ok(isWireguardKey(first.publicKey), first.publicKey);
     assert.ok(isWireguardKey(first.reveal()));
     assert.notEqual(first.publicKey, first.reveal());
     assert.equal((await stat(path)).mode & 0o777, 0o600);
-    const again = await loadKey(path, nullLogger);
+    const again = await loadKey(path, { disk, log: nullLogger });
     assert.equal(again.publicKey, first.publicKey);
   }));
 
 test('wireguard key: file removed or damaged → new key', () =>
   withFolder(async (path) => {
-    const first = await loadKey(path, nullLogger);
+    const first = await loadKey(path, { disk, log: nullLogger });
     await rm(path);
-    const second = await loadKey(path, nullLogger);
+    const second = await loadKey(path, { disk, log: nullLogger });
     assert.notEqual(second.publicKey, first.publicKey);
     await writeFile(path, 'torn');
-    const third = await loadKey(path, nullLogger);
+    const third = await loadKey(path, { disk, log: nullLogger });
     assert.notEqual(third.publicKey, second.publicKey);
     assert.equal((await readFile(path, 'utf8')).trim(), third.reveal());
   }));

@@ -11,8 +11,8 @@ import {
 } from 'node:crypto';
 import { join } from 'node:path';
 import { assert } from '#lib/assert';
+import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
-import { systemDisk } from '#lib/disk/system-disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { isWireguardKey } from '#proto/model/wireguard';
@@ -52,15 +52,18 @@ export function keyPath(dataRoot: string): string {
 }
 
 /** Loads the saved key, or creates a new one if there is none or it is damaged. */
-export async function loadKey(path: string, log: Logger): Promise<WireguardKey> {
-  const text = (await systemDisk.read(path))?.toString().trim();
+export async function loadKey(
+  path: string,
+  { disk, log }: { readonly disk: Disk; readonly log: Logger },
+): Promise<WireguardKey> {
+  const text = (await disk.read(path))?.toString().trim();
   const known = text === undefined ? undefined : WireguardKey.parse(text);
   if (known !== undefined) return known;
   if (text !== undefined) {
     log.warn('the key for encrypted networks is damaged; creating a new one', { path });
   }
   const made = WireguardKey.generate();
-  await writeDurable(systemDisk, path, `${made.reveal()}\n`).catch((error: unknown) => {
+  await writeDurable(disk, path, `${made.reveal()}\n`).catch((error: unknown) => {
     log.warn('the key for encrypted networks was not saved; the next start creates another', {
       err: explain(error),
     });

@@ -1,5 +1,8 @@
 /** Finds out how this node can encrypt: in the kernel, with a program, or not at all and why. */
-import type { CommandResult } from '../command.ts';
+import type { Disk } from '#lib/disk/disk';
+import { type RunCommand, requireFinished } from '../command.ts';
+import type { Operation } from '../kernel/operations.ts';
+import { type Answer, answerOf } from '../probe/answer.ts';
 
 export type WireguardMode =
   | { readonly kind: 'kernel' }
@@ -7,28 +10,38 @@ export type WireguardMode =
   | { readonly kind: 'program' }
   | { readonly kind: 'none'; readonly reason: string };
 
-/** Runs a program in a scratch namespace. A program that is not installed is a failed result. */
-export type TryRun = (
-  program: string,
-  args: readonly string[],
-  input: string,
-) => Promise<CommandResult>;
+export interface WireguardProbeDeps {
+  readonly run: RunCommand;
+  readonly disk: Disk;
+  /** Applies operations in a scratch namespace, with which their links vanish. */
+  attempt(operations: readonly Operation[]): Promise<Answer>;
+}
 
-/** Leaves devices in the scratch namespace; they vanish with it. */
-export async function probeWireguard(tryRun: TryRun): Promise<WireguardMode> {
-  const tool = await tryRun('wg', ['--version'], '');
-  if (tool.code !== 0) return none('the program wg (package wireguard-tools) is missing', tool);
-  const link = await tryRun('ip', ['link', 'add', 'w0', 'type', 'wireguard'], '');
-  if (link.code === 0) return { kind: 'kernel' };
+const tunDevice = '/dev/net/tun';
+
+/** Undefined if a step that decides the mode has timed out. */
+export async function probeWireguard(deps: WireguardProbeDeps): Promise<WireguardMode | undefined> {
+  const findProgram = (program: string): Promise<Answer> =>
+    answerOf(async () => {
+      const { code, stderr } = requireFinished(program, await deps.run(program, ['--version'], ''));
+      return code === 0 ? undefined : stderr.trim().split('\n')[0] || `exit code ${code}`;
+    });
+  const tool = await findProgram('wg');
+  if (tool.kind !== 'present')
+    return none('the program wg (package wireguard-tools) is missing', tool);
+  const link = await deps.attempt([{ kind: 'add-link', name: 'w0', type: { kind: 'wireguard' } }]);
+  if (link.kind !== 'missing') return link.kind === 'present' ? { kind: 'kernel' } : undefined;
   const missing = 'the kernel has no module wireguard, and ';
-  const program = await tryRun('wireguard-go', ['--version'], '');
-  if (program.code !== 0) return none(`${missing}the program wireguard-go is missing`, program);
-  const tun = await tryRun('ip', ['tuntap', 'add', 'dev', 't0', 'mode', 'tun'], '');
-  if (tun.code !== 0) return none(`${missing}/dev/net/tun cannot be used`, tun);
+  const program = await findProgram('wireguard-go');
+  if (program.kind !== 'present')
+    return none(`${missing}the program wireguard-go is missing`, program);
+  const tun = await answerOf(async () => (await deps.disk.open(tunDevice, 'read')).close());
+  if (tun.kind !== 'present') return none(`${missing}${tunDevice} cannot be used`, tun);
   return { kind: 'program' };
 }
 
-function none(what: string, { stderr, code }: CommandResult): WireguardMode {
-  const detail = stderr.trim().split('\n')[0] || `exit code ${code}`;
-  return { kind: 'none', reason: `${what}: ${detail}` };
+function none(what: string, answer: Answer): WireguardMode | undefined {
+  return answer.kind === 'missing'
+    ? { kind: 'none', reason: `${what}: ${answer.reason}` }
+    : undefined;
 }

@@ -101,7 +101,6 @@ export class NodeWireguard {
     this.#reconciler = new Reconciler(
       {
         name: 'wireguard',
-        netnsDirectory: undefined,
         ownership: { ownsDevice, ownsLoopback: false, rules: 'none' },
         desired: () => this.#items(),
         written: () => this.#written(),

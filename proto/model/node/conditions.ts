@@ -20,6 +20,8 @@ const lackKinds: readonly LackKind[] = [
   { sentence: /^Without nftables address/, summary: 'no published ports', feature: 'ports' },
   { sentence: /^Without nftables masq/, summary: 'containers reach no outside address' },
   { sentence: /^Without nftables hash/, summary: 'no session affinity', feature: 'affinity' },
+  { sentence: /^Without the deletion of tracked/, summary: 'no conntrack', feature: 'udp' },
+  // Nodes up to 0.2.0 delete tracked connections only if they have this program.
   { sentence: /^Without the program conntrack/, summary: 'no conntrack', feature: 'udp' },
   { sentence: /^Without macvlan/, summary: 'no macvlan networks', feature: 'macvlan' },
   { sentence: /^Without (nftables for )?IPv6/, summary: 'no IPv6', feature: 'ipv6' },

@@ -15,12 +15,10 @@ const controllers: readonly (readonly [string, string, string | undefined])[] = 
   ['pids', 'process limits of containers have no effect', undefined],
 ];
 
-/** The command for a sentence of the network probe, which names modules or a program. */
+/** The command for a sentence of the network probe, which may name modules. */
 export function fixFor(lack: string): string | undefined {
   const modules = /\(modules? ([^)]+)\)/.exec(lack)?.[1];
   if (modules !== undefined) return `modprobe -a ${modules.replaceAll(',', '')}`;
-  const program = /^Without the program (\S+),/.exec(lack)?.[1];
-  if (program !== undefined) return `apt-get install ${program}`;
   if (lack.startsWith('Without WireGuard')) return 'apt-get install wireguard-tools wireguard-go';
   if (lack.startsWith('Without IPv6')) return 'sysctl -w net.ipv6.conf.default.disable_ipv6=0';
   return undefined;

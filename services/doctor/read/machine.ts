@@ -4,10 +4,12 @@ import { readFile, statfs } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
+import { readProcNet } from '#lib/linux/kernel-files';
 import { probeNode } from '#machine/containerd/probe';
 import { maskPassword } from '#machine/images/registry-client/transport/proxy';
 import { killedCode, type RunCommand } from '#machine/network/command';
 import { readFirewalls } from '#machine/network/firewall/firewall';
+import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
 import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';
 import { netnsDirectory } from '#services/node/paths';
@@ -17,7 +19,7 @@ import { parseListeners } from './listeners.ts';
 import { type Reach, reach } from './reach.ts';
 import { runProgram } from './run-program.ts';
 
-const programs = ['containerd', 'runc', 'ip', 'nft', 'conntrack'];
+const programs = ['containerd', 'runc', 'ip', 'nft'];
 /** Interfaces that programs create for containers: other machines do not reach them. */
 const inner = /^(?:lo|docker|br-|veth|virbr|cni|flannel|shoal)/;
 const dockerPidFile = '/run/docker.pid';
@@ -72,7 +74,7 @@ const textOf = async (path: string): Promise<string> =>
   (await systemDisk.read(path))?.toString() ?? '';
 
 export async function readEntrance(run: RunCommand): Promise<Entrance> {
-  const { tables, problems } = await readFirewalls(run);
+  const { tables, problems } = await readFirewalls(run, readProcNet);
   const [tcp = '', tcp6 = '', udp = '', udp6 = ''] = await Promise.all(
     ['tcp', 'tcp6', 'udp', 'udp6'].map((name) => textOf(`/proc/net/${name}`)),
   );
@@ -94,12 +96,13 @@ export async function readMachine(
   environment: Readonly<Record<string, string | undefined>>,
   run: RunCommand,
 ): Promise<Machine> {
-  const names = { namespacePrefix: `doctor${process.pid}-`, netnsDirectory };
+  const names = { namespacePrefix: `doctor${process.pid}-` };
+  const kernel = openKernel({ netnsDirectory }, { run });
   // The daemon loads the AppArmor profile; looking must not change the machine.
   const keepProfile = async (): Promise<void> => {};
   const [node, network, entrance] = await Promise.all([
     probeNode(process.arch, '/', keepProfile),
-    probeNetwork(names, run),
+    probeNetwork(names, { kernel, disk: systemDisk, runCommand: run, readProcNet }),
     readEntrance(run),
   ]);
   const { HTTPS_PROXY, https_proxy } = environment;

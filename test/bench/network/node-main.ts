@@ -161,7 +161,9 @@ function agent(): NodeAgent {
 
 serveMethods<NodeMethods>({
   start: async (place) => {
-    started = new NodeAgent(place, await probeNetwork(place, runCommand));
+    const kernel = openKernel(place, { run: runCommand });
+    const deps = { kernel, disk: systemDisk, runCommand, readProcNet };
+    started = new NodeAgent(place, await probeNetwork(place, deps));
     await started.start();
   },
   tables: (message, versions) => agent().tables(message, versions),

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { systemClock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import type { RunCommand } from '#machine/network/command';
@@ -13,6 +14,7 @@ import { ContainerNetworks } from '#machine/network/container-networks';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import { openKernel } from '#machine/network/kernel/open';
 import type { OpenProbe } from '#machine/network/mesh/prober';
+import type { ProbeDeps } from '#machine/network/probe/probe';
 import type { NetworkTable } from '#proto/gen/shoal';
 
 export const netnsDirectory = '/run/netns';
@@ -42,8 +44,22 @@ export function kernelIn(netns: string): Kernel {
   return {
     apply: (namespace, operations) => realKernel.apply(namespace ?? netns, operations),
     read: (namespace) => realKernel.read(namespace ?? netns),
+    listNamespaces: (start) => realKernel.listNamespaces(start),
+    namespaceId: (name) => realKernel.namespaceId(name),
+    listTable: (namespace, table) => realKernel.listTable(namespace ?? netns, table),
+    readSysctl: (namespace, key) => realKernel.readSysctl(namespace ?? netns, key),
     watch: (namespace, onEvent) => realKernel.watch(namespace ?? netns, onEvent),
     openSocket: (namespace, address) => realKernel.openSocket(namespace ?? netns, address),
+  };
+}
+
+/** What the probe of a fake node uses. */
+export function probeDepsIn(netns: string): ProbeDeps {
+  return {
+    kernel: kernelIn(netns),
+    disk: systemDisk,
+    runCommand: runIn(netns),
+    readProcNet: async (name) => (await runIn(netns)('cat', [`/proc/net/${name}`], '')).stdout,
   };
 }
 

@@ -8,7 +8,7 @@ import { after, afterEach, before, test } from 'node:test';
 import type { RunCommand } from '#machine/network/command';
 import { runCommand } from '#machine/network/command';
 import { probeNetwork } from '#machine/network/probe/probe';
-import { must, netnsDirectory, prefix } from './fake-hosts.ts';
+import { must, netnsDirectory, prefix, probeDepsIn } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;
 const options = { skip: isRoot ? false : 'needs root', timeout: 300_000 };
@@ -31,8 +31,8 @@ async function mustInside(program: string, ...args: readonly string[]): Promise<
 
 /** The warnings of the node's probe about firewalls. */
 async function findWarnings(run: RunCommand = inside): Promise<string[]> {
-  const settings = { namespacePrefix: `${prefix}w-`, netnsDirectory };
-  const { warnings } = await probeNetwork(settings, run);
+  const settings = { namespacePrefix: `${prefix}w-` };
+  const { warnings } = await probeNetwork(settings, { ...probeDepsIn(netns), runCommand: run });
   return warnings.filter((text) => /up0|nftables rules/.test(text));
 }
 

@@ -4,13 +4,13 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { runCommand } from '#machine/network/command';
+import { killedCode, runCommand } from '#machine/network/command';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import { localTable, type Route, type Rule } from '#machine/network/kernel/objects';
+import { openKernel } from '#machine/network/kernel/open';
 import { loopbackUp, type Operation } from '#machine/network/kernel/operations';
 import { commandKernel } from '#machine/network/kernel/testing/command-kernel';
 import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
-import { listTable } from '#machine/network/observe';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { balanceTarget } from '#machine/network/sandbox/balancer';
 import { difference } from '#machine/network/sandbox/difference';
@@ -20,7 +20,6 @@ import {
   type NftTable,
   parseTable,
   planTables,
-  targetPrefix,
 } from '#machine/network/sandbox/nft-table';
 import { observeSandbox } from '#machine/network/sandbox/observe';
 import { must, netnsDirectory, prefix, realKernel, removeHosts } from './fake-hosts.ts';
@@ -216,9 +215,9 @@ for (const [family, type, address] of [
     let old: NftTable | undefined;
     for (const table of [false, true, false].map(tableOf)) {
       await compare(() => planTables([old], [table]));
-      for (const run of [runCommand, model.run]) {
-        const text = await listTable(run, `${netnsDirectory}/${direct}`, family, table.name);
-        assert.deepEqual(describeChange(parseTable(text, targetPrefix), table), []);
+      for (const kernel of [realKernel, model]) {
+        const text = await kernel.listTable(direct, table);
+        assert.deepEqual(describeChange(parseTable(text), table), []);
       }
       old = table;
     }
@@ -253,13 +252,36 @@ for (const [title, kernel] of Object.entries<Kernel>({ kernel: realKernel, model
       ]);
       const names = (await kernel.read(`${direct}p`))?.links.map(({ name }) => name) ?? [];
       assert.deepEqual([names.includes('eth5'), names.includes('eth6')], [false, true]);
-      const run = kernel === model ? model.run : runCommand;
-      assert.notEqual(await listTable(run, `${netnsDirectory}/${direct}`, 'ip', table.name), '');
+      assert.notEqual(await kernel.listTable(direct, table), '');
       await assert.rejects(kernel.apply(`${prefix}-absent`, [loopbackUp]), { code: 'internal' });
       assert.equal(await kernel.read(`${prefix}-absent`), undefined);
     },
   );
+
+  test(`${title}: what exists is listed; what does not → nothing`, options, async () => {
+    const absent = `${prefix}-absent`;
+    assert.deepEqual(await kernel.listNamespaces(direct), new Set([direct, `${direct}p`]));
+    assert.notEqual(await kernel.namespaceId(direct), await kernel.namespaceId(`${direct}p`));
+    assert.equal(await kernel.namespaceId(absent), undefined);
+    for (const namespace of [direct, absent])
+      assert.equal(await kernel.listTable(namespace, { family: 'ip', name: 'absent' }), '');
+    assert.equal(await kernel.readSysctl(direct, 'net.ipv6.conf.default.disable_ipv6'), '0');
+    assert.equal(await kernel.readSysctl(direct, 'net.absent'), undefined);
+    await kernel.apply(direct, [{ kind: 'check-flows' }]);
+  });
 }
+
+test('kernel: nft fails or times out → its table does not count as missing', options, async () => {
+  for (const code of [1, killedCode]) {
+    const run = async () => ({ code, stdout: '', stderr: 'out of memory' });
+    const table = { family: 'ip', name: 'of_ipv4_addr' };
+    await assert.rejects(openKernel({ netnsDirectory }, { run }).listTable(direct, table), {
+      code: 'unavailable',
+    });
+  }
+  const unreadable = openKernel({ netnsDirectory: process.execPath }, { run: runCommand });
+  await assert.rejects(unreadable.listNamespaces(''), { code: 'unavailable', message: /ENOTDIR/ });
+});
 
 test(
   'kernel: one of several links cannot be deleted → only its caller fails',

@@ -16,7 +16,7 @@ import { NodeResolver } from '#machine/network/resolver/node-resolver';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { noTables } from '#machine/network/table-source';
 import { waitFor } from '../support/wait.ts';
-import { kernelIn, runIn } from './fake-hosts.ts';
+import { kernelIn, probeDepsIn, runIn } from './fake-hosts.ts';
 
 const netnsDirectory = '/run/netns';
 const prefix = `st${process.pid}-`;
@@ -44,7 +44,6 @@ const networkOptions = {
   chooseLocalBlock: async () => '172.30.0.0/16',
 };
 const networkDeps = {
-  run: onHost,
   kernel: kernelIn(host),
   readProcNet: async (name: string) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
   clock: systemClock,
@@ -381,14 +380,15 @@ test('network: many concurrent attaches → all attached', options, async (t) =>
 });
 
 test('probe: this kernel → readable report, no leftovers', options, async (t) => {
-  const report = await probeNetwork({ namespacePrefix: prefix, netnsDirectory }, onHost);
+  const report = await probeNetwork({ namespacePrefix: prefix }, probeDepsIn(host));
   t.diagnostic(report.warnings.join('; ') || 'nothing is missing');
   for (const warning of report.warnings) assert.match(warning, /: ./);
+  assert.ok(report.hasConntrack);
   const settings = '/proc/sys/net/ipv6/conf/default/disable_ipv6';
   const hasIpv6 = await onHost('grep', ['-qx', '0', settings], '');
   assert.equal(report.hasIpv6, hasIpv6.code === 0);
   await onHost('sh', ['-c', `echo 1 >${settings}`], '');
-  const off = await probeNetwork({ namespacePrefix: prefix, netnsDirectory }, onHost);
+  const off = await probeNetwork({ namespacePrefix: prefix }, probeDepsIn(host));
   await onHost('sh', ['-c', `echo 0 >${settings}`], '');
   assert.equal(off.hasIpv6, false);
   assert.match(off.warnings.join(), /Without IPv6, .*disable_ipv6 is 1/);

@@ -1,15 +1,15 @@
 /**
  * A kernel in memory, for tests. test/e2e/agent/netlink.test.ts holds it to the real one. It does
- * not model sysctls, tracked connections, events, sockets and what the kernel adds by itself.
+ * not model the effect of sysctls, tracked connections, events, sockets and what the kernel adds
+ * by itself.
  */
 import { must } from '#lib/assert';
-import { explain, ShoalError } from '#lib/errors';
-import type { RunCommand } from '../../command.ts';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { NftTable } from '../../sandbox/nft-table.ts';
 import { describeOperation } from '../describe.ts';
 import type { Kernel } from '../kernel.ts';
 import type { NamespaceName, Snapshot } from '../objects.ts';
-import type { Operation } from '../operations.ts';
+import type { Operation, TableName } from '../operations.ts';
 import { ModelNamespace } from './model-namespace.ts';
 
 type LinkEnd = readonly [namespace: ModelNamespace, name: string];
@@ -19,6 +19,12 @@ export class ModelKernel implements Kernel {
   readonly namespaces = new Map<NamespaceName, ModelNamespace>([[undefined, newNamespace()]]);
   /** Descriptions of the operations that have succeeded, in order. */
   readonly applied: string[] = [];
+  /** What `readSysctl` answers in every namespace. */
+  readonly sysctls = new Map([
+    ['kernel.random.boot_id', 'first'],
+    ['kernel.osrelease', 'model'],
+    ['net.ipv6.conf.default.disable_ipv6', '0'],
+  ]);
   readCount = 0;
   /** Called after each operation. If it throws, the operation counts as failed. */
   onApplied: (operation: Operation) => void = () => undefined;
@@ -36,7 +42,13 @@ export class ModelKernel implements Kernel {
         this.applied.push(description);
         this.onApplied(operation);
       } catch (error) {
-        throw new ShoalError('internal', `"${description}": ${explain(error)}`);
+        throw new ShoalError(
+          isShoalError(error) ? error.code : 'internal',
+          `"${description}": ${explain(error)}`,
+          {
+            details: { reason: explain(error) },
+          },
+        );
       }
     }
   }
@@ -67,13 +79,23 @@ export class ModelKernel implements Kernel {
     throw new ShoalError('failed_precondition', 'the model of the kernel has no sockets');
   }
 
-  /** Answers `nft list table`, also behind `nsenter`. */
-  readonly run: RunCommand = async (_program, args) => {
-    const [family = '', name = ''] = args.slice(-2);
-    const namespace = /^--net=.*\/(.*)$/.exec(args[0] ?? '')?.[1];
-    const table = this.namespaces.get(namespace)?.table({ family, name });
-    return { code: table === undefined ? 1 : 0, stdout: table ? listOf(table) : '', stderr: '' };
-  };
+  async listNamespaces(prefix: string): Promise<ReadonlySet<string>> {
+    const names = [...this.namespaces.keys()].filter((name) => name !== undefined);
+    return new Set(names.filter((name) => name.startsWith(prefix)));
+  }
+
+  async namespaceId(name: string): Promise<number | undefined> {
+    return this.namespaces.get(name)?.id;
+  }
+
+  async listTable(namespace: NamespaceName, name: TableName): Promise<string> {
+    const table = this.namespaces.get(namespace)?.table(name);
+    return table === undefined ? '' : listOf(table);
+  }
+
+  async readSysctl(_namespace: NamespaceName, key: string): Promise<string | undefined> {
+    return this.sysctls.get(key);
+  }
 
   #apply(here: ModelNamespace, operation: Operation): void {
     const placeOf = (name: NamespaceName) => (name === undefined ? here : this.namespace(name));

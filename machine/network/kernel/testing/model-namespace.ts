@@ -1,6 +1,6 @@
 /** Models one network namespace for tests. It refuses what the kernel would refuse. */
 import { must } from '#lib/assert';
-import { type NftTable, parseTable, type Target, targetPrefix } from '../../sandbox/nft-table.ts';
+import { type NftTable, parseTable, type Target } from '../../sandbox/nft-table.ts';
 import {
   emptyState,
   indexAddresses,
@@ -32,7 +32,10 @@ interface Table {
 
 type Entries = Exclude<keyof SandboxState, 'links'>;
 
+let namespaceCount = 0;
+
 export class ModelNamespace {
+  readonly id = ++namespaceCount;
   state: SandboxState = emptyState;
   #tables = new Map<string, Table>();
 
@@ -49,6 +52,27 @@ export class ModelNamespace {
   table({ family, name }: TableName): NftTable | undefined {
     const table = this.#tables.get(`${family} ${name}`);
     return table && { family, name, ...structuredClone(table) };
+  }
+
+  /** The elements of the sets and maps with this name, in any table, as `nft` prints them. */
+  elements(set: string): string[] {
+    return [...this.#tables.values()]
+      .flatMap(({ maps }) => [...(maps.get(set)?.elements ?? [])])
+      .map((parts) => parts.filter(Boolean).join(' : '));
+  }
+
+  /**
+   * Where the balancer for a key of a verdict map sends connections, such as a virtual address or a
+   * published port: `ADDRESS` or `ADDRESS . PORT`. Empty if no map has the key.
+   */
+  backends(key: string): string[] {
+    return [...this.#tables.values()].flatMap(({ maps, targets }) =>
+      [...maps.values()].flatMap(({ elements }) => {
+        const [rule = ''] = targets.get(elements.get(key)?.replace('goto ', '') ?? '')?.rules ?? [];
+        const list = / map \{ (.*) \}$/.exec(rule)?.[1]?.split(', ') ?? [];
+        return list.map((element) => element.replace(/^\d+ : /, ''));
+      }),
+    );
   }
 
   apply(operation: Operation): void {
@@ -123,7 +147,7 @@ export class ModelNamespace {
       const listed = part
         .replaceAll(/^ {2}((?:map|set) \S+ \{) (.*); \}$/gm, '\t$1\n$2\n\t}')
         .replaceAll(/^ {2}(chain|\})/gm, '\t$1');
-      const table = parseTable(listed, targetPrefix);
+      const table = parseTable(listed);
       if (table === undefined) continue;
       const { family, name, ...contents } = table;
       this.#tables.set(`${family} ${name}`, contents as Table);

@@ -37,7 +37,6 @@ export class FakeNode {
 
   readonly run: RunCommand = async (program, args, input) => {
     this.arguments.push([program, ...args].join(' '));
-    if (program === 'nft') return this.kernel.run(program, args, input);
     const stdout = args[0] === 'syncconf' ? this.#configure(input) : this.#dump();
     if (stdout === undefined) return { code: 1, stdout: '', stderr: this.complaint ?? 'no such' };
     return { code: 0, stdout, stderr: '' };
