@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '../random.ts';
 import { removeDurable, writeDurable } from './durable.ts';
@@ -68,3 +68,50 @@ test('write: the disk is full → the old content stays, and the partial file is
   assert.deepEqual(memory.paths(), ['/d/file']);
   assert.equal(String(await memory.mount().read('/d/file')), 'old');
 });
+
+test('write: a power cut after the first files of a new directory → each acknowledged one survives', async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const memory = new MemoryDisk();
+    const disk = memory.mount();
+    const paths = ['/data/records/a', '/data/records/b'];
+    const first = await Promise.race(
+      paths.map((path) => writeDurable(disk, path, 'x').then(() => path)),
+    );
+    memory.powerCut(seededRandom(seed));
+    assert.ok(memory.paths().includes(first), `seed ${seed}`);
+  }
+});
+
+test('write: a second write begins at any step of the first → both succeed; the file is never torn', async () => {
+  for (let beginAt = 1; beginAt <= 7; beginAt++) {
+    let steps = 0;
+    let second: Promise<void> | undefined;
+    const seen = new Set<string>();
+    const memory: MemoryDisk = new MemoryDisk({
+      delay: async () => {
+        seen.add(Buffer.from(memory.contentOf('/d/file')).toString());
+        if (++steps === beginAt) second = writeDurable(disk, '/d/file', 'second');
+      },
+    });
+    memory.place('/d/file', 'old');
+    const disk = memory.mount();
+    await writeDurable(disk, '/d/file', 'first');
+    await second;
+    assert.deepEqual([...seen], ['old', 'first', 'second']);
+  }
+});
+
+test('write: the rename fails → the old content stays, and the temporary file is removed', async () => {
+  const memory = new MemoryDisk();
+  memory.place('/d/file', 'old');
+  memory.failNext('rename', /tmp$/, 'ENOSPC');
+  await assert.rejects(writeDurable(memory.mount(), '/d/file', 'newer'), { code: 'ENOSPC' });
+  assert.deepEqual(memory.paths(), ['/d/file']);
+});
+
+test('write: a relative path with new directories → written; removal without the directory → done', () =>
+  inFolder(async (folder) => {
+    await writeDurable(systemDisk, relative('.', join(folder, 'a/b/c/file')), 'text');
+    assert.equal(await readFile(join(folder, 'a/b/c/file'), 'utf8'), 'text');
+    await removeDurable(systemDisk, join(folder, 'none/file'));
+  }));

@@ -129,6 +129,7 @@ export class RecordFiles<T extends Identified> {
       await removeDurable(this.#disk, this.#path(id));
       this.#records.delete(id);
       this.#unsaved.delete(id);
+      this.#damaged.delete(id);
     });
   }
 

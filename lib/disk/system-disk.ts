@@ -23,7 +23,7 @@ import {
   utimes,
   writeFile,
 } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { ShoalError } from '../errors.ts';
 import { syncFileSystem } from '../files/sync.ts';
 import { type Disk, type DiskFile, type OpenMode, ownerOnly } from './disk.ts';
@@ -127,6 +127,21 @@ async function makeDirectory(directory: string, mode: number): Promise<void> {
   }
 }
 
+async function makeDurableDirectory(
+  directory: string,
+  mode: number = ownerOnly.directory,
+): Promise<void> {
+  // Every new directory is an entry in its parent, which must be synced. Always sync the caller's
+  // levels: if they exist, the process that created them may have died before its sync.
+  const parents: string[] = [];
+  for (let at = resolve(directory); at !== '/'; at = dirname(at)) {
+    if (parents.length >= ownLevels && (await stat(at).catch(ignoreMissing)) !== undefined) break;
+    parents.push(dirname(at));
+  }
+  await makeDirectory(directory, mode);
+  for (const parent of parents) await syncDirectory(parent);
+}
+
 async function removeAroundMounts(directory: string): Promise<void> {
   for (const entry of await readdir(directory, { withFileTypes: true })) {
     const child = join(directory, entry.name);
@@ -205,17 +220,7 @@ export const systemDisk: Disk = {
   },
   isInMemory: async (directory) => memoryFileSystems.has((await statfs(directory)).type),
   makeDirectory,
-  makeDurableDirectory: async (directory, mode = ownerOnly.directory) => {
-    const first = await mkdir(directory, { recursive: true, mode });
-    // Every new directory is an entry in its parent, which must be synced. Always sync the
-    // caller's levels: if they exist, the process that created them may have died before its sync.
-    let isAboveNew = first === undefined;
-    for (let at = directory, level = 1; ; at = dirname(at), level++) {
-      await syncDirectory(dirname(at));
-      if (at === first) isAboveNew = true;
-      if (isAboveNew && level >= ownLevels) return;
-    }
-  },
+  makeDurableDirectory,
   syncDirectory,
   syncFileSystem,
 };

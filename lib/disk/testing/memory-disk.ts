@@ -1,8 +1,7 @@
 /**
  * An in-memory disk for tests and the simulator. It distinguishes durable from merely written data,
  * and injects faults on request: lost or torn writes, flipped bits, a full disk, a failing sync.
- * Operations settle in the order in which they were issued. A power cut loses no directory.
- * There are no symbolic links.
+ * Operations settle in the order in which they were issued. There are no symbolic links.
  */
 import { resolve } from 'node:path';
 import { ShoalError } from '../../errors.ts';
@@ -63,6 +62,8 @@ export class MemoryDisk {
   #names = new Map<string, MemoryInode>();
   /** The permissions of each directory. The root has the empty name. */
   readonly #directories = new Map([['', 0o755]]);
+  /** The new directories whose parents were not synced yet. */
+  readonly #looseDirectories = new Set<string>();
   #unsynced: NameChange[] = [];
   #faults: Fault[] = [];
   /** Incremented by each power cut. Handles from an earlier boot fail. */
@@ -114,7 +115,7 @@ export class MemoryDisk {
 
   /** Creates a durable file and its directory. */
   place(path: string, content: string | Uint8Array): void {
-    this.#makeDirectory(directoryOf(path), ownerOnly.directory);
+    this.#makeDurableDirectory(directoryOf(path), ownerOnly.directory);
     const inode = new MemoryInode(ownerOnly.file);
     inode.writeDurable(0, bytesOf(content));
     this.#names.set(path, inode);
@@ -123,19 +124,24 @@ export class MemoryDisk {
 
   /**
    * Simulates a power cut. Each unsynced write is kept, lost or torn, as `random` decides. Unsynced
-   * name changes survive up to a random one. All earlier mounts fail from now on.
+   * name changes survive up to a random one, and an unsynced directory may be lost with all its
+   * content. All earlier mounts fail from now on.
    */
   powerCut(random: Random): void {
     this.#boot++;
     const kept = random.integer(this.#unsynced.length + 1);
     for (const change of this.#unsynced.slice(0, kept)) change.apply(this.#durableNames);
     this.#unsynced = [];
-    for (const entries of [this.#durableNames, this.#directories]) {
-      for (const path of entries.keys()) if (isWithin(this.#tmpfs, path)) entries.delete(path);
+    const lost = [...this.#looseDirectories].filter(() => random.integer(2) === 0);
+    for (const directory of [this.#tmpfs, ...lost]) {
+      for (const entries of [this.#durableNames, this.#directories]) {
+        for (const path of entries.keys()) if (isWithin(directory, path)) entries.delete(path);
+      }
     }
+    this.#looseDirectories.clear();
     this.#names = new Map(this.#durableNames);
     for (const path of this.#names.keys()) {
-      this.#makeDirectory(directoryOf(path), ownerOnly.directory);
+      this.#makeDurableDirectory(directoryOf(path), ownerOnly.directory);
     }
     for (const inode of new Set(this.#names.values())) inode.powerCut(random);
     this.#faults = [];
@@ -194,7 +200,9 @@ export class MemoryDisk {
       makeDirectory: (directory, permissions) =>
         perform('open', directory, () => this.#makeDirectory(directory, permissions)),
       makeDurableDirectory: (directory, permissions = ownerOnly.directory) =>
-        perform('syncDirectory', directory, () => this.#makeDirectory(directory, permissions)),
+        perform('syncDirectory', directory, () =>
+          this.#makeDurableDirectory(directory, permissions),
+        ),
       syncDirectory: (directory) =>
         perform('syncDirectory', directory, () => this.#syncDirectory(directory)),
       syncFileSystem: (path) => perform('sync', path, () => this.#syncAll()),
@@ -220,6 +228,7 @@ export class MemoryDisk {
   #syncAll(): void {
     for (const inode of this.#names.values()) inode.beginSync()();
     this.#durableNames = new Map(this.#names);
+    this.#looseDirectories.clear();
     this.#unsynced = [];
   }
 
@@ -255,7 +264,13 @@ export class MemoryDisk {
   #makeDirectory(directory: string, permissions: number): void {
     for (let at = directory; !this.#directories.has(at); at = directoryOf(at)) {
       this.#directories.set(at, permissions);
+      this.#looseDirectories.add(at);
     }
+  }
+
+  #makeDurableDirectory(directory: string, permissions: number): void {
+    this.#makeDirectory(directory, permissions);
+    for (let at = directory; at !== ''; at = directoryOf(at)) this.#looseDirectories.delete(at);
   }
 
   #checkDirectory(directory: string): void {
@@ -264,6 +279,9 @@ export class MemoryDisk {
 
   #syncDirectory(directory: string): void {
     this.#checkDirectory(directory);
+    for (const path of this.#looseDirectories) {
+      if (directoryOf(path) === directory) this.#looseDirectories.delete(path);
+    }
     for (const change of this.#unsynced) {
       if (change.directory === directory) change.apply(this.#durableNames);
     }
