@@ -1,7 +1,5 @@
 /** Tasks with secrets and configs, from the assignment to the container. */
 import assert from 'node:assert/strict';
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import type { AssignmentChange, Task } from '#proto/gen/swarm';
 import {
@@ -67,7 +65,7 @@ async function passwordIn(node: Node): Promise<string> {
   const [container] = await node.runtime.fake.containers.list();
   const mounts = container?.request.mounts ?? [];
   const mount = mounts.find(({ target }) => target === '/run/secrets/password');
-  return readFile(mount?.source ?? '', 'utf8');
+  return Buffer.from(node.memory.contentOf(mount?.source ?? '')).toString();
 }
 
 test('task: its secret has not arrived → waits with the reason, however long, then starts', () =>
@@ -108,12 +106,12 @@ test('task: a leader of an older version sends it without its secret → the nod
     await node.until('running', () => node.stateOf('b') === TaskState.RUNNING);
     const status = createTaskStatus({ state: TaskState.COMPLETE });
     await node.apply(COMPLETE, [assignment({ ...taskWithSecret('a'), status })]);
-    assert.deepEqual(await readdir(join(node.directory, 'worker')), [], 'no task can need it now');
+    assert.deepEqual(await node.memory.mount().list('/data/worker'), [], 'no task can need it now');
   }));
 
 test('task: data of its secret → only in memory and in the encrypted file', () =>
   onNode(async (node) => {
-    const folder = (): Promise<string[]> => readdir(join(node.directory, 'run', 'secrets'));
+    const folder = (): Promise<string[]> => node.memory.mount().list('/run/secrets');
     await node.apply(COMPLETE, [secretChange('m4rker'), assignment(taskWithSecret('a'))]);
     await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
     await node.apply(INCREMENTAL, [
@@ -121,16 +119,11 @@ test('task: data of its secret → only in memory and in the encrypted file', ()
       assignment(taskWithSecret('b')),
     ]);
     await node.until('rejected', () => node.stateOf('b') === TaskState.REJECTED);
-    const entries = await readdir(node.directory, { recursive: true, withFileTypes: true });
-    const files = entries.filter((entry) => entry.isFile());
-    const containing: string[] = [];
-    for (const { parentPath, name } of files) {
-      const path = join(parentPath, name);
-      if ((await readFile(path)).includes('m4rker')) containing.push(path);
-    }
-    const inMemory = join(node.directory, 'run', 'secrets');
+    const containing = node.memory
+      .paths()
+      .filter((path) => Buffer.from(node.memory.contentOf(path)).includes('m4rker'));
     assert.deepEqual(
-      containing.filter((path) => !path.startsWith(inMemory)),
+      containing.filter((path) => !path.startsWith('/run/secrets/')),
       [],
     );
     assert.equal(containing.length, 1, 'the test would find it');
@@ -145,7 +138,7 @@ test('task: data of its secret → only in memory and in the encrypted file', ()
     await node.apply(COMPLETE, []);
     await node.until('gone', () => node.worker.tasks().length === 0);
     assert.deepEqual(await folder(), []);
-    assert.deepEqual(await readdir(join(node.directory, 'worker')), []);
+    assert.deepEqual(await node.memory.mount().list('/data/worker'), []);
   }));
 
 test('task: it has ended → its files are removed, its container stays', () =>
@@ -154,8 +147,8 @@ test('task: it has ended → its files are removed, its container stays', () =>
     await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
     await node.apply(INCREMENTAL, [assignment(taskWithSecret('a', TaskState.SHUTDOWN))]);
     await node.until('ended', () => node.network.attached.size === 0);
-    assert.deepEqual(await readdir(join(node.directory, 'run', 'secrets')), []);
+    assert.deepEqual(await node.memory.mount().list('/run/secrets'), []);
     assert.equal((await node.runtime.ids()).length, 1);
     await node.apply(INCREMENTAL, [secretChange('', REMOVE)]);
-    assert.deepEqual(await readdir(join(node.directory, 'worker')), []);
+    assert.deepEqual(await node.memory.mount().list('/data/worker'), []);
   }));

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdir, readFile, rmdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { TaskState } from '#proto/gen/swarm';
@@ -51,15 +49,13 @@ test('worker: the task file cannot be written → starts, takes assignments, and
   onNode(async (node) => {
     await node.complete([taskOf('a')]);
     await runs(node, 'a');
-    // A directory in place of the temporary file makes each rewrite fail, also for root.
-    const path = join(node.directory, 'tasks-1');
-    await mkdir(`${path}.tmp`);
+    node.memory.failNext('write', /tasks-1/, 'ENOSPC', Number.POSITIVE_INFINITY);
     await node.crash();
     await node.complete([taskOf('a'), taskOf('b')]);
     await runs(node, 'b');
-    await rmdir(`${path}.tmp`);
-    await node.until('saved', async () => {
-      const decoded = decodeFile(await readFile(path));
+    node.memory.clearFaults();
+    await node.until('saved', () => {
+      const decoded = decodeFile(Buffer.from(node.memory.contentOf('/data/tasks-1')));
       return decoded.kind === 'whole' && decoded.changes.filter(isAssign).length === 2;
     });
     assert.deepEqual([...node.runtime.starts.values()], [1, 1]);

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
@@ -275,10 +273,11 @@ test('worker: the image declares a volume → an anonymous one with its content,
     const [container] = await node.runtime.fake.containers.list();
     const mount = container?.request.mounts.find(({ target }) => target === '/var/data');
     assert.ok(mount?.volume !== undefined, 'a volume is mounted there');
-    assert.equal(await readFile(join(mount.source, 'sub/file'), 'utf8'), 'of the image');
+    const read = () => node.memory.mount().read(`${mount.source}/sub/file`);
+    assert.equal(String(await read()), 'of the image');
     await node.complete([]);
     await node.until('removed', () => node.worker.tasks().length === 0);
-    await assert.rejects(readFile(join(mount.source, 'sub/file')), { code: 'ENOENT' });
+    assert.equal(await read(), undefined);
   }));
 
 describeAssignmentHistories({ seed: 1, numRuns: 8 });

@@ -3,6 +3,7 @@
  * a while, and cuts off an agent that has crashed. It counts the starts of each container since the
  * machine started.
  */
+import type { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { ShoalError } from '#lib/errors';
 import type { FakeClock } from '#lib/testing/fake-clock';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
@@ -21,12 +22,19 @@ export class NodeRuntime {
   /** The result of health checks. */
   health: ExecResult = { code: 0, output: '' };
 
-  constructor(clock: FakeClock) {
+  constructor(clock: FakeClock, memory: MemoryDisk) {
     const program = () => ({
       exec: () => this.health,
       ignoresStopSignal: this.ignoresStopSignal,
     });
-    this.fake = new FakeRuntime({ program }, { clock });
+    // A power cut ends a mount, so each use takes a new one.
+    const deps = {
+      clock,
+      get disk() {
+        return memory.mount();
+      },
+    };
+    this.fake = new FakeRuntime({ program }, deps);
   }
 
   /** The machine loses power. */

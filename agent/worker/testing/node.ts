@@ -3,11 +3,8 @@
  * network stay; the agent's memory does not. If the machine loses power, only the disk stays.
  */
 
-import { copyFile, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { must } from '#lib/assert';
-import { systemDisk } from '#lib/disk/system-disk';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger, streamLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -45,8 +42,6 @@ import { NodeRuntime } from './node-runtime.ts';
 
 /** Rounds of the event loop until a test gives up; far more than any operation needs. */
 const roundsMax = 20_000;
-/** Limit for operations on real files, which a busy machine can delay. */
-const filesMsMax = 20_000;
 /** Clock time per round. Retries become due, and a thousand rounds exceed the longest pause. */
 const roundMs = 50;
 
@@ -91,7 +86,7 @@ export class Node {
   readonly log: string[] = [];
   /** All statuses reported to managers, in order. */
   readonly reports: StatusUpdate[] = [];
-  readonly directory: string;
+  readonly memory = new MemoryDisk();
   #worker: Worker | undefined;
   #cut: () => void = () => undefined;
   #stop = new AbortController();
@@ -99,18 +94,16 @@ export class Node {
   #broken: unknown;
   readonly #files: TaskFile[] = [];
 
-  private constructor(directory: string, clock: FakeClock, runtime: NodeRuntime) {
-    this.directory = directory;
+  private constructor(clock: FakeClock, runtime?: NodeRuntime) {
     this.clock = clock;
-    this.runtime = runtime;
+    this.runtime = runtime ?? new NodeRuntime(clock, this.memory);
     this.disk = new FakeDisk(clock);
   }
 
   /** Starts a node with an empty disk. Containers of `runtime`, if given, run there already. */
-  static async boot(clock = new FakeClock(), runtime = new NodeRuntime(clock)): Promise<Node> {
-    const directory = await mkdtemp(join(tmpdir(), 'shoal-worker-'));
-    const node = new Node(directory, clock, runtime);
-    runtime.fake.addImage(image);
+  static async boot(clock = new FakeClock(), runtime?: NodeRuntime): Promise<Node> {
+    const node = new Node(clock, runtime);
+    node.runtime.fake.addImage(image);
     await node.#startAgent();
     return node;
   }
@@ -124,7 +117,10 @@ export class Node {
     this.#cut();
     this.network.crash();
     this.#stop.abort();
-    await copyFile(this.#taskPath(), this.#taskPath(this.#incarnation + 1));
+    this.memory.place(
+      this.#taskPath(this.#incarnation + 1),
+      this.memory.contentOf(this.#taskPath()),
+    );
     this.#incarnation++;
     await this.#startAgent();
   }
@@ -134,7 +130,7 @@ export class Node {
     this.#cut();
     this.runtime.powerOff();
     this.network.powerOff();
-    await rm(join(this.directory, 'run'), { recursive: true, force: true });
+    this.memory.powerCut(seededRandom(this.#incarnation));
     await this.crash();
   }
 
@@ -152,13 +148,9 @@ export class Node {
     return this.apply(AssignmentsMessageType.INCREMENTAL, changes);
   }
 
-  /**
-   * Lets time pass until `isTrue`. Rejects if the agent hits a bug. The files are real: on a busy
-   * machine, operations on them can take longer than all rounds.
-   */
+  /** Lets time pass until `isTrue`. Rejects if the agent hits a bug. */
   async until(what: string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
-    const endMs = performance.now() + filesMsMax;
-    for (let round = 0; round < roundsMax || performance.now() < endMs; round++) {
+    for (let round = 0; round < roundsMax; round++) {
       if (this.#broken !== undefined) throw this.#broken;
       if (await isTrue()) return;
       this.clock.advance(roundMs);
@@ -175,7 +167,6 @@ export class Node {
     this.#stop.abort();
     await this.worker.stop();
     await Promise.all(this.#files.map((file) => file.close()));
-    await rm(this.directory, { recursive: true, force: true });
   }
 
   async #startAgent(): Promise<void> {
@@ -183,13 +174,15 @@ export class Node {
     this.#cut = cut;
     this.#stop = new AbortController();
     const log = streamLogger('debug', { write: (line: string) => void this.log.push(line) });
-    const shared = { clock: this.clock, random: seededRandom(1), log, disk: systemDisk };
+    const disk = this.memory.mount();
+    const shared = { clock: this.clock, random: seededRandom(1), log, disk };
     const dependencies = new DependencyStore(
-      new SavedDependencies(this.directory, { disk: systemDisk, sealing, log }),
+      new SavedDependencies('/data', { disk, sealing, log }),
     );
     await dependencies.load();
-    const volumes = new LocalVolumes({ directory: join(this.directory, 'volumes') }, shared);
-    const roots = { dataRoot: this.directory, execRoot: join(this.directory, 'run') };
+    const readMounts = async (): Promise<string> => '';
+    const volumes = new LocalVolumes({ directory: '/data/volumes' }, { ...shared, readMounts });
+    const roots = { dataRoot: '/data', execRoot: '/run' };
     const runCommand = async () => ({ code: 0, stdout: '', stderr: '' });
     const containers = new ContainerExecutor({
       copier: noCopies,
@@ -210,7 +203,7 @@ export class Node {
       ...shared,
       send: async (updates) => void this.reports.push(...updates),
     });
-    const file = await TaskFile.open(systemDisk, this.#taskPath(), nullLogger);
+    const file = await TaskFile.open(disk, this.#taskPath(), nullLogger);
     this.#files.push(file);
     const onBroken = (error: unknown): void => {
       this.#broken = error;
@@ -230,7 +223,7 @@ export class Node {
   }
 
   #taskPath(incarnation = this.#incarnation): string {
-    return join(this.directory, `tasks-${incarnation}`);
+    return `/data/tasks-${incarnation}`;
   }
 }
 

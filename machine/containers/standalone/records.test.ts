@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { systemDisk } from '#lib/disk/system-disk';
 import { inWorld, refusal } from './testing/world.ts';
 
 const damages: Readonly<Record<string, (text: string) => string>> = {
@@ -17,8 +14,8 @@ for (const [what, damage] of Object.entries(damages)) {
     inWorld(async (world) => {
       const [id, other] = [await world.run(), await world.run({ name: 'other' })];
       await world.standalone.stop();
-      const path = join(world.folder, 'standalone', `${id}.json`);
-      await writeFile(path, damage(await readFile(path, 'utf8')));
+      const path = `/data/standalone/${id}.json`;
+      world.memory.place(path, damage(String(await world.disk.read(path))));
       await world.crash();
       assert.equal(world.conditions.all[0]?.summary, `damaged file: ${path}`);
       assert.equal(await world.standalone.stopContainer(other, 0), true);
@@ -30,18 +27,14 @@ for (const [what, damage] of Object.entries(damages)) {
     }));
 }
 
-test('standalone record: the disk is full → a container stops, which is saved later; none starts', (t) =>
+test('standalone record: the disk is full → a container stops, which is saved later; none starts', () =>
   inWorld(async (world) => {
     const id = await world.run({ restart: { name: 'unless-stopped', retriesMax: 0 } });
-    const full = Object.assign(new Error('ENOSPC'), { code: 'ENOSPC', syscall: 'rename' });
-    const rename = t.mock.method(systemDisk, 'rename', () => Promise.reject(full));
-    try {
-      assert.equal(await world.standalone.stopContainer(id, 0), true);
-      await assert.rejects(world.standalone.start(id), /ENOSPC/);
-      assert.equal(await world.stateOf(id), 'exited');
-    } finally {
-      rename.mock.restore();
-    }
-    const path = join(world.folder, 'standalone', `${id}.json`);
-    await world.until('saved', async () => (await readFile(path, 'utf8')).includes('"down"'));
+    world.memory.failNext('rename', /json/, 'ENOSPC', Number.POSITIVE_INFINITY);
+    assert.equal(await world.standalone.stopContainer(id, 0), true);
+    await assert.rejects(world.standalone.start(id), /ENOSPC/);
+    assert.equal(await world.stateOf(id), 'exited');
+    world.memory.clearFaults();
+    const path = `/data/standalone/${id}.json`;
+    await world.until('saved', async () => String(await world.disk.read(path)).includes('"down"'));
   }));

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { settle } from '#lib/testing/fake-clock';
 import { createMount, MountType } from '#proto/gen/swarm';
@@ -115,7 +113,7 @@ describe('after a crash of the daemon', () => {
       await world.runtime.containers.remove(id);
       await world.boot();
       await world.until('dropped', () => world.standalone.find(id) === undefined);
-      assert.deepEqual(await readdir(join(world.folder, 'volumes')), []);
+      assert.deepEqual(await world.disk.list('/data/volumes'), []);
     }));
 
   test('a container with --rm ended meanwhile → removed, even without networks', () =>

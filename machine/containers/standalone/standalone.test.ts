@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdir, readdir, rmdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
@@ -32,8 +30,8 @@ describe('standalone containers', () => {
       await standalone.remove(id, true, true);
       assert.equal(await world.stateOf(id), 'gone');
       assert.equal(world.node.network.has(id), false);
-      assert.deepEqual(await readdir(join(world.folder, 'standalone')), []);
-      assert.deepEqual(await readdir(join(world.folder, 'containers')), []);
+      assert.deepEqual(await world.disk.list('/data/standalone'), []);
+      assert.deepEqual(await world.disk.list('/data/containers'), []);
       assert.match(await refusal(standalone.start(id)), /^not_found: No such container/);
     }));
 
@@ -253,18 +251,16 @@ test('the runtime disconnects during a creation → the name is free once it is 
     await world.until('its name is free', isMade);
   }));
 
-test('a full disk when a container ends → its exit is recorded later', () =>
+test('the record cannot be written when a container ends → its exit is recorded later', () =>
   inWorld(async (world) => {
     world.program = { exitAfterMs: 1_000, code: 3 };
     const id = await world.run();
-    // Acts like a full disk: the temporary file next to the record cannot be written.
-    const obstacle = join(world.folder, 'standalone', `${id}.json.tmp`);
-    await mkdir(obstacle);
+    world.memory.failNext('write', /json/, 'EISDIR', Number.POSITIVE_INFINITY);
     await world.until('ended', async () => (await world.stateOf(id)) === 'exited');
     // Waits for the lock after the loop.
     await assert.rejects(world.standalone.remove(id, false, false), { code: /EISDIR/ });
     assert.equal(world.standalone.find(id)?.phase, 'up');
-    await rmdir(obstacle);
+    world.memory.clearFaults();
     await world.until('noted', () => world.standalone.find(id)?.phase === 'down');
     assert.equal(world.standalone.find(id)?.exitCode, 3);
   }));

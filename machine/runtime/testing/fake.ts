@@ -80,7 +80,7 @@ export class FakeRuntime implements Runtime {
   readonly pulls: string[] = [];
   readonly #options: FakeRuntimeOptions;
   readonly #clock: Clock;
-  readonly #disk: Disk;
+  readonly #deps: FakeRuntimeDeps;
   readonly #registry = new Set<string>();
   readonly #pullErrors = new Map<string, ShoalError>();
   readonly #images = new Map<string, ImageInfo>();
@@ -91,7 +91,7 @@ export class FakeRuntime implements Runtime {
 
   constructor(options: FakeRuntimeOptions, deps: FakeRuntimeDeps) {
     this.#options = options;
-    this.#disk = deps.disk ?? systemDisk;
+    this.#deps = deps;
     this.#clock = deps.clock;
     for (const name of options.registryImages ?? []) this.publish(name);
     this.images = this.#createImages();
@@ -260,10 +260,11 @@ export class FakeRuntime implements Runtime {
     const files = this.#files.filter(
       (file) => file.image === image && file.path.startsWith(folder),
     );
+    const { disk = systemDisk } = this.#deps;
     for (const file of files) {
       const to = join(target, file.path.slice(folder.length));
-      await this.#disk.makeDirectory(dirname(to), 0o755);
-      await this.#disk.overwrite(to, file.text, 0o644);
+      await disk.makeDirectory(dirname(to), 0o755);
+      await disk.overwrite(to, file.text, 0o644);
     }
     return files.length > 0;
   }

@@ -1,10 +1,7 @@
 /** A node with standalone containers, whose daemon can crash at any time. */
 
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { systemDisk } from '#lib/disk/system-disk';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -18,32 +15,32 @@ import { Standalone } from '../standalone.ts';
 import type { StandaloneRequest } from '../types.ts';
 import { FakeNode, plainRequest } from './records.ts';
 
-/** Limit for real files on a busy machine. */
-const waitMsMax = 20_000;
+/** Rounds until a test gives up; far more than any operation needs. */
+const roundsMax = 20_000;
 
 /** A node whose daemon can crash at any time; disk, runtime and network stay. */
 export class World {
   readonly clock = new FakeClock();
-  readonly disk = systemDisk;
+  readonly memory = new MemoryDisk();
+  readonly disk = this.memory.mount();
   readonly node = new FakeNode();
   readonly bridges = fakeBridges({ isUp: (id) => this.standalone.presence.isUp(id) });
   readonly conditions = new NodeConditions({ log: nullLogger });
   readonly runtime: FakeRuntime;
   program: FakeProgram = {};
-  readonly folder: string;
   standalone!: Standalone;
 
-  constructor(folder: string) {
-    this.folder = folder;
+  constructor() {
     this.runtime = new FakeRuntime({ program: () => this.program }, this);
     this.runtime.addImage('busybox');
   }
 
   async boot(isOnline = true): Promise<void> {
-    const volumes = new LocalVolumes({ directory: join(this.folder, 'volumes') }, this);
+    const readMounts = async (): Promise<string> => '';
+    const volumes = new LocalVolumes({ directory: '/data/volumes' }, { ...this, readMounts });
     this.standalone = await Standalone.open(
       {
-        dataRoot: this.folder,
+        dataRoot: '/data',
         netnsDirectory: '/run/netns',
         namespacePrefix: 'shoal-',
         nodeHostname: () => 'n1',
@@ -83,25 +80,22 @@ export class World {
 
   /** Lets time pass until the condition is true. */
   async until(what: string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
-    const endMs = performance.now() + waitMsMax;
-    while (performance.now() < endMs) {
+    for (let round = 0; round < roundsMax; round++) {
       if (await isTrue()) return;
       await settle();
       await this.clock.advanceAsync(50);
     }
-    assert.fail(`not within ${waitMsMax} ms: ${what}`);
+    assert.fail(`never happened: ${what}`);
   }
 }
 
 export async function inWorld(story: (world: World) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'shoal-standalone-'));
-  const world = new World(folder);
+  const world = new World();
   try {
     await world.boot();
     await story(world);
   } finally {
     await world.standalone.stop();
-    await rm(folder, { recursive: true, force: true });
   }
 }
 
