@@ -16,6 +16,7 @@ import type { Item } from './derive.ts';
 
 export type { StatsSample as SampleJson } from '../api/archive/types.ts';
 export type { NetworkJson } from '../api/convert/network.ts';
+export type { Change as RemovedJson } from '../api/routes/image/remove.ts';
 
 export type InfoJson = ReturnType<typeof infoJson> & { readonly NATS?: ArchiveStatus };
 export type VersionJson = ReturnType<typeof versionJson>;

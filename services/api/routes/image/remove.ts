@@ -17,7 +17,7 @@ import { containersByImage, usedImageIds } from './users.ts';
 
 const pruneFilterKeys = ['dangling', 'label', 'label!', 'until'] as const;
 
-type Change = { readonly Untagged: string } | { readonly Deleted: string };
+export type Change = { readonly Untagged: string } | { readonly Deleted: string };
 
 /** `reference` is one of the image's names, or its id to remove all of them. */
 async function removeImage(

@@ -1,7 +1,7 @@
 /** `shoal image`: manages the images of this node. */
 
 import type { Command } from 'commander';
-import type { ImageJson, ImageStepJson } from '#services/api-types/node';
+import type { ImageJson, ImageStepJson, RemovedJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
@@ -12,7 +12,7 @@ import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchiveCommands } from './archives.ts';
 import { imagePath } from './names.ts';
-import { type PruneFlags, pruneImages, type RemovedJson, removedLine } from './prune.ts';
+import { type PruneFlags, pruneImages, removedLine } from './prune.ts';
 import { addRegistryCommands } from './registry.ts';
 
 interface Row {

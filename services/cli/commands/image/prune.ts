@@ -1,4 +1,5 @@
 /** `shoal image prune` and `shoal system prune`. */
+import type { RemovedJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { humanSize } from '../../output/human.ts';
@@ -9,11 +10,6 @@ export interface PruneFlags {
   readonly force?: boolean;
   readonly volumes?: boolean;
   readonly filter: readonly string[];
-}
-
-export interface RemovedJson {
-  readonly Untagged?: string;
-  readonly Deleted?: string;
 }
 
 type Kind = 'Containers' | 'Networks' | 'Volumes' | 'Images' | 'Caches';
@@ -33,7 +29,7 @@ interface Step {
 
 export function removedLine(entry: string | RemovedJson): string {
   if (typeof entry === 'string') return entry;
-  return entry.Untagged === undefined ? `Deleted: ${entry.Deleted}` : `Untagged: ${entry.Untagged}`;
+  return 'Untagged' in entry ? `Untagged: ${entry.Untagged}` : `Deleted: ${entry.Deleted}`;
 }
 
 function imageStep({ all = false, filter }: PruneFlags): Step {
