@@ -2,10 +2,12 @@
  * Identifies the process behind a pid file. The kernel reuses process ids, so the identity includes
  * the start time and the boot id.
  */
+
 import { readFileSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
 import { writeDurable } from './disk/durable.ts';
 import { systemDisk } from './disk/system-disk.ts';
+import { hasCode } from './errors.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -45,8 +47,7 @@ function readProc(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ESRCH') return '';
+    if (hasCode(error, 'ENOENT', 'ESRCH')) return '';
     throw error;
   }
 }
@@ -62,8 +63,7 @@ export async function isProgramReplaced(pid: number): Promise<boolean> {
     await access(path, constants.X_OK);
     return true;
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'EACCES' || code === 'ESRCH') return false;
+    if (hasCode(error, 'ENOENT', 'EACCES', 'ESRCH')) return false;
     throw error;
   }
 }

@@ -3,10 +3,12 @@
  * is killed at any moment thus restarts with tables at least as new as the state of the kernel, and
  * reverts none of it. The file is not synced, because a power failure also clears the kernel.
  */
+
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { type Disk, type DiskFile, ownerOnly } from '#lib/disk/disk';
 import { withPath } from '#lib/disk/problem';
+import { unlessMissing } from '#lib/errors';
 import { TablesMessage } from '#proto/gen/shoal';
 
 /** Length and checksum of the message that follows. */
@@ -50,7 +52,7 @@ export class TablesJournal {
       // An earlier attempt to save the tables has failed: this one covers both files.
       if ((await this.#disk.read(this.#rotatedPath)) !== undefined) return;
       await this.#close();
-      await this.#disk.rename(this.#path, this.#rotatedPath).catch(ignoreMissing);
+      await unlessMissing(this.#disk.rename(this.#path, this.#rotatedPath));
     });
   }
 
@@ -91,10 +93,6 @@ export class TablesJournal {
     this.#last = mine;
     return mine;
   }
-}
-
-function ignoreMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
 }
 
 function framed(body: Uint8Array): Uint8Array {

@@ -6,8 +6,10 @@
  *
  * Names need not be valid UTF-8. They are byte strings here: one character for each byte.
  */
+
 import { constants, type Stats } from 'node:fs';
 import { chmod, type FileHandle, lstat, mkdir, open, readlink } from 'node:fs/promises';
+import { unlessMissing } from '../errors.ts';
 
 /** O_PATH: opens a name without its content, so that devices and pipes do nothing. */
 const pathOnly = 0o10000000;
@@ -52,12 +54,7 @@ export function openDirectory(directory: FileHandle, name: string): Promise<File
 
 /** Undefined if there is no such entry. */
 export async function statEntry(directory: FileHandle, name: string): Promise<Stats | undefined> {
-  try {
-    return await lstat(entryPath(directory, name));
-  } catch (error) {
-    if (codeOf(error) === 'ENOENT') return undefined;
-    throw error;
-  }
+  return unlessMissing(lstat(entryPath(directory, name)));
 }
 
 /** What a path leads to. */

@@ -1,6 +1,8 @@
 /** Detects, once at startup, what this node offers containers: kernel features, limits, an init. */
+
 import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { hasCode } from '#lib/errors';
 import { capabilityNames } from '#proto/model/kernel/names';
 import type { HostCapabilities } from '../oci/host-capabilities.ts';
 import { ensureAppArmor, type LoadProfile } from './apparmor.ts';
@@ -85,8 +87,7 @@ async function exists(path: string, mode = constants.F_OK): Promise<boolean> {
     await access(path, mode);
     return true;
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'EACCES' || code === 'ENOTDIR') return false;
+    if (hasCode(error, 'ENOENT', 'EACCES', 'ENOTDIR')) return false;
     throw error;
   }
 }

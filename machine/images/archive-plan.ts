@@ -3,7 +3,7 @@
  * belong together. Supports archives of `docker save` and OCI image layouts.
  */
 import { posix } from 'node:path';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessInvalid } from '#lib/errors';
 import {
   type BlobDescriptor,
   describeBlob,
@@ -134,12 +134,7 @@ function namesOf(annotations: Readonly<Record<string, string>>): string[] {
   if (full !== undefined) return [normalizeName(full)];
   const ref = annotations['org.opencontainers.image.ref.name'];
   if (ref === undefined) return [];
-  try {
-    return [normalizeName(ref)];
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return [];
-    throw error;
-  }
+  return unlessInvalid(() => [normalizeName(ref)]) ?? [];
 }
 
 /** Plans the images of an OCI layout. Parses each manifest and index only once. */

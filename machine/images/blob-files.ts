@@ -7,8 +7,7 @@ import { createReadStream } from 'node:fs';
 import { access, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
-import { ShoalError } from '#lib/errors';
-import { codeOf } from '#lib/files/walk';
+import { hasCode, ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { type Clients, callDeadlineMs } from '../containerd/connection.ts';
 
@@ -81,7 +80,7 @@ export class BlobFiles {
     } catch (error) {
       signal.throwIfAborted();
       // Other errors, such as too many open files, say nothing about the file.
-      if (!['ENOENT', 'EIO', 'data_loss'].includes(codeOf(error) ?? '')) throw error;
+      if (!hasCode(error, 'ENOENT', 'EIO', 'data_loss')) throw error;
       await rm(path, { force: true });
       return true;
     }

@@ -1,5 +1,5 @@
 /** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { ignoreRejection } from '#lib/signal';
 import {
@@ -123,13 +123,8 @@ export class ContentStore {
   }
 
   async has(digest: string): Promise<boolean> {
-    try {
-      await this.#clients.content.info({ digest }, { deadlineMs: callDeadlineMs });
-      return true;
-    } catch (error) {
-      if (isShoalError(error, 'not_found')) return false;
-      throw error;
-    }
+    const found = this.#clients.content.info({ digest }, { deadlineMs: callDeadlineMs });
+    return (await unlessMissing(found)) !== undefined;
   }
 
   /** Reads a manifest or configuration. Errors: not_found, data_loss (damaged, too large). */
@@ -257,10 +252,6 @@ export class ContentStore {
 
   /** Deletes a damaged transfer, so that it is not resumed. */
   async #discard(ref: string): Promise<void> {
-    try {
-      await this.#clients.content.abort({ ref }, { deadlineMs: callDeadlineMs });
-    } catch (error) {
-      if (!isShoalError(error, 'not_found')) throw error;
-    }
+    await unlessMissing(this.#clients.content.abort({ ref }, { deadlineMs: callDeadlineMs }));
   }
 }

@@ -3,7 +3,7 @@
  * configurations, and adds and removes records.
  */
 import type { Clock } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { CallOptions } from '#lib/rpc/types';
@@ -377,12 +377,7 @@ export class ImageStore {
   async snapshotBytes(key: string, options: CallOptions): Promise<number> {
     const request = { snapshotter: this.#options.snapshotter, key };
     const { snapshots } = this.#connection.clients;
-    try {
-      return (await snapshots.usage(request, options)).size;
-    } catch (error) {
-      if (isShoalError(error, 'not_found')) return 0;
-      throw error;
-    }
+    return (await unlessMissing(snapshots.usage(request, options)))?.size ?? 0;
   }
 }
 

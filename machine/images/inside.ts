@@ -4,7 +4,7 @@
  */
 import { constants, lstat, open, readlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 
 /** The kernel's own limit of symbolic links per path. */
 const linksMax = 40;
@@ -25,16 +25,11 @@ export async function resolveInside(root: string, path: string): Promise<string 
       continue;
     }
     const next = posix.join(done, part);
-    try {
-      const found = await lstat(join(root, next));
-      if (!found.isSymbolicLink()) {
-        done = next;
-        continue;
-      }
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
-      throw error;
+    const found = await unlessMissing(lstat(join(root, next)), 'ENOTDIR');
+    if (found === undefined) return undefined;
+    if (!found.isSymbolicLink()) {
+      done = next;
+      continue;
     }
     if (++links > linksMax) return undefined;
     const target = await readlink(join(root, next));

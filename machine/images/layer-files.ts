@@ -3,14 +3,16 @@
  * containerd syncs its record of a layer but not the files, so after a power cut it may list a layer
  * whose files are empty.
  */
+
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { must } from '#lib/assert';
 import { systemDisk } from '#lib/disk/system-disk';
+import { unlessMissing } from '#lib/errors';
 import { syncFileSystem } from '#lib/files/sync';
 import { treeBytes } from '#lib/files/tree-bytes';
 import { treeDigest } from '#lib/files/tree-digest';
-import { codeOf, toBytes } from '#lib/files/walk';
+import { toBytes } from '#lib/files/walk';
 import type { Logger } from '#lib/log';
 import type { Mount } from '#proto/gen/containerd/types';
 
@@ -73,9 +75,7 @@ export class LayerFiles {
     signal?: AbortSignal,
   ): Promise<boolean> {
     const [found, wanted] = await Promise.all([
-      treeDigest(toBytes(directory), signal).catch((error: unknown) => {
-        if (codeOf(error) !== 'ENOENT' && codeOf(error) !== 'EIO') throw error;
-      }),
+      unlessMissing(treeDigest(toBytes(directory), signal), 'EIO'),
       treeDigest(toBytes(fresh), signal),
     ]);
     if (found === wanted) return false;

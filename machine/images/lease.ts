@@ -3,7 +3,7 @@
  * to them.
  */
 import type { Clock } from '#lib/clock';
-import { isShoalError } from '#lib/errors';
+import { unlessMissing } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { type Clients, type Connection, callDeadlineMs } from '../containerd/connection.ts';
 
@@ -71,11 +71,7 @@ export class AbandonedLeases {
   /** Resolves when what only they have held is gone. */
   async release(): Promise<void> {
     for (const id of this.#ids) {
-      try {
-        await this.#leases.delete({ id, sync: true }, { deadlineMs: callDeadlineMs });
-      } catch (error) {
-        if (!isShoalError(error, 'not_found')) throw error;
-      }
+      await unlessMissing(this.#leases.delete({ id, sync: true }, { deadlineMs: callDeadlineMs }));
     }
     this.#ids = [];
   }

@@ -2,7 +2,7 @@
  * Finds local images by a user's reference: a short or full name with a tag or digest, an image id
  * or a prefix of one.
  */
-import { isShoalError } from '#lib/errors';
+import { unlessInvalid } from '#lib/errors';
 import type { ImageInfo } from '../runtime/types.ts';
 import {
   type ImageReference,
@@ -17,12 +17,7 @@ import {
 const idPrefixPattern = /^(?:sha256:)?([0-9a-f]{4,64})$/;
 
 function tryParse(reference: string): ImageReference | undefined {
-  try {
-    return parseReference(reference);
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return undefined;
-    throw error;
-  }
+  return unlessInvalid(() => parseReference(reference));
 }
 
 /** Returns the name of the image's record, or undefined if `reference` is not a valid name. */

@@ -4,7 +4,7 @@
  * before it is committed.
  */
 
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { createInfo } from '#proto/gen/containerd/snapshots';
 import { createDescriptor } from '#proto/gen/containerd/types';
@@ -80,12 +80,8 @@ class Unpacker {
     const { leases, leaseId, snapshots } = this.#clients;
     const resource = { id: key, type: `snapshots/${snapshotter}` };
     await leases.addResource({ id: leaseId, resource }, callOptions);
-    try {
-      return (await snapshots.stat({ snapshotter, key }, callOptions)).info?.labels ?? {};
-    } catch (error) {
-      if (isShoalError(error, 'not_found')) return undefined;
-      throw error;
-    }
+    const found = await unlessMissing(snapshots.stat({ snapshotter, key }, callOptions));
+    return found && (found.info?.labels ?? {});
   }
 
   async #create(step: Step): Promise<void> {

@@ -7,7 +7,7 @@ import { existsSync, watch } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep, within } from '#lib/clock';
-import { explain } from '#lib/errors';
+import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Pacer } from '#lib/pacer';
 import { Wakeup } from '#lib/signal';
@@ -225,12 +225,7 @@ export class LogCollector {
 
   /** Returns the ids of all containers with a log, including deleted containers. */
   async list(): Promise<readonly string[]> {
-    try {
-      return await readdir(this.#options.root);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-      throw error;
-    }
+    return (await unlessMissing(readdir(this.#options.root))) ?? [];
   }
 
   /** Tells readers of the current run about new lines; undefined if the container does not run. */

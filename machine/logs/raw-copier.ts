@@ -8,7 +8,7 @@ import { fstatSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { Clock } from '#lib/clock';
-import { explain } from '#lib/errors';
+import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { type FrameStream, frameHeadBytes, writeFrameHead } from './frame.ts';
 import { backlogBytesMax, type LogLimits } from './limits.ts';
@@ -149,14 +149,8 @@ export class RawCopier {
 
   /** Returns undefined if there is no file: everything was copied, or the container never ran. */
   async #open(): Promise<FileHandle | undefined> {
-    if (this.#handle !== undefined) return this.#handle;
-    try {
-      this.#handle = await open(this.#path, 'r');
-      return this.#handle;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw error;
-    }
+    this.#handle ??= await unlessMissing(open(this.#path, 'r'));
+    return this.#handle;
   }
 
   /** Returns the position to continue from. If it skips output, it adds a note to the log. */

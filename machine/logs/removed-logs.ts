@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Clock, Timer } from '#lib/clock';
 import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisk } from '#lib/disk/system-disk';
-import { explain } from '#lib/errors';
+import { explain, hasCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { removedLogMs } from '#proto/model/logging/removed-log';
 import type { LogCollector } from './log-collector.ts';
@@ -47,7 +47,7 @@ export class RemovedLogs {
     try {
       await writeFile(this.#fileOf(id), String(clock.now() + keptMs));
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+      if (hasCode(error, 'ENOENT')) return;
       // The removal of the container must work on a full disk. A restart then deletes the log early.
       if (diskProblemOf(error) === undefined) throw error;
     }

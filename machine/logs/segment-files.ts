@@ -3,11 +3,13 @@
  * `1.log.gz`. A compressed file is read from an uncompressed copy without a name, so that readers
  * can start anywhere in it.
  */
+
 import { createReadStream, createWriteStream } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 
 export function segmentPath(folder: string, number: number): string {
@@ -16,19 +18,6 @@ export function segmentPath(folder: string, number: number): string {
 
 function compressedPath(folder: string, number: number): string {
   return `${segmentPath(folder, number)}.gz`;
-}
-
-function isMissing(error: unknown): boolean {
-  return (error as NodeJS.ErrnoException).code === 'ENOENT';
-}
-
-async function unlessMissing<T>(action: Promise<T>): Promise<T | undefined> {
-  try {
-    return await action;
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw error;
-  }
 }
 
 /** Returns the numbers of the existing files, oldest first. */

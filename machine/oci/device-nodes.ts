@@ -2,8 +2,7 @@
 import type { BigIntStats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ShoalError } from '#lib/errors';
-import { codeOf } from '#lib/files/walk';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import type { DeviceMapping } from '#proto/model/kernel/devices';
 import type { GrantedDevice } from './edits.ts';
 import type { OciDevice } from './oci.ts';
@@ -20,13 +19,8 @@ export function deviceNumbers(rdev: bigint): Pick<OciDevice, 'major' | 'minor'> 
 }
 
 /** Resolves to undefined for a path that does not exist: devices come and go. */
-export async function unlessAbsent<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (['ENOENT', 'ENOTDIR', 'ELOOP'].includes(codeOf(error) ?? '')) return undefined;
-    throw error;
-  }
+export function unlessAbsent<T>(reading: Promise<T>): Promise<T | undefined> {
+  return unlessMissing(reading, 'ENOTDIR', 'ELOOP');
 }
 
 function nodeOf(path: string, stats: BigIntStats | undefined): OciDevice | undefined {

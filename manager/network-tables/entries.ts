@@ -2,7 +2,7 @@
  * Builds the rows of a network's table from the store's objects. All functions are pure.
  * `undefined` means that the object has no row in the table.
  */
-import { isShoalError } from '#lib/errors';
+import { unlessInvalid } from '#lib/errors';
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/store/types';
@@ -109,27 +109,16 @@ function namesOf(task: Task, node: Node, network: Network): string[] {
 
 /** Empty if the task has no hostname or an invalid one. */
 function hostnameOf(task: Task, { description }: Node): string {
-  try {
-    const [hostname = ''] = expandNames(
-      [task.spec?.container?.hostname ?? ''],
-      templateContextOf(task, description),
-    );
-    return Buffer.byteLength(hostname) > hostnameBytesMax ? '' : hostname;
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return '';
-    throw error;
-  }
+  const texts = [task.spec?.container?.hostname ?? ''];
+  const context = templateContextOf(task, description);
+  const [hostname = ''] = unlessInvalid(() => expandNames(texts, context)) ?? [];
+  return Buffer.byteLength(hostname) > hostnameBytesMax ? '' : hostname;
 }
 
 /** Empty if an alias does not become a DNS name: the node rejects such a task. */
 function aliasesOf(task: Task, { description }: Node, aliases: readonly string[]): string[] {
   if (!aliases.some(isTaskAlias)) return [];
-  try {
-    return taskAliases(aliases, templateContextOf(task, description));
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return [];
-    throw error;
-  }
+  return unlessInvalid(() => taskAliases(aliases, templateContextOf(task, description))) ?? [];
 }
 
 /** Undefined if the task is not in the network. */

@@ -5,7 +5,7 @@
  */
 
 import { Budget } from '#lib/budget';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessInvalid } from '#lib/errors';
 import { reasonOf, TemplateError } from '#lib/template/error';
 import { type Functions, goFunctions, joined, show, type Value } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
@@ -101,11 +101,7 @@ export function expandNames(texts: readonly string[], context: TemplateContext):
 /** The steps that `expandNames` takes, whether it succeeds or not. */
 export function stepsOfNames(texts: readonly string[], context: TemplateContext): number {
   const budget = new Budget(nameTemplateLimits);
-  try {
-    expandAll(texts, context, budget);
-  } catch (error) {
-    if (!isShoalError(error, 'invalid_argument')) throw error;
-  }
+  unlessInvalid(() => expandAll(texts, context, budget));
   return budget.used.steps;
 }
 

@@ -2,7 +2,7 @@
  * The issuer of a node's certificate, as the node reports it and as the cluster expects it. Clients
  * compare the two to tell whether the node has the right certificate.
  */
-import { isShoalError } from '#lib/errors';
+import { unlessInvalid } from '#lib/errors';
 import { certificateInfo } from '#lib/tls/certificate';
 import { NodeTLSInfo, type RootCA } from '#proto/gen/swarm';
 
@@ -21,12 +21,7 @@ export function issuerInfo(issuerPem: string): Issuer {
 export function expectedTlsInfo(rootCa: RootCA | undefined): NodeTLSInfo {
   const trustRoot = rootCa?.caCert ?? new Uint8Array(0);
   const issuerPem = Buffer.from(rootCa?.rootRotation?.caCert ?? trustRoot).toString();
-  try {
-    return NodeTLSInfo.create({ trustRoot, ...issuerInfo(issuerPem) });
-  } catch (error) {
-    if (!isShoalError(error, 'invalid_argument')) throw error;
-    return NodeTLSInfo.create({ trustRoot });
-  }
+  return NodeTLSInfo.create({ trustRoot, ...unlessInvalid(() => issuerInfo(issuerPem)) });
 }
 
 export function isSameIssuer(one: Issuer, other: Issuer): boolean {

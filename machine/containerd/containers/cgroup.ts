@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { hasCode, ShoalError, unlessMissing } from '#lib/errors';
 
 /** Mount points of the hierarchies, from /proc/self/mountinfo. */
 export interface CgroupMounts {
@@ -73,14 +73,8 @@ export function parseOomKills(text: string): number {
 }
 
 async function readOrEmpty(path: string): Promise<string> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    // ENODEV: the cgroup was removed while the file was open.
-    if (code === 'ENOENT' || code === 'ENODEV') return '';
-    throw error;
-  }
+  // ENODEV: the cgroup was removed while the file was open.
+  return (await unlessMissing(readFile(path, 'utf8'), 'ENODEV')) ?? '';
 }
 
 /** Returns the number of OOM kills in this cgroup; 0 if the cgroup is gone. */
@@ -92,16 +86,12 @@ export async function countOomKills(mounts: CgroupMounts, cgroup: string): Promi
 }
 
 async function listFolders(path: string): Promise<readonly string[]> {
-  try {
-    const entries = await readdir(path, { withFileTypes: true });
-    const folders = entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
-    const below = await Promise.all(folders.map((name) => listFolders(join(path, name))));
-    // Children first, because a cgroup can be removed only without children.
-    return [...below.flat(), path];
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
+  const entries = await unlessMissing(readdir(path, { withFileTypes: true }));
+  if (entries === undefined) return [];
+  const folders = entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
+  const below = await Promise.all(folders.map((name) => listFolders(join(path, name))));
+  // Children first, because a cgroup can be removed only without children.
+  return [...below.flat(), path];
 }
 
 async function processesIn(mounts: CgroupMounts, cgroup: string): Promise<readonly number[]> {
@@ -116,7 +106,7 @@ function killProcess(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    if (!hasCode(error, 'ESRCH')) throw error;
   }
 }
 
@@ -137,12 +127,7 @@ export async function signalMember(cgroup: string, pid: number, signal: number):
 async function removeFolders(mounts: CgroupMounts, cgroup: string): Promise<void> {
   for (const mount of mounts.all) {
     for (const path of await listFolders(join(mount, cgroup))) {
-      try {
-        await rmdir(path);
-      } catch (error) {
-        const { code } = error as NodeJS.ErrnoException;
-        if (code !== 'ENOENT' && code !== 'EBUSY') throw error;
-      }
+      await unlessMissing(rmdir(path), 'EBUSY');
     }
   }
 }

@@ -7,7 +7,7 @@ import { watch } from 'node:fs';
 import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { within } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { sigkill } from '#proto/model/kernel/signals';
 import { plainExecContext, plainExecRequest, renderExecProcess } from '../../oci/exec-process.ts';
@@ -16,7 +16,6 @@ import type { ExecResult } from '../../runtime/types.ts';
 import { callDeadlineMs } from '../connection.ts';
 import { jsonAny, textOf, typeUrls } from '../values.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
-import { unlessMissing } from './record-store.ts';
 
 /** Docker's limit for the output of a health check. */
 const outputBytesMax = 4096;

@@ -7,7 +7,7 @@
 import { Backoff } from '#lib/backoff';
 import { sleep } from '#lib/clock';
 import { isSystemError } from '#lib/disk/problem';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import type { ExitStatus } from '../../runtime/types.ts';
@@ -17,7 +17,7 @@ import { isoTime } from '../values.ts';
 import { countOomKills, killCgroup } from './cgroup.ts';
 import type { ContainersDeps } from './deps.ts';
 import type { ContainerRecord } from './record.ts';
-import { isDeadShimError, type RecordStore, unlessMissing } from './record-store.ts';
+import { isDeadShimError, type RecordStore } from './record-store.ts';
 
 /** The exit code that shells report for a process ended by SIGKILL (128 + 9). */
 const killedCode = 137;

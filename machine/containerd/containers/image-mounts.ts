@@ -5,7 +5,7 @@
  */
 
 import { join, relative } from 'node:path';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
 import type { ImageStore } from '../../images/image-store.ts';
 import { resolveInside } from '../../images/inside.ts';
@@ -13,7 +13,6 @@ import type { ImageViews } from '../../images/view.ts';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
 import { type Connection, callDeadlineMs } from '../connection.ts';
 import type { ImageMount } from './record.ts';
-import { unlessMissing } from './record-store.ts';
 
 export interface ImageMountsDeps {
   readonly connection: Connection;

@@ -4,7 +4,7 @@
  * process or by its exit, so it is cached while its exit is awaited.
  */
 import { diskProblemOf } from '#lib/disk/problem';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
@@ -16,16 +16,6 @@ import { textOf } from '../values.ts';
 import { type ContainerRecord, exitLabel, parseRecord } from './record.ts';
 
 const options = { deadlineMs: callDeadlineMs };
-
-/** Returns the result of `action`, or undefined if it fails with `not_found`. */
-export async function unlessMissing<T>(action: Promise<T>): Promise<T | undefined> {
-  try {
-    return await action;
-  } catch (error) {
-    if (isShoalError(error, 'not_found')) return undefined;
-    throw error;
-  }
-}
 
 /**
  * Returns whether containerd lost the connection to the container's shim. containerd then kills the

@@ -1,7 +1,7 @@
 /** Sends signals to containers, stops them with a grace period, and removes them. */
 
 import { within } from '#lib/clock';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { Status } from '#proto/gen/containerd/task-types';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
@@ -14,7 +14,7 @@ import type { ExitWatcher } from './exit-watcher.ts';
 import { containerInfo } from './info.ts';
 import type { ContainerRecord } from './record.ts';
 import type { RecordStore } from './record-store.ts';
-import { isDeadShimError, unlessMissing } from './record-store.ts';
+import { isDeadShimError } from './record-store.ts';
 
 /** A process that survives SIGKILL for this long hangs in the kernel, e.g. on a dead NFS server. */
 const killWaitMsMax = 20_000;

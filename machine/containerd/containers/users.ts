@@ -8,7 +8,7 @@ import { emptyUserDatabase, type UserDatabase } from '../../oci/user.ts';
 
 const imagesMax = 512;
 
-async function readDatabase(root: string): Promise<UserDatabase> {
+export async function readDatabase(root: string): Promise<UserDatabase> {
   const [passwd, group] = await Promise.all([
     readInside(root, '/etc/passwd'),
     readInside(root, '/etc/group'),

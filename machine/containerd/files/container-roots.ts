@@ -3,13 +3,12 @@
  * volumes and bind mounts, but without tmpfs and the kernel's file systems. The container may run or
  * not. All users of a container share one view, because the same files must not be mounted twice.
  */
-import type { Stats } from 'node:fs';
 import { type FileHandle, mkdir, open, readFile, stat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { type Clock, within } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
-import { codeOf, entryPath, fromBytes, makeDirectories, toBytes, walk } from '#lib/files/walk';
+import { ShoalError, unlessMissing } from '#lib/errors';
+import { entryPath, fromBytes, makeDirectories, toBytes, walk } from '#lib/files/walk';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Mount } from '#proto/gen/containerd/types';
 import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
@@ -18,7 +17,6 @@ import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
 import { type Connection, callDeadlineMs } from '../connection.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
 import { parseStored } from '../containers/record.ts';
-import { unlessMissing } from '../containers/record-store.ts';
 import { textOf } from '../values.ts';
 import { changesOf } from './changes.ts';
 import { type BindMount, type FirstMount, PrivateMounts, safeOptions } from './private-mounts.ts';
@@ -204,7 +202,7 @@ async function bindAll(
   const paths: string[] = [];
   let batch: BindMount[] = [];
   for (const { destination, source, options, type } of mounts) {
-    const stats = type === 'bind' ? await statSource(source) : undefined;
+    const stats = type === 'bind' ? await unlessMissing(stat(source)) : undefined;
     if (stats === undefined) {
       paths.push(posix.normalize(destination));
       continue;
@@ -221,15 +219,6 @@ async function bindAll(
   }
   await opened.bind(batch);
   return paths;
-}
-
-async function statSource(source: string): Promise<Stats | undefined> {
-  try {
-    return await stat(source);
-  } catch (error) {
-    if (codeOf(error) === 'ENOENT') return undefined;
-    throw error;
-  }
 }
 
 /** Creates the target like the start of the container would, and returns its path without links. */

@@ -5,23 +5,23 @@
  *
  *   <folder>/<container>.<process>/stdin, stdout, stderr
  */
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Backoff } from '#lib/backoff';
 import { type Clock, sleep, within } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { createFifos, resizeFifo } from '#lib/linux/files';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { sighup } from '#proto/model/kernel/signals';
-import { readInside } from '../../images/inside.ts';
 import { allCapabilities } from '../../oci/capabilities.ts';
 import { renderExecProcess } from '../../oci/exec-process.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
-import { emptyUserDatabase, type UserDatabase } from '../../oci/user.ts';
+import { emptyUserDatabase } from '../../oci/user.ts';
 import type {
   ContainerProcess,
   OutputStream,
@@ -30,7 +30,8 @@ import type {
   TerminalSize,
 } from '../../runtime/process.ts';
 import { type Connection, callDeadlineMs } from '../connection.ts';
-import { type RecordStore, unlessMissing } from '../containers/record-store.ts';
+import { type RecordStore } from '../containers/record-store.ts';
+import { readDatabase } from '../containers/users.ts';
 import { jsonAny, typeUrls } from '../values.ts';
 import { BulkPipes } from './bulk-pipes.ts';
 import { isFifo, PipeEnds } from './fifo.ts';
@@ -130,7 +131,7 @@ export class ExecProcesses {
    * hang up, the input of other processes ends, and all output is dropped.
    */
   async adopt(): Promise<void> {
-    for (const name of await listFolder(this.#folder)) {
+    for (const name of (await unlessMissing(readdir(this.#folder))) ?? []) {
       const at = name.lastIndexOf('.');
       const ids = { containerId: name.slice(0, at), execId: name.slice(at + 1) };
       try {
@@ -275,7 +276,9 @@ export class ExecProcesses {
     if (task?.status !== Status.RUNNING) {
       throw new ShoalError('failed_precondition', `Container ${containerId} is not running`);
     }
-    const users = request.user === '' ? emptyUserDatabase : await usersOf(task.pid);
+    // The files of the running container may differ from those of its image.
+    const root = `/proc/${task.pid}/root`;
+    const users = request.user === '' ? emptyUserDatabase : await readDatabase(root);
     const { groups } = record.request;
     const capabilities = request.isPrivileged ? allCapabilities(this.#deps.info) : [];
     return renderExecProcess(observed.spec(), request, { users, groups, capabilities });
@@ -313,30 +316,11 @@ function withoutNull({ stdout, stderr }: Pipes): Partial<Record<OutputStream, st
   return { ...(isPipe(stdout) ? { stdout } : {}), ...(isPipe(stderr) ? { stderr } : {}) };
 }
 
-/** Reads the files of the running container, which may differ from those of its image. */
-async function usersOf(pid: number): Promise<UserDatabase> {
-  const root = `/proc/${pid}/root`;
-  const [passwd, group] = await Promise.all([
-    readInside(root, '/etc/passwd'),
-    readInside(root, '/etc/group'),
-  ]);
-  return { passwd, group };
-}
-
 /** containerd appends `: unknown` to the messages of runc. */
 function launchError(error: unknown): unknown {
   if (!isShoalError(error) || error.code === 'unavailable') return error;
   const message = error.message.replace(/: unknown$/, '');
   return new ShoalError('failed_precondition', message, { cause: error });
-}
-
-async function listFolder(folder: string): Promise<readonly string[]> {
-  try {
-    return await readdir(folder);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }
 
 async function ignoreFailure(call: Promise<unknown>): Promise<void> {

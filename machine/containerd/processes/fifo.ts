@@ -2,19 +2,16 @@
  * Named pipes between this process and the shims of containers. They outlive this process: the
  * shims keep both ends open.
  */
+
 import { closeSync, constants, openSync } from 'node:fs';
 import { lstat } from 'node:fs/promises';
+import { unlessMissing } from '#lib/errors';
 import type { OutputStream } from '../../runtime/process.ts';
 import type { BulkPipes } from './bulk-pipes.ts';
 import { PipeReader } from './pipe-reader.ts';
 
 export async function isFifo(path: string): Promise<boolean> {
-  try {
-    return (await lstat(path)).isFIFO();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
+  return (await unlessMissing(lstat(path)))?.isFIFO() ?? false;
 }
 
 /** The reading ends of the pipes that exist, opened but not read yet. */

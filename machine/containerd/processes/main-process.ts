@@ -1,5 +1,5 @@
 /** The streams of a container's main process for a client that attaches to it. */
-import { ShoalError } from '#lib/errors';
+import { hasCode, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { Status } from '#proto/gen/containerd/task-types';
 import { noLogDriver } from '#proto/model/logging/log-driver';
@@ -166,7 +166,7 @@ class MainInput implements ProcessInput {
       return new PipeWriter(this.#path);
     } catch (error) {
       // The run has ended, and its pipe is gone.
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      if (hasCode(error, 'ENOENT')) return undefined;
       throw error;
     }
   }

@@ -1,6 +1,8 @@
 /** Writes to a named pipe. Callers wait while the pipe is full. */
+
 import { constants, openSync, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
+import { hasCode } from '#lib/errors';
 import type { BulkPipe, BulkPipes } from './bulk-pipes.ts';
 
 /** What may wait in memory for a process that reads slowly. */
@@ -63,7 +65,7 @@ export class PipeWriter {
     try {
       return writeSync(this.#fd, data);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return 0;
+      if (hasCode(error, 'EAGAIN')) return 0;
       throw error;
     }
   }

@@ -2,9 +2,11 @@
  * Finds the shims of a containerd by their command lines, even if containerd is not running. The
  * working directory of a shim has a file with the address of its socket.
  */
+
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
+import { hasCode } from '#lib/errors';
 
 export interface Shim {
   /** The container's id. */
@@ -66,8 +68,7 @@ async function readShim(pid: string): Promise<(ShimArguments & Shim) | undefined
     );
     return address === undefined ? undefined : { ...found, ...address };
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ESRCH' || error instanceof SyntaxError) return undefined;
+    if (hasCode(error, 'ENOENT', 'ESRCH') || error instanceof SyntaxError) return undefined;
     throw error;
   }
 }

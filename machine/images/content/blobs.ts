@@ -3,7 +3,7 @@
  * both processes the copies of a gRPC stream. The stream serves where the file is out of reach.
  */
 import { type FileHandle, open } from 'node:fs/promises';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { type Clients, callDeadlineMs } from '../../containerd/connection.ts';
 import { BlobFiles } from '../blob-files.ts';
@@ -23,12 +23,7 @@ export class BlobReader {
 
   /** Undefined if the blob does not exist. */
   async size(digest: string): Promise<number | undefined> {
-    try {
-      return (await this.#clients.content.info({ digest }, callOptions)).info?.size;
-    } catch (error) {
-      if (isShoalError(error, 'not_found')) return undefined;
-      throw error;
-    }
+    return (await unlessMissing(this.#clients.content.info({ digest }, callOptions)))?.info?.size;
   }
 
   async *read(digest: string, offset: number, signal: AbortSignal): AsyncGenerator<Uint8Array> {
@@ -64,13 +59,6 @@ export class BlobReader {
 
   async #open(digest: string): Promise<FileHandle | undefined> {
     const path = await this.#files.pathOf(digest);
-    if (path === undefined) return undefined;
-    try {
-      return await open(path);
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      if (code === 'ENOENT' || code === 'EACCES') return undefined;
-      throw error;
-    }
+    return path === undefined ? undefined : unlessMissing(open(path), 'EACCES');
   }
 }

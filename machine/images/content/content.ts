@@ -1,5 +1,5 @@
 /** The manifests and blobs of a node's images, in containerd. */
-import { isShoalError } from '#lib/errors';
+import { isShoalError, unlessMissing } from '#lib/errors';
 import { msOfTimestamp } from '#proto/model/time';
 import { callDeadlineMs } from '../../containerd/connection.ts';
 import { ContentStore } from '../content-store.ts';
@@ -86,10 +86,6 @@ export class ContainerdContent implements ImageContent {
 
   async #release(digest: string): Promise<void> {
     const { leases } = this.#deps.connection.clients;
-    try {
-      await leases.delete({ id: leaseOf(digest), sync: false }, callOptions);
-    } catch (error) {
-      if (!isShoalError(error, 'not_found')) throw error;
-    }
+    await unlessMissing(leases.delete({ id: leaseOf(digest), sync: false }, callOptions));
   }
 }

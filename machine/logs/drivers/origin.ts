@@ -1,8 +1,8 @@
 /** Looks up what log drivers tell about a container. */
+import { unlessMissing } from '#lib/errors';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import { type Connection, callDeadlineMs } from '../../containerd/connection.ts';
 import { imageLabel, parseRecord } from '../../containerd/containers/record.ts';
-import { unlessMissing } from '../../containerd/containers/record-store.ts';
 import { textOf } from '../../containerd/values.ts';
 
 interface SpecWithEnvironment {

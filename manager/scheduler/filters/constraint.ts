@@ -1,5 +1,5 @@
 /** The node must satisfy all placement constraints. */
-import { isShoalError } from '#lib/errors';
+import { unlessInvalid } from '#lib/errors';
 import type { Node, Task } from '#proto/gen/swarm';
 import { type Constraint, nodeMatches, parseConstraint } from '#proto/model/constraint';
 import { countNodes, type Filter } from './filter.ts';
@@ -11,12 +11,7 @@ interface ParsedConstraint {
 }
 
 function parsedConstraint(text: string): ParsedConstraint {
-  try {
-    return { text, constraint: parseConstraint(text) };
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return { text, constraint: undefined };
-    throw error;
-  }
+  return { text, constraint: unlessInvalid(() => parseConstraint(text)) };
 }
 
 function firstUnmet(wanted: readonly ParsedConstraint[], node: Node): string | undefined {

@@ -1,5 +1,5 @@
 /** Matches the mounts of a task with the places that the record of its replica names. Pure. */
-import { isShoalError } from '#lib/errors';
+import { unlessInvalid } from '#lib/errors';
 import {
   type Node,
   NodeDescription,
@@ -27,12 +27,7 @@ export function hostnameOf({ id, description }: Host): string {
 export function namesOn(task: Task, sources: readonly string[], node?: Host): readonly string[] {
   if (!sources.some((source) => source.includes('{{'))) return sources;
   const context = templateContextOf({ ...task, nodeId: node?.id ?? '' }, node?.description);
-  try {
-    return expandNames(sources, context);
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return [];
-    throw error;
-  }
+  return unlessInvalid(() => expandNames(sources, context)) ?? [];
 }
 
 /** Nodes refuse longer names, so no data can be in such a volume. */

@@ -5,7 +5,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
 
 /** The certificate stores of Debian, Red Hat, SUSE and Alpine. */
@@ -36,26 +36,15 @@ interface VersionedFile {
 }
 
 async function statIfExists(path: string): Promise<VersionedFile | undefined> {
-  try {
-    const { size, mtimeMs } = await stat(path);
-    return { path, version: `${path} ${size} ${mtimeMs}` };
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
-    throw error;
-  }
+  const stats = await unlessMissing(stat(path), 'ENOTDIR');
+  return stats && { path, version: `${path} ${stats.size} ${stats.mtimeMs}` };
 }
 
 async function filesIn(folder: string): Promise<readonly VersionedFile[]> {
-  try {
-    const names = (await readdir(folder)).filter((name) => /\.(crt|cert|key)$/.test(name)).sort();
-    const files = await Promise.all(names.map((name) => statIfExists(join(folder, name))));
-    return files.filter((file) => file !== undefined);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
-    throw error;
-  }
+  const all = (await unlessMissing(readdir(folder), 'ENOTDIR')) ?? [];
+  const names = all.filter((name) => /\.(crt|cert|key)$/.test(name)).sort();
+  const files = await Promise.all(names.map((name) => statIfExists(join(folder, name))));
+  return files.filter((file) => file !== undefined);
 }
 
 export class Certificates {
