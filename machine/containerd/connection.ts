@@ -19,6 +19,7 @@ import { VersionService } from '#proto/gen/containerd/version';
 
 /** On an idle node a call takes a millisecond, under full load several seconds were measured. */
 export const callDeadlineMs = 30_000;
+export const callOptions = { deadlineMs: callDeadlineMs } as const;
 
 export interface Clients {
   readonly containers: Client<typeof ContainersService>;

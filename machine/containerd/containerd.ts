@@ -44,7 +44,7 @@ import type {
   RuntimeFeatures,
 } from '../runtime/types.ts';
 import { loadWithParser } from './apparmor.ts';
-import { Connection, callDeadlineMs } from './connection.ts';
+import { Connection, callOptions } from './connection.ts';
 import { ContainerdContainers } from './containers/containers.ts';
 import { ImageMounts } from './containers/image-mounts.ts';
 import { ImageUsers } from './containers/users.ts';
@@ -191,7 +191,7 @@ export class ContainerdRuntime implements Runtime {
 
   async versions(): Promise<{ containerd: string; runc: string }> {
     const [{ version }, runc] = await Promise.all([
-      this.#connection.clients.version.version({}, { deadlineMs: callDeadlineMs }),
+      this.#connection.clients.version.version({}, callOptions),
       runcVersion(),
     ]);
     return { containerd: version.replace(/^v/, '').replace(/~.*$/, ''), runc };
@@ -397,7 +397,7 @@ function createForwarders(
 async function ensureNamespace(connection: Connection): Promise<void> {
   const namespace = createNamespace({ name: connection.namespace, labels: {} });
   try {
-    await connection.clients.namespaces.create({ namespace }, { deadlineMs: callDeadlineMs });
+    await connection.clients.namespaces.create({ namespace }, callOptions);
   } catch (error) {
     if (!isShoalError(error, 'already_exists')) throw error;
   }
@@ -406,10 +406,7 @@ async function ensureNamespace(connection: Connection): Promise<void> {
 /** Overlayfs does not work on top of overlayfs; `native` copies files and works everywhere. */
 async function chooseSnapshotter(connection: Connection): Promise<string> {
   const filters = ['type==io.containerd.snapshotter.v1'];
-  const { plugins } = await connection.clients.introspection.plugins(
-    { filters },
-    { deadlineMs: callDeadlineMs },
-  );
+  const { plugins } = await connection.clients.introspection.plugins({ filters }, callOptions);
   const usable = plugins.filter((plugin) => plugin.initErr === undefined).map(({ id }) => id);
   const chosen = ['overlayfs', 'native'].find((id) => usable.includes(id));
   if (chosen !== undefined) return chosen;

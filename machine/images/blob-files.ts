@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { hasCode, ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
-import { type Clients, callDeadlineMs } from '../containerd/connection.ts';
+import { type Clients, callOptions } from '../containerd/connection.ts';
 
 /** Passes a blob through. Errors: data_loss at its end, if the content has another digest. */
 export async function* verified(
@@ -41,7 +41,7 @@ export class BlobFiles {
     if (this.#root === undefined) {
       const { plugins } = await this.#clients.introspection.plugins(
         { filters: ['type==io.containerd.content.v1'] },
-        { deadlineMs: callDeadlineMs },
+        callOptions,
       );
       const root = plugins[0]?.exports.root ?? '';
       this.#root = await access(root).then(

@@ -1,7 +1,7 @@
 /** Makes an image of what a container has written: another layer on those of its own image. */
 import { ShoalError } from '#lib/errors';
 import type { Mount } from '#proto/gen/containerd/types';
-import { type Clients, callDeadlineMs } from '../containerd/connection.ts';
+import { type Clients, callOptions } from '../containerd/connection.ts';
 import type { CommitRequest } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import { createImage, type LoadDeps } from './import.ts';
@@ -11,7 +11,6 @@ import { type BlobDescriptor, mediaTypes } from './registry-client/manifest.ts';
 /** The digest of an archive without files. */
 const emptyLayer = 'sha256:5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef';
 const uncompressedLabel = 'containerd.io/uncompressed';
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export interface CommittedContainer {
   readonly id: string;

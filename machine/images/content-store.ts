@@ -9,7 +9,7 @@ import {
   type WriteContentResponse,
 } from '#proto/gen/containerd/content';
 import { createFieldMask } from '#proto/gen/google';
-import { type Clients, callDeadlineMs } from '../containerd/connection.ts';
+import { type Clients, callOptions } from '../containerd/connection.ts';
 import { BlobFiles, verified } from './blob-files.ts';
 import { documentBytesMax } from './registry-client/manifest.ts';
 
@@ -123,7 +123,7 @@ export class ContentStore {
   }
 
   async has(digest: string): Promise<boolean> {
-    const found = this.#clients.content.info({ digest }, { deadlineMs: callDeadlineMs });
+    const found = this.#clients.content.info({ digest }, callOptions);
     return (await unlessMissing(found)) !== undefined;
   }
 
@@ -132,7 +132,7 @@ export class ContentStore {
     const chunks: Uint8Array[] = [];
     let size = 0;
     const request = { digest, offset: 0, size: 0 };
-    const responses = this.#clients.content.read(request, { deadlineMs: callDeadlineMs });
+    const responses = this.#clients.content.read(request, callOptions);
     for await (const data of verified(digest, dataOf(responses))) {
       size += data.length;
       if (size > documentBytesMax) {
@@ -152,7 +152,7 @@ export class ContentStore {
           paths: Object.keys(labels).map((name) => `labels.${name}`),
         }),
       },
-      { deadlineMs: callDeadlineMs },
+      callOptions,
     );
   }
 
@@ -252,6 +252,6 @@ export class ContentStore {
 
   /** Deletes a damaged transfer, so that it is not resumed. */
   async #discard(ref: string): Promise<void> {
-    await unlessMissing(this.#clients.content.abort({ ref }, { deadlineMs: callDeadlineMs }));
+    await unlessMissing(this.#clients.content.abort({ ref }, callOptions));
   }
 }

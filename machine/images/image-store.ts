@@ -10,7 +10,7 @@ import type { CallOptions } from '#lib/rpc/types';
 import { createImage, type Image } from '#proto/gen/containerd/images';
 import { createDescriptor, type Descriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
-import { type Connection, callDeadlineMs } from '../containerd/connection.ts';
+import { type Connection, callOptions } from '../containerd/connection.ts';
 import type { DamagedImage, ImageInfo, RemovedImage } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import { chainIds } from './layers.ts';
@@ -68,7 +68,7 @@ const connectionErrors: readonly string[] = ['unavailable', 'deadline_exceeded',
 const detailsMax = 512;
 
 /** This is fast: containerd caches the size of a layer. */
-const layerOptions = { deadlineMs: callDeadlineMs };
+const layerOptions = callOptions;
 
 export interface ImageStoreOptions {
   readonly platform: Platform;
@@ -109,10 +109,7 @@ export class ImageStore {
   }
 
   async list(): Promise<readonly LocalImage[]> {
-    const response = await this.#connection.clients.images.list(
-      { filters: [] },
-      { deadlineMs: callDeadlineMs },
-    );
+    const response = await this.#connection.clients.images.list({ filters: [] }, callOptions);
     const info = await Promise.all(response.images.map((image) => this.#info(image)));
     return info.filter((entry) => entry !== undefined);
   }
@@ -251,13 +248,12 @@ export class ImageStore {
   async #write(name: string, target: Descriptor, origin: ImageOrigin): Promise<void> {
     const { images } = this.#connection.clients;
     const image = createImage({ name, target, labels: originLabels[origin] });
-    const options = { deadlineMs: callDeadlineMs };
     try {
-      await images.create({ image, sourceDateEpoch: undefined }, options);
+      await images.create({ image, sourceDateEpoch: undefined }, callOptions);
     } catch (error) {
       if (!isShoalError(error, 'already_exists')) throw error;
       const updateMask = createFieldMask({ paths: ['target', 'labels'] });
-      await images.update({ image, updateMask, sourceDateEpoch: undefined }, options);
+      await images.update({ image, updateMask, sourceDateEpoch: undefined }, callOptions);
     } finally {
       this.#lookups.clear();
     }
@@ -271,7 +267,7 @@ export class ImageStore {
     this.namingTimes.forget(name);
     const request = { name, sync, target: undefined };
     try {
-      await this.#connection.clients.images.delete(request, { deadlineMs: callDeadlineMs });
+      await this.#connection.clients.images.delete(request, callOptions);
     } catch (error) {
       if (!isShoalError(error, 'not_found')) throw error;
     } finally {
@@ -282,10 +278,7 @@ export class ImageStore {
 
   async #get(name: string): Promise<LocalImage | undefined> {
     try {
-      const response = await this.#connection.clients.images.get(
-        { name },
-        { deadlineMs: callDeadlineMs },
-      );
+      const response = await this.#connection.clients.images.get({ name }, callOptions);
       return response.image === undefined ? undefined : await this.#info(response.image);
     } catch (error) {
       if (isShoalError(error, 'not_found')) return undefined;
@@ -334,7 +327,7 @@ export class ImageStore {
     // The content is also missing if the image was removed after its record was read.
     const { images } = await this.#connection.clients.images.list(
       { filters: [`name==${JSON.stringify(name)}`] },
-      { deadlineMs: callDeadlineMs },
+      callOptions,
     );
     if (images[0]?.target?.digest !== target?.digest || this.#damaged.has(name)) return;
     this.#damaged.set(name, reason);

@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import type { Random } from '#lib/random';
-import { type Clients, type Connection, callDeadlineMs } from '../containerd/connection.ts';
+import { type Clients, type Connection, callOptions } from '../containerd/connection.ts';
 
 /** Longer than any pull. After a crash, the lease and its unused content expire after this time. */
 const leaseMs = 24 * 3600 * 1000;
@@ -34,19 +34,13 @@ export async function withLease<T>(
   const { leases } = deps.connection.clients;
   const id = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`;
   const expires = new Date(deps.clock.now() + leaseMs).toISOString();
-  await leases.create(
-    { id, labels: { 'containerd.io/gc.expire': expires } },
-    { deadlineMs: callDeadlineMs },
-  );
+  await leases.create({ id, labels: { 'containerd.io/gc.expire': expires } }, callOptions);
   const hold: Hold = (digest) =>
-    leases.addResource(
-      { id, resource: { id: digest, type: 'content' } },
-      { deadlineMs: callDeadlineMs },
-    );
+    leases.addResource({ id, resource: { id: digest, type: 'content' } }, callOptions);
   try {
     return await action({ ...deps.connection.withLease(id), leaseId: id }, hold);
   } finally {
-    await leases.delete({ id, sync: false }, { deadlineMs: callDeadlineMs });
+    await leases.delete({ id, sync: false }, callOptions);
   }
 }
 
@@ -64,14 +58,14 @@ export class AbandonedLeases {
 
   /** Call this before the first `withLease`. */
   async find(): Promise<void> {
-    const { leases } = await this.#leases.list({ filters: [] }, { deadlineMs: callDeadlineMs });
+    const { leases } = await this.#leases.list({ filters: [] }, callOptions);
     this.#ids = leases.map(({ id }) => id).filter((id) => leaseIdPattern.test(id));
   }
 
   /** Resolves when what only they have held is gone. */
   async release(): Promise<void> {
     for (const id of this.#ids) {
-      await unlessMissing(this.#leases.delete({ id, sync: true }, { deadlineMs: callDeadlineMs }));
+      await unlessMissing(this.#leases.delete({ id, sync: true }, callOptions));
     }
     this.#ids = [];
   }

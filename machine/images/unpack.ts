@@ -9,7 +9,7 @@ import type { Random } from '#lib/random';
 import { createInfo } from '#proto/gen/containerd/snapshots';
 import { createDescriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
-import { callDeadlineMs } from '../containerd/connection.ts';
+import { callOptions } from '../containerd/connection.ts';
 import { type LayerFiles, syncedBytesLabel, topDirectory } from './layer-files.ts';
 import { chainIds } from './layers.ts';
 import type { LeasedClients } from './lease.ts';
@@ -40,8 +40,6 @@ interface Step {
   readonly chainId: string;
   readonly diffId: string;
 }
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 class Unpacker {
   readonly #clients: LeasedClients;

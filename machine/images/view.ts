@@ -8,7 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { assert } from '#lib/assert';
 import type { Mount } from '#proto/gen/containerd/types';
-import { callDeadlineMs } from '../containerd/connection.ts';
+import { callOptions } from '../containerd/connection.ts';
 import { type LeaseDeps, withLease } from './lease.ts';
 
 const run = promisify(execFile);
@@ -73,17 +73,16 @@ export class ImageViews {
     return withLease(this.#deps, async ({ snapshots }) => {
       const suffix = Buffer.from(this.#deps.random.bytes(6)).toString('hex');
       const key = `view-${suffix} ${chainId}`;
-      const options = { deadlineMs: callDeadlineMs };
       const { mounts } = await snapshots.view(
         { snapshotter, key, parent: chainId, labels: {} },
-        options,
+        callOptions,
       );
       try {
         const folder = plainFolder(mounts);
         if (folder !== undefined) return await read(folder);
         return await this.#withMounted(mounts, suffix, read);
       } finally {
-        await snapshots.remove({ snapshotter, key }, options);
+        await snapshots.remove({ snapshotter, key }, callOptions);
       }
     });
   }

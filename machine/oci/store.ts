@@ -1,7 +1,7 @@
 /** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
 import { explain, ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
-import { type Connection, callDeadlineMs } from '../containerd/connection.ts';
+import { type Connection, callOptions } from '../containerd/connection.ts';
 import type { RecordStore } from '../containerd/containers/record-store.ts';
 import { jsonAny, textOf, typeUrls } from '../containerd/values.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
@@ -11,7 +11,6 @@ import { specJson } from './spec.ts';
 
 /** Each run starts from this spec, so that nothing of an earlier run's devices remains. */
 const baseExtension = 'shoal.base-spec';
-const callOptions = { deadlineMs: callDeadlineMs };
 
 /** Errors: failed_precondition, and those of containerd. */
 export async function storeRunSpec(

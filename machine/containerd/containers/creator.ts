@@ -18,7 +18,7 @@ import { mergeStopSignal } from '../../oci/command.ts';
 import { ignoredLimits } from '../../oci/limits.ts';
 import { renderSpec, specJson } from '../../oci/spec.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
-import { callDeadlineMs } from '../connection.ts';
+import { callOptions } from '../connection.ts';
 import { jsonAny, typeUrls } from '../values.ts';
 import { type ContainersDeps, type ContainersOptions, runtimeName } from './deps.ts';
 import { imageLabel, renderExtension, type StoredRecord } from './record.ts';
@@ -27,8 +27,6 @@ import type { RecordStore } from './record-store.ts';
 /** containerd's own rule, which also keeps ids usable as file names. */
 const idPattern = /^[A-Za-z0-9]+(?:[._-][A-Za-z0-9]+)*$/;
 const idLengthMax = 76;
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export class Creator {
   readonly #options: ContainersOptions;

@@ -13,7 +13,7 @@ import { sigkill } from '#proto/model/kernel/signals';
 import { plainExecContext, plainExecRequest, renderExecProcess } from '../../oci/exec-process.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ExecResult } from '../../runtime/types.ts';
-import { callDeadlineMs } from '../connection.ts';
+import { callOptions } from '../connection.ts';
 import { jsonAny, textOf, typeUrls } from '../values.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 
@@ -23,8 +23,6 @@ const outputFileBytesMax = 1024 * 1024;
 /** Starting a process in a container takes about 70 ms. */
 const execStartDeadlineMs = 60_000;
 const killWaitMs = 10_000;
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 async function readStart(path: string): Promise<string> {
   const handle = await open(path, 'r');

@@ -11,7 +11,7 @@ import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
 import type { ExitStatus } from '../../runtime/types.ts';
-import { callDeadlineMs } from '../connection.ts';
+import { callOptions } from '../connection.ts';
 import type { TaskEnd } from '../shims/shim-exits.ts';
 import { isoTime } from '../values.ts';
 import { countOomKills, killCgroup } from './cgroup.ts';
@@ -233,9 +233,7 @@ export class ExitWatcher {
     for (;;) {
       try {
         const request = { containerId: id };
-        const deleted = await unlessMissing(
-          connection.clients.tasks.delete(request, { deadlineMs: callDeadlineMs }),
-        );
+        const deleted = await unlessMissing(connection.clients.tasks.delete(request, callOptions));
         if (deleted !== undefined) this.#deleted.add(id);
         return;
       } catch (error) {

@@ -11,7 +11,7 @@ import type { ImageStore } from '../../images/image-store.ts';
 import { resolveInside } from '../../images/inside.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
-import { type Connection, callDeadlineMs } from '../connection.ts';
+import { type Connection, callOptions } from '../connection.ts';
 import type { ImageMount } from './record.ts';
 
 export interface ImageMountsDeps {
@@ -19,8 +19,6 @@ export interface ImageMountsDeps {
   readonly store: Pick<ImageStore, 'find' | 'details'>;
   readonly views: ImageViews;
 }
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export class ImageMounts {
   readonly #snapshotter: string;

@@ -7,7 +7,7 @@ import { Status } from '#proto/gen/containerd/task-types';
 import { sigkill, signalNumber } from '#proto/model/kernel/signals';
 import { hasReadableLog } from '#proto/model/logging/log-driver';
 import type { ExitStatus } from '../../runtime/types.ts';
-import { callDeadlineMs } from '../connection.ts';
+import { callOptions } from '../connection.ts';
 import { killCgroup, signalMember } from './cgroup.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
@@ -18,8 +18,6 @@ import { isDeadShimError } from './record-store.ts';
 
 /** A process that survives SIGKILL for this long hangs in the kernel, e.g. on a dead NFS server. */
 const killWaitMsMax = 20_000;
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 /** Readers of a removed container's log do not know its settings any more. */
 function mayBeRead(record: ContainerRecord | undefined): boolean {

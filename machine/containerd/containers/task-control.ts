@@ -1,10 +1,8 @@
 /** Acts on the task of a running container: terminal, input, freezer, list of processes. */
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { TerminalSize } from '../../runtime/process.ts';
-import { type Connection, callDeadlineMs } from '../connection.ts';
+import { type Connection, callOptions } from '../connection.ts';
 import type { RecordStore } from './record-store.ts';
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export class TaskControl {
   readonly #connection: Connection;

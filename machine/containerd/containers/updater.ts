@@ -9,13 +9,11 @@ import { renderResourceChange, renderResources } from '../../oci/limits.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import { specJson } from '../../oci/spec.ts';
 import type { ResourceRequest } from '../../runtime/types.ts';
-import { callDeadlineMs } from '../connection.ts';
+import { callOptions } from '../connection.ts';
 import { jsonAny, textOf, typeUrls } from '../values.ts';
 import type { ContainersDeps } from './deps.ts';
 import { parseStored, recordExtension, renderExtension } from './record.ts';
 import type { RecordStore } from './record-store.ts';
-
-const callOptions = { deadlineMs: callDeadlineMs };
 
 /** Errors: not_found, invalid_argument, failed_precondition with the reason of the runtime. */
 export async function updateContainer(

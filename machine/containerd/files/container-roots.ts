@@ -14,7 +14,7 @@ import type { Mount } from '#proto/gen/containerd/types';
 import { type ImageViews, shortenLowerdirs } from '../../images/view.ts';
 import type { OciMount, OciSpec } from '../../oci/oci.ts';
 import type { ContainerRoot, FileChange } from '../../runtime/types.ts';
-import { type Connection, callDeadlineMs } from '../connection.ts';
+import { type Connection, callOptions } from '../connection.ts';
 import type { ImageMounts } from '../containers/image-mounts.ts';
 import { parseStored } from '../containers/record.ts';
 import { textOf } from '../values.ts';
@@ -101,8 +101,7 @@ export class ContainerRoots {
       const written = upper && (await open(upper.slice(upperOption.length), 'r'));
       try {
         const { snapshots } = connection.clients;
-        const options = { deadlineMs: callDeadlineMs };
-        const { info } = await snapshots.stat({ snapshotter, key: id }, options);
+        const { info } = await snapshots.stat({ snapshotter, key: id }, callOptions);
         const compare = async (image: FileHandle | undefined): Promise<readonly FileChange[]> => {
           const trees = { current, image, written: written || undefined };
           const changes: FileChange[] = [];
@@ -135,8 +134,7 @@ export class ContainerRoots {
 
   async #mount(id: string, scope: Scope): Promise<OpenedFiles> {
     const { connection, mountPoint, rootMounts, imageMounts } = this.#deps;
-    const options = { deadlineMs: callDeadlineMs };
-    const found = await unlessMissing(connection.clients.containers.get({ id }, options));
+    const found = await unlessMissing(connection.clients.containers.get({ id }, callOptions));
     if (found?.container === undefined) {
       throw new ShoalError('not_found', `No such container: ${id}`);
     }

@@ -29,7 +29,7 @@ import type {
   ProcessRequest,
   TerminalSize,
 } from '../../runtime/process.ts';
-import { type Connection, callDeadlineMs } from '../connection.ts';
+import { type Connection, callOptions } from '../connection.ts';
 import { type RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
 import { jsonAny, typeUrls } from '../values.ts';
@@ -50,7 +50,6 @@ const killedCode = 137;
 const drainMsMax = 5_000;
 
 const nullDevice = '/dev/null';
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export interface ExecProcessesDeps {
   readonly info: HostCapabilities;

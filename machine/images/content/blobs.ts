@@ -5,12 +5,11 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
-import { type Clients, callDeadlineMs } from '../../containerd/connection.ts';
+import { type Clients, callOptions } from '../../containerd/connection.ts';
 import { BlobFiles } from '../blob-files.ts';
 
 /** The size of a write to containerd, so that a node that receives a chunk need not regroup it. */
 const chunkBytesMax = 256 * 1024;
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export class BlobReader {
   readonly #clients: Clients;

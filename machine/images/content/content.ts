@@ -1,7 +1,7 @@
 /** The manifests and blobs of a node's images, in containerd. */
 import { isShoalError, unlessMissing } from '#lib/errors';
 import { msOfTimestamp } from '#proto/model/time';
-import { callDeadlineMs } from '../../containerd/connection.ts';
+import { callOptions } from '../../containerd/connection.ts';
 import { ContentStore } from '../content-store.ts';
 import { type LeaseDeps, withLease } from '../lease.ts';
 import { type AddImageDeps, addImage } from './add-image.ts';
@@ -10,7 +10,6 @@ import type { ImageContent, StoredImage } from './types.ts';
 
 /** The time that a client has to push the rest of an image. */
 const holdMs = 3600 * 1000;
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export type ContainerdContentDeps = LeaseDeps & AddImageDeps;
 

@@ -2,7 +2,7 @@
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import { isShoalError } from '#lib/errors';
-import { type Clients, callDeadlineMs } from '../../containerd/connection.ts';
+import { type Clients, callOptions } from '../../containerd/connection.ts';
 import { BlobReader } from '../content/blobs.ts';
 import { ContentStore } from '../content-store.ts';
 import type { Hold } from '../lease.ts';
@@ -13,7 +13,6 @@ import { storeFile } from './archive-read.ts';
 const gzipLabel = 'shoal/gzip';
 /** Each chunk is a call into the thread pool; zlib's default is 16 KiB. */
 const chunkBytes = 256 * 1024;
-const callOptions = { deadlineMs: callDeadlineMs };
 
 export interface Leased {
   readonly clients: Clients;

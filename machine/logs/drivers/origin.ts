@@ -1,7 +1,7 @@
 /** Looks up what log drivers tell about a container. */
 import { unlessMissing } from '#lib/errors';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
-import { type Connection, callDeadlineMs } from '../../containerd/connection.ts';
+import { type Connection, callOptions } from '../../containerd/connection.ts';
 import { imageLabel, parseRecord } from '../../containerd/containers/record.ts';
 import { textOf } from '../../containerd/values.ts';
 
@@ -15,7 +15,7 @@ export async function findLogOrigin(
   { clients }: Connection,
   hostname: string,
 ): Promise<LogOrigin | undefined> {
-  const found = await unlessMissing(clients.containers.get({ id }, { deadlineMs: callDeadlineMs }));
+  const found = await unlessMissing(clients.containers.get({ id }, callOptions));
   const container = found?.container;
   const record = container && parseRecord(container);
   if (container === undefined || record === undefined) return undefined;
