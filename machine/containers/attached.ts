@@ -2,6 +2,9 @@
  * The clients that are attached to containers of `docker run`. A container is not removed while a
  * client still reads its output, and a client does not wait for a start that has failed.
  */
+
+import { SetMap } from '#lib/collections';
+import { deferred } from '#lib/signal';
 import type { OutputChunk, ProcessOutput, ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Runtime } from '../runtime/types.ts';
 
@@ -14,7 +17,7 @@ interface Client {
 
 export class AttachedClients {
   readonly #runtime: Pick<Runtime, 'containers'>;
-  readonly #clients = new Map<string, Set<Client>>();
+  readonly #clients = new SetMap<string, Client>();
 
   constructor(runtime: Pick<Runtime, 'containers'>) {
     this.#runtime = runtime;
@@ -27,34 +30,29 @@ export class AttachedClients {
   ): Promise<ProcessStreams> {
     const streams = await this.#runtime.containers.attach(id, options);
     const isWaiting = state !== 'running' && state !== 'paused';
-    let finish: () => void = () => undefined;
-    const isOver = new Promise<void>((resolve) => {
-      finish = resolve;
-    });
-    const client = { output: streams.output, isOver, isWaiting };
-    const clients = this.#clients.get(id) ?? new Set();
-    this.#clients.set(id, clients.add(client));
+    const over = deferred<void>();
+    const client = { output: streams.output, isOver: over.promise, isWaiting };
+    this.#clients.add(id, client);
     const forget = (): void => {
-      clients.delete(client);
-      if (clients.size === 0 && this.#clients.get(id) === clients) this.#clients.delete(id);
-      finish();
+      this.#clients.delete(id, client);
+      over.resolve();
     };
     return { ...streams, output: new WatchedOutput(streams.output, forget) };
   }
 
   /** Resolves when no client reads the container's output any more. */
   async drained(id: string): Promise<void> {
-    await Promise.all([...(this.#clients.get(id) ?? [])].map(({ isOver }) => isOver));
+    await Promise.all([...this.#clients.get(id)].map(({ isOver }) => isOver));
   }
 
   /** The container runs. */
   running(id: string): void {
-    for (const client of this.#clients.get(id) ?? []) client.isWaiting = false;
+    for (const client of this.#clients.get(id)) client.isWaiting = false;
   }
 
   /** The container was not started or is being removed: the output of waiting clients ends. */
   notStarted(id: string): void {
-    for (const { output, isWaiting } of this.#clients.get(id) ?? []) {
+    for (const { output, isWaiting } of this.#clients.get(id)) {
       if (isWaiting) output.close();
     }
   }

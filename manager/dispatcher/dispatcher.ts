@@ -2,8 +2,10 @@
  * The dispatcher handles all agents: sessions, heartbeats, assignments and status reports. It runs
  * on the leader. When leadership ends, so do the streams, and agents look for the next leader.
  */
+
 import { assert } from '#lib/assert';
 import type { Clock, Timer } from '#lib/clock';
+import { addCount } from '#lib/collections';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
@@ -333,7 +335,7 @@ export class Dispatcher {
   ): Promise<void> {
     const { store, settleLostTasks } = this.#deps;
     const running = request.running && new Set(request.running.ids);
-    this.#registering.set(nodeId, (this.#registering.get(nodeId) ?? 0) + 1);
+    addCount(this.#registering, nodeId, 1);
     try {
       let hasMore = await store.update((tx) => {
         registerNode(tx, nodeId, request.description, address);
@@ -341,9 +343,7 @@ export class Dispatcher {
       });
       while (hasMore) hasMore = await store.update((tx) => settleLostTasks(tx, nodeId, running));
     } finally {
-      const others = (this.#registering.get(nodeId) ?? 1) - 1;
-      if (others === 0) this.#registering.delete(nodeId);
-      else this.#registering.set(nodeId, others);
+      addCount(this.#registering, nodeId, -1);
     }
   }
 

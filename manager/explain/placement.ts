@@ -1,6 +1,7 @@
 /** Explains why tasks have no node, and why nodes have no task of a global service. */
 
 import { must } from '#lib/assert';
+import { groupBy } from '#lib/collections';
 import { slices } from '#lib/slices';
 import { hostPortsOf, NodeInfo, occupies, reservationsOf } from '#manager/scheduler/node-info';
 import { revisionOf } from '#manager/scheduler/plan';
@@ -22,13 +23,10 @@ export interface Explained {
 
 /** Like the scheduler, treats the tasks of one revision as a group. */
 export async function explainPending(scope: Scope, pending: readonly Task[]): Promise<Explained[]> {
-  const groups = new Map<string, Task[]>();
-  for (const task of pending) {
-    const key = `${revisionOf(task)} ${awaitedVolume(task)?.reason ?? ''}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [task]);
-    else group.push(task);
-  }
+  const groups = groupBy(
+    pending,
+    (task) => `${revisionOf(task)} ${awaitedVolume(task)?.reason ?? ''}`,
+  );
   const nodes = await loadNodes(scope, pending);
   return [...groups.values()].map((tasks) => ({
     tasks,

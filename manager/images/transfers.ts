@@ -1,5 +1,7 @@
 /** Passes blobs on from the node that has an image to the node that needs it. It stores none. */
+
 import type { Clock, Timer } from '#lib/clock';
+import { addCount } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
@@ -62,18 +64,12 @@ export class BlobTransfers {
       const message = `node ${callerId} copies ${callsPerNodeMax} blobs already: try again later`;
       throw new ShoalError('resource_exhausted', message);
     }
-    this.#count(callerId, 1);
+    addCount(this.#calls, callerId, 1);
     const admitted = deferred<() => void>();
     this.#streams
       .run(() => new Promise<void>((release) => admitted.resolve(release)), signal)
-      .finally(() => this.#count(callerId, -1))
+      .finally(() => addCount(this.#calls, callerId, -1))
       .catch(admitted.reject);
     return admitted.promise;
-  }
-
-  #count(callerId: string, change: number): void {
-    const calls = (this.#calls.get(callerId) ?? 0) + change;
-    if (calls === 0) this.#calls.delete(callerId);
-    else this.#calls.set(callerId, calls);
   }
 }

@@ -2,6 +2,7 @@
  * The table of one network: its rows, its version, and the latest changes for the nodes' streams.
  * It is updated row by row, with the same result as building it from scratch.
  */
+import { addCount } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import {
   EndpointState,
@@ -199,8 +200,8 @@ export class Table {
 
   #count(endpoint: TableEndpoint | undefined, by: number): void {
     if (endpoint === undefined) return;
-    add(this.#perNode, endpoint.nodeId, by);
-    add(this.#perService, endpoint.serviceId, by);
+    addCount(this.#perNode, endpoint.nodeId, by);
+    addCount(this.#perService, endpoint.serviceId, by);
   }
 }
 
@@ -233,10 +234,4 @@ function replaceRow<T>(
     set.push(now);
   }
   return true;
-}
-
-function add(counts: Map<string, number>, key: string, by: number): void {
-  const count = (counts.get(key) ?? 0) + by;
-  if (count === 0) counts.delete(key);
-  else counts.set(key, count);
 }

@@ -2,6 +2,7 @@
  * What the scheduler knows about one node: the node object, the tasks that occupy it, and totals
  * over them, so that filters need not iterate over tasks.
  */
+import { addCount } from '#lib/collections';
 import {
   type GenericResource,
   type Node,
@@ -105,9 +106,9 @@ export class NodeInfo {
   #count(task: Task, sign: 1 | -1): void {
     if (isActive(task)) {
       this.activeCount += sign;
-      addTo(this.#activeByService, task.serviceId, sign);
+      addCount(this.#activeByService, task.serviceId, sign);
     }
-    for (const port of hostPortsOf(task)) addTo(this.#hostPorts, port, sign);
+    for (const port of hostPortsOf(task)) addCount(this.#hostPorts, port, sign);
     const reservations = reservationsOf(task);
     if (reservations === undefined) return;
     this.reservedNanoCpus += sign * reservations.nanoCpus;
@@ -117,7 +118,7 @@ export class NodeInfo {
         ? task.assignedGenericResources
         : reservations.generic;
     for (const [kind, amount] of genericAmounts(generic)) {
-      addTo(this.reservedGeneric, kind, sign * amount);
+      addCount(this.reservedGeneric, kind, sign * amount);
     }
   }
 
@@ -136,10 +137,4 @@ export class NodeInfo {
     else this.#failures.set(revision, recent);
     return recent.length;
   }
-}
-
-function addTo(counts: Map<string, number>, key: string, by: number): void {
-  const next = (counts.get(key) ?? 0) + by;
-  if (next === 0) counts.delete(key);
-  else counts.set(key, next);
 }

@@ -2,6 +2,7 @@
  * All nodes in order of load, with one bucket per number of active tasks. The search for the least
  * loaded suitable node only visits the nodes that it skips, not the whole cluster.
  */
+import { SetMap } from '#lib/collections';
 import type { Node, Task } from '#proto/gen/swarm';
 import { NodeInfo, occupies } from './node-info.ts';
 import { VolumeIndex } from './volumes/volume-index.ts';
@@ -10,7 +11,7 @@ export class NodeSet {
   readonly #infos = new Map<string, NodeInfo>();
   readonly #buckets: Set<NodeInfo>[] = [];
   /** Nodes by service, for services with active tasks on the node. */
-  readonly #byService = new Map<string, Set<NodeInfo>>();
+  readonly #byService = new SetMap<string, NodeInfo>();
   readonly #volumes = new VolumeIndex();
   readonly #nodeOfTask = new Map<string, string>();
   /** Tasks whose node is not in the set. They are counted when it is added. */
@@ -30,7 +31,7 @@ export class NodeSet {
 
   /** The nodes on which the service has active tasks. */
   withService(serviceId: string): Iterable<NodeInfo> {
-    return this.#byService.get(serviceId) ?? [];
+    return this.#byService.get(serviceId);
   }
 
   /** The nodes that have a node-bound volume of this name. */
@@ -113,14 +114,8 @@ export class NodeSet {
   }
 
   #index(serviceId: string, info: NodeInfo): void {
-    const nodes = this.#byService.get(serviceId);
-    if (info.activeOf(serviceId) > 0) {
-      if (nodes === undefined) this.#byService.set(serviceId, new Set([info]));
-      else nodes.add(info);
-    } else if (nodes !== undefined) {
-      nodes.delete(info);
-      if (nodes.size === 0) this.#byService.delete(serviceId);
-    }
+    if (info.activeOf(serviceId) > 0) this.#byService.add(serviceId, info);
+    else this.#byService.delete(serviceId, info);
   }
 
   #bucket(load: number): Set<NodeInfo> {

@@ -2,6 +2,7 @@
  * Runs the filters that apply to a task, and counts the nodes that each refused. The counts explain
  * to the user why a task is pending.
  */
+import { sum } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
 import { conditionFilter } from './filters/condition.ts';
 import { constraintFilter } from './filters/constraint.ts';
@@ -104,8 +105,4 @@ function detail(lacking: readonly (readonly [string, number])[]): string {
   if (others.length === 0) return `: ${only[0]}`;
   const shown = named.slice(0, detailsMax).map(([what, nodes]) => `${what} (${nodes})`);
   return `: ${shown.join(', ')}${named.length > detailsMax ? ', …' : ''}`;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

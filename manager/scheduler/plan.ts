@@ -3,6 +3,7 @@
  * Tasks of one service revision have the same requirements and are placed as a group. Each
  * assignment is counted in the node set at once, so that the next decision sees it.
  */
+import { groupBy } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
 import { neededBy, policyObjection } from '#proto/model/host-access/policy';
 import type { Permission } from '#proto/model/settings/table';
@@ -79,22 +80,14 @@ export function planSchedule(
   allowed: readonly Permission[] = [],
 ): Decision[] {
   const decisions: Decision[] = [];
-  const groups = new Map<string, Task[]>();
+  const unplaced: Task[] = [];
   for (const task of pending) {
     const reason = policyObjection(neededBy(task.spec?.container?.labels), allowed);
-    if (reason !== undefined) {
-      decisions.push({ kind: 'explain', task, reason });
-      continue;
-    }
-    if (task.nodeId !== '') {
-      decisions.push(planPreassigned(task, nodes));
-      continue;
-    }
-    const revision = revisionOf(task);
-    const group = groups.get(revision);
-    if (group === undefined) groups.set(revision, [task]);
-    else group.push(task);
+    if (reason !== undefined) decisions.push({ kind: 'explain', task, reason });
+    else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes));
+    else unplaced.push(task);
   }
+  const groups = groupBy(unplaced, revisionOf);
   for (const group of groups.values()) decisions.push(...planGroup(group, nodes, now, homes));
   return decisions;
 }

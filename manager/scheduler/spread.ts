@@ -3,6 +3,7 @@
  * the values of the next label, and so on. At each level, a task goes to the branch with the fewest
  * tasks of the service that still has a suitable node.
  */
+import { groupBy } from '#lib/collections';
 import type { PlacementPreference } from '#proto/gen/swarm';
 import { Candidates, type Group } from './candidates.ts';
 import type { NodeInfo } from './node-info.ts';
@@ -55,13 +56,7 @@ class Branch {
       this.#leaf = new Candidates(group, pipeline, infos, []);
       return;
     }
-    const byValue = new Map<string, NodeInfo[]>();
-    for (const info of infos) {
-      const value = level(info);
-      const members = byValue.get(value);
-      if (members === undefined) byValue.set(value, [info]);
-      else members.push(info);
-    }
+    const byValue = groupBy(infos, level);
     this.#children = [...byValue.keys()].sort().map((value) => {
       const members = byValue.get(value) ?? [];
       const child = new Branch(group, pipeline, members, deeper);

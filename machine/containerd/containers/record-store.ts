@@ -11,11 +11,9 @@ import { type Process, Status } from '#proto/gen/containerd/task-types';
 import { createFieldMask } from '#proto/gen/google';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ExitStatus } from '../../runtime/types.ts';
-import { type Connection, callDeadlineMs } from '../connection.ts';
+import { type Connection, callOptions } from '../connection.ts';
 import { textOf } from '../values.ts';
 import { type ContainerRecord, exitLabel, parseRecord } from './record.ts';
-
-const options = { deadlineMs: callDeadlineMs };
 
 /**
  * Returns whether containerd lost the connection to the container's shim. containerd then kills the
@@ -77,7 +75,7 @@ export class RecordStore {
     this.#loads.add(written);
     try {
       // Use the stream, because many specs would exceed the size limit of one message.
-      const stream = this.#connection.clients.containers.listStream({ filters: [] }, options);
+      const stream = this.#connection.clients.containers.listStream({ filters: [] }, callOptions);
       for await (const { container } of stream) {
         const id = container?.id ?? '';
         try {
@@ -130,14 +128,16 @@ export class RecordStore {
   /** Errors: already_exists. */
   create(container: Container): Promise<void> {
     const { containers } = this.#connection.clients;
-    return this.#write(container.id, () => containers.create({ container }, options));
+    return this.#write(container.id, () => containers.create({ container }, callOptions));
   }
 
   /** Replaces the fields that `paths` names. */
   update(container: Container, paths: readonly string[]): Promise<void> {
     const { containers } = this.#connection.clients;
     const updateMask = createFieldMask({ paths });
-    return this.#write(container.id, () => containers.update({ container, updateMask }, options));
+    return this.#write(container.id, () =>
+      containers.update({ container, updateMask }, callOptions),
+    );
   }
 
   /** Sets one label and keeps the others. An empty value counts as absent. */
@@ -163,7 +163,7 @@ export class RecordStore {
   /** Does nothing if there is no such record. */
   delete(id: string): Promise<void> {
     return this.#write(id, async () => {
-      await unlessMissing(this.#connection.clients.containers.delete({ id }, options));
+      await unlessMissing(this.#connection.clients.containers.delete({ id }, callOptions));
       this.#unsavedExits.delete(id);
       return { container: undefined };
     });
@@ -208,12 +208,12 @@ export class RecordStore {
   /** Asks containerd. Returns undefined if the task was never created or is already deleted. */
   async task(id: string): Promise<Process | undefined> {
     const { tasks } = this.#connection.clients;
-    const found = await unlessMissing(tasks.get({ containerId: id, execId: '' }, options));
+    const found = await unlessMissing(tasks.get({ containerId: id, execId: '' }, callOptions));
     return found?.process;
   }
 
   async tasks(): Promise<ReadonlyMap<string, Process>> {
-    const response = await this.#connection.clients.tasks.list({ filter: '' }, options);
+    const response = await this.#connection.clients.tasks.list({ filter: '' }, callOptions);
     return new Map(response.tasks.map((task) => [task.containerId || task.id, task]));
   }
 
@@ -249,7 +249,7 @@ export class RecordStore {
     if (isCreating) await this.#writes.run(id, async () => {});
     const cached = this.#cache.get(id);
     if (this.#isLoaded && cached !== 'uncertain') return cached;
-    const found = await unlessMissing(this.#connection.clients.containers.get({ id }, options));
+    const found = await unlessMissing(this.#connection.clients.containers.get({ id }, callOptions));
     return entryOf(found?.container);
   }
 

@@ -2,6 +2,7 @@
  * The clients that are attached to containers' main processes. A client may attach before the
  * container starts: it then gets the output of the next run, from the first byte on.
  */
+import { SetMap } from '#lib/collections';
 import { type Deferred, deferred } from '#lib/signal';
 import { OutputQueue } from './output-queue.ts';
 
@@ -22,7 +23,7 @@ interface Entry {
 }
 
 export class Attachments {
-  readonly #entries = new Map<string, Set<Entry>>();
+  readonly #entries = new SetMap<string, Entry>();
 
   /** `isRunning`: the client joins the current run, and its process takes input. */
   add(id: string, isRunning: boolean): Attachment {
@@ -31,14 +32,13 @@ export class Attachments {
     const output = new OutputQueue(() => this.#remove(id, entry));
     const entry: Entry = { output, start, end, isCurrent: isRunning };
     if (isRunning) start.resolve(true);
-    const entries = this.#entries.get(id) ?? new Set();
-    this.#entries.set(id, entries.add(entry));
+    this.#entries.add(id, entry);
     return { output, started: start.promise, ended: end.promise };
   }
 
   /** A run begins. Returns whether clients are attached to it. */
   begin(id: string): boolean {
-    const entries = [...(this.#entries.get(id) ?? [])];
+    const entries = [...this.#entries.get(id)];
     for (const entry of entries) entry.isCurrent = true;
     return entries.length > 0;
   }
@@ -62,14 +62,12 @@ export class Attachments {
   }
 
   #current(id: string): readonly Entry[] {
-    return [...(this.#entries.get(id) ?? [])].filter(({ isCurrent }) => isCurrent);
+    return [...this.#entries.get(id)].filter(({ isCurrent }) => isCurrent);
   }
 
   #remove(id: string, entry: Entry): void {
     entry.start.resolve(false);
     entry.end.resolve();
-    const entries = this.#entries.get(id);
-    entries?.delete(entry);
-    if (entries?.size === 0) this.#entries.delete(id);
+    this.#entries.delete(id, entry);
   }
 }

@@ -30,7 +30,7 @@ import type {
   TerminalSize,
 } from '../../runtime/process.ts';
 import { type Connection, callOptions } from '../connection.ts';
-import { type RecordStore } from '../containers/record-store.ts';
+import type { RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
 import { jsonAny, typeUrls } from '../values.ts';
 import { BulkPipes } from './bulk-pipes.ts';

@@ -2,12 +2,14 @@
  * Tells which containers of this node are standalone, and which of them are up: starting, running,
  * or about to be restarted. A container keeps its network attachments exactly as long as it is up.
  */
+import { SetMap } from '#lib/collections';
+import { abortable, type Deferred, deferred } from '#lib/signal';
 import { needsSwarm, type StandaloneRecord } from './types.ts';
 
 export class Presence {
   readonly #find: (id: string) => StandaloneRecord | undefined;
   readonly #all: () => readonly StandaloneRecord[];
-  readonly #waiting = new Map<string, Set<() => void>>();
+  readonly #waiting = new SetMap<string, Deferred<void>>();
 
   constructor(
     find: (id: string) => StandaloneRecord | undefined,
@@ -38,29 +40,17 @@ export class Presence {
   }
 
   /** Resolves when the container is no longer up. Rejects with the signal's reason. */
-  whenDown(id: string, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const waiting = this.#waiting.get(id) ?? new Set();
-      this.#waiting.set(id, waiting);
-      const end = (settle: () => void): void => {
-        waiting.delete(check);
-        if (waiting.size === 0 && this.#waiting.get(id) === waiting) this.#waiting.delete(id);
-        signal.removeEventListener('abort', aborted);
-        settle();
-      };
-      const check = (): void => {
-        if (!this.isUp(id)) end(resolve);
-      };
-      const aborted = (): void => end(() => reject(signal.reason));
-      waiting.add(check);
-      signal.addEventListener('abort', aborted, { once: true });
-      if (signal.aborted) aborted();
-      else check();
-    });
+  async whenDown(id: string, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    if (!this.isUp(id)) return;
+    const down = deferred<void>();
+    this.#waiting.add(id, down);
+    await abortable(down.promise, signal).finally(() => this.#waiting.delete(id, down));
   }
 
   /** Call after every change of a record. */
   changed(id: string): void {
-    for (const check of [...(this.#waiting.get(id) ?? [])]) check();
+    if (this.isUp(id)) return;
+    for (const down of this.#waiting.get(id)) down.resolve();
   }
 }

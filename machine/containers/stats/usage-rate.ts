@@ -1,4 +1,5 @@
 /** Sums up two samples of a container in the numbers that people read. */
+import { sum } from '#lib/collections';
 import { createTaskUsage, type TaskUsage } from '#proto/gen/shoal';
 import type { ContainerUsage, DeviceCount, MemoryUsage, TrafficCounters } from '../usage.ts';
 
@@ -9,10 +10,6 @@ const nsPerUs = 1_000;
 export function usedBytes({ bytes, details }: MemoryUsage): number {
   const cached = details.total_inactive_file ?? details.inactive_file ?? 0;
   return cached < bytes ? bytes - cached : bytes;
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 export function usageRate(taskId: string, now: ContainerUsage, before: ContainerUsage): TaskUsage {

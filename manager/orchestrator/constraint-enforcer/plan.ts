@@ -2,6 +2,7 @@
  * Finds the tasks that a node can no longer run, because constraints or reserved resources do not
  * match. Resources are assigned from the oldest task on, so the youngest tasks must leave.
  */
+import { addCount, SetMap } from '#lib/collections';
 import {
   type GenericResource,
   type Node,
@@ -53,7 +54,7 @@ class FreeResources {
   #memoryBytes: number;
   /** Generic resources by kind: the number of discrete ones, the values of named ones. */
   readonly #counts = new Map<string, number>();
-  readonly #named = new Map<string, Set<string>>();
+  readonly #named = new SetMap<string, string>();
   readonly #isKnown: boolean;
 
   constructor({ description }: Node) {
@@ -82,26 +83,19 @@ class FreeResources {
   }
 
   #add({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): void {
-    if (named !== undefined) {
-      const values = this.#named.get(named.kind) ?? new Set<string>();
-      this.#named.set(named.kind, values.add(named.value));
-    }
-    if (discrete !== undefined) {
-      this.#counts.set(discrete.kind, (this.#counts.get(discrete.kind) ?? 0) + discrete.value);
-    }
+    if (named !== undefined) this.#named.add(named.kind, named.value);
+    if (discrete !== undefined) addCount(this.#counts, discrete.kind, discrete.value);
   }
 
   #has({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): boolean {
-    if (named !== undefined) return this.#named.get(named.kind)?.has(named.value) ?? false;
+    if (named !== undefined) return this.#named.get(named.kind).has(named.value);
     if (discrete !== undefined) return (this.#counts.get(discrete.kind) ?? 0) >= discrete.value;
     return true;
   }
 
   #subtract({ namedResourceSpec: named, discreteResourceSpec: discrete }: GenericResource): void {
-    if (named !== undefined) this.#named.get(named.kind)?.delete(named.value);
-    if (discrete !== undefined) {
-      this.#counts.set(discrete.kind, (this.#counts.get(discrete.kind) ?? 0) - discrete.value);
-    }
+    if (named !== undefined) this.#named.delete(named.kind, named.value);
+    if (discrete !== undefined) addCount(this.#counts, discrete.kind, -discrete.value);
   }
 }
 

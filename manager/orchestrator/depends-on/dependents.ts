@@ -1,31 +1,25 @@
 /** Finds the services that wait for a changed one, so that they are planned again. */
+import { SetMap } from '#lib/collections';
 import type { Commit } from '#manager/store/types';
 import { observedState } from '#proto/model/task-state';
 
 export class Dependents {
   /** By lower-case name: the ids of the services that wait for it. */
-  readonly #waiting = new Map<string, Set<string>>();
+  readonly #waiting = new SetMap<string, string>();
   readonly #names = new Map<string, readonly string[]>();
 
   /** Replaces what the service waits for. */
   set(serviceId: string, names: readonly string[]): void {
-    for (const name of this.#names.get(serviceId) ?? []) {
-      const ids = this.#waiting.get(name);
-      ids?.delete(serviceId);
-      if (ids?.size === 0) this.#waiting.delete(name);
-    }
+    for (const name of this.#names.get(serviceId) ?? []) this.#waiting.delete(name, serviceId);
     this.#names.delete(serviceId);
     if (names.length === 0) return;
     const keys = names.map((name) => name.toLowerCase());
     this.#names.set(serviceId, keys);
-    for (const key of keys) {
-      const ids = this.#waiting.get(key) ?? new Set();
-      this.#waiting.set(key, ids.add(serviceId));
-    }
+    for (const key of keys) this.#waiting.add(key, serviceId);
   }
 
   *affectedBy(commit: Commit): Generator<string> {
-    if (this.#waiting.size === 0) return;
+    if (this.#waiting.isEmpty) return;
     const names = new Set<string>();
     for (const change of commit.changes) {
       if (change.table === 'service') names.add(change.object.spec?.annotations?.name ?? '');
@@ -38,6 +32,6 @@ export class Dependents {
         task.desiredState !== previous.desiredState;
       if (isProgress) names.add(task.serviceAnnotations?.name ?? '');
     }
-    for (const name of names) yield* this.#waiting.get(name.toLowerCase()) ?? [];
+    for (const name of names) yield* this.#waiting.get(name.toLowerCase());
   }
 }

@@ -3,6 +3,7 @@
  * per node, then all tasks per node. A move makes one of these more even and none before it less so.
  * Hence no series of moves goes in a circle, not even one of several services.
  */
+import { groupBy } from '#lib/collections';
 import { type Service, type Task, TaskMove, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import { assign } from '../decision.ts';
@@ -176,14 +177,4 @@ function improves(from: Place, to: Place, partingDepth: number): boolean {
   }
   const load = from.info.activeCount;
   return load - to.info.activeCount > Math.max(1, load * loadSlack);
-}
-
-function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }

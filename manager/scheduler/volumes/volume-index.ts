@@ -1,14 +1,15 @@
 /** Finds the nodes that have a volume, by the volume's name. Only node-bound volumes count. */
+import { SetMap } from '#lib/collections';
 import type { Node, NodeVolume } from '#proto/gen/swarm';
 import type { NodeInfo } from '../node-info.ts';
 
 const none: readonly NodeVolume[] = [];
 
 export class VolumeIndex {
-  readonly #nodes = new Map<string, Set<NodeInfo>>();
+  readonly #nodes = new SetMap<string, NodeInfo>();
 
   nodesWith(name: string): Iterable<NodeInfo> {
-    return this.#nodes.get(name) ?? [];
+    return this.#nodes.get(name);
   }
 
   /** Replaces what is known about the node. `before` is its previous object. */
@@ -17,17 +18,8 @@ export class VolumeIndex {
     const current = after?.description?.volumes ?? none;
     // Most updates of a node change only its status.
     if (old === current || (old.length === 0 && current.length === 0)) return;
-    for (const { name } of old) {
-      const nodes = this.#nodes.get(name);
-      nodes?.delete(info);
-      if (nodes?.size === 0) this.#nodes.delete(name);
-    }
-    for (const { name, nodeBound } of current) {
-      if (!nodeBound) continue;
-      const nodes = this.#nodes.get(name);
-      if (nodes === undefined) this.#nodes.set(name, new Set([info]));
-      else nodes.add(info);
-    }
+    for (const { name } of old) this.#nodes.delete(name, info);
+    for (const { name, nodeBound } of current) if (nodeBound) this.#nodes.add(name, info);
   }
 }
 

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { addCount, groupBy, SetMap } from './collections.ts';
+
+describe('collections', () => {
+  it('groupBy: mixed items → groups and items in their first order', () => {
+    const groups = groupBy(['bb', 'a', 'cc', 'd'], ({ length }) => length);
+    assert.deepEqual([...groups.values()].map(String), ['bb,cc', 'a,d']);
+  });
+
+  it('addCount: a count returns to zero → its key is gone', () => {
+    const counts = new Map<string, number>();
+    addCount(counts, 'a', 2);
+    addCount(counts, 'b', 1);
+    addCount(counts, 'a', -2);
+    assert.deepEqual([...counts], [['b', 1]]);
+  });
+
+  it('SetMap: the last value is deleted → its key is gone', () => {
+    const map = new SetMap<string, number>();
+    for (const value of [1, 2, 1]) map.add('a', value);
+    map.delete('a', 1);
+    map.delete('b', 2);
+    assert.deepEqual([...map.get('a')], [2]);
+    map.delete('a', 2);
+    assert.ok(map.isEmpty);
+    assert.equal(map.get('a').size, 0);
+  });
+});

@@ -1,0 +1,51 @@
+/** Grouping and counting. */
+
+/** Groups and their items keep the order of `items`. Node.js 20 has no `Map.groupBy`. */
+export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
+/** Changes the count of `key`. A count of zero is deleted. */
+export function addCount<K>(counts: Map<K, number>, key: K, by: number): void {
+  const count = (counts.get(key) ?? 0) + by;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+}
+
+const none: ReadonlySet<never> = new Set();
+
+/** A set of values for each key. A key takes no memory once its last value is deleted. */
+export class SetMap<K, V> {
+  readonly #sets = new Map<K, Set<V>>();
+
+  get isEmpty(): boolean {
+    return this.#sets.size === 0;
+  }
+
+  /** The result is not a copy. */
+  get(key: K): ReadonlySet<V> {
+    return this.#sets.get(key) ?? none;
+  }
+
+  add(key: K, value: V): void {
+    const values = this.#sets.get(key) ?? new Set();
+    this.#sets.set(key, values.add(value));
+  }
+
+  delete(key: K, value: V): void {
+    const values = this.#sets.get(key);
+    values?.delete(value);
+    if (values?.size === 0) this.#sets.delete(key);
+  }
+}
