@@ -57,6 +57,11 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
+/** Like `sleep`, but returns early, without an error, when the signal aborts. */
+export function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+  return sleep(clock, delayMs, signal).catch(() => undefined);
+}
+
 /** Settles as `promise` does, or resolves to undefined after `limitMs`. */
 export async function within<T>(
   clock: Clock,

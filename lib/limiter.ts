@@ -2,7 +2,7 @@
  * A semaphore: runs a limited number of functions at once and queues the rest in order of arrival,
  * so that a burst cannot take a whole machine.
  */
-import { abortable } from './signal.ts';
+import { abortable, deferred } from './signal.ts';
 
 export class Limiter {
   readonly #runningMax: number;
@@ -33,10 +33,7 @@ export class Limiter {
       this.#running++;
       return;
     }
-    let admit: () => void = () => {};
-    const turn = new Promise<void>((resolve) => {
-      admit = resolve;
-    });
+    const { promise: turn, resolve: admit } = deferred<void>();
     this.#waiting.push(admit);
     if (signal === undefined) return turn;
     try {

@@ -4,7 +4,7 @@
  * round cause one more round, and a failed round is retried with exponential backoff.
  */
 import { Backoff, type BackoffOptions } from './backoff.ts';
-import type { Clock, Timer } from './clock.ts';
+import { type Clock, pause, type Timer } from './clock.ts';
 import { explain, ShoalError } from './errors.ts';
 import type { Logger } from './log.ts';
 import type { Random } from './random.ts';
@@ -82,10 +82,7 @@ export class ReconcileLoop {
 
   /** Waits for the whole delay, even if the loop is woken meanwhile, then triggers a round. */
   async #pause(delayMs: number, signal: AbortSignal): Promise<void> {
-    const elapsed = new Wakeup();
-    const timer = this.#deps.clock.schedule(delayMs, () => elapsed.signal());
-    await elapsed.wait(signal);
-    timer.cancel();
+    await pause(this.#deps.clock, delayMs, signal);
     this.#wakeup.signal();
   }
 

@@ -9,6 +9,7 @@ import { crc32 } from 'node:zlib';
 import { type Disk, type DiskFile, ownerOnly } from '#lib/disk/disk';
 import { withPath } from '#lib/disk/problem';
 import { unlessMissing } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import { TablesMessage } from '#proto/gen/shoal';
 
 /** Length and checksum of the message that follows. */
@@ -21,7 +22,7 @@ export class TablesJournal {
   /** The size of the open file, without a message that was not written completely. */
   #bytes = 0;
   /** The last operation; the next one waits for it. */
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Limiter(1);
 
   constructor(disk: Disk, path: string) {
     this.#disk = disk;
@@ -36,7 +37,7 @@ export class TablesJournal {
   }
 
   append(message: TablesMessage): Promise<void> {
-    return this.#serialize(async () => {
+    return this.#turns.run(async () => {
       const file = this.#file ?? (await this.#open());
       const frame = framed(TablesMessage.encode(message));
       await file.write(this.#bytes, frame).catch((error: unknown) => {
@@ -48,7 +49,7 @@ export class TablesJournal {
 
   /** Call before saving the tables. The messages that they include move to another file. */
   rotate(): Promise<void> {
-    return this.#serialize(async () => {
+    return this.#turns.run(async () => {
       // An earlier attempt to save the tables has failed: this one covers both files.
       if ((await this.#disk.read(this.#rotatedPath)) !== undefined) return;
       await this.#close();
@@ -58,11 +59,11 @@ export class TablesJournal {
 
   /** Call once the tables are saved. */
   removeRotated(): Promise<void> {
-    return this.#serialize(() => this.#disk.remove(this.#rotatedPath));
+    return this.#turns.run(() => this.#disk.remove(this.#rotatedPath));
   }
 
   close(): Promise<void> {
-    return this.#serialize(() => this.#close());
+    return this.#turns.run(() => this.#close());
   }
 
   async #open(): Promise<DiskFile> {
@@ -86,12 +87,6 @@ export class TablesJournal {
     const file = this.#file;
     this.#file = undefined;
     await file?.close();
-  }
-
-  #serialize(work: () => Promise<void>): Promise<void> {
-    const mine = this.#last.then(work, work);
-    this.#last = mine;
-    return mine;
   }
 }
 

@@ -2,10 +2,10 @@
  * The loop of one task: ask `nextStep`, carry out the step, repeat. If a new assignment requires
  * another step, the running operation is cancelled, so that an outdated task stops at once.
  */
+import { once } from 'node:events';
 import { AssertionError } from '#lib/assert';
 import { Backoff } from '#lib/backoff';
-import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -446,8 +446,8 @@ export class Runner {
   async #pause(durationMs: number | undefined): Promise<void> {
     const signal = this.#wake.signal;
     if (!signal.aborted) {
-      if (durationMs === undefined) await aborted(signal);
-      else await sleep(this.#deps.clock, durationMs, signal).catch(ignoreAbort(signal));
+      if (durationMs === undefined) await once(signal, 'abort');
+      else await pause(this.#deps.clock, durationMs, signal);
     }
     this.#wake = new AbortController();
   }
@@ -455,17 +455,4 @@ export class Runner {
 
 function isSetup(kind: OperationKind): boolean {
   return kind === 'prepare' || kind === 'start';
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
-}
-
-/** A wake-up ends a pause early; all other errors are thrown. */
-function ignoreAbort(signal: AbortSignal): (error: unknown) => void {
-  return (error) => {
-    if (!signal.aborted) throw error;
-  };
 }

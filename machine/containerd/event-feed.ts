@@ -3,7 +3,7 @@
  * so after every opening the listener must read the state from containerd.
  */
 import { Backoff } from '#lib/backoff';
-import { type Clock, sleep } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -58,9 +58,7 @@ export class EventFeed {
       }
       // Keep the backoff if the stream broke soon after opening, or this would be a tight loop.
       if (clock.monotonic() - openedAt > stableMsMin) backoff.reset();
-      await sleep(clock, backoff.nextMs(), signal).catch((error: unknown) => {
-        if (!signal.aborted) throw error;
-      });
+      await pause(clock, backoff.nextMs(), signal);
     }
   }
 

@@ -3,11 +3,13 @@
  * for an attachment, which is a task without a service, and the call waits until the node has
  * carried it out. The task is the only state, so attachments survive a change of leaders.
  */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { CallContext, Handlers } from '#lib/rpc/types';
+import { abortable, deferred } from '#lib/signal';
 import type { Store } from '#manager/store/types';
 import {
   type AttachNetworkRequest,
@@ -110,33 +112,26 @@ export class Attachments {
   ): Promise<void> {
     const { store, clock } = this.#deps;
     const signal = AbortSignal.any([caller, this.#abort.signal]);
-    let stop = (): void => undefined;
+    signal.throwIfAborted();
+    const { promise, resolve, reject } = deferred<void>();
+    const settle = (verdict: Verdict): void => {
+      if (verdict === 'done') resolve();
+      else if (verdict !== undefined) reject(verdict);
+    };
+    const unwatch = store.watch(({ changes }) => {
+      for (const { table, kind, object } of changes) {
+        if (table !== 'task' || object.id !== id) continue;
+        settle(verdictOf(kind === 'remove' ? undefined : object));
+      }
+    });
+    const timer = clock.schedule(attachmentDeadlineMs, () => reject(tooLate(what)));
     try {
-      await new Promise<void>((resolve, reject) => {
-        const settle = (verdict: Verdict): void => {
-          if (verdict === 'done') resolve();
-          else if (verdict !== undefined) reject(verdict);
-        };
-        const unwatch = store.watch(({ changes }) => {
-          for (const { table, kind, object } of changes) {
-            if (table !== 'task' || object.id !== id) continue;
-            settle(verdictOf(kind === 'remove' ? undefined : object));
-          }
-        });
-        const timer = clock.schedule(attachmentDeadlineMs, () => reject(tooLate(what)));
-        const aborted = (): void => reject(signal.reason);
-        signal.addEventListener('abort', aborted, { once: true });
-        stop = () => {
-          unwatch();
-          timer.cancel();
-          signal.removeEventListener('abort', aborted);
-        };
-        if (signal.aborted) aborted();
-        // Check now, because the task may have changed before the watch began.
-        else settle(verdictOf(store.view.task.get(id)));
-      });
+      // Check now, because the task may have changed before the watch began.
+      settle(verdictOf(store.view.task.get(id)));
+      await abortable(promise, signal);
     } finally {
-      stop();
+      unwatch();
+      timer.cancel();
     }
   }
 }

@@ -1,8 +1,7 @@
 /** Makes a node open its stream to this manager, so that a call to the node can begin. */
-import type { Clock } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
-import { Wakeup } from '#lib/signal';
 import { CallNotice, NotifyRequest } from '#proto/gen/shoal';
 import {
   answerDeadlineMs,
@@ -96,12 +95,4 @@ function noAnswer({ name }: Summoned, { address }: SummonDeps): ShoalError {
 export function isTransient({ code, details }: ShoalError): boolean {
   if (details.node === nodeIsDown.node) return false;
   return code === 'unavailable' || code === 'deadline_exceeded' || code === 'unknown';
-}
-
-/** Returns early, without an error, when the signal aborts. */
-async function pause(clock: Clock, durationMs: number, signal: AbortSignal): Promise<void> {
-  const elapsed = new Wakeup();
-  const timer = clock.schedule(durationMs, () => elapsed.signal());
-  await elapsed.wait(signal);
-  timer.cancel();
 }

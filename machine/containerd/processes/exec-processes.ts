@@ -10,7 +10,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Backoff } from '#lib/backoff';
-import { type Clock, sleep, within } from '#lib/clock';
+import { type Clock, pause, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { createFifos, resizeFifo } from '#lib/linux/files';
 import type { Logger } from '#lib/log';
@@ -190,7 +190,7 @@ export class ExecProcesses {
         return exitStatus;
       } catch (error) {
         if (!isShoalError(error, 'unavailable')) return killedCode;
-        await ignoreFailure(sleep(clock, backoff.nextMs(), this.#signal));
+        await pause(clock, backoff.nextMs(), this.#signal);
       }
     }
     return killedCode;

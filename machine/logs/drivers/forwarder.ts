@@ -4,7 +4,7 @@
  * line is sent again if it is not certain that the server has it.
  */
 import { Backoff } from '#lib/backoff';
-import { type Clock, sleep, type Timer } from '#lib/clock';
+import { type Clock, pause, type Timer } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -94,7 +94,7 @@ export class Forwarder {
       if (signal.aborted) return;
       this.#report(error);
       // An abort ends the pause and then the loop.
-      await sleep(clock, this.#backoff.nextMs(), signal).catch(() => undefined);
+      await pause(clock, this.#backoff.nextMs(), signal);
       return;
     }
     if (!isLast) await current.whenChanged(version, signal);
