@@ -29,6 +29,8 @@ export interface ReconcileLoopDeps {
    * bug: it ends the loop and, being unhandled, the process.
    */
   readonly round: (signal: AbortSignal) => Promise<number>;
+  /** Called at the start, to listen for changes. The loop calls the result when it stops. */
+  readonly subscribe?: (wake: () => void) => () => void;
 }
 
 export class ReconcileLoop {
@@ -37,6 +39,7 @@ export class ReconcileLoop {
   readonly #abort = new AbortController();
   readonly #backoff: Backoff;
   #timer: Timer | undefined;
+  #unsubscribe: (() => void) | undefined;
   #running: Promise<void> = Promise.resolve();
 
   constructor(deps: ReconcileLoopDeps) {
@@ -46,6 +49,7 @@ export class ReconcileLoop {
 
   /** Starts the first round immediately. Call this only once. */
   start(): void {
+    this.#unsubscribe = this.#deps.subscribe?.(() => this.wake());
     this.#wakeup.signal();
     this.#running = this.#run();
   }
@@ -56,6 +60,7 @@ export class ReconcileLoop {
 
   /** Aborts the current round and resolves once it has ended. */
   async stop(): Promise<void> {
+    this.#unsubscribe?.();
     // The round may throw this reason, so it must be a ShoalError: any other error is a bug.
     this.#abort.abort(new ShoalError('cancelled', 'the loop is stopped'));
     this.#timer?.cancel();

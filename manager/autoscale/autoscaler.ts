@@ -30,37 +30,33 @@ interface Tracked extends Subject {
   problemAtMs: number;
 }
 
-export class Autoscaler {
+export class Autoscaler extends ReconcileLoop {
   readonly #deps: AutoscalerDeps;
-  readonly #loop: ReconcileLoop;
   readonly #meter: Meter;
   readonly #tracked = new Map<string, Tracked>();
   /** On the monotonic clock. All services are measured together, to share the calls to nodes. */
   #dueAtMs = 0;
-  #unwatch: () => void = () => {};
 
   constructor(deps: AutoscalerDeps) {
+    super({
+      ...deps,
+      round: (signal) => this.#round(signal),
+      subscribe: () => this.#followServices(),
+    });
     this.#deps = deps;
     this.#meter = new Meter(deps);
-    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
   }
 
-  start(): void {
+  #followServices(): () => void {
     const { store } = this.#deps;
     for (const service of store.view.service.all()) this.#track(service, false);
-    this.#unwatch = store.watch(({ changes }) => {
+    return store.watch(({ changes }) => {
       for (const { table, kind, object } of changes) {
         if (table !== 'service') continue;
         if (kind === 'remove') this.#tracked.delete(object.id);
         else this.#track(object, true);
       }
     });
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
-    this.#unwatch();
-    await this.#loop.stop();
   }
 
   /** Starts over if the policy has changed. A user who has just set it sees its effect at once. */
@@ -74,7 +70,7 @@ export class Autoscaler {
     // Nodes need a moment to find a new leader, and that is not worth a report.
     const problemAtMs = isEager ? -Infinity : this.#deps.clock.monotonic();
     this.#tracked.set(serviceId, { serviceId, policy, trend, isNew: true, problemAtMs });
-    this.#loop.wake();
+    this.wake();
   }
 
   async #round(signal: AbortSignal): Promise<number> {

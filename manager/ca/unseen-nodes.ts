@@ -62,23 +62,14 @@ export interface UnseenNodesDeps {
 }
 
 /** The leader's reconcile loop that removes these nodes. */
-export class UnseenNodes {
+export class UnseenNodes extends ReconcileLoop {
   readonly #deps: UnseenNodesDeps;
-  readonly #loop: ReconcileLoop;
   readonly #timeline: Timeline;
 
   constructor(deps: UnseenNodesDeps) {
+    super({ ...deps, round: () => this.#round() });
     this.#deps = deps;
     this.#timeline = new Timeline(deps.clock);
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#loop.stop();
   }
 
   async #round(): Promise<number> {

@@ -20,33 +20,27 @@ export interface JobSchedulesDeps {
   readonly log: Logger;
 }
 
-export class JobSchedules {
+export class JobSchedules extends ReconcileLoop {
   readonly #deps: JobSchedulesDeps;
-  readonly #loop: ReconcileLoop;
   /** On the monotonic clock. */
   #leadsSinceMs = 0;
-  #unwatch: () => void = () => {};
 
   constructor(deps: JobSchedulesDeps) {
-    this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
-  }
-
-  start(): void {
-    const { store, clock } = this.#deps;
-    this.#leadsSinceMs = clock.monotonic();
-    this.#unwatch = store.watch(({ changes }) => {
-      const isRelevant = changes.some(
-        ({ table, object }) => table === 'service' && hasSchedule(object.spec),
-      );
-      if (isRelevant) this.#loop.wake();
+    super({
+      ...deps,
+      round: (signal) => this.#round(signal),
+      subscribe: (wake) =>
+        deps.store.watch(({ changes }) => {
+          if (changes.some(({ table, object }) => table === 'service' && hasSchedule(object.spec)))
+            wake();
+        }),
     });
-    this.#loop.start();
+    this.#deps = deps;
   }
 
-  async stop(): Promise<void> {
-    this.#unwatch();
-    await this.#loop.stop();
+  override start(): void {
+    this.#leadsSinceMs = this.#deps.clock.monotonic();
+    super.start();
   }
 
   async #round(signal: AbortSignal): Promise<number> {

@@ -50,37 +50,28 @@ export interface Planner {
   readonly isPipelined?: boolean;
 }
 
-export class LeaderLoop {
+export class LeaderLoop extends ReconcileLoop {
   readonly #planner: Planner;
   readonly #deps: LeaderLoopDeps;
-  readonly #loop: ReconcileLoop;
   #changesMax = changesPerTransactionMax;
   readonly #wallClock: WallClock;
   /** On the monotonic clock. */
   #fullAtMs = 0;
   /** Planning time since the loop last yielded. Counts across rounds, so short ones yield too. */
   #busyMs = 0;
-  #unwatch: () => void = () => {};
 
   constructor(planner: Planner, deps: LeaderLoopDeps) {
+    super({
+      ...deps,
+      round: (signal) => this.#round(signal),
+      subscribe: (wake) =>
+        deps.store.watch((commit) => {
+          if (planner.follow(commit)) wake();
+        }),
+    });
     this.#planner = planner;
     this.#deps = deps;
     this.#wallClock = new WallClock(deps.clock);
-    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
-  }
-
-  /** Call this only once: each term has new loops. */
-  start(): void {
-    this.#unwatch = this.#deps.store.watch((commit) => {
-      if (this.#planner.follow(commit)) this.#loop.wake();
-    });
-    this.#loop.start();
-  }
-
-  /** Resolves once the loop writes no more. */
-  async stop(): Promise<void> {
-    this.#unwatch();
-    await this.#loop.stop();
   }
 
   async #round(signal: AbortSignal): Promise<number> {

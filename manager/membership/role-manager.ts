@@ -54,26 +54,19 @@ export interface RoleManagerDeps {
   readonly log: Logger;
 }
 
-export class RoleManager {
+export class RoleManager extends ReconcileLoop {
   readonly #deps: RoleManagerDeps;
-  readonly #loop: ReconcileLoop;
-  #unwatch: () => void = () => {};
 
   constructor(deps: RoleManagerDeps) {
-    this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-  }
-
-  start(): void {
-    this.#unwatch = this.#deps.store.watch(({ changes }) => {
-      if (changes.some(({ table }) => table === 'node')) this.#loop.wake();
+    super({
+      ...deps,
+      round: () => this.#round(),
+      subscribe: (wake) =>
+        deps.store.watch(({ changes }) => {
+          if (changes.some(({ table }) => table === 'node')) wake();
+        }),
     });
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
-    this.#unwatch();
-    await this.#loop.stop();
+    this.#deps = deps;
   }
 
   async #round(): Promise<number> {
@@ -91,7 +84,7 @@ export class RoleManager {
     try {
       if (step.kind === 'remove-member') {
         await raft.removeMember(step.raftId);
-        this.#loop.wake();
+        this.wake();
         return true;
       }
       await store.update((tx) => {

@@ -25,29 +25,22 @@ export interface RootRotationDeps {
   readonly log: Logger;
 }
 
-export class RootRotation {
+export class RootRotation extends ReconcileLoop {
   readonly #deps: RootRotationDeps;
-  readonly #loop: ReconcileLoop;
   readonly #timeline: Timeline;
   readonly #check = new IssuerCheck();
-  #unwatch: () => void = () => {};
 
   constructor(deps: RootRotationDeps) {
+    super({
+      ...deps,
+      round: () => this.#round(),
+      subscribe: (wake) =>
+        deps.store.watch(({ changes }) => {
+          if (changes.some(({ table }) => table === 'cluster')) wake();
+        }),
+    });
     this.#deps = deps;
     this.#timeline = new Timeline(deps.clock);
-    this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
-  }
-
-  start(): void {
-    this.#unwatch = this.#deps.store.watch(({ changes }) => {
-      if (changes.some(({ table }) => table === 'cluster')) this.#loop.wake();
-    });
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
-    this.#unwatch();
-    await this.#loop.stop();
   }
 
   async #round(): Promise<number> {

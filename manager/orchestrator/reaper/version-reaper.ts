@@ -42,23 +42,14 @@ export function unusedVersions(view: ReadTx): readonly string[] {
   return versions.map(({ id }) => id).filter((id) => !used.has(id));
 }
 
-export class VersionReaper {
+export class VersionReaper extends ReconcileLoop {
   readonly #deps: OrchestratorDeps;
-  readonly #loop: ReconcileLoop;
   /** The versions that were unused at the last check. */
   #unused: ReadonlySet<string> = new Set();
 
   constructor(deps: OrchestratorDeps) {
+    super({ ...deps, round: (signal) => this.#round(signal) });
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  async stop(): Promise<void> {
-    await this.#loop.stop();
   }
 
   async #round(signal: AbortSignal): Promise<number> {
