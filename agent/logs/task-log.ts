@@ -13,7 +13,9 @@ import {
 } from '#proto/gen/shoal';
 import { lastTimeOf, runAfter } from '#proto/model/logging/line-run';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
-import { startPeriodMs } from './limits.ts';
+
+/** How often to look whether a created container has started. */
+const startPeriodMs = 250;
 
 export interface LogCallsDeps {
   readonly clock: Clock;

@@ -1,5 +1,4 @@
 /** Limits of the logs that Docker Engines publish to the leader. */
-import type { MergeLimits } from '#lib/merge/merge';
 
 /**
  * One subscription is one task of one reader. Each takes a stream of the Engine's only connection,
@@ -22,13 +21,3 @@ export const confirmDeadlineMs = 3_000;
 export const retryPeriodMs = 200;
 /** Time for the last lines of a task that has ended: its container may be removed at once. */
 export const lastLinesMs = 500;
-
-export const engineMergeLimits: MergeLimits = {
-  /** Shorter than the wait of the manager that merges the nodes. */
-  pastMs: 2_000,
-  /** The lines of two tasks come on different streams. */
-  liveMs: 20,
-  bytesMax: 4 * 1024 * 1024,
-  /** Well below the limit for a message, which also has a head for each line. */
-  batchBytesMax: 128 * 1024,
-};
