@@ -2,7 +2,9 @@
  * Chooses the published ports of a service. An ingress port belongs to one service in the whole
  * cluster, per protocol. Host-mode ports are only checked by the scheduler, per node.
  */
-import { type PortConfig, PortConfigProtocol, PortConfigPublishMode } from '#proto/gen/swarm';
+
+import { type PortConfig, PortConfigProtocol } from '#proto/gen/swarm';
+import { isMesh } from '#proto/model/network';
 import type { AddressIndex } from './address/address-index.ts';
 import { autoPortMax, autoPortMin } from './limits.ts';
 
@@ -60,10 +62,6 @@ export function arePortsComplete(
     requested.length === ports.length &&
     ports.every((port) => !isMesh(port) || port.publishedPort !== 0)
   );
-}
-
-function isMesh({ publishMode }: PortConfig): boolean {
-  return publishMode === PortConfigPublishMode.INGRESS;
 }
 
 function autoPort(

@@ -15,7 +15,6 @@ import {
   NodeStatusState,
   type PortConfig,
   PortConfigProtocol,
-  PortConfigPublishMode,
   type Service,
   type Task,
   TaskState,
@@ -26,6 +25,7 @@ import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import {
   attachmentsOf,
   isLan,
+  isMesh,
   isNodeLocal,
   isTaskAlias,
   taskAliases,
@@ -55,10 +55,6 @@ export function networksOfTask(task: Task, gatewayId: string | undefined): strin
   const ids = attached.filter((network) => !isNodeLocal(network)).map(({ id }) => id);
   const hasMesh = task.endpoint?.ports.some(isMesh) ?? false;
   return hasMesh && gatewayId !== undefined ? [...ids, gatewayId] : ids;
-}
-
-export function isMesh({ publishMode }: PortConfig): boolean {
-  return publishMode === PortConfigPublishMode.INGRESS;
 }
 
 export function endpointOf(

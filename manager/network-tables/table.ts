@@ -2,6 +2,7 @@
  * The table of one network: its rows, its version, and the latest changes for the nodes' streams.
  * It is updated row by row, with the same result as building it from scratch.
  */
+
 import { addCount } from '#lib/collections';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -14,7 +15,8 @@ import {
 } from '#proto/gen/shoal';
 import type { Network } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import { endpointOf, isGateway, isMesh, nodeOf, serviceOf } from './entries.ts';
+import { isMesh } from '#proto/model/network';
+import { endpointOf, isGateway, nodeOf, serviceOf } from './entries.ts';
 import { type Head, headOf, tunnelMtuOf } from './head.ts';
 import { changesKeptMax } from './limits.ts';
 import type { NodeReports } from './node-reports.ts';

@@ -2,23 +2,26 @@
  * Runs the filters that apply to a task, and counts the nodes that each refused. The counts explain
  * to the user why a task is pending.
  */
+
 import { sum } from '#lib/collections';
 import type { Task } from '#proto/gen/swarm';
+import {
+  encryptionFilter,
+  hostAccessFilter,
+  imageMountsFilter,
+  lanFilter,
+  swapFilter,
+  tablesFilter,
+} from './filters/abilities.ts';
 import { conditionFilter } from './filters/condition.ts';
 import { constraintFilter } from './filters/constraint.ts';
-import { encryptionFilter } from './filters/encryption.ts';
 import type { Filter } from './filters/filter.ts';
-import { hostAccessFilter } from './filters/host-access.ts';
 import { hostPortFilter } from './filters/host-port.ts';
-import { imageMountsFilter } from './filters/image-mounts.ts';
-import { lanFilter } from './filters/lan.ts';
 import { maxReplicasFilter } from './filters/max-replicas.ts';
 import { platformFilter } from './filters/platform.ts';
 import { pluginFilter } from './filters/plugin.ts';
 import { readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
-import { swapFilter } from './filters/swap.ts';
-import { tablesFilter } from './filters/tables.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** In the order in which they are asked. Each returns undefined if it does not apply to the task. */

@@ -1,11 +1,14 @@
 /** The meaning of a network object: driver, options, and the networks of a service's tasks. */
+
 import { ShoalError } from '#lib/errors';
-import type {
-  Network,
-  NetworkAttachmentConfig,
-  NetworkSpec,
-  ServiceSpec,
-  TaskSpec,
+import {
+  type Network,
+  type NetworkAttachmentConfig,
+  type NetworkSpec,
+  type PortConfig,
+  PortConfigPublishMode,
+  type ServiceSpec,
+  type TaskSpec,
 } from '#proto/gen/swarm';
 import { aliasLengthMax, interfaceNameLengthMax } from './limits.ts';
 import { expandNames, type TemplateContext } from './template.ts';
@@ -165,4 +168,9 @@ export function taskAliases(aliases: readonly string[], context: TemplateContext
     throw new ShoalError('invalid_argument', `network alias ${templates[index]} ${reason}`);
   });
   return names;
+}
+
+/** Whether the port is published in ingress mode, so that every node answers on it. */
+export function isMesh({ publishMode }: PortConfig): boolean {
+  return publishMode === PortConfigPublishMode.INGRESS;
 }

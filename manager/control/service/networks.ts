@@ -1,13 +1,8 @@
 /** Resolves the networks of a service to ids, because a name can later refer to another network. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
-import {
-  type Network,
-  type NetworkAttachmentConfig,
-  PortConfigPublishMode,
-  type ServiceSpec,
-} from '#proto/gen/swarm';
-import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
+import type { Network, NetworkAttachmentConfig, ServiceSpec } from '#proto/gen/swarm';
+import { attachmentsOf, driverOf, isMesh, networkName } from '#proto/model/network';
 
 /**
  * Moves the spec's networks into the task and replaces names by ids. Throws `not_found`,
@@ -71,9 +66,7 @@ function refuseExclusiveNetwork(spec: ServiceSpec, networks: readonly Network[])
     const message = `network ${name} cannot be combined with others: leave them out`;
     throw new ShoalError('invalid_argument', message);
   }
-  const port = (spec.endpoint?.ports ?? []).find(
-    ({ publishMode }) => publishMode === PortConfigPublishMode.INGRESS,
-  );
+  const port = (spec.endpoint?.ports ?? []).find(isMesh);
   if (port === undefined) return;
   const what = `port ${port.publishedPort || port.targetPort} cannot be published in mode ingress`;
   const message = `${what} by a service in network ${name}: its tasks are not in the mesh`;

@@ -22,7 +22,7 @@ function requiredPlugins(task: Task): RequiredPlugin[] {
   }
   for (const { network } of task.networks) {
     const driver = network?.driverState?.name ?? '';
-    // The macvlan filter (lan.ts) checks these and explains them better.
+    // The macvlan filter (abilities.ts) checks these and explains them better.
     if (driver !== '' && !(network !== undefined && isLan(network)))
       wanted.push({ type: 'Network', name: driver });
   }

@@ -1,0 +1,70 @@
+/**
+ * The node must report the abilities that the task needs. Docker Engines and older nodes lack some
+ * of them: they would refuse the task, or run it without what was asked for.
+ */
+
+import {
+  MountType,
+  type NodeDescription,
+  type PluginDescription,
+  type Task,
+} from '#proto/gen/swarm';
+import { needsHostAccess } from '#proto/model/host-access/policy';
+import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
+import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
+import { encryptionPlugin } from '#proto/model/wireguard';
+import { countNodes, type Filter } from './filter.ts';
+
+type Ability = (description: NodeDescription | undefined) => boolean;
+
+/** `refusal` is followed by the number of nodes. */
+function requiring(isAble: Ability, refusal: string): Filter {
+  return {
+    lacks: ({ node }) => (isAble(node.description) ? undefined : ''),
+    explain: (nodes) => `${refusal} on ${countNodes(nodes)}`,
+  };
+}
+
+function hasPlugin(wanted: Pick<PluginDescription, 'type' | 'name'>): Ability {
+  return (node) =>
+    (node?.engine?.plugins ?? []).some(
+      ({ type, name }) => type === wanted.type && name === wanted.name,
+    );
+}
+
+/**
+ * Networks that span nodes, and ports in ingress mode, need a node that follows the managers'
+ * tables. On a Docker Engine the task would run but be unreachable.
+ */
+export function tablesFilter({ networks, endpoint }: Task): Filter | undefined {
+  const spansNodes = networks.some(({ network }) => network !== undefined && !isNodeLocal(network));
+  if (!spansNodes && !endpoint?.ports.some(isMesh)) return undefined;
+  return requiring((node) => node?.networkTables === true, 'networks of the swarm not possible');
+}
+
+export function encryptionFilter({ networks }: Task): Filter | undefined {
+  if (!networks.some(({ network }) => isEncrypted(network?.spec))) return undefined;
+  return requiring(hasPlugin(encryptionPlugin), 'encrypted networks not possible');
+}
+
+export function lanFilter({ networks }: Task): Filter | undefined {
+  if (!networks.some(({ network }) => network !== undefined && isLan(network))) return undefined;
+  return requiring(hasPlugin(macvlanPlugin), 'macvlan networks not possible');
+}
+
+export function imageMountsFilter({ spec }: Task): Filter | undefined {
+  if (!spec?.container?.mounts.some(({ type }) => type === MountType.IMAGE)) return undefined;
+  return requiring((node) => node?.imageMounts === true, 'mounts of type image not possible');
+}
+
+export function swapFilter({ spec }: Task): Filter | undefined {
+  if (!hasSwapSettings(spec)) return undefined;
+  const isAble: Ability = (node) => node === undefined || !isTooOldForSwap(spec, node);
+  return requiring(isAble, 'swap settings need a newer shoald');
+}
+
+export function hostAccessFilter({ spec }: Task): Filter | undefined {
+  if (!needsHostAccess(spec)) return undefined;
+  const refusal = 'privileges, devices and host namespaces need a newer shoald';
+  return requiring((node) => node?.hostAccess === true, refusal);
+}
