@@ -19,7 +19,7 @@ import type { ImageMounts } from '../containers/image-mounts.ts';
 import { parseStored } from '../containers/record.ts';
 import { textOf } from '../values.ts';
 import { changesOf } from './changes.ts';
-import { type BindMount, type FirstMount, PrivateMounts, safeOptions } from './private-mounts.ts';
+import { type FirstMount, PrivateMounts, safeOptions } from './private-mounts.ts';
 
 /** A client that reads slowly must not keep a container from starting for longer. */
 const startWaitMsMax = 10_000;
@@ -198,24 +198,17 @@ async function bindAll(
   mountPoint: string,
 ): Promise<readonly string[]> {
   const paths: string[] = [];
-  let batch: BindMount[] = [];
   for (const { destination, source, options, type } of mounts) {
     const stats = type === 'bind' ? await unlessMissing(stat(source)) : undefined;
     if (stats === undefined) {
       paths.push(posix.normalize(destination));
       continue;
     }
-    // A target inside another mount can only be found once that one is there.
-    if (batch.some(({ target }) => `${mountPoint}${destination}`.startsWith(`${target}/`))) {
-      await opened.bind(batch);
-      batch = [];
-    }
     const path = await makeTarget(opened.root, destination, stats.isDirectory());
     const target = `${mountPoint}${path}`;
     paths.push(path);
-    batch.push({ source, target, isReadOnly: options.includes('ro') });
+    await opened.bind({ source, target, isReadOnly: options.includes('ro') });
   }
-  await opened.bind(batch);
   return paths;
 }
 

@@ -2,7 +2,7 @@
  * Mounts in a mount namespace of their own. No other program sees them, and the kernel removes them
  * with the last descriptor, even after a crash of this process.
  */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -31,13 +31,6 @@ export interface BindMount {
 /** A container may create a device file, but this process must never open it by mistake. */
 export const safeOptions = 'nodev,nosuid,noexec';
 
-/** Mounts each source with everything that is mounted below it. */
-const bindScript = `
-while [ $# -gt 0 ]; do
-  mount -o "$1" -- "$2" "$3" || exit 1
-  shift 3
-done`;
-
 export class PrivateMounts {
   /** The mounted directory. */
   readonly root: FileHandle;
@@ -52,18 +45,17 @@ export class PrivateMounts {
   /** Mounts at `point`, which may be the same directory for all namespaces. Errors: unavailable. */
   static async open({ folder, args }: FirstMount, point: string): Promise<PrivateMounts> {
     // Mounts that the node removes meanwhile disappear here, too, but not the other way round.
-    const unshare = ['--mount', '--propagation', 'slave', '--'];
-    const script = 'mount "$@" && echo mounted && exec cat';
-    const child = spawn('unshare', [...unshare, 'sh', '-c', script, 'sh', ...args, point], {
+    // cat keeps the namespace until its descriptors are open.
+    const child = spawn('unshare', ['--mount', '--propagation', 'slave', '--', 'cat'], {
       cwd: folder,
-      stdio: 'pipe',
       timeout: mountWaitMsMax,
       killSignal: 'SIGKILL',
     });
     const ended = new Promise((resolve) => child.once('close', resolve));
     try {
-      await mounted(child);
+      await echoed(child);
       const process = `/proc/${child.pid}`;
+      await mount([`--mount=${process}/ns/mnt`, `--wd=${process}/cwd`], [...args, point]);
       const namespace = await open(`${process}/ns/mnt`, 'r');
       try {
         const flags = pathOnly | constants.O_DIRECTORY;
@@ -78,21 +70,11 @@ export class PrivateMounts {
     }
   }
 
-  /** Adds mounts below the root. Errors: unavailable. */
-  async bind(mounts: readonly BindMount[]): Promise<void> {
-    if (mounts.length === 0) return;
-    const args = mounts.flatMap(({ source, target, isReadOnly }) => [
-      `rbind,${safeOptions}${isReadOnly ? ',ro' : ''}`,
-      source,
-      target,
-    ]);
+  /** Adds a mount below the root, with all that is mounted below its source. Errors: unavailable. */
+  bind({ source, target, isReadOnly }: BindMount): Promise<void> {
+    const options = `rbind,${safeOptions}${isReadOnly ? ',ro' : ''}`;
     const namespace = `--mount=/proc/${process.pid}/fd/${this.#namespace.fd}`;
-    try {
-      const options = { timeout: mountWaitMsMax };
-      await run('nsenter', [namespace, '--', 'sh', '-c', bindScript, 'sh', ...args], options);
-    } catch (cause) {
-      throw cannotMount((cause as { stderr?: string }).stderr ?? '', cause);
-    }
+    return mount([namespace], ['-o', options, '--', source, target]);
   }
 
   async close(): Promise<void> {
@@ -101,19 +83,28 @@ export class PrivateMounts {
   }
 }
 
-/** Resolves once the program has mounted. */
-async function mounted(child: ChildProcess): Promise<void> {
-  const { stdout, stderr } = child;
+/** Runs mount(8) in another namespace. `place` has the options for nsenter(1). */
+async function mount(place: readonly string[], args: readonly string[]): Promise<void> {
+  try {
+    const limits = { timeout: mountWaitMsMax, killSignal: 'SIGKILL' } as const;
+    await run('nsenter', [...place, '--', 'mount', ...args], limits);
+  } catch (cause) {
+    throw cannotMount((cause as { stderr?: string }).stderr ?? '', cause);
+  }
+}
+
+/** Resolves once cat answers. Before that, the process may still be in the node's namespace. */
+async function echoed(child: ChildProcessWithoutNullStreams): Promise<void> {
   let reason = '';
-  stderr?.on('data', (chunk: Buffer) => {
+  child.stderr.on('data', (chunk: Buffer) => {
     reason += chunk.toString();
   });
-  child.stdin?.on('error', () => undefined);
+  child.stdin.on('error', () => undefined).write('\n');
   const failed = new Promise<never>((_, reject) => {
     child.once('error', (cause) => reject(cannotMount('', cause)));
     child.once('close', () => reject(cannotMount(reason, undefined)));
   });
-  if (stdout !== null) await Promise.race([once(stdout, 'data'), failed]);
+  await Promise.race([once(child.stdout, 'data'), failed]);
 }
 
 function cannotMount(output: string, cause: unknown): ShoalError {
