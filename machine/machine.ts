@@ -7,7 +7,7 @@ import { hostname } from 'node:os';
 import { syncFileSystem } from '#lib/files/sync';
 import type { Task } from '#proto/gen/swarm';
 import { Builds, type BuildsOptions } from './builds/builds.ts';
-import { startProgram } from './builds/program.ts';
+import type { Environment } from './builds/program.ts';
 import type { NodeConditions } from './conditions/node-conditions.ts';
 import { ContainerdRuntime, type ContainerdRuntimeOptions } from './containerd/containerd.ts';
 import { NodeContainers } from './containers/containers.ts';
@@ -36,6 +36,8 @@ export interface MachineOptions
 export interface MachineDeps extends Omit<NetworksDeps, 'runtime' | 'presence'> {
   readonly conditions: NodeConditions;
   readonly defaults: NodeDefaults;
+  /** The daemon's environment, which the programs of builds inherit. */
+  readonly environment: Environment;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
   readKernelFile(path: string): string;
 }
@@ -103,7 +105,7 @@ export class Machine {
     const { images, imageTransfers } = runtime;
     this.builds = new Builds(
       { ...options, platform: nodePlatform(process.arch), cgroupRoot: '/sys/fs/cgroup' },
-      { ...all, localRegistry, images, download: imageTransfers.download, startProgram },
+      { ...all, localRegistry, images, download: imageTransfers.download },
     );
     void this.builds.sweep();
   }

@@ -14,6 +14,7 @@ import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
 import { Buildah } from './buildah/buildah.ts';
 import { Results } from './buildah/results.ts';
 import { BuildCache, cachePaths } from './cache.ts';
+import { type Environment, programStarter } from './program.ts';
 import type {
   BuildRequest,
   BuiltImage,
@@ -31,7 +32,9 @@ export interface BuildsOptions extends BuildOptions {
   readonly cgroupRoot: string;
 }
 
-export interface BuildsDeps extends BuildDeps {
+export interface BuildsDeps extends Omit<BuildDeps, 'startProgram'> {
+  /** The daemon's environment, which buildah and git inherit. */
+  readonly environment: Environment;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -45,7 +48,7 @@ export interface CacheUsage {
 
 export class Builds {
   readonly #options: BuildsOptions;
-  readonly #deps: BuildsDeps;
+  readonly #deps: BuildsDeps & BuildDeps;
   readonly #cache: BuildCache;
   readonly #roots: WorkspaceRoots;
   readonly #buildah: Buildah;
@@ -61,7 +64,8 @@ export class Builds {
 
   constructor(options: BuildsOptions, deps: BuildsDeps) {
     this.#options = options;
-    this.#deps = deps;
+    const startProgram = programStarter(deps.environment);
+    this.#deps = { ...deps, startProgram };
     const root = join(options.dataRoot, 'build/cache');
     const paths = cachePaths(root, join(options.execRoot, 'build/state'));
     this.#roots = {
@@ -69,7 +73,7 @@ export class Builds {
       memory: join(options.execRoot, 'build/work'),
       cgroups: options.cgroupRoot,
     };
-    this.#buildah = new Buildah(paths, deps.startProgram);
+    this.#buildah = new Buildah(paths, startProgram, deps.environment.PATH);
     const trashPath = (): string => join(this.#roots.disk, newId(deps.random));
     this.#cache = new BuildCache(root, paths, { buildah: this.#buildah, trashPath });
   }

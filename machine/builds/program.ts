@@ -24,6 +24,8 @@ export type StartProgram = (
   signal: AbortSignal,
 ) => Program;
 
+export type Environment = Readonly<Record<string, string | undefined>>;
+
 const notInstalled = 127;
 const killed = 137;
 
@@ -35,13 +37,15 @@ const wrappers = [
   ['unshare', '--pid', '--kill-child', '--mount-proc', '--propagation=slave'],
 ].flat();
 
-export const startProgram: StartProgram = (command, env, signal) => {
+/** Returns a function that starts programs with the daemon's `environment`. */
+export function programStarter(environment: Environment): StartProgram {
+  return (command, env, signal) => start(command, { ...environment, ...env }, signal);
+}
+
+function start(command: readonly string[], env: Environment, signal: AbortSignal): Program {
   signal.throwIfAborted();
   const [file = '', ...args] = [...wrappers, ...command];
-  const child = spawn(file, args, {
-    env: { ...process.env, ...env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  const child = spawn(file, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const kill = (): void => void child.kill('SIGKILL');
   signal.addEventListener('abort', kill, { once: true });
   const exit = new Promise<number>((resolve, reject) => {
@@ -57,7 +61,7 @@ export const startProgram: StartProgram = (command, env, signal) => {
     stderr: child.stderr.setEncoding('utf8'),
     ended: ignoreRejection(exit.finally(() => signal.removeEventListener('abort', kill))),
   };
-};
+}
 
 /** Errors: unimplemented if the program is not installed; failed_precondition with its message. */
 export async function outputOf({ name, stdout, stderr, ended }: Program): Promise<string> {

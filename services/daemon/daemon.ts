@@ -48,7 +48,7 @@ import { findUnused } from './prune/find-unused.ts';
 import { startAutoPrune } from './prune/start.ts';
 import { resolverProcessOf } from './resolver-program.ts';
 
-export interface DaemonDeps {
+export interface DaemonDeps extends Pick<MachineDeps, 'environment'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

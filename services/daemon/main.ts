@@ -57,7 +57,7 @@ async function run({ flags, path, notes }: Settings): Promise<void> {
   await claimPidfile(flags.pidfile, process.pid);
   await claimDataRoot(flags.dataRoot, await readVersion(), log);
   const system = { clock: systemClock, random: systemRandom, disk: systemDisk, disks: systemDisks };
-  const deps = { ...system, log, onBroken, sockets };
+  const deps = { ...system, log, onBroken, sockets, environment: process.env };
   const daemon = new Daemon(flags, deps);
   let stopping = false;
   const stop = (signal: string): void => {

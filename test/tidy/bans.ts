@@ -35,8 +35,7 @@ const bans: readonly Ban[] = [
   {
     pattern: /\bprocess\.env\b/,
     instead: 'only programs read the environment',
-    // The builder passes the daemon's environment on to buildah and git.
-    except: /^(services|test|machine\/builds)\//,
+    except: /^(services|test)\//,
   },
   { pattern: /\bas any\b/, instead: 'name the type', except: nowhere },
   { pattern: /@ts-(ignore|expect-error|nocheck)/, instead: 'fix the type', except: nowhere },

@@ -50,8 +50,8 @@ echo "$container $("$@" mount "$container")"
 exec sleep infinity`;
 
 /** Changes when another buildah is installed; empty if there is none. */
-async function programStamp(): Promise<string> {
-  for (const directory of (process.env.PATH ?? '').split(delimiter)) {
+async function programStamp(searchPath: string): Promise<string> {
+  for (const directory of searchPath.split(delimiter)) {
     const stats = await stat(join(directory, 'buildah')).catch(() => undefined);
     if (stats !== undefined) return [directory, stats.ino, stats.ctimeMs].join();
   }
@@ -61,17 +61,20 @@ async function programStamp(): Promise<string> {
 export class Buildah {
   readonly #paths: BuildahPaths;
   readonly #startProgram: StartProgram;
+  readonly #searchPath: string;
   /** The stamp of the program whose version was found to be new enough. */
   #checked = '';
 
-  constructor(paths: BuildahPaths, startProgram: StartProgram) {
+  /** `searchPath` is the PATH in which `startProgram` finds buildah. */
+  constructor(paths: BuildahPaths, startProgram: StartProgram, searchPath = '') {
     this.#paths = paths;
     this.#startProgram = startProgram;
+    this.#searchPath = searchPath;
   }
 
   /** Notices an installation, so that it needs no restart. Errors: unimplemented. */
   async requireVersion(signal: AbortSignal): Promise<void> {
-    const stamp = await programStamp();
+    const stamp = await programStamp(this.#searchPath);
     if (stamp !== '' && stamp === this.#checked) return;
     const printed = await outputOf(this.#startProgram(['buildah', '--version'], {}, signal));
     const problem = versionProblem(printed);

@@ -11,10 +11,11 @@ import type { StartProgram } from '../program.ts';
 import { checkOut } from './remote.ts';
 
 const login = 'deploy:hunter2';
+const searchPath = '/usr/local/bin:/usr/bin:/bin';
 
 /** Starts the program without namespaces, which need root. */
 const startProgram: StartProgram = ([name = '', ...args], env) => {
-  const child = spawn(name, args, { env: { PATH: process.env.PATH, ...env } });
+  const child = spawn(name, args, { env: { PATH: searchPath, ...env } });
   return {
     name,
     stdout: child.stdout.setEncoding('utf8'),
@@ -26,7 +27,7 @@ const startProgram: StartProgram = ([name = '', ...args], env) => {
 function createRepositories(root: string, submoduleUrl: string): void {
   const git = (directory: string, ...args: string[]): string => {
     const user = ['-c', 'user.name=a', '-c', 'user.email=a@a.test'];
-    const options = { cwd: join(root, directory), env: { PATH: process.env.PATH } };
+    const options = { cwd: join(root, directory), env: { PATH: searchPath } };
     return execFileSync('git', [...user, ...args], { ...options, encoding: 'utf8' }).trim();
   };
   for (const name of ['app', 'lib']) git('.', 'init', '--quiet', '--initial-branch=main', name);

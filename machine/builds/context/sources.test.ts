@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, type TestContext, test } from 'node:test';
 import { Results } from '../buildah/results.ts';
-import { startProgram } from '../program.ts';
+import { programStarter } from '../program.ts';
 import { FakeDirectory } from '../testing/fake-directory.ts';
 import { Workspace } from '../workspace.ts';
 import { copiesMax, DirectoryCopies } from './copies.ts';
@@ -33,7 +33,13 @@ async function makeNode(t: TestContext): Promise<Node> {
         namedContexts: new Map(),
         ...request,
       },
-      ...{ workspace, copies, results, startProgram, signal: t.signal },
+      ...{
+        workspace,
+        copies,
+        results,
+        startProgram: programStarter({}),
+        signal: t.signal,
+      },
       download: () => Readable.from([Buffer.from('downloaded')]),
       report: async () => {},
     });
