@@ -5,7 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { encodeEvent } from '#services/nats/cluster/event-message';
+import { encodeEvent } from '#services/nats/event-message';
 import { ArchiveNode } from '#services/nats/testing/archive-node';
 import { collect, lineMessage, webTask } from '#services/nats/testing/fixtures';
 import { MemoryServer } from '#services/nats/testing/memory-server';

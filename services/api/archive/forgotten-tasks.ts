@@ -1,10 +1,10 @@
 /** The tasks that `?archived=` adds to the logs of a service: those that managers no longer know. */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { ListNodesRequest, NodeStatusState, type Task } from '#proto/gen/swarm';
+import { NodeStatusState, type Task } from '#proto/gen/swarm';
 import type { Backend } from '../backend.ts';
 import type { ApiRequest } from '../http/request.ts';
 import { forgottenTasksMax } from '../logs/limits.ts';
-import { callOptions } from '../routes/cluster/control.ts';
+import { listNodes } from '../routes/cluster/control.ts';
 import { rangeOf, requireArchive, selectorsFor } from './lookup.ts';
 import type { ArchivedTask, LoggedTaskQuery, TaskSelector } from './types.ts';
 
@@ -60,8 +60,7 @@ export async function forgottenOfService(
   if (scope === '') return { tasks: [] };
   const selector = { ServiceID: serviceId };
   if (scope === 'all') return find(deps, request, selector, known);
-  const listing = ListNodesRequest.create();
-  const { nodes } = await deps.swarm.control().listNodes(listing, callOptions(request));
+  const nodes = await listNodes(deps.swarm.control(), request);
   const live = nodes.filter(({ status }) => status?.state !== NodeStatusState.DOWN);
   return find(deps, request, selector, known, new Set(live.map(({ id }) => id))).catch(asProblem);
 }

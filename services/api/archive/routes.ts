@@ -1,10 +1,9 @@
 /** Routes that read past stats and events from the archive, as JSON lines. */
-import { ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import { eventFilterKeys, matchesEvent } from '../events/event.ts';
 import { type Answer, fileStream, jsonLine, jsonType } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
 import { type Route, routeMaker } from '../http/router.ts';
-import { orUndefined } from '../routes/cluster/inside-tasks.ts';
 import { resolveService, resolveTask } from '../routes/cluster/resolve.ts';
 import type { RouteDeps } from '../routes/deps.ts';
 import { begin, rangeOf, requireArchive, selectorsFor } from './lookup.ts';
@@ -24,9 +23,9 @@ async function knownSelector(
   name: string,
 ): Promise<TaskSelector | undefined> {
   const control = backend.swarm.control();
-  const service = await orUndefined(resolveService(control, request, name));
+  const service = await unlessMissing(resolveService(control, request, name));
   if (service !== undefined) return { ServiceID: service.id };
-  const task = await orUndefined(resolveTask(control, request, name));
+  const task = await unlessMissing(resolveTask(control, request, name));
   return task && { ID: task.id };
 }
 

@@ -2,10 +2,11 @@
  * Listens on unix sockets. Only root and one group can connect, from the first moment. The socket
  * of a dead daemon is replaced; a socket that a program still serves is not.
  */
+import { once } from 'node:events';
 import { chmod, chown, lstat, mkdir, rename, rm } from 'node:fs/promises';
 import { createConnection, type Server } from 'node:net';
 import { dirname } from 'node:path';
-import { ShoalError } from '#lib/errors';
+import { hasCode, ShoalError, unlessMissing } from '#lib/errors';
 
 export interface UnixListener {
   /** Stops accepting and removes its own socket; resolves when all connections have ended. */
@@ -39,10 +40,6 @@ export function socketPathOf(host: string): string {
   return path;
 }
 
-function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
-}
-
 /** Whether a program accepts connections at `path`. */
 function isServed(path: string): Promise<boolean> {
   return new Promise((resolve) => {
@@ -52,22 +49,15 @@ function isServed(path: string): Promise<boolean> {
       resolve(true);
     });
     // Any other error means that a program is there, perhaps too busy to accept.
-    probe.on('error', (error) =>
-      resolve(!['ECONNREFUSED', 'ENOENT'].includes(codeOf(error) ?? '')),
-    );
+    probe.on('error', (error) => resolve(!hasCode(error, 'ECONNREFUSED', 'ENOENT')));
   });
 }
 
 /** Throws `failed_precondition` unless `path` is free or holds the socket of a dead daemon. */
 async function requireFree(path: string): Promise<void> {
-  let isSocket: boolean;
-  try {
-    isSocket = (await lstat(path)).isSocket();
-  } catch (error) {
-    if (codeOf(error) === 'ENOENT') return;
-    throw error;
-  }
-  if (!isSocket) {
+  const stats = await unlessMissing(lstat(path));
+  if (stats === undefined) return;
+  if (!stats.isSocket()) {
     throw new ShoalError(
       'failed_precondition',
       `cannot listen on ${path}: the file there is not a socket; remove it`,
@@ -82,20 +72,14 @@ async function requireFree(path: string): Promise<void> {
   }
 }
 
-function listenOnce(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    // `listen` creates the socket synchronously, so no other file gets this mask.
-    const mask = process.umask(socketUmask);
-    try {
-      server.listen(path, () => {
-        server.off('error', reject);
-        resolve();
-      });
-    } finally {
-      process.umask(mask);
-    }
-  });
+function listenOnce(server: Server, path: string): Promise<unknown> {
+  // `listen` creates the socket synchronously, so no other file gets this mask.
+  const mask = process.umask(socketUmask);
+  try {
+    return once(server.listen(path), 'listening');
+  } finally {
+    process.umask(mask);
+  }
 }
 
 /** The socket is created here and then renamed to `path`. */
@@ -134,13 +118,7 @@ export async function listenUnix(
  * backlog outlive this process, so clients only wait while the daemon restarts.
  */
 export async function listenInherited(server: Server, fd: number): Promise<UnixListener> {
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ fd }, () => {
-      server.off('error', reject);
-      resolve();
-    });
-  });
+  await once(server.listen({ fd }), 'listening');
   // The socket's file belongs to the other process, so it stays.
   return { close: () => closeServer(server) };
 }

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
+import { messageOf } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import { errorCharsMax } from '../limits.ts';
 import { type Answer, jsonType } from './answer.ts';
@@ -13,9 +14,8 @@ export function errorBody(message: string): string {
 }
 
 export function writeError(response: ServerResponse, status: number, error: unknown): void {
-  const message = error instanceof Error ? error.message : String(error);
   const headers = error instanceof HttpError ? error.headers : {};
-  const body = errorBody(message);
+  const body = errorBody(messageOf(error));
   response.writeHead(status, {
     ...headers,
     'content-type': jsonType,

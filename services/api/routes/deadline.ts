@@ -1,6 +1,7 @@
 /** Limits how long a request waits for something. */
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { abortable, withEither } from '#lib/signal';
 
 /**
  * Settles like `work`, or rejects with `deadline_exceeded` after `deadlineMs`. The signal that
@@ -10,25 +11,17 @@ export async function withDeadline<T>(
   clock: Clock,
   deadlineMs: number,
   what: string,
-  outer: AbortSignal | undefined,
+  outer: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const aborter = new AbortController();
-  const late = new ShoalError(
-    'deadline_exceeded',
-    `${what} did not answer within ${deadlineMs} ms`,
+  const late = new AbortController();
+  const message = `${what} did not answer within ${deadlineMs} ms`;
+  const timer = clock.schedule(deadlineMs, () =>
+    late.abort(new ShoalError('deadline_exceeded', message)),
   );
-  const onOuter = (): void => aborter.abort(outer?.reason);
-  outer?.addEventListener('abort', onOuter, { once: true });
-  const timer = clock.schedule(deadlineMs, () => aborter.abort(late));
   try {
-    return await new Promise<T>((resolve, reject) => {
-      aborter.signal.addEventListener('abort', () => reject(aborter.signal.reason), { once: true });
-      if (outer?.aborted) onOuter();
-      work(aborter.signal).then(resolve, reject);
-    });
+    return await withEither([outer, late.signal], (signal) => abortable(work(signal), signal));
   } finally {
     timer.cancel();
-    outer?.removeEventListener('abort', onOuter);
   }
 }

@@ -1,9 +1,6 @@
 /** Ends streams that a client asked for until a certain time. */
 import type { Clock } from '#lib/clock';
 
-/** Timers cannot wait longer, so `until` ends a stream after 24 days at the latest. */
-const timerMaxMs = 2 ** 31 - 1;
-
 export interface TimedSignal {
   readonly signal: AbortSignal;
   /** Call when the stream has ended. */
@@ -20,8 +17,7 @@ export function signalUntil(
   const aborter = new AbortController();
   const end = (): void => aborter.abort();
   signal.addEventListener('abort', end, { once: true });
-  const delayMs = Math.min(timerMaxMs, Math.max(0, untilMs - clock.now()));
-  const timer = clock.schedule(delayMs, end);
+  const timer = clock.schedule(Math.max(0, untilMs - clock.now()), end);
   return {
     signal: aborter.signal,
     cancel: () => {

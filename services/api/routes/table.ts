@@ -22,7 +22,7 @@ import { execRoutes } from './container/exec.ts';
 import { standaloneRoutes } from './container/standalone.ts';
 import { statsRoutes } from './container/stats.ts';
 import { updateRoutes } from './container/update.ts';
-import { dashboardRoutes } from './dashboard/dashboard.ts';
+import { dashboardRoutes } from './dashboard.ts';
 import type { RouteDeps } from './deps.ts';
 import { dryRunRoutes } from './dry-run/dry-runs.ts';
 import { eventRoutes } from './events.ts';

@@ -1,5 +1,5 @@
 /** The part of the cluster that one viewer or operator sees and may change. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import { mapInBatches } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
@@ -40,12 +40,7 @@ async function annotationsOf<T>(
   references: readonly T[],
   read: (reference: T) => Promise<Labelled | undefined>,
 ): Promise<Annotations[]> {
-  const found = await mapInBatches(references, (reference) =>
-    read(reference).catch((error: unknown) => {
-      if (isShoalError(error, 'not_found')) return undefined;
-      throw error;
-    }),
-  );
+  const found = await mapInBatches(references, (reference) => unlessMissing(read(reference)));
   return found.flatMap((object) => object?.spec?.annotations ?? []);
 }
 

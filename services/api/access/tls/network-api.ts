@@ -7,10 +7,11 @@ import { createServer, type Server } from 'node:https';
 import { type AddressInfo, isIP, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { authorityIn, type UserView } from '#proto/model/access/users';
 import { closeServer } from '../../http/listener.ts';
 import { HttpServer, type HttpServerDeps, serverOptions } from '../../http/server.ts';
+import { localView } from '../../routes/cluster/control.ts';
 import { Gate, type GateDeps } from '../gate.ts';
 import { type ClientCertificate, type Identity, identify } from '../identify.ts';
 import {
@@ -175,12 +176,7 @@ export class NetworkApi {
   }
 
   #view(): UserView | undefined {
-    try {
-      return this.#deps.backend.swarm.localStore().view;
-    } catch (error) {
-      if (isShoalError(error, 'unavailable')) return undefined;
-      throw error;
-    }
+    return localView(this.#deps.backend.swarm);
   }
 
   #nodePorts(): readonly number[] {

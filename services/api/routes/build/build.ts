@@ -13,11 +13,11 @@ import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
+import { emitBuilt } from '../image/events.ts';
 import { withUpload } from '../upload.ts';
 import { buildKitRoutes } from './buildkit.ts';
 import { pruneCache } from './cache.ts';
 import { type Asking, callbackRoutes } from './callbacks.ts';
-import { emitBuilt } from './events.ts';
 import { buildRequestOf } from './request.ts';
 
 /** A quiet build shows its output only if it fails, and then this much of the end. */

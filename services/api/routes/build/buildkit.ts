@@ -10,8 +10,7 @@ import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { emitImageEvent } from '../image/events.ts';
-import { emitBuilt } from './events.ts';
+import { emitBuilt, emitImageEvent } from '../image/events.ts';
 import { networkOf, platformOf, tagOf } from './request.ts';
 
 type Deps = Pick<RouteDeps, 'backend' | 'clock' | 'log' | 'events'>;

@@ -6,8 +6,6 @@
  * A service that Traefik reaches on a network of its own is left out, unless a label names
  * `ingress`: Traefik would take any of the networks, and only published ports answer on this one.
  */
-import { isShoalError } from '#lib/errors';
-import type { ReadTx } from '#manager/store/types';
 import {
   EndpointVirtualIP,
   type Network,
@@ -19,6 +17,7 @@ import {
 } from '#proto/gen/swarm';
 import { ingressAddress } from '#proto/model/mesh/ingress-address';
 import type { Backend } from '../../backend.ts';
+import { localView } from './control.ts';
 
 export interface Ingress {
   service(service: Service): Service;
@@ -48,19 +47,10 @@ function namesNetwork(service: Service | undefined, { spec }: Network): boolean 
   return networkLabels.some((label) => labels[label] === spec?.annotations?.name);
 }
 
-/** Undefined if the node has stopped being a manager during the request. */
-function viewOf({ swarm }: Pick<Backend, 'swarm'>): ReadTx | undefined {
-  try {
-    return swarm.localStore().view;
-  } catch (error) {
-    if (isShoalError(error, 'unavailable')) return undefined;
-    throw error;
-  }
-}
-
 export function ingressOf(backend: Pick<Backend, 'swarm' | 'gatewayTable'>): Ingress {
   const table = backend.gatewayTable();
-  const view = viewOf(backend);
+  // The node may have stopped being a manager during the request.
+  const view = localView(backend.swarm);
   const network = table && view?.network.get(table.networkId);
   if (table === undefined || view === undefined || network === undefined) return unchanged;
   let addresses: ReadonlyMap<string, string | undefined> | undefined;

@@ -3,14 +3,9 @@
  * A command is started, resized and inspected like one of a local container.
  */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { createListTaskProcessesRequest, type ListTaskProcessesResponse } from '#proto/gen/shoal';
-import {
-  ListNodesRequest,
-  ListTasksRequest,
-  ListTasksRequestFilters,
-  type Task,
-} from '#proto/gen/swarm';
+import type { Task } from '#proto/gen/swarm';
 import { ifSet } from '../../convert/meta.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -24,23 +19,13 @@ import { readBody } from '../body.ts';
 import { readFiles, statFile, writeFiles } from '../container/archive.ts';
 import { execRequestOf } from '../container/exec.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions } from './control.ts';
+import { type Control, listNodes, listTasks } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 interface Candidates {
   readonly tasks: readonly Task[];
   /** Chooses among the tasks; see `chooseRunning`. */
   readonly selector: string;
-}
-
-/** Undefined if there is no such object. */
-export async function orUndefined<T>(finding: Promise<T>): Promise<T | undefined> {
-  try {
-    return await finding;
-  } catch (error) {
-    if (isShoalError(error, 'not_found')) return undefined;
-    throw error;
-  }
 }
 
 /** Names of services have no dots, so what follows a dot selects tasks. */
@@ -50,14 +35,12 @@ async function findTasks(
   wanted: string,
 ): Promise<Candidates> {
   const [name = '', ...rest] = wanted.split('.');
-  const service = await orUndefined(resolveService(control, request, name));
+  const service = await unlessMissing(resolveService(control, request, name));
   if (service !== undefined) {
-    const filters = ListTasksRequestFilters.create({ serviceIds: [service.id] });
-    const listing = ListTasksRequest.create({ filters });
-    const { tasks } = await control.listTasks(listing, callOptions(request));
+    const tasks = await listTasks(control, request, { serviceIds: [service.id] });
     return { tasks, selector: rest.join('.') };
   }
-  const task = await orUndefined(resolveTask(control, request, wanted));
+  const task = await unlessMissing(resolveTask(control, request, wanted));
   if (task !== undefined) return { tasks: [task], selector: '' };
   throw new ShoalError('not_found', `no such task or service: ${wanted}`);
 }
@@ -66,7 +49,7 @@ async function runningTasks({ backend }: RouteDeps, request: ApiRequest) {
   const control = backend.swarm.control();
   const wanted = request.param('id');
   const { tasks, selector } = await findTasks(control, request, wanted);
-  const { nodes } = await control.listNodes(ListNodesRequest.create(), callOptions(request));
+  const nodes = await listNodes(control, request);
   const byId = new Map(nodes.map((node) => [node.id, node]));
   return chooseRunning(wanted, selector, tasks, byId);
 }

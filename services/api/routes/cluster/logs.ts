@@ -2,7 +2,7 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
-import { ListTasksRequest, ListTasksRequestFilters, type Task } from '#proto/gen/swarm';
+import type { Task } from '#proto/gen/swarm';
 import { hasReadableLog, unreadableLogText } from '#proto/model/logging/log-driver';
 import { forgottenByName, forgottenOfService } from '../../archive/forgotten-tasks.ts';
 import { type Answer, stream } from '../../http/answer.ts';
@@ -14,7 +14,7 @@ import { renderEntries } from '../../logs/render.ts';
 import { logQueryOf } from '../container/logs.ts';
 import type { RouteDeps } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
-import { callOptions } from './control.ts';
+import { listTasks } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 /** Time for the last lines before `until` to come from their nodes. */
@@ -76,9 +76,7 @@ async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer
     request.signal.addEventListener('abort', unwatch, { once: true });
     if (request.signal.aborted) unwatch();
   }
-  const filters = ListTasksRequestFilters.create({ serviceIds: [service.id] });
-  const listing = ListTasksRequest.create({ filters });
-  const { tasks } = await control.listTasks(listing, callOptions(request));
+  const tasks = await listTasks(control, request, { serviceIds: [service.id] });
   const spec = service.spec?.task;
   const { name, options } = spec?.logDriver ?? {};
   if (!hasReadableLog(name, options) && !tasks.some(keepsLog)) throw noLog();
@@ -97,14 +95,10 @@ async function removedServiceLogs(
 ): Promise<Answer> {
   const { backend } = deps;
   const wanted = request.param('id');
-  const listings = [false, true].map((removed) => {
-    const filters = ListTasksRequestFilters.create({ removed });
-    return backend.swarm
-      .control()
-      .listTasks(ListTasksRequest.create({ filters }), callOptions(request));
-  });
+  const control = backend.swarm.control();
+  const listings = [false, true].map((removed) => listTasks(control, request, { removed }));
   const tasks = (await Promise.all(listings))
-    .flatMap((listing) => listing.tasks)
+    .flat()
     .filter((task) => [task.serviceId, task.serviceAnnotations?.name].includes(wanted));
   const forgotten = await forgottenByName(backend, request, wanted, tasks);
   if (tasks.length + forgotten.tasks.length === 0) throw notFound;

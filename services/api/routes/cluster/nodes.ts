@@ -1,8 +1,7 @@
 /** `/nodes`: the nodes of the cluster. */
 import { ShoalError } from '#lib/errors';
 import {
-  ListNodesRequest,
-  ListNodesRequestFilters,
+  type ListNodesRequestFilters,
   type Node,
   type NodeRole,
   type NodeSpecMembership,
@@ -20,7 +19,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
-import { callOptions } from './control.ts';
+import { callOptions, listNodes } from './control.ts';
 import { resolveNode } from './resolve.ts';
 
 const filterKeys = ['id', 'label', 'node.label', 'membership', 'name', 'role'] as const;
@@ -42,15 +41,15 @@ function words<E extends number>(
 }
 
 /** `label` matches labels of the engine, `node.label` those that users set on the node. */
-function listFilters(filters: Filters): ListNodesRequestFilters {
-  return ListNodesRequestFilters.create({
+function listFilters(filters: Filters): Partial<ListNodesRequestFilters> {
+  return {
     namePrefixes: filters.get('name'),
     idPrefixes: filters.get('id'),
     labels: filters.pairs('label'),
     nodeLabels: filters.pairs('node.label'),
     memberships: words<NodeSpecMembership>(filters, 'membership', membershipWords),
     roles: words<NodeRole>(filters, 'role', roleWords),
-  });
+  };
 }
 
 /** Looks at the services once for each feature, in this manager's copy of the state. */
@@ -81,9 +80,7 @@ function withRefusals(node: Node): Node {
 
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
-  const filters = listFilters(request.filters(filterKeys));
-  const query = ListNodesRequest.create({ filters });
-  const { nodes } = await control.listNodes(query, callOptions(request));
+  const nodes = await listNodes(control, request, listFilters(request.filters(filterKeys)));
   const isUsed = usedFeatures(backend.swarm);
   const isDockerCli = request.header('user-agent').startsWith('Docker-Client/');
   const shown = isDockerCli ? nodes.map(withRefusals) : nodes;

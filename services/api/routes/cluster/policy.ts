@@ -1,14 +1,12 @@
 /** Keeps requests about host access from an older leader, which would store them without effect. */
 import { ShoalError } from '#lib/errors';
-import { ListNodesRequest, ListNodesRequestFilters, NodeRole } from '#proto/gen/swarm';
+import { NodeRole } from '#proto/gen/swarm';
 import { predatesPolicy } from '#proto/model/host-access/policy';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions } from './control.ts';
+import { type Control, listNodes } from './control.ts';
 
 export async function refuseOlderLeader(control: Control, request: ApiRequest): Promise<void> {
-  const filters = ListNodesRequestFilters.create({ roles: [NodeRole.MANAGER] });
-  const query = ListNodesRequest.create({ filters });
-  const { nodes } = await control.listNodes(query, callOptions(request));
+  const nodes = await listNodes(control, request, { roles: [NodeRole.MANAGER] });
   const leader = nodes.find(({ managerStatus }) => managerStatus?.leader === true);
   if (leader === undefined || !predatesPolicy(leader)) return;
   throw new ShoalError(

@@ -3,24 +3,20 @@
  * gets objects by exact id and lists them by name and id prefix.
  */
 import { must } from '#lib/assert';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import { idLength } from '#lib/ids';
 import {
   GetNodeRequest,
   GetServiceRequest,
   GetTaskRequest,
-  ListNodesRequest,
-  ListNodesRequestFilters,
   ListServicesRequest,
   ListServicesRequestFilters,
-  ListTasksRequest,
-  ListTasksRequestFilters,
   type Node,
   type Service,
   type Task,
 } from '#proto/gen/swarm';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions } from './control.ts';
+import { type Control, callOptions, listNodes, listTasks } from './control.ts';
 
 export interface Lookup<T> {
   /** For error messages, such as `service`. */
@@ -31,21 +27,10 @@ export interface Lookup<T> {
   ): Promise<readonly T[]>;
 }
 
-async function getOrUndefined<T>(call: () => Promise<T | undefined>): Promise<T | undefined> {
-  try {
-    return await call();
-  } catch (error) {
-    if (isShoalError(error, 'not_found') || isShoalError(error, 'invalid_argument')) {
-      return undefined;
-    }
-    throw error;
-  }
-}
-
 /** Throws `not_found`, or `invalid_argument` if the name or prefix matches several objects. */
 export async function resolve<T>(lookup: Lookup<T>, wanted: string): Promise<T> {
   const byId = async (): Promise<readonly T[]> => {
-    const exact = await getOrUndefined(() => lookup.get(wanted));
+    const exact = await unlessMissing(lookup.get(wanted), 'invalid_argument');
     return exact === undefined ? [] : [exact];
   };
   const byName = (): Promise<readonly T[]> => lookup.list({ names: [wanted] });
@@ -73,10 +58,7 @@ export function resolveNode(control: Control, request: ApiRequest, wanted: strin
       kind: 'node',
       get: async (nodeId) =>
         (await control.getNode(GetNodeRequest.create({ nodeId }), options)).node,
-      list: async (filter) => {
-        const filters = ListNodesRequestFilters.create(filter);
-        return (await control.listNodes(ListNodesRequest.create({ filters }), options)).nodes;
-      },
+      list: (filter) => listNodes(control, request, filter),
     },
     wanted,
   );
@@ -119,12 +101,9 @@ export function resolveTask(control: Control, request: ApiRequest, wanted: strin
       get: async (taskId) =>
         (await control.getTask(GetTaskRequest.create({ taskId }), options)).task,
       list: async (filter) => {
-        const list = async (removed: boolean): Promise<readonly Task[]> => {
-          const filters = ListTasksRequestFilters.create({ ...filter, removed });
-          return (await control.listTasks(ListTasksRequest.create({ filters }), options)).tasks;
-        };
-        const existing = await list(false);
-        return existing.length > 0 ? existing : list(true);
+        const existing = await listTasks(control, request, filter);
+        if (existing.length > 0) return existing;
+        return listTasks(control, request, { ...filter, removed: true });
       },
     },
     wanted,

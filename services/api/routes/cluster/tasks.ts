@@ -2,12 +2,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
-import {
-  ListTasksRequest,
-  ListTasksRequestFilters,
-  type Task,
-  type TaskState,
-} from '#proto/gen/swarm';
+import { ListTasksRequestFilters, type Task, type TaskState } from '#proto/gen/swarm';
 import { correctedCreations } from '#proto/model/clocks/creation-order';
 import { parseTaskState } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -17,7 +12,7 @@ import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { type Control, callOptions } from './control.ts';
+import { type Control, listTasks } from './control.ts';
 import { ingressOf } from './ingress.ts';
 import { resolveNode, resolveService, resolveTask } from './resolve.ts';
 
@@ -83,8 +78,7 @@ function withOrderedTimes(tasks: readonly Task[]): readonly Task[] {
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const filters = await listFilters(control, request, request.filters(filterKeys));
-  const query = ListTasksRequest.create({ filters });
-  const { tasks } = await control.listTasks(query, callOptions(request));
+  const tasks = await listTasks(control, request, filters);
   const ingress = ingressOf(backend);
   return jsonList(withOrderedTimes(tasks), (task) => taskJson(ingress.task(task)));
 }

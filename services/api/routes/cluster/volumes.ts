@@ -1,13 +1,13 @@
 /** `GET /shoal/v1/volumes`: the named volumes of all nodes, as the nodes last reported them. */
 import { filterInTurns } from '#lib/slices';
-import { ListNodesRequest, type Node, type NodeVolume } from '#proto/gen/swarm';
+import type { Node, NodeVolume } from '#proto/gen/swarm';
 import { rfc3339 } from '#proto/model/time';
 import { nodeStateText } from '../../convert/node.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { callOptions } from './control.ts';
+import { listNodes } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
 
@@ -34,7 +34,7 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   const control = backend.swarm.control();
   const filters = request.filters(filterKeys);
   const isNamed = filters.patterns('name');
-  const { nodes } = await control.listNodes(ListNodesRequest.create(), callOptions(request));
+  const nodes = await listNodes(control, request);
   const all = nodes.flatMap((node) =>
     (node.description?.volumes ?? []).map((volume) => volumeJson(node, volume)),
   );

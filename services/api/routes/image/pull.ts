@@ -1,6 +1,6 @@
 /** `docker pull`: pulls one image, or all tags of a repository. */
 
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import { parseImageReference } from '#proto/model/image-reference';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
@@ -43,12 +43,8 @@ async function allNames(
   request: ApiRequest,
   repository: string,
 ): Promise<readonly string[]> {
-  let tags: readonly string[] = [];
-  try {
-    tags = await backend.imageTransfers.tags(repository, registryAuth(request), request.signal);
-  } catch (error) {
-    if (!isShoalError(error, 'not_found')) throw error;
-  }
+  const listing = backend.imageTransfers.tags(repository, registryAuth(request), request.signal);
+  const tags = (await unlessMissing(listing)) ?? [];
   return (tags.length === 0 ? ['latest'] : tags).map((tag) => fullImageName(repository, tag));
 }
 

@@ -3,10 +3,7 @@
  * ended. `docker network inspect` shows them, and prune keeps the networks that have any.
  */
 import {
-  ListNodesRequest,
   ListServicesRequest,
-  ListTasksRequest,
-  ListTasksRequestFilters,
   type Network,
   type Node,
   type Service,
@@ -17,7 +14,7 @@ import { attachmentsOf } from '#proto/model/network';
 import { taskName } from '#proto/model/task-name';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Control, callOptions } from '../cluster/control.ts';
+import { type Control, callOptions, listNodes, listTasks } from '../cluster/control.ts';
 
 /** Ids of all networks that a service or a living task uses. */
 export async function usedNetworks(
@@ -25,9 +22,9 @@ export async function usedNetworks(
   request: ApiRequest,
 ): Promise<ReadonlySet<string>> {
   const options = callOptions(request);
-  const [{ services }, { tasks }] = await Promise.all([
+  const [{ services }, tasks] = await Promise.all([
     control.listServices(ListServicesRequest.create(), options),
-    control.listTasks(ListTasksRequest.create(), options),
+    listTasks(control, request),
   ]);
   const bySpec = services.flatMap(({ spec }) =>
     attachmentsOf(spec?.task, spec).map(({ target }) => target),
@@ -98,10 +95,9 @@ export async function clusterUsage(
   const options = callOptions(request);
   // Tasks of jobs have the desired state COMPLETE.
   const desiredStates = [TaskState.RUNNING, TaskState.COMPLETE];
-  const filters = ListTasksRequestFilters.create({ desiredStates });
-  const [{ tasks }, { nodes }] = await Promise.all([
-    control.listTasks(ListTasksRequest.create({ filters }), options),
-    control.listNodes(ListNodesRequest.create(), options),
+  const [tasks, nodes] = await Promise.all([
+    listTasks(control, request, { desiredStates }),
+    listNodes(control, request),
   ]);
   const nodesById = new Map(nodes.map((node) => [node.id, node]));
   const attached = tasks.filter(

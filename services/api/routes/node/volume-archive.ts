@@ -8,12 +8,11 @@ import {
   createBackupVolumeRequest,
   createRestoreVolumeRequest,
 } from '#proto/gen/shoal';
-import { ListNodesRequest } from '#proto/gen/swarm';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
-import { callOptions } from '../cluster/control.ts';
+import { listNodes } from '../cluster/control.ts';
 import { resolveNode } from '../cluster/resolve.ts';
 import type { RouteDeps } from '../deps.ts';
 import { withUpload } from '../upload.ts';
@@ -41,9 +40,7 @@ async function refuseForeign({ backend }: Pick<RouteDeps, 'backend'>, request: A
   if (!backend.swarm.membership().controlAvailable) return;
   const name = request.param('name');
   if ((await backend.volumes()).some((volume) => volume.name === name)) return;
-  const { nodes } = await backend.swarm
-    .control()
-    .listNodes(ListNodesRequest.create(), callOptions(request));
+  const nodes = await listNodes(backend.swarm.control(), request);
   const owners = nodes
     .filter(({ description }) => description?.volumes.some((volume) => volume.name === name))
     .map(({ id, description }) => description?.hostname || id);

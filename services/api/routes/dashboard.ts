@@ -1,11 +1,17 @@
-/** `/dashboard/`: the page and its files. */
+/**
+ * The routes that exist for the dashboard: its page and files, and the whole cluster in short rows.
+ * For all else it uses the routes of other clients.
+ */
 import { gunzipSync } from 'node:zlib';
-import { pageName, readAsset } from '#services/dashboard/assets';
+import { coversStack } from '#proto/model/access/roles';
+import { assetsDirectory, pageName, readAsset } from '#services/dashboard/assets';
 import { securityHeaders } from '#services/dashboard/headers';
 import { pagePath } from '#services/dashboard/protocol';
-import { type Answer, empty, fileStream } from '../../http/answer.ts';
-import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import { type Answer, empty, fileStream, jsonLine, stream } from '../http/answer.ts';
+import type { ApiRequest } from '../http/request.ts';
+import { type Route, routeMaker } from '../http/router.ts';
+import { overviewFeed } from '../overview/feed.ts';
+import type { RouteDeps } from './deps.ts';
 
 async function file(directory: string, name: string, request: ApiRequest): Promise<Answer> {
   const { contentType, cacheControl, gzipped } = await readAsset(directory, name);
@@ -38,5 +44,27 @@ export function pageRoutes(directory: string): readonly Route[] {
       pattern: `${pagePath}{file}`,
       handle: (request) => file(directory, request.param('file'), request),
     },
+  ];
+}
+
+function overview({ backend: { swarm }, clock, user }: RouteDeps, request: ApiRequest): Answer {
+  // A worker must refuse before the answer begins.
+  swarm.localStore();
+  const sees = (stack: string): boolean => user === undefined || coversStack(user, stack);
+  async function* lines(): AsyncGenerator<string> {
+    for await (const message of overviewFeed({ swarm, clock }, sees, request.signal))
+      yield jsonLine(message);
+  }
+  return stream(lines());
+}
+
+export function dashboardRoutes(deps: RouteDeps): readonly Route[] {
+  const route = routeMaker(deps);
+  return [
+    route('GET', '/shoal/v1/overview', overview, {
+      role: 'viewer',
+      description: "Streams the cluster's state and its changes, as the dashboard shows them.",
+    }),
+    ...pageRoutes(assetsDirectory),
   ];
 }
