@@ -1,7 +1,7 @@
 /** Reads the files of the page. The build compresses them, and they take no memory until requested. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 
 /** This code runs from services/dashboard/ or, bundled, from dist/services/daemon/. */
 export const assetsDirectory = join(
@@ -32,11 +32,8 @@ export async function readAsset(directory: string, name: string): Promise<Asset>
   const isPage = name === pageName;
   // The other names contain a hash of the content.
   const cacheControl = isPage ? 'no-cache' : 'private, max-age=31536000, immutable';
-  try {
-    return { contentType, cacheControl, gzipped: await readFile(join(directory, `${name}.gz`)) };
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    const advice = `the dashboard is missing from ${directory}: install Shoal again or, in a checkout, run "npm run build"`;
-    throw new ShoalError('not_found', isPage ? advice : unknown);
-  }
+  const gzipped = await unlessMissing(readFile(join(directory, `${name}.gz`)));
+  if (gzipped !== undefined) return { contentType, cacheControl, gzipped };
+  const advice = `the dashboard is missing from ${directory}: install Shoal again or, in a checkout, run "npm run build"`;
+  throw new ShoalError('not_found', isPage ? advice : unknown);
 }

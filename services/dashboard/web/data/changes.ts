@@ -1,8 +1,8 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
+import { messageOf } from '#lib/errors';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
-import { messageOf } from '../../model/text.ts';
 import { get, post } from './api.ts';
 
 /** The leader writes objects too, for example during a rollout. */

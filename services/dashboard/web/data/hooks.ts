@@ -1,8 +1,8 @@
 /** Ties requests, streams and listeners to the life of a component. */
 import { type Inputs, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { sleep, systemClock } from '#lib/clock';
+import { messageOf } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
-import { messageOf } from '../../model/text.ts';
 import { hasStatus } from './api.ts';
 
 const retryMs = 1_500;

@@ -2,9 +2,10 @@
 
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { messageOf } from '#lib/errors';
 import type { EventJson } from '#services/api-types/cluster';
 import { eventText, isRoutine, objectName } from '../../model/events.ts';
-import { matches, messageOf } from '../../model/text.ts';
+import { matches } from '../../model/text.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';

@@ -8,7 +8,7 @@ import type { NetworkRow } from '../../overview.ts';
 import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
-import { Action, type Closable, Dialog } from '../parts/dialog.tsx';
+import { Action, type Closable, CloseFooter, Dialog } from '../parts/dialog.tsx';
 import { Empty, Filter, PageHead, Pending } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
@@ -28,7 +28,7 @@ function VerifyDialog({ network, onClose }: Closable & { readonly network: Netwo
   );
   const nodes = value?.Networks.flatMap(({ Nodes }) => Nodes);
   return (
-    <Dialog title={`VerifyJson of ${network.Name}`} onClose={onClose}>
+    <Dialog title={`Verification of ${network.Name}`} onClose={onClose}>
       <p>Each node compares its kernel with the managers' table.</p>
       {nodes?.[0] && (
         <b>
@@ -57,11 +57,7 @@ function VerifyDialog({ network, onClose }: Closable & { readonly network: Netwo
           }}
         />
       )}
-      <footer>
-        <button type="button" onClick={onClose}>
-          Close
-        </button>
-      </footer>
+      <CloseFooter onClose={onClose} />
     </Dialog>
   );
 }

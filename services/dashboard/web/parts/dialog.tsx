@@ -1,7 +1,7 @@
 /** Modal dialogs. The browser keeps the focus inside and closes them with Escape. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { messageOf } from '../../model/text.ts';
+import { messageOf } from '#lib/errors';
 import type { Warnings } from '../data/changes.ts';
 import { Notice, type Parent } from './layout.tsx';
 
@@ -27,6 +27,17 @@ export function Dialog({ title, onClose, children }: DialogProps): VNode {
       <h2>{title}</h2>
       {children}
     </dialog>
+  );
+}
+
+/** The end of a dialog that asks nothing. */
+export function CloseFooter({ onClose }: Closable): VNode {
+  return (
+    <footer>
+      <button type="button" onClick={onClose}>
+        Close
+      </button>
+    </footer>
   );
 }
 
@@ -64,11 +75,7 @@ export function Confirm({
     return (
       <Dialog key="done" title="Done, with a warning" onClose={onClose}>
         <Notice tone="warn">{state.warnings.join('\n')}</Notice>
-        <footer>
-          <button type="button" onClick={onClose}>
-            Close
-          </button>
-        </footer>
+        <CloseFooter onClose={onClose} />
       </Dialog>
     );
   }

@@ -1,8 +1,9 @@
 /** The buttons that change a service, and their confirmations. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { messageOf } from '#lib/errors';
 import { isJob } from '../../model/health.ts';
-import { counted, messageOf, withoutDigest } from '../../model/text.ts';
+import { counted, withoutDigest } from '../../model/text.ts';
 import type { ServiceRow } from '../../overview.ts';
 import { hasStatus } from '../data/api.ts';
 import { findImage, restart, scale, setImage, type Warnings } from '../data/changes.ts';

@@ -6,7 +6,7 @@ import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-
 import { get, post } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
-import { Action, type Closable, Confirm, Dialog } from '../parts/dialog.tsx';
+import { Action, type Closable, CloseFooter, Confirm, Dialog } from '../parts/dialog.tsx';
 import { Checkbox, Notice, Pending } from '../parts/layout.tsx';
 import { Age, Badge, type OfService } from '../parts/status.tsx';
 
@@ -84,11 +84,7 @@ export function RollbackDialog({ service, onClose }: OfService & Closable): VNod
       ) : (
         <p>The service has no earlier revision.</p>
       )}
-      <footer>
-        <button type="button" onClick={onClose}>
-          Close
-        </button>
-      </footer>
+      <CloseFooter onClose={onClose} />
     </Dialog>
   );
 }

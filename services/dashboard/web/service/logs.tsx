@@ -1,10 +1,11 @@
 /** Follows the output of a service or of one task. Scrolling up holds the view. */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { messageOf } from '#lib/errors';
 import type { Cluster } from '../../model/cluster.ts';
 import { type LogLine, LogParser } from '../../model/log-parser.ts';
 import { taskName } from '../../model/tasks.ts';
-import { matches, messageOf } from '../../model/text.ts';
+import { matches } from '../../model/text.ts';
 import { open, readChunks } from '../data/api.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';

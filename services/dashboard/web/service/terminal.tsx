@@ -1,8 +1,8 @@
 /** A terminal in a task. Only a button starts it, so that a link cannot run a command. */
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { messageOf } from '#lib/errors';
 import type { Health } from '../../model/health.ts';
-import { messageOf } from '../../model/text.ts';
 import { Notice } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { type OfTask, TaskSelect } from './task-select.tsx';

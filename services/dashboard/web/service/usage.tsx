@@ -3,8 +3,9 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { systemClock } from '#lib/clock';
+import { messageOf } from '#lib/errors';
 import type { StatsJson } from '#services/api-types/tasks';
-import { bytesText, messageOf } from '../../model/text.ts';
+import { bytesText } from '../../model/text.ts';
 import { cpuPercentOf, type UsagePoint, usagePoint } from '../../model/usage.ts';
 import { open, readJsonLines } from '../data/api.ts';
 import { useLoad, useStream } from '../data/hooks.ts';

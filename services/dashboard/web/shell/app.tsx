@@ -1,8 +1,8 @@
 /** Chooses the page for the address, and marks the picture while it may be outdated. */
 import type { VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
+import { messageOf } from '#lib/errors';
 import type { Health } from '../../model/health.ts';
-import { messageOf } from '../../model/text.ts';
 import { hasStatus } from '../data/api.ts';
 import { LiveContext, useOverview } from '../data/live.ts';
 import { useRoute } from '../data/route.ts';

@@ -6,7 +6,7 @@ import { matches } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { stackNames } from '../pages/stacks.tsx';
-import { type Closable, Dialog } from '../parts/dialog.tsx';
+import { type Closable, CloseFooter, Dialog } from '../parts/dialog.tsx';
 import { sections } from './sections.ts';
 
 const resultsMax = 8;
@@ -76,11 +76,7 @@ export function GoTo({ onClose }: Closable): VNode {
         ))}
         {places.length === 0 && <p class="muted">Nothing has such a name.</p>}
       </div>
-      <footer>
-        <button type="button" onClick={onClose}>
-          Close
-        </button>
-      </footer>
+      <CloseFooter onClose={onClose} />
     </Dialog>
   );
 }

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
 import { useEvent } from '../data/hooks.ts';
-import { type Closable, Dialog } from '../parts/dialog.tsx';
+import { type Closable, CloseFooter, Dialog } from '../parts/dialog.tsx';
 import { sections } from './sections.ts';
 
 function moveFocus(step: number): void {
@@ -67,11 +67,7 @@ export function KeysDialog({ onClose }: Closable): VNode {
           </div>
         ))}
       </dl>
-      <footer>
-        <button type="button" onClick={onClose}>
-          Close
-        </button>
-      </footer>
+      <CloseFooter onClose={onClose} />
     </Dialog>
   );
 }
