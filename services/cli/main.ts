@@ -1,21 +1,18 @@
 #!/usr/bin/env node
+import { readFile } from 'node:fs/promises';
 /**
  * The entry point of the command line `shoal`. A failure prints one line to standard error and
  * exits with code 1.
  */
-import { readFile } from 'node:fs/promises';
+import { unlessMissing } from '#lib/errors';
 import { makeProgram } from './program.ts';
 import { run } from './run.ts';
 
 /** The version in package.json, two directories above this one (three in dist/). */
 async function readVersion(): Promise<string> {
   for (const up of ['../../package.json', '../../../package.json']) {
-    try {
-      const text = await readFile(new URL(up, import.meta.url), 'utf8');
-      return String(JSON.parse(text).version);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    }
+    const text = await unlessMissing(readFile(new URL(up, import.meta.url), 'utf8'));
+    if (text !== undefined) return String(JSON.parse(text).version);
   }
   return 'unknown';
 }

@@ -4,7 +4,7 @@ import { documentsOf } from './assembly/sections.ts';
 import { projectBudget } from './document/budget.ts';
 import { type Findings, ignore, noFindings, warningsOf } from './document/findings.ts';
 import { interpolate } from './document/interpolate.ts';
-import { entryOf, errorAt, isMap, type Node, type Source } from './document/node.ts';
+import { entryOf, errorAt, type Node, objectsOf, type Source } from './document/node.ts';
 import { type Reader, text, textOrTexts } from './document/readers.ts';
 import { withoutConflicts } from './model/conflicts.ts';
 import { effectiveDependencies } from './model/depends-on.ts';
@@ -60,12 +60,6 @@ export interface Loaded {
   readonly interpreted: ReadonlyMap<string, readonly WrittenValue[]>;
   /** Builds an error that names the place of an option of a service. */
   readonly errorIn: (service: string, key: string, problem: string) => Error;
-}
-
-/** Returns the objects of a section by name. */
-function objectsOf(document: Node, section: string): ReadonlyMap<string, Node> {
-  const value = entryOf(document, section)?.value ?? null;
-  return isMap(value) ? value : new Map();
 }
 
 /** Whether the service has profiles, but no active one. */

@@ -9,13 +9,13 @@ import type { Runtime } from '#machine/runtime/types';
 import type { Archive, ArchiveStatus } from '#services/api/archive/types';
 import type { ApiEvent } from '#services/api/events/event';
 import type { Broker } from './broker.ts';
-import { readEvents } from './cluster/event-message.ts';
+import { readEvents } from './event-message.ts';
 import { flushMsMax, reconcilePeriodMs } from './limits.ts';
 import { Link, type Member } from './link.ts';
 import { readArchivedLog, readLoggedTasks } from './logs/read-log.ts';
+import { readStats } from './read-stats.ts';
 import type { NodeState } from './senders.ts';
 import { Senders, type SendersDeps, type SendersOptions } from './senders.ts';
-import { readStats } from './stats/read-stats.ts';
 
 export interface ArchiveDeps extends Omit<SendersDeps, 'link'> {
   readonly runtime: Pick<Runtime, 'watch'>;

@@ -1,4 +1,5 @@
 /** What the messages of all streams have in common: subjects, tasks, times and careful parsing. */
+import { type Fields, isObject } from '#lib/objects';
 import type { Task } from '#proto/gen/swarm';
 import { stackOfLabels } from '#proto/model/events/stack';
 import { rfc3339 } from '#proto/model/time';
@@ -35,21 +36,15 @@ export function archivedTask(task: Task, hostname: string): ArchivedTask {
   };
 }
 
-export type Fields = Readonly<Record<string, unknown>>;
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 export function isRecordOf(type: 'string' | 'number', value: unknown): boolean {
-  return isFields(value) && Object.values(value).every((item) => typeof item === type);
+  return isObject(value) && Object.values(value).every((item) => typeof item === type);
 }
 
 /** Empty unless the body is a JSON object: other programs can publish to the streams, too. */
 export function fieldsOf({ body }: Message): Fields {
   try {
     const value: unknown = JSON.parse(body);
-    return isFields(value) ? value : {};
+    return isObject(value) ? value : {};
   } catch {
     return {};
   }
@@ -57,7 +52,7 @@ export function fieldsOf({ body }: Message): Fields {
 
 /** Whether the value describes the task of the subject, which is what NATS authorizes. */
 export function isTaskOf({ subject }: Message, value: unknown): boolean {
-  if (!isFields(value)) return false;
+  if (!isObject(value)) return false;
   const { ID, ServiceID, Service, Stack, NodeID, Node, CreatedAt, Slot } = value;
   const hasTexts = isRecordOf('string', { ID, ServiceID, Service, Stack, NodeID, Node, CreatedAt });
   return hasTexts && typeof Slot === 'number' && taskSubject(value) === subject;

@@ -5,13 +5,13 @@ import type { Random } from '#lib/random';
 import type { EventLog } from '#manager/events/event-log';
 import type { ApiEvent } from '#services/api/events/event';
 import { type StreamKind, streamKinds } from './broker.ts';
-import { encodeEvent } from './cluster/event-message.ts';
-import { EventSender } from './cluster/event-sender.ts';
+import { encodeEvent } from './event-message.ts';
+import { EventSender } from './event-sender.ts';
 import type { Member } from './link.ts';
 import { LogSenders, type LogSendersDeps } from './logs/log-senders.ts';
 import { Outbox } from './outbox.ts';
+import { Sampler, type SamplerDeps } from './sampler.ts';
 import { ageMsMaxOf, type NatsSettings } from './settings.ts';
-import { Sampler, type SamplerDeps } from './stats/sampler.ts';
 
 export interface NodeState extends Member {
   /** The events of the cluster while this node leads; else undefined. */

@@ -50,7 +50,7 @@ const readOnly: Setter = (mount, value, key) => {
 };
 
 /** How a bind mount treats the mounts below its source. */
-const recursions: Readonly<Record<string, NonNullable<MountJson['BindOptions']>>> = {
+export const bindRecursions: Readonly<Record<string, NonNullable<MountJson['BindOptions']>>> = {
   enabled: {},
   disabled: { NonRecursive: true },
   writable: { ReadOnlyNonRecursive: true },
@@ -78,9 +78,9 @@ const setters: Readonly<Record<string, Setter>> = {
     bind(mount).NonRecursive = flag(value, key);
   },
   'bind-recursive': (mount, value) => {
-    const options = recursions[value];
+    const options = bindRecursions[value];
     if (options === undefined) {
-      const words = Object.keys(recursions).join(', ');
+      const words = Object.keys(bindRecursions).join(', ');
       throw new Error(`invalid value for bind-recursive: ${value} (want one of ${words})`);
     }
     Object.assign(bind(mount), options);

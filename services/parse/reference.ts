@@ -9,7 +9,7 @@ export interface Reference {
   readonly file: ReferenceFileJson;
 }
 
-const modeDefault = 0o444;
+export const modeDefault = 0o444;
 
 /** As in docker, a mode is octal only with a zero in front: `0400`. */
 function parseMode(text: string): number {

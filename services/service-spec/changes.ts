@@ -1,6 +1,7 @@
 /** Lists the fields in which two service specs differ, for `service history` and dry runs. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { type Fields, isObject, own } from '#lib/objects';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
@@ -17,8 +18,6 @@ export interface FieldChangeJson {
   readonly Old?: string;
   readonly New?: string;
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 const shownCharsMax = 200;
 const durations = new Set([
@@ -37,25 +36,16 @@ const itemKeys: Readonly<Record<string, (item: Fields) => unknown>> = {
     `${PublishedPort}:${TargetPort}/${Protocol}`,
 };
 
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Labels may have names such as `constructor`. */
-function own(fields: Fields, name: string): unknown {
-  return Object.hasOwn(fields, name) ? fields[name] : undefined;
-}
-
 function valueText(key: string, value: unknown): string {
   if (typeof value === 'number') {
     if (durations.has(key)) return durationText(value);
     if (key === 'MemoryBytes' || key === 'SizeBytes') return humanMemory(value);
     if (key === 'NanoCPUs') return String(value / 1e9);
   }
-  if (isFields(value)) {
+  if (isObject(value)) {
     const fields = Object.entries(value).filter(([name]) => name !== 'Version');
     const texts = fields.map(([name, item]) => {
-      return `${name}=${isFields(item) ? `{${valueText(name, item)}}` : valueText(name, item)}`;
+      return `${name}=${isObject(item) ? `{${valueText(name, item)}}` : valueText(name, item)}`;
     });
     return texts.join(' ');
   }
@@ -64,7 +54,7 @@ function valueText(key: string, value: unknown): string {
 
 /** Turns a list with a key for its items into a mapping. */
 function unfolded(key: string, value: unknown): unknown {
-  const keyOf = Object.hasOwn(itemKeys, key) ? itemKeys[key] : undefined;
+  const keyOf = own(itemKeys, key);
   if (keyOf === undefined || !Array.isArray(value)) return value;
   return Object.fromEntries(value.map((item: Fields) => [String(keyOf(item)), item]));
 }
@@ -77,10 +67,10 @@ function differences(
   isItem = false,
 ): FieldChangeJson[] {
   // A group of fields that comes or goes is listed field by field, an item of a list as a whole.
-  const absent = !isItem && isFields(unfolded(key, before ?? after)) ? {} : undefined;
+  const absent = !isItem && isObject(unfolded(key, before ?? after)) ? {} : undefined;
   const [old = absent, young = absent] = [unfolded(key, before), unfolded(key, after)];
   if (isDeepStrictEqual(old, young)) return [];
-  if (isFields(old) && isFields(young)) {
+  if (isObject(old) && isObject(young)) {
     const keys = new Set([...Object.keys(old), ...Object.keys(young)]);
     return [...keys].flatMap((name) =>
       differences(

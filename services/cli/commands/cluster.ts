@@ -1,6 +1,7 @@
 /** `shoal cluster`: backs up the cluster to one encrypted file, and restores it. */
-import { access, readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import type { Command } from 'commander';
+import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
 import { hasStatus } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
@@ -65,18 +66,8 @@ function headerOf(passphrase: string): Readonly<Record<string, string>> {
   return { 'shoal-passphrase': Buffer.from(passphrase).toString('base64') };
 }
 
-async function exists(path: string): Promise<boolean> {
-  try {
-    await access(path);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
-}
-
 async function backup(context: Context, file: string, flags: BackupFlags): Promise<void> {
-  if (flags.force !== true && (await exists(file))) {
+  if (flags.force !== true && (await unlessMissing(stat(file))) !== undefined) {
     throw new Error(`${file} already exists: choose another name, or use --force`);
   }
   const { text } = await passphraseOf(context, flags, true);

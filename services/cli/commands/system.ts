@@ -10,7 +10,7 @@ import type { Context } from '../context.ts';
 import { renderVersions } from '../output/engine-version.ts';
 import { humanMemory } from '../output/human.ts';
 import { printObject } from '../output/inspect.ts';
-import { eventsCommand } from './events.ts';
+import { eventsCommand } from './events/events.ts';
 
 export function renderInfo(info: InfoJson): string {
   const { Swarm, NATS } = info;

@@ -2,10 +2,10 @@
 import { Argument, type Command } from 'commander';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { bashCompletion } from './bash.ts';
 import { type CommandEntry, describeCommand } from './describe.ts';
-import { bashCompletion } from './shells/bash.ts';
-import { fishCompletion } from './shells/fish.ts';
-import { zshCompletion } from './shells/zsh.ts';
+import { fishCompletion } from './fish.ts';
+import { zshCompletion } from './zsh.ts';
 
 const scripts: Readonly<Record<string, (program: CommandEntry) => string>> = {
   bash: bashCompletion,

@@ -6,11 +6,11 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { makeProgram } from '../program.ts';
+import { bashCompletion } from './bash.ts';
 import { describeCommand } from './describe.ts';
+import { fishCompletion } from './fish.ts';
 import { commandPages, daemonPage } from './man.ts';
-import { bashCompletion } from './shells/bash.ts';
-import { fishCompletion } from './shells/fish.ts';
-import { zshCompletion } from './shells/zsh.ts';
+import { zshCompletion } from './zsh.ts';
 
 const packageJson = join(import.meta.dirname, '../../../package.json');
 const { version } = JSON.parse(await readFile(packageJson, 'utf8')) as { version: string };

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { makeProgram } from '../program.ts';
 import { shoal } from '../testing/shoal.ts';
+import { bashCompletion } from './bash.ts';
 import { allEntries, describeCommand } from './describe.ts';
 import { commandPages } from './man.ts';
-import { bashCompletion } from './shells/bash.ts';
 
 const program = describeCommand(makeProgram('1.2.3', {}).command);
 

@@ -1,6 +1,6 @@
 /** Counts the tasks of a service that fail while a command waits. Earlier failures prove nothing. */
 import type { TaskJson } from '#services/api-types/cluster';
-import { hasFailed, isJob, slotOf } from '../output/convergence.ts';
+import { hasFailed, isGlobal, isJob, slotOf } from '../output/convergence.ts';
 import type { Observation } from './observe.ts';
 import type { Problem } from './standing.ts';
 
@@ -29,8 +29,7 @@ function hasLimitedAttempts({ service }: Observation): boolean {
 function cannotStart({ service, nodes }: Observation, failures: readonly TaskJson[]): boolean {
   if (failures.every(wasNotExecuted)) return true;
   if (!failures.every(({ Status }) => Status.State === 'rejected')) return false;
-  const { Global, GlobalJob } = service.Spec.Mode ?? {};
-  if ((Global ?? GlobalJob) !== undefined) return true;
+  if (isGlobal(service)) return true;
   const tried = new Set(failures.map(({ NodeID }) => NodeID));
   return nodes.every(
     ({ ID, Status, Spec }) =>

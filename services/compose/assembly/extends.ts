@@ -1,6 +1,6 @@
 /** `extends`: a service takes over the options of another one, from its own file or another. */
 import { chargeCopy, charging } from '../document/budget.ts';
-import { entryOf, errorAt, isMap, type Node, type Source } from '../document/node.ts';
+import { entryOf, errorAt, isMap, type Node, objectsOf, type Source } from '../document/node.ts';
 import { shape, text } from '../document/readers.ts';
 import { mergeFiles, mergeServices } from './merge.ts';
 import { type FileCount, readNamedFile, sourceIn } from './reading.ts';
@@ -12,11 +12,6 @@ type Services = ReadonlyMap<string, Node>;
 const chainMax = 100;
 
 const readExtends = shape({ service: text, file: text });
-
-function servicesOf(content: Node): Services {
-  const services = entryOf(content, 'services')?.value ?? null;
-  return isMap(services) ? services : new Map();
-}
 
 class Extension {
   readonly #count: FileCount;
@@ -60,7 +55,7 @@ class Extension {
     const text = readNamedFile(node, file, this.#count);
     const source = sourceIn(node.source, node.source.resolvePath(file));
     const contents = documentsOf(text, source).map((document) => sectionsOf(document).content);
-    return servicesOf(contents.reduce(mergeFiles));
+    return objectsOf(contents.reduce(mergeFiles), 'services');
   }
 }
 

@@ -1,5 +1,6 @@
 /** Reads the files that Compose files name, for `include` and `extends`. */
 import { dirname, resolve } from 'node:path';
+import { messageOf } from '#lib/errors';
 import { decodeText } from '#lib/text/text-file';
 import { errorAt, type Node, parsedAt, type Source } from '../document/node.ts';
 
@@ -23,7 +24,7 @@ export function readNamedFile(node: Node, path: string, count: FileCount): strin
   try {
     bytes = node.source.readFile(whole);
   } catch (error) {
-    throw errorAt(node, `cannot be read: ${error instanceof Error ? error.message : error}`);
+    throw errorAt(node, `cannot be read: ${messageOf(error)}`);
   }
   return parsedAt(node, () => decodeText(bytes, whole));
 }

@@ -1,11 +1,11 @@
 /** Decides which builds a stack needs, in which order, and which names their images get. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { explain } from '#lib/errors';
+import { own } from '#lib/objects';
 import { warningsOf } from '../document/findings.ts';
 import { entryOf, errorAt, type Node } from '../document/node.ts';
 import type { Loaded, Project, ProjectService } from '../load.ts';
 import { imageNameOf } from '../model/build.ts';
-import { own } from '../specs/scope.ts';
 import { startOrder } from '../specs/start-order.ts';
 import { type BuildSettings, readBuild, secretNamesOf, tagOf } from './settings.ts';
 

@@ -1,5 +1,6 @@
 /** Reads `build` of a service. Each key is obeyed, refused with its line, or named in a warning. */
 import { resolve } from 'node:path';
+import { own } from '#lib/objects';
 import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import { warnAt } from '../document/findings.ts';
 import { entryOf, errorAt, hostPath, isList, type Node } from '../document/node.ts';
@@ -20,7 +21,6 @@ import { hosts } from '../model/hosts.ts';
 import { bytes } from '../model/quantities.ts';
 import { reference, referenceSource } from '../model/references.ts';
 import { ulimit } from '../model/service.ts';
-import { own } from '../specs/scope.ts';
 
 /** All that decides what an image contains. Services with equal settings share one build. */
 export interface BuildSettings {

@@ -1,6 +1,6 @@
 /** A value in a Compose file, with the place that error messages name. */
 import type { Budget } from '#lib/budget';
-import { ShoalError } from '#lib/errors';
+import { messageOf, ShoalError } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import type { Findings } from './findings.ts';
 
@@ -46,7 +46,7 @@ export function parsedAt<T>(node: Node, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    throw errorAt(node, `is not valid: ${error instanceof Error ? error.message : error}`);
+    throw errorAt(node, `is not valid: ${messageOf(error)}`);
   }
 }
 
@@ -61,6 +61,12 @@ export function isList(value: Value): value is readonly Node[] {
 /** Returns the node of a key, or undefined if the node is not a mapping that has it. */
 export function entryOf({ value }: Node, key: string): Node | undefined {
   return isMap(value) ? value.get(key) : undefined;
+}
+
+/** Returns the objects of a section such as `services`; none if it is missing or not a mapping. */
+export function objectsOf(document: Node, section: string): ReadonlyMap<string, Node> {
+  const value = entryOf(document, section)?.value ?? null;
+  return isMap(value) ? value : new Map();
 }
 
 /** `~` is the user's home. Relative paths start in the project directory of the node's file. */

@@ -1,10 +1,12 @@
 /** Volumes of a service as mounts. */
+import { definedFields, own } from '#lib/objects';
 import type { MountJson } from '#services/api-types/specs';
+import { bindRecursions } from '#services/parse/mount';
 import { shmMount, shmPath } from '../../parse/mount.ts';
 import type { ProjectService } from '../load.ts';
 import { tmpfsMount } from '../model/tmpfs.ts';
 import { cleanPath, type Volume } from '../model/volumes.ts';
-import { own, type Scope } from './scope.ts';
+import type { Scope } from './scope.ts';
 
 function volumeOptions(
   { source = '', volume }: Volume,
@@ -18,56 +20,38 @@ function volumeOptions(
     );
   }
   const { name, external, labels, driver, driver_opts } = declared;
-  const options: MountJson['VolumeOptions'] = {
-    ...(volume?.nocopy === undefined ? {} : { NoCopy: volume.nocopy }),
-    ...(volume?.subpath === undefined ? {} : { Subpath: volume.subpath }),
-  };
+  const options: MountJson['VolumeOptions'] = definedFields({
+    NoCopy: volume?.nocopy,
+    Subpath: volume?.subpath,
+  });
   if (external !== true) {
     options.Labels = scope.labels(labels);
     if (driver !== undefined || driver_opts !== undefined) {
-      options.DriverConfig = {
-        ...(driver === undefined ? {} : { Name: driver }),
-        ...(driver_opts === undefined ? {} : { Options: driver_opts }),
-      };
+      options.DriverConfig = definedFields({ Name: driver, Options: driver_opts });
     }
   }
   return { Source: name ?? scope.nameOf(source), VolumeOptions: options };
 }
 
-const recursions: Readonly<Record<string, NonNullable<MountJson['BindOptions']>>> = {
-  enabled: {},
-  disabled: { NonRecursive: true },
-  writable: { ReadOnlyNonRecursive: true },
-  readonly: { ReadOnlyForceRecursive: true },
-};
-
 function bindOptions({ bind }: Volume, scope: Scope): MountJson['BindOptions'] {
   const { propagation, create_host_path, recursive = 'enabled' } = bind ?? {};
-  const recursion = own(recursions, recursive);
+  const recursion = own(bindRecursions, recursive);
   if (recursion === undefined) {
     throw scope.errorIn('volumes', `has the unknown value "${recursive}" of bind.recursive`);
   }
-  return {
-    ...recursion,
-    ...(propagation === undefined ? {} : { Propagation: propagation }),
-    ...(create_host_path === undefined ? {} : { CreateMountpoint: create_host_path }),
-  };
+  const others = definedFields({ Propagation: propagation, CreateMountpoint: create_host_path });
+  return { ...recursion, ...others };
 }
 
 function mountOf(volume: Volume, scope: Scope): MountJson {
   const { type = 'volume', source, target = '', read_only, consistency, tmpfs, image } = volume;
-  const mount: MountJson = { Type: type, Target: target };
-  if (source !== undefined) mount.Source = source;
-  if (read_only !== undefined) mount.ReadOnly = read_only;
-  if (consistency !== undefined) mount.Consistency = consistency;
+  const others = definedFields({ Source: source, ReadOnly: read_only, Consistency: consistency });
+  const mount: MountJson = { Type: type, Target: target, ...others };
   if (type === 'volume' && source !== undefined) Object.assign(mount, volumeOptions(volume, scope));
   if (volume.bind !== undefined) Object.assign(mount, { BindOptions: bindOptions(volume, scope) });
   if (image?.subpath !== undefined) mount.ImageOptions = { Subpath: image.subpath };
   if (tmpfs !== undefined) {
-    mount.TmpfsOptions = {
-      ...(tmpfs.size === undefined ? {} : { SizeBytes: tmpfs.size }),
-      ...(tmpfs.mode === undefined ? {} : { Mode: tmpfs.mode }),
-    };
+    mount.TmpfsOptions = definedFields({ SizeBytes: tmpfs.size, Mode: tmpfs.mode });
   }
   return mount;
 }

@@ -1,9 +1,10 @@
 /** What a service uses: networks, secrets and configs. */
-import type { NetworkAttachmentJson, ReferenceFileJson } from '#services/api-types/specs';
+import { own } from '#lib/objects';
+import type { NetworkAttachmentJson } from '#services/api-types/specs';
+import { modeDefault, type Reference } from '#services/parse/reference';
 import type { ProjectService } from '../load.ts';
-import { own, type Scope } from './scope.ts';
+import type { Scope } from './scope.ts';
 
-const modeDefault = 0o444;
 const defaultNetwork = 'default';
 
 /** Networks of the node itself; containers there have no aliases. */
@@ -41,11 +42,6 @@ export function attachmentsOf(
   return attachments.sort((a, b) => (a.Target < b.Target ? -1 : 1));
 }
 
-interface Reference {
-  readonly name: string;
-  readonly file: ReferenceFileJson;
-}
-
 export function referencesOf(
   used: ProjectService['secrets'],
   kind: 'secrets' | 'configs',
@@ -65,8 +61,8 @@ export function referencesOf(
       GID: gid ?? '0',
       Mode: mode ?? modeDefault,
     };
-    return { name: data.name ?? scope.nameOf(source), file };
+    return { source: data.name ?? scope.nameOf(source), file };
   });
   // The order in the file must not matter, or a service would be updated without need.
-  return references.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
+  return references.sort((a, b) => (a.source < b.source ? -1 : Number(a.source > b.source)));
 }

@@ -16,8 +16,3 @@ export interface Scope {
   /** Builds an error that names the place of an option of the current service. */
   readonly errorIn: (key: string, problem: string) => Error;
 }
-
-/** Returns the object with this key in a section of the file, or undefined. */
-export function own<T>(table: Readonly<Record<string, T>>, key: string): T | undefined {
-  return Object.hasOwn(table, key) ? table[key] : undefined;
-}

@@ -1,5 +1,9 @@
-/** Makes the API's service spec, the same as `docker stack deploy` makes. */
+/**
+ * Makes the API's service spec, the same as `docker stack deploy` makes. It leaves out what the file
+ * does not set, so that the daemon's defaults hold.
+ */
 
+import { definedFields } from '#lib/objects';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
 import { mergeCapabilities } from '../../parse/capabilities.ts';
 import type { ProjectService } from '../load.ts';
@@ -12,12 +16,6 @@ import { attachmentsOf, referencesOf } from './references.ts';
 import { imageLabel, type Scope } from './scope.ts';
 import { dependencyLabels, restartOfAwaited } from './start-order.ts';
 
-/** Leaves out what the file does not set, so that the daemon's defaults hold. */
-export function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
-  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as { [K in keyof T]?: Exclude<T[K], undefined> };
-}
-
 /** The short name with a tag, as `docker service ls` shows it. */
 function familiarImage(image: string): string {
   const name = image.replace(/^docker\.io\//, '').replace(/^library\//, '');
@@ -28,7 +26,7 @@ function familiarImage(image: string): string {
 function healthOf({ healthcheck }: ProjectService) {
   if (healthcheck === undefined) return undefined;
   if (healthcheck.disable === true) return { Test: ['NONE'] };
-  return given({
+  return definedFields({
     Test: healthcheck.test,
     Interval: healthcheck.interval,
     Timeout: healthcheck.timeout,
@@ -40,7 +38,7 @@ function healthOf({ healthcheck }: ProjectService) {
 
 function dnsOf({ dns, dns_search, dns_opt }: ProjectService) {
   if (dns === undefined && dns_search === undefined && dns_opt === undefined) return undefined;
-  return given({ Nameservers: dns, Search: dns_search, Options: dns_opt });
+  return definedFields({ Nameservers: dns, Search: dns_search, Options: dns_opt });
 }
 
 function ulimitsOf({ ulimits }: ProjectService) {
@@ -55,7 +53,7 @@ function containerOf(service: ProjectService, scope: Scope): ServiceSpecJson['Ta
   const env = Object.entries(service.environment).map(([name, value]) =>
     value === null ? name : `${name}=${value}`,
   );
-  const ContainerSpec = given({
+  const ContainerSpec = definedFields({
     Labels: scope.labels({ ...service.labels, ...hostAccessLabels(service, scope) }),
     Command: service.entrypoint,
     Args: service.command,
@@ -79,15 +77,15 @@ function containerOf(service: ProjectService, scope: Scope): ServiceSpecJson['Ta
     DNSConfig: dnsOf(service),
     Healthcheck: healthOf(service),
     Mounts: mountsOf(service, scope),
-    Secrets: referencesOf(service.secrets, 'secrets', scope).map(({ name, file }) => ({
+    Secrets: referencesOf(service.secrets, 'secrets', scope).map(({ source, file }) => ({
       File: file,
       SecretID: '',
-      SecretName: name,
+      SecretName: source,
     })),
-    Configs: referencesOf(service.configs, 'configs', scope).map(({ name, file }) => ({
+    Configs: referencesOf(service.configs, 'configs', scope).map(({ source, file }) => ({
       File: file,
       ConfigID: '',
-      ConfigName: name,
+      ConfigName: source,
     })),
   });
   return { ContainerSpec: { ...ContainerSpec, Image: familiarImage(service.image ?? '') } };
@@ -95,7 +93,7 @@ function containerOf(service: ProjectService, scope: Scope): ServiceSpecJson['Ta
 
 function resourcesOf(service: ProjectService) {
   const { limits, reservations } = service.deploy?.resources ?? {};
-  const Limits: ResourcesJson = given({
+  const Limits: ResourcesJson = definedFields({
     NanoCPUs: limits?.cpus ?? service.cpus,
     MemoryBytes: limits?.memory ?? service.mem_limit,
     Pids: limits?.pids ?? service.pids_limit,
@@ -103,7 +101,7 @@ function resourcesOf(service: ProjectService) {
   const generic = reservations?.generic_resources?.map(({ discrete_resource_spec: spec }) => ({
     DiscreteResourceSpec: { Kind: spec?.kind ?? '', Value: spec?.value ?? 0 },
   }));
-  const Reservations: ResourcesJson = given({
+  const Reservations: ResourcesJson = definedFields({
     NanoCPUs: reservations?.cpus,
     MemoryBytes: reservations?.memory ?? service.mem_reservation,
     GenericResources: generic,
@@ -111,13 +109,13 @@ function resourcesOf(service: ProjectService) {
   const { memswap_limit: total = 0, mem_swappiness: MemorySwappiness } = service;
   // The file's limit includes the memory; the API's is that of swap alone.
   const SwapBytes = total > 0 ? total - memoryOf(service) : total || undefined;
-  return { Limits, Reservations, ...given({ SwapBytes, MemorySwappiness }) };
+  return { Limits, Reservations, ...definedFields({ SwapBytes, MemorySwappiness }) };
 }
 
 function restartOf(service: ProjectService, scope: Scope) {
   const policy = service.deploy?.restart_policy;
   if (policy !== undefined) {
-    return given({
+    return definedFields({
       Condition: policy.condition,
       Delay: policy.delay,
       MaxAttempts: policy.max_attempts,
@@ -137,9 +135,11 @@ function restartOf(service: ProjectService, scope: Scope) {
 function modeOf({ deploy, scale }: ProjectService, scope: Scope): ServiceSpecJson['Mode'] {
   const replicas = deploy?.replicas ?? scale;
   const mode = deploy?.mode ?? 'replicated';
-  if (mode === 'replicated') return { Replicated: given({ Replicas: replicas }) };
+  if (mode === 'replicated') return { Replicated: definedFields({ Replicas: replicas }) };
   if (mode === 'replicated-job') {
-    return { ReplicatedJob: given({ TotalCompletions: replicas, MaxConcurrent: replicas }) };
+    return {
+      ReplicatedJob: definedFields({ TotalCompletions: replicas, MaxConcurrent: replicas }),
+    };
   }
   if (replicas !== undefined) {
     throw scope.errorIn('deploy', 'has replicas, which can only be used with replicated mode');
@@ -149,7 +149,7 @@ function modeOf({ deploy, scale }: ProjectService, scope: Scope): ServiceSpecJso
 
 function rolloutOf(rollout: Rollout | undefined): UpdateConfigJson | undefined {
   if (rollout === undefined) return undefined;
-  return given({
+  return definedFields({
     Parallelism: rollout.parallelism ?? 1,
     Delay: rollout.delay,
     FailureAction: rollout.failure_action,
@@ -160,7 +160,7 @@ function rolloutOf(rollout: Rollout | undefined): UpdateConfigJson | undefined {
 }
 
 function placementOf({ placement }: Deploy) {
-  return given({
+  return definedFields({
     Constraints: placement?.constraints,
     Preferences: placement?.preferences?.map(({ spread = '' }) => ({
       Spread: { SpreadDescriptor: spread },
@@ -176,7 +176,7 @@ function portsOf({ ports = [] }: ProjectService) {
       TargetPort: target,
       PublishedPort: published,
       PublishMode: mode,
-      ...given({ HostIP: host_ip }),
+      ...definedFields({ HostIP: host_ip }),
     }))
     .sort((a, b) => a.PublishedPort - b.PublishedPort);
 }
@@ -195,7 +195,7 @@ export function serviceSpec(name: string, service: ProjectService, scope: Scope)
     },
     TaskTemplate: {
       ...containerOf({ ...service, image }, scope),
-      ...given({
+      ...definedFields({
         Resources: resourcesOf(service),
         RestartPolicy: restartOf(service, scope) ?? restartOfAwaited(name, scope.project),
         Placement: placementOf(deploy),
@@ -203,11 +203,11 @@ export function serviceSpec(name: string, service: ProjectService, scope: Scope)
         Networks: attachmentsOf(name, service, scope),
       }),
     },
-    ...given({
+    ...definedFields({
       Mode: modeOf(service, scope),
       UpdateConfig: rolloutOf(deploy.update_config),
       RollbackConfig: rolloutOf(deploy.rollback_config),
-      EndpointSpec: { ...given({ Mode: deploy.endpoint_mode }), Ports: portsOf(service) },
+      EndpointSpec: { ...definedFields({ Mode: deploy.endpoint_mode }), Ports: portsOf(service) },
     }),
   };
 }

@@ -1,12 +1,13 @@
 /** Makes the API's specs of all objects of a stack, as `docker stack deploy` sends them. */
 
+import { definedFields, own } from '#lib/objects';
 import type { Permission } from '#proto/model/settings/table';
 import type { DataSpecJson, NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import type { Loaded, Project } from '../load.ts';
 import type { Network, StackData } from '../model/objects.ts';
 import { networkKeysOf } from './references.ts';
-import { own, type Scope, stackLabel } from './scope.ts';
-import { given, serviceSpec } from './service-spec.ts';
+import { type Scope, stackLabel } from './scope.ts';
+import { serviceSpec } from './service-spec.ts';
 import { startOrder } from './start-order.ts';
 
 export interface StackSpecs {
@@ -25,18 +26,18 @@ type Names = Omit<Scope, 'errorIn'>;
 function networkSpec(key: string, network: Network, { nameOf, labels }: Names): NetworkSpecJson {
   const { ipam } = network;
   const pools = ipam?.config?.map(({ subnet, gateway, ip_range }) =>
-    given({ Subnet: subnet, Gateway: gateway, IPRange: ip_range }),
+    definedFields({ Subnet: subnet, Gateway: gateway, IPRange: ip_range }),
   );
   return {
     Name: network.name ?? nameOf(key),
     Driver: network.driver ?? 'overlay',
     Labels: labels(network.labels),
-    ...given({
+    ...definedFields({
       Options: network.driver_opts,
       Internal: network.internal,
       Attachable: network.attachable,
       EnableIPv6: network.enable_ipv6,
-      IPAM: ipam && given({ Driver: ipam.driver, Config: pools, Options: ipam.options }),
+      IPAM: ipam && definedFields({ Driver: ipam.driver, Config: pools, Options: ipam.options }),
     }),
   };
 }
@@ -47,10 +48,12 @@ function dataSpecs(section: Readonly<Record<string, StackData>>, names: Names): 
     .map(([key, { name, labels, data, driver, driver_opts, template_driver }]) => ({
       Name: name ?? names.nameOf(key),
       Labels: names.labels(labels),
-      ...given({
+      ...definedFields({
         Data: data?.(),
         Driver:
-          driver === undefined ? undefined : { Name: driver, ...given({ Options: driver_opts }) },
+          driver === undefined
+            ? undefined
+            : { Name: driver, ...definedFields({ Options: driver_opts }) },
         Templating: template_driver === undefined ? undefined : { Name: template_driver },
       }),
     }))

@@ -1,9 +1,10 @@
 /** Turns `depends_on` into the label that managers obey, and into the order of deployment. */
+import { own } from '#lib/objects';
 import { type Dependency, formatDependencies } from '#proto/model/settings/dependencies';
 import { settings } from '#proto/model/settings/table';
 import type { Loaded, ProjectService } from '../load.ts';
 import { conditionOf } from '../model/depends-on.ts';
-import { own, type Scope } from './scope.ts';
+import type { Scope } from './scope.ts';
 
 export function dependencyLabels(
   { depends_on = {} }: ProjectService,

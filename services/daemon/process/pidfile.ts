@@ -5,20 +5,14 @@
 import { readFile, rm } from 'node:fs/promises';
 import { writeDurable } from '#lib/disk/durable';
 import { systemDisk } from '#lib/disk/system-disk';
-import { ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 
 const readableByAll = 0o644;
 
 /** Whether `pid` is a running shoald. Ids are reused, and an old file may survive a reboot. */
 async function isDaemon(pid: number): Promise<boolean> {
-  try {
-    const commandLine = await readFile(`/proc/${pid}/cmdline`, 'utf8');
-    return /shoald|services\/daemon\/main/.test(commandLine);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false;
-    throw error;
-  }
+  const commandLine = await unlessMissing(readFile(`/proc/${pid}/cmdline`, 'utf8'), 'ESRCH');
+  return /shoald|services\/daemon\/main/.test(commandLine ?? '');
 }
 
 /** Writes the id of this process. Throws `failed_precondition` if another daemon is running. */

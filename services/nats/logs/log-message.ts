@@ -1,10 +1,11 @@
 /** A message of the stream `logs`: consecutive lines of one task. */
 import { isUtf8 } from 'node:buffer';
 import { must } from '#lib/assert';
+import { isObject } from '#lib/objects';
 import { type LineRun, lastTimeOf } from '#proto/model/logging/line-run';
 import type { ArchivedTask } from '#services/api/archive/types';
 import type { Message } from '../broker.ts';
-import { fieldsOf, isFields, isRecordOf, isTaskOf, taskSubject } from '../messages.ts';
+import { fieldsOf, isRecordOf, isTaskOf, taskSubject } from '../messages.ts';
 
 export interface OutputRun extends LineRun {
   readonly stream: 'stdout' | 'stderr';
@@ -45,7 +46,7 @@ export function encodeBatch(batch: LogBatch): Message {
 }
 
 function decodeRun(value: unknown): OutputRun | undefined {
-  if (!isFields(value)) return undefined;
+  if (!isObject(value)) return undefined;
   const { Time, Stream, Lines, Text, Base64 } = value;
   const content = Text ?? Base64;
   if (typeof Time !== 'string' || !lineTimePattern.test(Time)) return undefined;

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson, QuestionJson } from '#services/api-types/node';
-import { ApiError, linesOf } from '../../client.ts';
+import { hasStatus, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { allRegistryHeaders } from '../stack/registry-auth.ts';
 import { Extras } from './extras.ts';
@@ -94,7 +94,7 @@ async function follow(
 }
 
 function isUnknownRoute(error: unknown): boolean {
-  return error instanceof ApiError && error.status === 404 && /page not found/.test(error.message);
+  return hasStatus(error, 404) && /page not found/.test(error.message);
 }
 
 /** Returns the id of the image. */

@@ -4,6 +4,7 @@ import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { unlessMissing } from '#lib/errors';
 import { isArchive, tarHeaderBytes } from '#lib/files/decompress';
 import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerignore';
 import { packPaths } from '#lib/files/pack';
@@ -25,11 +26,8 @@ export interface BuildSource {
 /** The text of the first file that exists. */
 async function readFirst(paths: readonly string[]): Promise<string | undefined> {
   for (const path of paths) {
-    try {
-      return await readTextFile(path);
-    } catch (error) {
-      if (codeOf(error) !== 'ENOENT') throw error;
-    }
+    const text = await unlessMissing(readTextFile(path));
+    if (text !== undefined) return text;
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
 /** The local side of a copy: tar archives of the user's files. */
 import { lstat, open, realpath, stat } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { unlessMissing } from '#lib/errors';
 import { pack } from '#lib/files/pack';
 import { feedTar, renameOption, runTar } from '#lib/files/run-tar';
 import { toBytes } from '#lib/files/walk';
@@ -12,13 +13,8 @@ export async function isLocalDirectory(path: string, followsLink: boolean): Prom
 }
 
 export async function localTarget(path: string): Promise<CopyTarget> {
-  try {
-    const kind = (await stat(path)).isDirectory() ? 'directory' : 'file';
-    return { path, kind };
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { path, kind: undefined };
-    throw error;
-  }
+  const stats = await unlessMissing(stat(path));
+  return { path, kind: stats && (stats.isDirectory() ? 'directory' : 'file') };
 }
 
 /** Yields the file or directory as an archive, under another name. */

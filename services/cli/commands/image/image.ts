@@ -3,10 +3,9 @@
 import type { Command } from 'commander';
 import type { ImageJson, ImageStepJson, RemovedJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
-import { collect } from '../../collect.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { ago, ellipsis, humanSize, shortId } from '../../output/human.ts';
+import { ellipsis, humanSize, secondsAgo, shortId } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
@@ -21,12 +20,6 @@ interface Row {
   readonly tag: string;
 }
 
-const msPerSecond = 1000;
-
-function age(nowMs: number, seconds: number): string {
-  return ago(nowMs, new Date(seconds * msPerSecond).toISOString());
-}
-
 function rowsOf(image: ImageJson): Row[] {
   const tags = image.RepoTags?.length ? image.RepoTags : ['<none>:<none>'];
   return tags.map((text) => {
@@ -36,7 +29,7 @@ function rowsOf(image: ImageJson): Row[] {
 }
 
 function columns(nowMs: number, full: boolean): Column<Row>[] {
-  const created = ({ image }: Row): string => age(nowMs, image.Created);
+  const created = ({ image }: Row): string => secondsAgo(nowMs, image.Created);
   return [
     { head: 'REPOSITORY', name: 'Repository', cell: ({ repository }) => repository },
     { head: 'TAG', name: 'Tag', cell: ({ tag }) => tag },
@@ -76,9 +69,10 @@ async function history(
     const line = CreatedBy.replaceAll(/\s/g, ' ');
     return flags.trunc ? ellipsis(line, commandCharsMax) : line;
   };
+  const nowMs = context.nowMs();
   const stepColumns: Column<ImageStepJson>[] = [
     { head: 'IMAGE', name: 'ID', cell: idOf },
-    { head: 'CREATED', name: 'CreatedSince', cell: (step) => age(context.nowMs(), step.Created) },
+    { head: 'CREATED', name: 'CreatedSince', cell: ({ Created }) => secondsAgo(nowMs, Created) },
     { head: 'CREATED BY', name: 'CreatedBy', cell: commandOf },
     { head: 'SIZE', name: 'Size', cell: ({ Size }) => humanSize(Size) },
     { head: 'COMMENT', name: 'Comment', cell: ({ Comment }) => Comment },
@@ -105,7 +99,7 @@ function addListing(image: ShoalCommand, context: Context): void {
     .argument('[repository[:tag]]')
     .option('-a, --all', 'No effect: there are no hidden images')
     .option('-q, --quiet', 'Only show image IDs')
-    .option('-f, --filter <filter>', 'Filter output (dangling, label, reference)', collect, [])
+    .listOption('-f, --filter <filter>', 'Filter output (dangling, label, reference)')
     .option('--no-trunc', 'Do not truncate output')
     .option('--format <string>', 'Format output: "table", "json" or a template')
     .examples('shoal image ls --filter dangling=true')
@@ -157,7 +151,7 @@ export function imageCommand(context: Context): Command {
     .command('prune')
     .description('Remove unused images')
     .option('-a, --all', 'Also remove unused images that have a tag')
-    .option('--filter <filter>', 'Only remove matching images (label, until)', collect, [])
+    .listOption('--filter <filter>', 'Only remove matching images (label, until)')
     .option('-f, --force', 'Do not prompt for confirmation')
     .examples('shoal image prune --all --filter until=168h')
     .action((flags: PruneFlags) => pruneImages(context, flags));

@@ -24,7 +24,7 @@ import { addServiceOptions } from './options.ts';
 import { pinImage } from './pin-image.ts';
 import { requirePolicy } from './policy.ts';
 import { withReferenceIds } from './reference-ids.ts';
-import { refuseIgnoredReplicas } from './scaling/replicas.ts';
+import { refuseIgnoredReplicas } from './replicas.ts';
 import { applyServiceFlags, emptyServiceSpec } from './spec.ts';
 
 interface Warnings {

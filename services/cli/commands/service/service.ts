@@ -16,12 +16,12 @@ import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { imageOf, printFound, type TaskFlags } from '../tasks.ts';
 import { addChangeCommands } from './change.ts';
-import { addExplainCommand } from './history/explain.ts';
-import { addHistoryCommand } from './history/history.ts';
-import { addRollbackCommand } from './history/rollback.ts';
+import { addExplainCommand } from './explain.ts';
+import { addHistoryCommand } from './history.ts';
 import { addInsideCommands } from './inside.ts';
 import { addLogsCommand } from './logs.ts';
-import { addRebalanceCommand } from './scaling/rebalance.ts';
+import { addRebalanceCommand } from './rebalance.ts';
+import { addRollbackCommand } from './rollback.ts';
 
 function modeOf({ Spec }: ServiceJson): string {
   if (Spec.Mode?.Global !== undefined) return 'global';

@@ -14,7 +14,7 @@ import {
 import type { Loaded } from '#services/compose/load';
 import { imageNameOf } from '#services/compose/model/build';
 import { distributionPath } from '#services/service-spec/pinned-image';
-import { ApiError } from '../../client.ts';
+import { ApiError, hasStatus } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { sendBuild } from '../build/send.ts';
 import { buildSource } from '../build/sources.ts';
@@ -34,9 +34,6 @@ interface BuildFlags {
   readonly dryRun?: boolean;
   readonly quiet?: boolean;
 }
-
-const hasStatus = (error: unknown, status: number): boolean =>
-  error instanceof ApiError && error.status === status;
 
 /** `name` may be the id of an image of the daemon's node. */
 function findOnNodes(context: Context, name: string): Promise<DistributionJson> {
@@ -63,7 +60,7 @@ async function runBuild(
   try {
     return await sendBuild(context, order);
   } catch (cause) {
-    if (!(cause instanceof ApiError) || cause.status !== 403) throw cause;
+    if (!hasStatus(cause, 403)) throw cause;
     const advice = 'ask an admin to build the image, and deploy without --build';
     throw new Error(`${cause.message}; ${advice}`, { cause });
   }
@@ -148,9 +145,9 @@ function finding(context: Context, stack: string, loaded: Loaded): ImageWork {
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
         // A viewer may print the plan, but not look for images.
-        if (hasStatus(error, 403)) images.set(image, undefined);
+        if (error.status === 403) images.set(image, undefined);
         else {
-          const why = hasStatus(error, 404) ? 'no node has' : `cannot be found (${error.message})`;
+          const why = error.status === 404 ? 'no node has' : `cannot be found (${error.message})`;
           const problem = `makes the image ${image}, which ${why}: add --build`;
           errors.push(loaded.errorIn(name, 'build', problem));
         }

@@ -1,6 +1,7 @@
 /** `--with-registry-auth`: sends the credentials that `docker login` stored for an image's registry. */
 
 import { join } from 'node:path';
+import { unlessMissing } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { jsonProblem } from '#lib/text/json-problem';
 import type { Context } from '../../context.ts';
@@ -23,13 +24,8 @@ async function readConfig(context: Context): Promise<DockerConfig> {
   const folder =
     context.variable('DOCKER_CONFIG') || join(context.variable('HOME') || '/root', '.docker');
   const file = join(folder, 'config.json');
-  let text: string;
-  try {
-    text = await readTextFile(file);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};
-    throw error;
-  }
+  const text = await unlessMissing(readTextFile(file));
+  if (text === undefined) return {};
   try {
     return JSON.parse(text) as DockerConfig;
   } catch (error) {

@@ -13,7 +13,7 @@ import type { WaitFlags } from '../../wait/wait.ts';
 import { showWarnings, withAllAddresses } from '../service/change.ts';
 import { type KnownImages, pinImage } from '../service/pin-image.ts';
 import { withReferenceIds } from '../service/reference-ids.ts';
-import { keepLiveReplicas } from '../service/scaling/replicas.ts';
+import { keepLiveReplicas } from '../service/replicas.ts';
 import type { ComposeFlags } from './compose-files.ts';
 import { withNetworkIds } from './networks.ts';
 import type { OwnImages } from './own-images.ts';

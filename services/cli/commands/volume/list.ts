@@ -2,6 +2,7 @@
 import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
 import { filtersParameter } from '../../client.ts';
 import type { Context } from '../../context.ts';
+import { labelsText } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 
@@ -24,7 +25,7 @@ const localColumns: readonly Column<VolumeJson>[] = [
   },
   { head: 'SCOPE', name: 'Scope', cell: ({ Scope }) => Scope, hidden: true },
   { head: 'MOUNTPOINT', name: 'Mountpoint', cell: ({ Mountpoint }) => Mountpoint, hidden: true },
-  { head: 'LABELS', name: 'Labels', cell: labelsText, hidden: true },
+  { head: 'LABELS', name: 'Labels', cell: ({ Labels }) => labelsText(Labels), hidden: true },
 ];
 
 const clusterColumns: readonly Column<NodeVolumeJson>[] = [
@@ -45,11 +46,6 @@ const clusterColumns: readonly Column<NodeVolumeJson>[] = [
   { head: 'NODE ID', name: 'NodeID', cell: ({ NodeID }) => NodeID, hidden: true },
   { head: 'CREATED', name: 'CreatedAt', cell: ({ CreatedAt }) => CreatedAt, hidden: true },
 ];
-
-function labelsText({ Labels }: VolumeJson): string {
-  const entries = Object.entries(Labels ?? {}).map(([key, value]) => `${key}=${value}`);
-  return entries.sort().join(',');
-}
 
 /** Filters by what only the node itself knows. */
 const localFilters = ['dangling', 'label'];

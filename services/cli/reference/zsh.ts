@@ -5,7 +5,7 @@ import {
   lastWord,
   nameLists,
   type OptionEntry,
-} from '../describe.ts';
+} from './describe.ts';
 import { quote } from './quote.ts';
 
 /** In a specification of _arguments, these characters end a part. */

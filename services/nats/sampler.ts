@@ -8,8 +8,8 @@ import type { ContainerUsage } from '#machine/containers/usage';
 import { TaskState } from '#proto/gen/swarm';
 import type { StatsSample } from '#services/api/archive/types';
 import { usageJson } from '#services/api/tasks/usage-json';
-import type { Message } from '../broker.ts';
-import { archivedTask, taskSubject } from '../messages.ts';
+import type { Message } from './broker.ts';
+import { archivedTask, taskSubject } from './messages.ts';
 
 export interface SamplerOptions {
   readonly hostname: string;

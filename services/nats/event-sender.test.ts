@@ -6,9 +6,9 @@ import { EventLog, type EventLogOptions } from '#manager/events/event-log';
 import type { Change, ReadTx } from '#manager/store/types';
 import { Network } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
-import { ArchiveNode } from '../testing/archive-node.ts';
-import { faults, MemoryServer } from '../testing/memory-server.ts';
 import { decodeEvent } from './event-message.ts';
+import { ArchiveNode } from './testing/archive-node.ts';
+import { faults, MemoryServer } from './testing/memory-server.ts';
 
 class World {
   readonly clock = new FakeClock();

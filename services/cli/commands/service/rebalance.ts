@@ -4,13 +4,13 @@ import { Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scaling';
-import { type Client, path } from '../../../client.ts';
-import type { ShoalCommand } from '../../../command.ts';
-import type { Context } from '../../../context.ts';
-import { Exit, interruptedCode, withInterrupt } from '../../../exit.ts';
-import { Display } from '../../../output/progress.ts';
-import { renderTable } from '../../../output/table.ts';
-import { changeEach, forEachName } from '../../each.ts';
+import { type Client, path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { Exit, interruptedCode, withInterrupt } from '../../exit.ts';
+import { Display } from '../../output/progress.ts';
+import { renderTable } from '../../output/table.ts';
+import { changeEach, forEachName } from '../each.ts';
 
 const pollMs = 200;
 

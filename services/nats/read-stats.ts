@@ -1,7 +1,7 @@
 /** Reads the samples of tasks from the stream `stats`, in the order of their arrival. */
 import type { StatsSample, TaskSelector, TimeRange } from '#services/api/archive/types';
-import type { Broker } from '../broker.ts';
-import { fieldsOf, isRecordOf, isTaskOf, isWithin, startAt, taskSubject } from '../messages.ts';
+import type { Broker } from './broker.ts';
+import { fieldsOf, isRecordOf, isTaskOf, isWithin, startAt, taskSubject } from './messages.ts';
 
 export async function* readStats(
   broker: Broker,

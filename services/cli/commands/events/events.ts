@@ -6,12 +6,12 @@ import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { visible } from '#lib/text/visible';
 import type { EventJson } from '#services/api-types/cluster';
-import { parseTimestamp } from '../../parse/timestamp.ts';
-import { filtersParameter } from '../client.ts';
-import { ShoalCommand } from '../command.ts';
-import type { Context } from '../context.ts';
-import { archivedEvents } from './events/archived.ts';
-import { followEvents } from './events/follow.ts';
+import { parseTimestamp } from '../../../parse/timestamp.ts';
+import { filtersParameter } from '../../client.ts';
+import { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { archivedEvents } from './archived.ts';
+import { followEvents } from './follow.ts';
 
 const nsPerMs = 1_000_000n;
 const nsPerSecond = 1_000_000_000n;

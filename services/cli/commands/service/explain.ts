@@ -2,11 +2,11 @@
 
 import { visible } from '#lib/text/visible';
 import type { ExplanationJson, ProblemJson, RefusalJson } from '#services/api-types/history';
-import { path } from '../../../client.ts';
-import type { ShoalCommand } from '../../../command.ts';
-import type { Context } from '../../../context.ts';
-import { printObject } from '../../../output/inspect.ts';
-import { forEachName } from '../../each.ts';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { printObject } from '../../output/inspect.ts';
+import { forEachName } from '../each.ts';
 
 interface ExplainFlags {
   readonly trunc: boolean;

@@ -5,7 +5,7 @@ import {
   lastWord,
   nameLists,
   type OptionEntry,
-} from '../describe.ts';
+} from './describe.ts';
 
 /** Inside single quotes fish reads only `\'` and `\\`. */
 const quote = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;

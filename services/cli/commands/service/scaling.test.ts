@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { AutoscaleStatus, type Service } from '#proto/gen/swarm';
 import { Harness, type Loose } from '#services/api/testing/harness';
-import { type Outcome, shoal } from '../../../testing/shoal.ts';
+import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 let api: Harness;
 const create = 'service create -d --no-resolve-image';

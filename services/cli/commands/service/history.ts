@@ -1,13 +1,13 @@
 /** `service history`: who changed what in a service, and when. */
 import type { RevisionJson } from '#services/api-types/history';
 import { changeText } from '#services/service-spec/changes';
-import { path } from '../../../client.ts';
-import type { ShoalCommand } from '../../../command.ts';
-import type { Context } from '../../../context.ts';
-import { ago, ellipsis } from '../../../output/human.ts';
-import { printInspected } from '../../../output/inspect.ts';
-import { type Column, type ListOptions, renderList } from '../../../output/list.ts';
-import { renderTable } from '../../../output/table.ts';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { ago, ellipsis } from '../../output/human.ts';
+import { printInspected } from '../../output/inspect.ts';
+import { type Column, type ListOptions, renderList } from '../../output/list.ts';
+import { renderTable } from '../../output/table.ts';
 
 interface HistoryFlags extends ListOptions {
   readonly trunc: boolean;

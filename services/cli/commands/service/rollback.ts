@@ -4,11 +4,11 @@ import { visible } from '#lib/text/visible';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RollbackJson } from '#services/api-types/history';
 import { changeText } from '#services/service-spec/changes';
-import { path } from '../../../client.ts';
-import type { ShoalCommand } from '../../../command.ts';
-import type { Context } from '../../../context.ts';
-import { type WaitFlags, waitFor, waitTimeoutOption } from '../../../wait/wait.ts';
-import { rollback } from '../change.ts';
+import { path } from '../../client.ts';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
+import { rollback } from './change.ts';
 
 interface RollbackFlags extends WaitFlags {
   readonly to?: string;

@@ -1,5 +1,5 @@
 /** The completion script for bash. */
-import { allEntries, type CommandEntry, lastWord, nameLists } from '../describe.ts';
+import { allEntries, type CommandEntry, lastWord, nameLists } from './describe.ts';
 import { quote } from './quote.ts';
 
 /** A branch of a `case` on the command's path. */

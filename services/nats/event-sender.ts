@@ -10,9 +10,9 @@ import type { EventLog } from '#manager/events/event-log';
 import { auditLanes, type LaneName } from '#manager/events/lanes';
 import type { StoreEvent } from '#proto/gen/swarm';
 import { type ApiEvent, apiEventOf, stamp } from '#services/api/events/event';
-import type { Message } from '../broker.ts';
-import type { Attempt } from '../link.ts';
+import type { Message } from './broker.ts';
 import { decodeEvent, encodeEvent, timeMsOf } from './event-message.ts';
+import type { Attempt } from './link.ts';
 
 export interface EventSenderOptions {
   readonly kind: 'events' | 'audit';

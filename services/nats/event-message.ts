@@ -1,9 +1,10 @@
 /** The messages of the streams `events`, `audit` and `local`: one event each, as `/events` has it. */
+import { isObject } from '#lib/objects';
 import type { TimeRange } from '#services/api/archive/types';
 import type { ApiEvent } from '#services/api/events/event';
-import type { Broker, Message, StreamKind } from '../broker.ts';
-import { messageBytesMax } from '../limits.ts';
-import { fieldsOf, isFields, isRecordOf, isWithin, startAt, token } from '../messages.ts';
+import type { Broker, Message, StreamKind } from './broker.ts';
+import { messageBytesMax } from './limits.ts';
+import { fieldsOf, isRecordOf, isWithin, startAt, token } from './messages.ts';
 
 const nsPerMs = 1_000_000;
 const shortCharsMax = 1_024;
@@ -38,7 +39,7 @@ export function decodeEvent(message: Message): ApiEvent | undefined {
   const event = fieldsOf(message);
   const { Type, Action, Actor, scope, time, timeNano, by = '' } = event;
   const isValid =
-    isFields(Actor) &&
+    isObject(Actor) &&
     isRecordOf('string', { Type, Action, scope, by, id: Actor.ID }) &&
     isRecordOf('string', Actor.Attributes) &&
     isRecordOf('number', { time, timeNano });
