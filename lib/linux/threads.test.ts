@@ -57,3 +57,13 @@ test('threads: no worker can start → calls fail, sockets are closed, no timer 
   await new Promise(setImmediate);
   assert.ok(!sockets().includes(opened[0] ?? ''));
 });
+
+test('threads: both kinds in turn → one worker; at the same time → one for each', async (t) => {
+  await tryCallsOn('slow', closeNothing);
+  const { mock } = t.mock.method(workerThreads.Worker.prototype, 'postMessage');
+  const workerCount = (): number => new Set(mock.calls.map((call) => call.this)).size;
+  for (const thread of ['quick', 'slow'] as const) await tryCallsOn(thread, closeNothing);
+  assert.equal(workerCount(), 1);
+  await Promise.all([tryCallsOn('slow', closeNothing), tryCallsOn('quick', closeNothing)]);
+  assert.equal(workerCount(), 2);
+});

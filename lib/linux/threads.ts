@@ -79,6 +79,10 @@ class CallThread {
     });
   }
 
+  get isIdle(): boolean {
+    return !this.hasEnded && this.#waiting.length === 0;
+  }
+
   run(calls: readonly Call[]): Promise<number> {
     const answer = deferred<number>();
     this.#worker.postMessage(calls);
@@ -111,10 +115,17 @@ const running = new Map<Thread, CallThread>();
 export async function tryCallsOn(thread: Thread, ...calls: readonly Call[]): Promise<number> {
   if (thread === 'main')
     return calls.reduce((result, call) => (result < 0 ? result : tryCall(...call)), 0);
-  let worker = running.get(thread);
-  if (worker === undefined || worker.hasEnded) {
-    worker = new CallThread();
-    running.set(thread, worker);
-  }
-  return worker.run(calls);
+  return workerFor(thread).run(calls);
+}
+
+/** Takes over the other worker if it is idle. A second one starts only when both kinds overlap. */
+function workerFor(thread: 'quick' | 'slow'): CallThread {
+  const own = running.get(thread);
+  if (own?.hasEnded === false) return own;
+  const other = thread === 'quick' ? 'slow' : 'quick';
+  const spare = running.get(other);
+  const worker = spare?.isIdle ? spare : new CallThread();
+  if (worker === spare) running.delete(other);
+  running.set(thread, worker);
+  return worker;
 }
