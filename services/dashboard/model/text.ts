@@ -57,7 +57,3 @@ export function matches(query: string, ...fields: readonly string[]): boolean {
     .split(' ')
     .every((word) => text.includes(word));
 }
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
