@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
+import type { Disk } from './disk/disk.ts';
 import { writeDurable } from './disk/durable.ts';
 import { systemDisk } from './disk/system-disk.ts';
 import { hasCode } from './errors.ts';
@@ -73,13 +74,20 @@ export async function isAlive(identity: ProcessIdentity): Promise<boolean> {
   return now?.startTicks === identity.startTicks && now.bootId === identity.bootId;
 }
 
-export async function writeIdentity(path: string, identity: ProcessIdentity): Promise<void> {
-  await writeDurable(systemDisk, path, `${JSON.stringify(identity)}\n`);
+export async function writeIdentity(
+  path: string,
+  identity: ProcessIdentity,
+  disk: Disk = systemDisk,
+): Promise<void> {
+  await writeDurable(disk, path, `${JSON.stringify(identity)}\n`);
 }
 
 /** Returns undefined if the file is missing or malformed. */
-export async function readIdentity(path: string): Promise<ProcessIdentity | undefined> {
-  const text = (await systemDisk.read(path))?.toString('utf8');
+export async function readIdentity(
+  path: string,
+  disk: Disk = systemDisk,
+): Promise<ProcessIdentity | undefined> {
+  const text = (await disk.read(path))?.toString('utf8');
   if (text === undefined) return undefined;
   try {
     const { pid, startTicks, bootId } = JSON.parse(text) as Partial<ProcessIdentity>;

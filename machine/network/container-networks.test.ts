@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
@@ -104,6 +105,7 @@ function bench(
     },
     {
       kernel,
+      disk: new MemoryDisk().mount(),
       run: () => assert.fail('nothing is encrypted here'),
       startDetached: async () => assert.fail('no program expected'),
       readProcNet: async () => '',

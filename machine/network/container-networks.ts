@@ -68,7 +68,7 @@ export class ContainerNetworks {
     const beginWrite = (): (() => void) => this.#changeMonitor.beginWrite();
     const executor = new NetworkExecutor({ ...deps, beginWrite });
     const silentNodes = (): ReadonlySet<string> => this.#probes.silent;
-    const shared = { ...deps, executor, silentNodes };
+    const shared = { ...deps, executor, silentNodes, repairs: this.#repairs };
     this.#changeMonitor = new ChangeMonitor(options, {
       ...deps,
       isInUse: (namespace) => this.#isInUse(namespace),

@@ -25,6 +25,7 @@ export interface ContainerNetworksOptions extends NodeNetworkOptions {
 }
 
 export interface ContainerNetworksDeps extends DefaultsDeps {
+  readonly disk: Disk;
   readonly kernel: Kernel;
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
@@ -51,7 +52,6 @@ export interface NetworksOptions {
 
 export interface NetworksDeps
   extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'openProbe' | 'repairs'> {
-  readonly disk: Disk;
   readonly runCommand: RunCommand;
   readonly runtime: Runtime;
   /** The process that resolves names while the daemon is away; without it, the daemon does. */

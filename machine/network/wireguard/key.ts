@@ -3,18 +3,14 @@
  * managers and other nodes get the public key. If the file is removed, the next start creates a new
  * key.
  */
-import {
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  type KeyObject,
-} from 'node:crypto';
+import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { join } from 'node:path';
 import { assert } from '#lib/assert';
 import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { Random } from '#lib/random';
 import { isWireguardKey } from '#proto/model/wireguard';
 
 /** The bytes before the 32 bytes of a private X25519 key in its DER form (RFC 8410). */
@@ -25,20 +21,21 @@ export class WireguardKey {
   readonly publicKey: string;
   readonly #privateKey: string;
 
-  private constructor(key: KeyObject) {
+  private constructor(bytes: Uint8Array) {
+    const der = Buffer.concat([derPrefix, bytes]);
+    const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
     this.#privateKey = halfOf(key, 'd');
     this.publicKey = halfOf(createPublicKey(key), 'x');
   }
 
-  static generate(): WireguardKey {
-    return new WireguardKey(generateKeyPairSync('x25519').privateKey);
+  /** Any 32 bytes are a key: X25519 sets the fixed bits when it uses them (RFC 7748). */
+  static generate(random: Random): WireguardKey {
+    return new WireguardKey(random.bytes(32));
   }
 
   /** Parses the text that `reveal` returns; undefined when it is not a key. */
   static parse(text: string): WireguardKey | undefined {
-    if (!isWireguardKey(text)) return undefined;
-    const der = Buffer.concat([derPrefix, Buffer.from(text, 'base64')]);
-    return new WireguardKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }));
+    return isWireguardKey(text) ? new WireguardKey(Buffer.from(text, 'base64')) : undefined;
   }
 
   /** The private key, to configure WireGuard and to save it. */
@@ -47,22 +44,25 @@ export class WireguardKey {
   }
 }
 
+export interface KeyDeps {
+  readonly disk: Disk;
+  readonly log: Logger;
+  readonly random: Random;
+}
+
 export function keyPath(dataRoot: string): string {
   return join(dataRoot, 'network', 'wireguard.key');
 }
 
 /** Loads the saved key, or creates a new one if there is none or it is damaged. */
-export async function loadKey(
-  path: string,
-  { disk, log }: { readonly disk: Disk; readonly log: Logger },
-): Promise<WireguardKey> {
+export async function loadKey(path: string, { disk, log, random }: KeyDeps): Promise<WireguardKey> {
   const text = (await disk.read(path))?.toString().trim();
   const known = text === undefined ? undefined : WireguardKey.parse(text);
   if (known !== undefined) return known;
   if (text !== undefined) {
     log.warn('the key for encrypted networks is damaged; creating a new one', { path });
   }
-  const made = WireguardKey.generate();
+  const made = WireguardKey.generate(random);
   await writeDurable(disk, path, `${made.reveal()}\n`).catch((error: unknown) => {
     log.warn('the key for encrypted networks was not saved; the next start creates another', {
       err: explain(error),

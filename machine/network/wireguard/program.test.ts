@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
@@ -30,6 +31,7 @@ class Bench {
     return new WireguardProgram(
       { link: 'wg', pidFile: this.pidFile },
       {
+        disk: systemDisk,
         run: async () => ({ code: this.isUp ? 0 : 1, stdout: '', stderr: '' }),
         startDetached: (name, args) => {
           this.started.push([name, ...args].join(' '));

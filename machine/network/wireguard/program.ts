@@ -6,8 +6,8 @@
 import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
 import { sleep } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import { removeDurable } from '#lib/disk/durable';
-import { systemDisk } from '#lib/disk/system-disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { identify, isAlive, readIdentity, writeIdentity } from '#lib/process-identity';
@@ -26,6 +26,7 @@ export interface WireguardProgramOptions {
 }
 
 export interface WireguardProgramDeps {
+  readonly disk: Disk;
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
   readonly clock: Clock;
@@ -44,7 +45,7 @@ export class WireguardProgram {
 
   isRunning(): Promise<boolean> {
     return asUnavailable(async () => {
-      const identity = await readIdentity(this.#options.pidFile);
+      const identity = await readIdentity(this.#options.pidFile, this.#deps.disk);
       return identity !== undefined && (await isAlive(identity));
     });
   }
@@ -63,7 +64,7 @@ export class WireguardProgram {
     const { link, pidFile } = this.#options;
     const pid = await this.#deps.startDetached('wireguard-go', ['-f', link]);
     const identity = await identify(pid);
-    if (identity !== undefined) await writeIdentity(pidFile, identity);
+    if (identity !== undefined) await writeIdentity(pidFile, identity, this.#deps.disk);
     const isUp = await this.#waitUntil(readyWaitMsMax, async () => {
       if (!(await this.isRunning())) return undefined;
       return (await this.#deps.run('wg', ['show', link], '')).code === 0;
@@ -78,14 +79,14 @@ export class WireguardProgram {
 
   async #stop(): Promise<void> {
     const { pidFile } = this.#options;
-    const identity = await readIdentity(pidFile);
+    const identity = await readIdentity(pidFile, this.#deps.disk);
     if (identity === undefined) return;
     for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
       if (!(await isAlive(identity))) break;
       process.kill(identity.pid, signal);
       await this.#waitUntil(stopWaitMsMax, async () => !(await isAlive(identity)));
     }
-    await removeDurable(systemDisk, pidFile);
+    await removeDurable(this.#deps.disk, pidFile);
   }
 
   /** Polls `check` until it is true. False after `waitMs`, or once `check` gives undefined. */

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { createNetworkTable, createTableNode } from '#proto/gen/shoal';
 import { NetworkExecutor } from '../executor.ts';
+import { RepairSchedule } from '../repair-schedule.ts';
 import { wireguardRules } from './desired.ts';
 import { WireguardKey } from './key.ts';
 import { wireguardNumberMax } from './numbers.ts';
@@ -14,7 +16,11 @@ import { FakeNode } from './testing/fake-node.ts';
 import { NodeWireguard } from './wireguard.ts';
 
 const link = 'shoal-wg';
-const keys = { a: WireguardKey.generate(), b: WireguardKey.generate(), c: WireguardKey.generate() };
+const keys = {
+  a: WireguardKey.generate(seededRandom(1)),
+  b: WireguardKey.generate(seededRandom(2)),
+  c: WireguardKey.generate(seededRandom(3)),
+};
 
 function tableOf(...names: readonly ('a' | 'b' | 'c')[]): NetworkTable {
   return createNetworkTable({
@@ -50,6 +56,8 @@ function bench(mode: WireguardMode = { kind: 'kernel' }, own: 'a' | 'b' = 'a') {
       pidFile: '/nowhere/wireguard.pid',
     },
     {
+      disk: new MemoryDisk().mount(),
+      repairs: new RepairSchedule({ clock, random: seededRandom(1), log: nullLogger }),
       run: node.run,
       startDetached: async () => assert.fail('the kernel needs no program'),
       executor: new NetworkExecutor(node),

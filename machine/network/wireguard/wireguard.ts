@@ -3,10 +3,10 @@
  * It exists while a table names an encrypted network for this node, and is repaired when it breaks.
  */
 import type { Clock } from '#lib/clock';
+import type { Disk } from '#lib/disk/disk';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { RunCommand, StartDetached } from '../command.ts';
 import type { NetworkExecutor } from '../executor.ts';
@@ -14,6 +14,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Operation } from '../kernel/operations.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import { ownNode } from '../overlay/desired.ts';
+import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
 import type { Desired, Device } from '../sandbox/desired.ts';
 import { observeNodeLink } from '../sandbox/observe.ts';
 import { describeVerification, Reconciler } from '../sandbox/reconciler.ts';
@@ -34,8 +35,6 @@ import { describeDevice, newPeers, observeDevice } from './state.ts';
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
 const programPeriodMs = 2_000;
-/** Without an encrypted network there is nothing to check; the first one wakes the loop. */
-const idlePeriodMs = 60_000;
 /** Public keys to remember: more than there can be peers. The oldest are forgotten first. */
 const holdersMax = 2 * wireguardNumberMax;
 /** A handshake needs one datagram, which leaves at once. Its socket is closed after this time. */
@@ -59,6 +58,8 @@ export interface WireguardOptions {
 }
 
 export interface NodeWireguardDeps {
+  readonly disk: Disk;
+  readonly repairs: RepairSchedule;
   readonly run: RunCommand;
   readonly startDetached: StartDetached;
   readonly kernel: Kernel;
@@ -76,7 +77,7 @@ export class NodeWireguard {
   readonly #deps: NodeWireguardDeps;
   readonly #program: WireguardProgram;
   readonly #reconciler: Reconciler;
-  readonly #watchLoop: ReconcileLoop;
+  #programCheck: ScheduledRepair | undefined;
   /** The desired state of the running write. */
   #writing: DesiredWireguard | undefined;
   /** Peers that need a handshake once their routes exist. */
@@ -90,7 +91,6 @@ export class NodeWireguard {
    */
   #mayRemove = false;
   #isCleared = false;
-  #isWatching = false;
 
   constructor(nodeId: string, options: WireguardOptions, deps: NodeWireguardDeps) {
     this.#nodeId = nodeId;
@@ -107,16 +107,18 @@ export class NodeWireguard {
       },
       deps,
     );
-    this.#watchLoop = new ReconcileLoop({ ...deps, round: () => this.#watchRound() });
   }
 
   /** Starts to monitor `wireguard-go`, where it is used. */
   start(): void {
-    if (this.#options.mode.kind === 'program') this.#watchLoop.start();
+    if (this.#options.mode.kind !== 'program') return;
+    // Without an encrypted network there is nothing to check; the first one wakes the check.
+    const periodMs = (): number => (this.#isUp ? programPeriodMs : Number.POSITIVE_INFINITY);
+    this.#programCheck = this.#deps.repairs.add({ run: () => this.#checkProgram(), periodMs });
   }
 
   async stop(): Promise<void> {
-    if (this.#options.mode.kind === 'program') await this.#watchLoop.stop();
+    await this.#programCheck?.remove();
     await this.#reconciler.settled();
   }
 
@@ -241,10 +243,11 @@ export class NodeWireguard {
   #written(): void {
     const desired = this.#writing;
     const peers = this.#newPeers.splice(0);
+    const wasUp = this.#isUp;
     this.#isUp = desired !== undefined;
     if (desired === undefined) return;
     this.#recordHolders(desired);
-    if (!this.#isWatching) this.#watchLoop.wake();
+    if (!wasUp) this.#programCheck?.wake();
     this.#startHandshakes(peers, desired.address);
   }
 
@@ -293,19 +296,16 @@ export class NodeWireguard {
     ]);
   }
 
-  async #watchRound(): Promise<number> {
-    if (this.#isUp && !(await this.#program.isRunning())) {
-      this.#deps.log.warn('wireguard-go has ended; starting it again');
-      this.#isUp = false;
-      this.#reconciler.doubt();
-      try {
-        await this.change();
-      } catch (error) {
-        if (!isShoalError(error)) throw error;
-        this.#deps.log.error('encrypted networks do not work', { err: explain(error) });
-      }
+  async #checkProgram(): Promise<void> {
+    if (!this.#isUp || (await this.#program.isRunning())) return;
+    this.#deps.log.warn('wireguard-go has ended; starting it again');
+    this.#isUp = false;
+    this.#reconciler.doubt();
+    try {
+      await this.change();
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      this.#deps.log.error('encrypted networks do not work', { err: explain(error) });
     }
-    this.#isWatching = this.#isUp;
-    return this.#deps.clock.now() + (this.#isWatching ? programPeriodMs : idlePeriodMs);
   }
 }

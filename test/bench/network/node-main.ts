@@ -82,6 +82,7 @@ class NodeAgent {
         run: runCommand,
         kernel: openKernel(place, { run: runCommand }),
         startDetached,
+        disk: systemDisk,
         readProcNet,
         openProbe,
         tables: {

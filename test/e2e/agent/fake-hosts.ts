@@ -185,6 +185,7 @@ export class Host {
           },
         },
         tables: this.#tables,
+        disk: systemDisk,
         openProbe: this.#openProbe,
       },
     );
