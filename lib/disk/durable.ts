@@ -3,11 +3,11 @@
  * over the target. After a crash at any moment a reader finds the old content or the new one.
  */
 import { dirname } from 'node:path';
-import { explain } from '../errors.ts';
+import { explain, hasCode, unlessMissing } from '../errors.ts';
 import { KeyedMutex } from '../keyed-mutex.ts';
 import type { Logger } from '../log.ts';
 import { type Disk, ownerOnly } from './disk.ts';
-import { ignoreMissing, withPath } from './problem.ts';
+import { withPath } from './problem.ts';
 
 function temporaryOf(path: string): string {
   return `${path}.tmp`;
@@ -45,7 +45,7 @@ export function writeDurable(
     } catch (error) {
       // On a full disk the part that was written would take the last space. A file that exists
       // already belongs to another process.
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') {
+      if (!hasCode(error, 'EEXIST')) {
         await disk.remove(temporary).catch(() => undefined);
       }
       throw withPath(error, path);
@@ -58,7 +58,7 @@ export function writeDurable(
 export function removeDurable(disk: Disk, path: string): Promise<void> {
   return inTurn(disk, path, async () => {
     for (const each of [path, temporaryOf(path)]) await disk.remove(each);
-    await disk.syncDirectory(dirname(path)).catch(ignoreMissing);
+    await unlessMissing(disk.syncDirectory(dirname(path)));
   });
 }
 

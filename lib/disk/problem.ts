@@ -35,15 +35,6 @@ export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && 'syscall' in error;
 }
 
-export function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
-}
-
-/** For `catch`: returns undefined if a file does not exist, and throws every other error again. */
-export function ignoreMissing(error: unknown): undefined {
-  if (!isMissing(error)) throw error;
-}
-
 /** Adds the path to a system error. Node.js leaves it out for calls on an open file. */
 export function withPath(error: unknown, path: string): unknown {
   if (!isSystemError(error) || error.path !== undefined) return error;

@@ -24,10 +24,10 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { ShoalError } from '../errors.ts';
+import { hasCode, ShoalError, unlessMissing } from '../errors.ts';
 import { syncFileSystem } from '../files/sync.ts';
 import { type Disk, type DiskFile, type OpenMode, ownerOnly } from './disk.ts';
-import { ignoreMissing, isMissing, withPath } from './problem.ts';
+import { withPath } from './problem.ts';
 import { removeTrees } from './remove-trees.ts';
 
 const flags: Readonly<Record<OpenMode, number>> = {
@@ -44,8 +44,7 @@ const memoryFileSystems: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
 
 /** Whether a directory cannot be removed because it is a mount point or contains one. */
 function isKeptByMount(error: unknown): boolean {
-  const { code } = error as NodeJS.ErrnoException;
-  return code === 'EBUSY' || code === 'ENOTEMPTY';
+  return hasCode(error, 'EBUSY', 'ENOTEMPTY');
 }
 
 class SystemFile implements DiskFile {
@@ -121,7 +120,7 @@ async function makeDirectory(directory: string, mode: number): Promise<void> {
     await mkdir(directory, { recursive: true, mode });
   } catch (error) {
     // The recursive form reports most failures as ENOENT, also a full or read-only disk.
-    if (!isMissing(error)) throw error;
+    if (!hasCode(error, 'ENOENT')) throw error;
     if (dirname(directory) !== directory) await makeDirectory(dirname(directory), mode);
     await mkdir(directory, { mode });
   }
@@ -135,7 +134,7 @@ async function makeDurableDirectory(
   // levels: if they exist, the process that created them may have died before its sync.
   const parents: string[] = [];
   for (let at = resolve(directory); at !== '/'; at = dirname(at)) {
-    if (parents.length >= ownLevels && (await stat(at).catch(ignoreMissing)) !== undefined) break;
+    if (parents.length >= ownLevels && (await unlessMissing(stat(at))) !== undefined) break;
     parents.push(dirname(at));
   }
   await makeDirectory(directory, mode);
@@ -162,7 +161,7 @@ export const systemDisk: Disk = {
     try {
       return new SystemFile(path, await open(path, flags[mode], ownerOnly.file));
     } catch (error) {
-      if (!isMissing(error)) throw error;
+      if (!hasCode(error, 'ENOENT')) throw error;
       throw new ShoalError('not_found', `${path} does not exist`, { cause: error });
     }
   },
@@ -170,7 +169,7 @@ export const systemDisk: Disk = {
     try {
       return await readFile(path);
     } catch (error) {
-      if (isMissing(error)) return undefined;
+      if (hasCode(error, 'ENOENT')) return undefined;
       throw withPath(error, path);
     }
   },
@@ -188,12 +187,10 @@ export const systemDisk: Disk = {
       throw withPath(error, path);
     }),
   stat: async (path) => {
-    try {
-      const { uid, gid, mode, mtimeMs } = await stat(path);
-      return { uid, gid, permissions: mode & 0o7777, modifiedMs: Math.round(mtimeMs) };
-    } catch (error) {
-      return (error as NodeJS.ErrnoException).code === 'ENOTDIR' ? undefined : ignoreMissing(error);
-    }
+    const found = await unlessMissing(stat(path), 'ENOTDIR');
+    if (found === undefined) return undefined;
+    const { uid, gid, mode, mtimeMs } = found;
+    return { uid, gid, permissions: mode & 0o7777, modifiedMs: Math.round(mtimeMs) };
   },
   setAccess: async (path, { uid, gid, permissions }) => {
     // The owner comes first, because a change of it clears the setuid and setgid bits.
@@ -213,9 +210,9 @@ export const systemDisk: Disk = {
     }
   },
   removeUntrusted: removeTrees,
-  list: async (directory) => ((await readdir(directory).catch(ignoreMissing)) ?? []).sort(),
+  list: async (directory) => ((await unlessMissing(readdir(directory))) ?? []).sort(),
   hasEntries: async (directory) => {
-    const entries = await opendir(directory).catch(ignoreMissing);
+    const entries = await unlessMissing(opendir(directory));
     return entries !== undefined && (await entries.read().finally(() => entries.close())) !== null;
   },
   isInMemory: async (directory) => memoryFileSystems.has((await statfs(directory)).type),

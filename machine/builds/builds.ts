@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
+import { systemDisk } from '#lib/disk/system-disk';
 import { explain } from '#lib/errors';
 import { syncFileSystem } from '#lib/files/sync';
 import { newId } from '#lib/ids';
@@ -23,7 +24,7 @@ import type {
   PruneRequest,
   Report,
 } from './types.ts';
-import { namesIn, Workspace, type WorkspaceRoots } from './workspace.ts';
+import { Workspace, type WorkspaceRoots } from './workspace.ts';
 
 export interface BuildsOptions extends BuildOptions {
   readonly dataRoot: string;
@@ -156,7 +157,9 @@ export class Builds {
     return this.#locked(async () => {
       if (this.#running > 0) return;
       const { disk, memory } = this.#roots;
-      const left = [...new Set([...(await namesIn(disk)), ...(await namesIn(memory))])];
+      const left = [
+        ...new Set([...(await systemDisk.list(disk)), ...(await systemDisk.list(memory))]),
+      ];
       if (left.length === 0 && !this.#wasInterrupted) return;
       const workspaces = left.map((id) => new Workspace(this.#roots, id));
       if (workspaces.some((workspace) => workspace.wasCutOff()) && this.#cache.exists()) {

@@ -3,13 +3,13 @@ import { existsSync } from 'node:fs';
 import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeTrees } from '#lib/disk/remove-trees';
+import { systemDisk } from '#lib/disk/system-disk';
 import { isShoalError } from '#lib/errors';
 import { treeBytes } from '#lib/files/tree-bytes';
 import type { Buildah, BuildahPaths } from './buildah/buildah.ts';
 import { Generations } from './buildah/generations.ts';
 import { DirectoryCopies } from './context/copies.ts';
 import type { CacheRecord, Pruned, PruneRequest } from './types.ts';
-import { namesIn } from './workspace.ts';
 
 export interface CacheDeps {
   readonly buildah: Pick<Buildah, 'images' | 'removeImage' | 'removeContainers'>;
@@ -126,7 +126,7 @@ export class BuildCache {
 
   async #temporaries(passes: (name: string) => boolean): Promise<readonly string[]> {
     const { temporary } = this.#paths;
-    return (await namesIn(temporary)).filter(passes).map((name) => join(temporary, name));
+    return (await systemDisk.list(temporary)).filter(passes).map((name) => join(temporary, name));
   }
 
   /** Copies go before the results of steps, because a transfer costs less than a step. */

@@ -1,6 +1,6 @@
 /** What one build has on the node besides the cache: two directories and a cgroup. */
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Clock, sleep } from '#lib/clock';
 import { removeTrees } from '#lib/disk/remove-trees';
@@ -18,16 +18,6 @@ export interface WorkspaceRoots {
 /** The processes of a killed build leave their cgroup a moment later. */
 const busyPauseMs = 50;
 const busyAttemptsMax = 100;
-
-/** The names in a directory; none if it does not exist. */
-export async function namesIn(directory: string): Promise<readonly string[]> {
-  try {
-    return await readdir(directory);
-  } catch (error) {
-    if (codeOf(error) === 'ENOENT') return [];
-    throw error;
-  }
-}
 
 export class Workspace {
   readonly id: string;
@@ -86,7 +76,7 @@ export class Workspace {
   async remove(clock: Clock): Promise<void> {
     const cgroup = await readFile(join(this.memory, 'cgroup'), 'utf8').catch(() => '');
     // Version 1 has a hierarchy for each controller.
-    for (const hierarchy of cgroup === '' ? [] : ['', ...(await namesIn(this.#cgroups))]) {
+    for (const hierarchy of cgroup === '' ? [] : ['', ...(await systemDisk.list(this.#cgroups))]) {
       await removeCgroup(join(this.#cgroups, hierarchy, cgroup), clock);
     }
     await removeTrees([this.disk]);

@@ -5,8 +5,7 @@
 import { lookup } from 'node:dns/promises';
 import { join, relative } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
-import { ignoreMissing } from '#lib/disk/problem';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import type { VolumeOptions } from '#proto/model/validate/volume-options';
 import type { RunCommand } from '../network/command.ts';
 import {
@@ -88,7 +87,7 @@ export class FileSystems {
    * paths below it could block while a server does not answer.
    */
   async #realRoot(): Promise<string> {
-    return (await this.#disk.realPath(this.#root).catch(ignoreMissing)) ?? this.#root;
+    return (await unlessMissing(this.#disk.realPath(this.#root))) ?? this.#root;
   }
 
   /** Mounts what the options describe, unless it is mounted or they describe nothing. */

@@ -6,8 +6,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { damagedPath, writeDurable } from '#lib/disk/durable';
-import { ignoreMissing } from '#lib/disk/problem';
-import { explain } from '#lib/errors';
+import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { printable } from '#lib/text/printable';
 import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
@@ -156,7 +155,7 @@ export class VolumeRecords {
   async write(name: string, record: VolumeRecord): Promise<void> {
     const path = join(this.#directory, name, recordFile);
     const { disk } = this.#deps;
-    if (this.#damages.has(name)) await disk.rename(path, damagedPath(path)).catch(ignoreMissing);
+    if (this.#damages.has(name)) await unlessMissing(disk.rename(path, damagedPath(path)));
     await writeDurable(disk, path, JSON.stringify(record));
     // The directory may be from a creation that was interrupted before it was durable.
     await disk.syncDirectory(this.#directory);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeTrees } from '#lib/disk/remove-trees';
-import { namesIn } from '../workspace.ts';
+import { systemDisk } from '#lib/disk/system-disk';
 
 export interface Copy {
   readonly id: string;
@@ -37,7 +37,7 @@ export class DirectoryCopies {
   /** The least recently used first. */
   async list(): Promise<readonly Copy[]> {
     const copies: Copy[] = [];
-    for (const id of await namesIn(this.#root)) {
+    for (const id of await systemDisk.list(this.#root)) {
       const path = join(this.#root, id);
       // Another build may just have removed it.
       const usedAtMs = (await stat(path).catch(() => undefined))?.mtimeMs;
