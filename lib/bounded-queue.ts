@@ -33,13 +33,4 @@ export class BoundedQueue<T> {
     }
     return item;
   }
-
-  /** Takes up to `count` items at once. */
-  takeMany(count: number): T[] {
-    const end = Math.min(this.#items.length, this.#head + count);
-    const taken = this.#items.slice(this.#head, end);
-    this.#items = this.#items.slice(end);
-    this.#head = 0;
-    return taken;
-  }
 }

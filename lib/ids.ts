@@ -8,15 +8,10 @@ export const idLength = 25;
 /** The fewest bytes that fill 25 base-36 digits (36^25 is about 2^129). */
 const entropyBytes = 17;
 const idCount = 36n ** BigInt(idLength);
-const pattern = /^[0-9a-z]{25}$/;
 
 export function newId(random: Random): string {
   let value = 0n;
   for (const byte of random.bytes(entropyBytes)) value = (value << 8n) | BigInt(byte);
   // No `slice`: V8 compares sliced strings slowly, and the store compares ids all the time.
   return (value % idCount).toString(36).padStart(idLength, '0');
-}
-
-export function isId(text: string): boolean {
-  return pattern.test(text);
 }

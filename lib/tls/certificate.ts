@@ -126,7 +126,6 @@ export interface CertificateInfo extends Validity {
   readonly publicKey: Buffer;
   /** The distinguished name in DER. */
   readonly subjectDer: Buffer;
-  readonly issuerDer: Buffer;
 }
 
 /** Reads the first certificate in the text. Throws `invalid_argument` if there is none. */
@@ -142,7 +141,6 @@ export function certificateInfo(certPem: string): CertificateInfo {
     notAfterMs: Date.parse(certificate.validTo),
     publicKey: publicKeyDer(certificate.publicKey),
     subjectDer: Buffer.from(AsnConvert.serialize(tbsCertificate.subject)),
-    issuerDer: Buffer.from(AsnConvert.serialize(tbsCertificate.issuer)),
   };
 }
 

@@ -60,7 +60,7 @@ const earlyEventsMax = 10_000;
 const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
 /** Measured: two starts per processor keep a machine busy, four are not faster. */
-const startsMaxDefault = 8;
+const startsMax = 8;
 const execsMaxDefault = 8;
 
 export interface ContainerdRuntimeOptions {
@@ -72,7 +72,6 @@ export interface ContainerdRuntimeOptions {
   readonly socketPath?: string | undefined;
   /** The program of the private containerd; `containerd` by default. */
   readonly containerdBinary?: string;
-  readonly containerdLogLevel?: string;
   /** containerd's namespace for our images and containers: `shoal` by default. */
   readonly namespace?: string;
   /** The parent cgroup of the containers: `/shoal` by default. */
@@ -80,7 +79,6 @@ export interface ContainerdRuntimeOptions {
   readonly registries?: Partial<RegistrySettings>;
   /** By default `overlayfs` if the node supports it, else `native`. */
   readonly snapshotter?: string;
-  readonly startsMax?: number;
   readonly logLimits?: LogLimits;
 }
 
@@ -244,7 +242,7 @@ function createDaemon(
       dataRoot: options.dataRoot,
       execRoot: options.execRoot,
       binary: options.containerdBinary ?? 'containerd',
-      logLevel: options.containerdLogLevel ?? 'warn',
+      logLevel: 'warn',
     },
     deps,
   );
@@ -361,7 +359,7 @@ function containersOptionsOf(
     pipeFolder: join(execRoot, 'process-pipes'),
     rootMountPoint: join(execRoot, 'container-files'),
     sharedMemoryFolder: join(execRoot, 'shared-memory'),
-    startsMax: options.startsMax ?? startsMaxDefault,
+    startsMax,
     execsMax: execsMaxDefault,
   };
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
 import {
   appendFile,
   type FileHandle,
@@ -15,6 +16,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { must } from '#lib/assert';
+import { sum } from '#lib/collections';
 import { nullLogger } from '#lib/log';
 import { instantClock } from '../runtime/testing/defaults.ts';
 import { allLogs, never } from '../runtime/testing/runtime-suite.ts';
@@ -26,7 +28,7 @@ import { lineBytesMax, pieceEnds } from './line-splitter.ts';
 import { LogCollector, type WatchFolder } from './log-collector.ts';
 import { readLog } from './log-reader.ts';
 import { createBlock, LineTimes } from './raw-copier.ts';
-import { listSegments, removeSegment, segmentBytes, segmentPath } from './segment-files.ts';
+import { listSegments, removeSegment, segmentPath } from './segment-files.ts';
 import { SegmentWriter } from './segments.ts';
 
 const limits: LogLimits = {
@@ -207,7 +209,10 @@ describe('container log', () => {
         numbers,
         Array.from({ length: 10_000 - first }, (_, i) => first + i),
       );
-      assert.ok((await segmentBytes(folder)) <= limits.segmentBytesMax * limits.segmentsMax);
+      const sizes = (await listSegments(folder)).map(
+        (number) => statSync(segmentPath(folder, number)).size,
+      );
+      assert.ok(sum(sizes) <= limits.segmentBytesMax * limits.segmentsMax);
       assert.deepEqual(await read(folder, { stdout: false }), [], 'copied once, long ago');
     }));
 

@@ -81,14 +81,3 @@ export async function removeSegment(folder: string, number: number): Promise<voi
     await rm(path, { force: true });
   }
 }
-
-/** Returns the disk usage of the log in bytes. */
-export async function segmentBytes(folder: string): Promise<number> {
-  let total = 0;
-  for (const number of await listSegments(folder)) {
-    const plain = await unlessMissing(stat(segmentPath(folder, number)));
-    const found = plain ?? (await unlessMissing(stat(compressedPath(folder, number))));
-    total += found?.size ?? 0;
-  }
-  return total;
-}

@@ -39,8 +39,6 @@ export interface AllocatorDeps {
 export interface AllocatorOptions {
   /** Address pool of the nodes' gateway networks, in CIDR notation. */
   readonly gatewayPool?: string;
-  /** Prefix length of a node's block. */
-  readonly gatewayBlockPrefix?: number;
 }
 
 export class Allocator implements Planner {
@@ -62,10 +60,7 @@ export class Allocator implements Planner {
     this.#loop = new LeaderLoop(this, deps);
     this.#gateways = new Gateways(
       {
-        pool: gatewayPoolOf(
-          options.gatewayPool ?? gatewayPool,
-          options.gatewayBlockPrefix ?? gatewayBlockPrefix,
-        ),
+        pool: gatewayPoolOf(options.gatewayPool ?? gatewayPool, gatewayBlockPrefix),
         quarantineMs: gatewayQuarantineMs,
         unknownReleasesMax: gatewayUnknownBlocks,
       },

@@ -1,8 +1,6 @@
 /** Creates the cluster object of a new swarm. */
-import type { WriteTx } from '#manager/store/types';
 import { Cluster, type ClusterSpec, type EncryptionKey, type RootCA } from '#proto/gen/swarm';
 import {
-  clusterName,
   clusterSpecWithDefaults,
   defaultAddressPools,
   defaultSubnetSize,
@@ -37,9 +35,4 @@ export function newCluster(options: NewCluster): Cluster {
     subnetSize: options.subnetSize || defaultSubnetSize,
     vxlanudpport: options.vxlanPort ?? 0,
   });
-}
-
-/** Returns the existing cluster object, or creates it. Each new leader may call this. */
-export function createCluster(tx: WriteTx, options: NewCluster): Cluster {
-  return tx.cluster.where('name', clusterName)[0] ?? tx.create('cluster', newCluster(options));
 }

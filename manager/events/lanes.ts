@@ -27,10 +27,6 @@ export function laneOf({ type, action, actor, isRecord }: StoreEvent): LaneName 
   return isJoin || isClientActor(actor) ? 'changes' : 'system';
 }
 
-export function isAudit(event: StoreEvent): boolean {
-  return auditLanes.includes(laneOf(event));
-}
-
 /** Roughly the encoded size: the texts, and an allowance for numbers and tags. */
 function bytesOf({ type, action, id, stack, actor, attributes }: StoreEvent): number {
   let bytes = 32 + type.length + action.length + id.length + stack.length + actor.length;

@@ -11,7 +11,7 @@ import {
   NodeStatus,
   Platform,
 } from '#proto/gen/swarm';
-import { firstUnmet, nodeMatches, parseConstraint, parseConstraints } from './constraint.ts';
+import { nodeMatches, parseConstraint, parseConstraints } from './constraint.ts';
 
 const node = Node.create({
   id: 'abc',
@@ -74,11 +74,10 @@ describe('constraint', () => {
     assert.ok(!matches('node.colour!=red'));
   });
 
-  it('several → all must be satisfied; the first unmet one is reported', () => {
+  it('several → all must be satisfied', () => {
     const all = parseConstraints(['node.role==manager', 'node.labels.zone==b', 'node.id==x']);
     assert.ok(!nodeMatches(all, node));
-    assert.equal(firstUnmet(all, node)?.key, 'node.labels.zone');
-    assert.equal(firstUnmet([], node), undefined);
+    assert.ok(nodeMatches([], node));
   });
 
   it('malformed → invalid_argument with the text and the reason', () => {

@@ -68,11 +68,6 @@ export function constraintMistake({ key, value }: Constraint): string | undefine
   return undefined;
 }
 
-/** The first constraint that the node does not satisfy, for explanations. */
-export function firstUnmet(constraints: readonly Constraint[], node: Node): Constraint | undefined {
-  return constraints.find((constraint) => !matches(constraint, node));
-}
-
 const nodeLabelPrefix = 'node.labels.';
 const engineLabelPrefix = 'engine.labels.';
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
-import { isId } from '#lib/ids';
 import {
   Annotations,
   ContainerSpec,
@@ -82,7 +81,7 @@ describe('control: creating a service', () => {
     const fixture = createFixture();
     const spec = serviceSpec('web');
     const service = await create(fixture, spec);
-    assert.ok(isId(service.id));
+    assert.match(service.id, /^[0-9a-z]{25}$/);
     assert.deepEqual(fixture.store.view.service.get(service.id)?.spec, spec);
     assert.equal(service.specVersion?.index, 0);
     assert.equal(service.meta?.version?.index, fixture.store.version);

@@ -28,7 +28,7 @@ import {
   TaskSpec,
 } from '#proto/gen/swarm';
 import { managerSubsystem } from '#proto/model/unlock-key';
-import { createCluster } from '../cluster-object.ts';
+import { newCluster } from '../cluster-object.ts';
 import { createControl } from '../control.ts';
 import type { ControlDeps, ControlHandlers, GroupMember } from '../types.ts';
 
@@ -79,7 +79,7 @@ export function addCluster(store: MemoryStore): Promise<Cluster> {
     caCert: Buffer.from('the certificate'),
     joinTokens: JoinTokens.create({ worker: 'worker-1', manager: 'manager-1' }),
   });
-  return store.update((tx) => createCluster(tx, { id: 'cluster-1', rootCa }));
+  return store.update((tx) => tx.create('cluster', newCluster({ id: 'cluster-1', rootCa })));
 }
 
 export function addNode(
