@@ -102,17 +102,11 @@ export interface ResourceRequest {
   readonly disks?: readonly DiskLimit[];
 }
 
-export interface ContainerRequest extends NodeAccess {
-  readonly id: string;
-  /** The name for display: `web.1.<task id>`. */
-  readonly name: string;
+/** The settings that a client of `docker run` gives, and the runtime takes, in the same form. */
+export interface ContainerSettings {
   readonly labels: Readonly<Record<string, string>>;
   /** The reference of a local image. */
   readonly image: string;
-  /** The image name that the user gave. Only for display. */
-  readonly imageText?: string;
-  /** Only stored: the caller runs the health checks, through `exec`. */
-  readonly healthcheck?: Healthcheck;
   /** Overrides the image's entrypoint; empty keeps it. */
   readonly command: readonly string[];
   /** Overrides the image's cmd; empty keeps it unless `command` is given. */
@@ -123,20 +117,14 @@ export interface ContainerRequest extends NodeAccess {
   /** `uid[:gid]` or `name[:group]`, resolved with the image's /etc/passwd and /etc/group. */
   readonly user: string;
   readonly groups: readonly string[];
-  readonly hostname: string;
   /** For the runtime and its hooks. */
   readonly annotations?: Readonly<Record<string, string>>;
-  readonly tty: boolean;
   /** The size of the terminal at first; absent for the runtime's default. */
   readonly terminalSize?: TerminalSize;
-  readonly openStdin: boolean;
   readonly readOnlyRoot: boolean;
   /** Whether to run the command under a small init, which reaps zombies. */
   readonly init: boolean;
   readonly stopSignal: string;
-  /** Only stored: the default grace period for callers that stop the container. */
-  readonly stopGraceMs?: number;
-  readonly mounts: readonly MountRequest[];
   readonly resources: ResourceRequest;
   readonly ulimits: readonly Ulimit[];
   readonly sysctls: Readonly<Record<string, string>>;
@@ -148,10 +136,26 @@ export interface ContainerRequest extends NodeAccess {
   /** `unconfined` or the name of a loaded profile; empty for the default profile. */
   readonly appArmorProfile?: string;
   readonly oomScoreAdj: number;
-  /** A network namespace that the caller created; empty for host networking. */
-  readonly netnsPath: string;
   /** Undefined for the node's default log settings. */
   readonly log?: LogSettings;
+}
+
+export interface ContainerRequest extends ContainerSettings, NodeAccess {
+  readonly id: string;
+  /** The name for display: `web.1.<task id>`. */
+  readonly name: string;
+  /** The image name that the user gave. Only for display. */
+  readonly imageText?: string;
+  /** Only stored: the caller runs the health checks, through `exec`. */
+  readonly healthcheck?: Healthcheck;
+  readonly hostname: string;
+  readonly tty: boolean;
+  readonly openStdin: boolean;
+  /** Only stored: the default grace period for callers that stop the container. */
+  readonly stopGraceMs?: number;
+  readonly mounts: readonly MountRequest[];
+  /** A network namespace that the caller created; empty for host networking. */
+  readonly netnsPath: string;
   /** The driver and the options that `log` was made from. Only for display. */
   readonly logConfig?: Driver;
   /** Whether the container can start again after its exit. It keeps its files and its log. */

@@ -4,13 +4,15 @@
  */
 
 import type { HealthConfig, Mount } from '#proto/gen/swarm';
-import type { LogSettings } from '#proto/model/logging/log-driver';
 import type { InterfaceSettings } from '../../network/bridge/types.ts';
 import type { PortRequest } from '../../network/host-ports.ts';
 import type { ContainerDns } from '../../network/resolver/resolv-conf.ts';
 import type { NodeAccess } from '../../runtime/access.ts';
-import type { TerminalSize } from '../../runtime/process.ts';
-import type { MountRequest, ResourceRequest, Ulimit } from '../../runtime/types.ts';
+import {
+  type ContainerSettings,
+  type MountRequest,
+  type ResourceRequest,
+} from '../../runtime/types.ts';
 
 export interface RestartPolicy {
   readonly name: 'no' | 'always' | 'unless-stopped' | 'on-failure';
@@ -77,25 +79,12 @@ export function needsSwarm({ networks }: Pick<NetworkSettings, 'networks'>): boo
   return networks.length > 0;
 }
 
-export interface StandaloneRequest {
+export interface StandaloneRequest extends ContainerSettings {
   /** Empty to have one generated. */
   readonly name: string;
-  readonly image: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly command: readonly string[];
-  readonly args: readonly string[];
-  readonly env: readonly string[];
-  readonly workingDirectory: string;
-  readonly user: string;
-  readonly groups: readonly string[];
   readonly hasTerminal: boolean;
-  /** Absent for the runtime's default. */
-  readonly terminalSize?: TerminalSize;
   /** Whether the main process has an input for clients that attach. */
   readonly hasInput: boolean;
-  readonly readOnlyRoot: boolean;
-  readonly init: boolean;
-  readonly stopSignal: string;
   readonly stopGraceMs: number;
   /** Undefined for the check of the image. */
   readonly healthcheck: HealthConfig | undefined;
@@ -103,25 +92,12 @@ export interface StandaloneRequest {
   /** Mounts of other containers, with targets that `mounts` does not have. */
   readonly borrowedMounts?: readonly MountRequest[];
   readonly access?: NodeAccess;
-  readonly resources: ResourceRequest;
-  readonly ulimits: readonly Ulimit[];
-  readonly sysctls: Readonly<Record<string, string>>;
-  readonly capabilityAdd: readonly string[];
-  readonly capabilityDrop: readonly string[];
-  readonly noNewPrivileges: boolean;
-  readonly seccompProfile: string;
-  /** Absent for the node's default profile. */
-  readonly appArmorProfile?: string;
-  readonly oomScoreAdj: number;
   readonly place: NetworkSettings;
   readonly restart: RestartPolicy;
   /** Remove the container and its anonymous volumes when it has ended. */
   readonly autoRemove: boolean;
   /** The size of /dev/shm; absent for the default. */
   readonly shmBytes?: number;
-  readonly annotations?: Readonly<Record<string, string>>;
-  /** Size and number of the log files; absent for the node's default. */
-  readonly log?: LogSettings;
   readonly shown?: ShownContainer;
 }
 
