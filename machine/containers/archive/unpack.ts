@@ -3,6 +3,7 @@
  * that has its name, and directories are merged. The container may change its files meanwhile, so
  * every path is found with `walk`.
  */
+
 import type { Stats } from 'node:fs';
 import {
   chmod,
@@ -19,10 +20,9 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { posix } from 'node:path';
-import type { Readable } from 'node:stream';
 import { extract, type Header as TarHeader } from 'tar-stream';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
-import { decompress } from '#lib/files/decompress';
+import { readTar } from '#lib/files/read-tar';
 import { syncFileSystem } from '#lib/files/sync';
 import {
   codeOf,
@@ -343,24 +343,14 @@ export async function unpack(
   tar.on('error', (error) => {
     damage = error;
   });
-  let source: Readable | undefined;
-  const stop = (): void => {
-    source?.destroy();
-    tar.destroy(signal.reason instanceof Error ? signal.reason : undefined);
-  };
-  signal.addEventListener('abort', stop, { once: true });
   let path = options.target;
+  const add = (entry: TarHeader, body: AsyncIterable<Uint8Array>): Promise<void> => {
+    const header = entry as Header;
+    path = nameOf(header);
+    return unpacker.add(header, body);
+  };
   try {
-    source = await decompress(archive);
-    source.on('error', (error) => tar.destroy(error));
-    source.pipe(tar);
-    for await (const entry of tar) {
-      const header = entry.header as Header;
-      path = nameOf(header);
-      // tar-stream's entries are async iterable, but their type does not say so.
-      await unpacker.add(header, entry as unknown as AsyncIterable<Uint8Array>);
-      entry.resume();
-    }
+    await readTar(archive, tar, add, signal);
     await unpacker.finish();
     await unpacker.sync(signal);
   } catch (error) {
@@ -371,8 +361,6 @@ export async function unpack(
     const message = `the archive cannot be unpacked: ${explain(damage ?? error)}`;
     throw new ShoalError('invalid_argument', message, { cause: error });
   } finally {
-    signal.removeEventListener('abort', stop);
-    source?.destroy();
     await unpacker.close();
   }
 }

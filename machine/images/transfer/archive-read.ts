@@ -2,12 +2,13 @@
  * Reads an image archive as a stream. Every file goes straight into the content store, under the
  * import's lease, because the index of the archive may come last.
  */
+
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import type { Readable } from 'node:stream';
 import { extract, type Header } from 'tar-stream';
-import { ShoalError } from '#lib/errors';
-import { compressionOf, decompress } from '#lib/files/decompress';
+import { messageOf, ShoalError } from '#lib/errors';
+import { compressionOf } from '#lib/files/decompress';
+import { readTar } from '#lib/files/read-tar';
 import { countSpentBuffer } from '#lib/memory/collector';
 import type { ArchiveFiles, Compression, StoredFile } from '../archive-plan.ts';
 import type { BlobFiles } from '../blob-files.ts';
@@ -115,12 +116,7 @@ class ArchiveCollector {
     this.#limits = limits;
   }
 
-  /** Returns whether it has consumed `body`. */
-  async add(
-    header: Header,
-    body: AsyncIterable<Uint8Array>,
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  async add(header: Header, body: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const { entriesMax, documentsBytesMax } = this.#limits;
     if (++this.#entries > entriesMax) throw new Error(`it has more than ${entriesMax} entries`);
     const path = posix.normalize(header.name);
@@ -128,7 +124,7 @@ class ArchiveCollector {
       this.links.set(path, linkTarget(header));
     }
     const size = header.size ?? 0;
-    if (header.type !== 'file' || size === 0) return false;
+    if (header.type !== 'file' || size === 0) return;
     const { content, importId } = this.#deps;
     const ref = `shoal-import-${importId}-${this.#entries}`;
     const file = await storeFile(body, size, ref, content, signal);
@@ -137,7 +133,6 @@ class ArchiveCollector {
       throw new Error(`its JSON files are larger than ${documentsBytesMax} bytes together`);
     }
     this.files.set(path, file);
-    return true;
   }
 }
 
@@ -149,30 +144,18 @@ export async function readArchive(
   limits = archiveLimits,
 ): Promise<ArchiveFiles> {
   const collector = new ArchiveCollector(deps, limits);
-  const tar = extract();
-  let source: Readable | undefined;
-  const stop = (): void => {
-    source?.destroy();
-    tar.destroy(signal.reason instanceof Error ? signal.reason : undefined);
-  };
-  signal.addEventListener('abort', stop, { once: true });
   try {
-    source = await decompress(archive);
-    source.on('error', (error) => tar.destroy(error));
-    source.pipe(tar);
-    for await (const entry of tar) {
-      // tar-stream's entries are async iterable, but their type does not say so.
-      const body = entry as unknown as AsyncIterable<Uint8Array>;
-      if (!(await collector.add(entry.header, body, signal))) entry.resume();
-    }
+    await readTar(
+      archive,
+      extract(),
+      (header, body) => collector.add(header, body, signal),
+      signal,
+    );
   } catch (cause) {
     signal.throwIfAborted();
     if (cause instanceof ShoalError) throw cause;
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new ShoalError('invalid_argument', `the image archive cannot be read: ${why}`, { cause });
-  } finally {
-    source?.destroy();
-    signal.removeEventListener('abort', stop);
   }
   return collector;
 }
