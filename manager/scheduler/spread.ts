@@ -3,8 +3,10 @@
  * the values of the next label, and so on. At each level, a task goes to the branch with the fewest
  * tasks of the service that still has a suitable node.
  */
+
 import { groupBy } from '#lib/collections';
 import type { PlacementPreference } from '#proto/gen/swarm';
+import { actualValue, isLabelKey } from '#proto/model/constraint';
 import { Candidates, type Group } from './candidates.ts';
 import type { NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';
@@ -18,26 +20,10 @@ export interface Picker {
 
 type LabelOf = (info: NodeInfo) => string;
 
-const nodeLabelPrefix = 'node.labels.';
-const engineLabelPrefix = 'engine.labels.';
-
-function labelOf(descriptor: string): LabelOf | undefined {
-  if (descriptor.toLowerCase().startsWith(nodeLabelPrefix)) {
-    const key = descriptor.slice(nodeLabelPrefix.length);
-    return ({ node }) => node.spec?.annotations?.labels[key] ?? '';
-  }
-  if (descriptor.toLowerCase().startsWith(engineLabelPrefix)) {
-    const key = descriptor.slice(engineLabelPrefix.length);
-    return ({ node }) => node.description?.engine?.labels[key] ?? '';
-  }
-  return undefined;
-}
-
 /** Leaves out preferences without a known label. */
 export function spreadLevels(preferences: readonly PlacementPreference[]): LabelOf[] {
-  return preferences
-    .map((preference) => labelOf(preference.spread?.spreadDescriptor ?? ''))
-    .filter((level) => level !== undefined);
+  const keys = preferences.map(({ spread }) => spread?.spreadDescriptor ?? '').filter(isLabelKey);
+  return keys.map((key) => (info) => actualValue(key, info.node) ?? '');
 }
 
 class Branch {

@@ -53,9 +53,7 @@ const keys = [
 /** Explains why no node, or every node, satisfies the constraint; undefined if neither is so. */
 export function constraintMistake({ key, value }: Constraint): string | undefined {
   const lowerKey = key.toLowerCase();
-  if ([nodeLabelPrefix, engineLabelPrefix].some((prefix) => lowerKey.startsWith(prefix))) {
-    return undefined;
-  }
+  if (isLabelKey(key)) return undefined;
   if (!keys.includes(lowerKey)) {
     return `nodes have no ${key}: want ${keys.join(', ')}, node.labels.NAME or engine.labels.NAME`;
   }
@@ -70,6 +68,12 @@ export function constraintMistake({ key, value }: Constraint): string | undefine
 
 const nodeLabelPrefix = 'node.labels.';
 const engineLabelPrefix = 'engine.labels.';
+
+export function isLabelKey(key: string): boolean {
+  return [nodeLabelPrefix, engineLabelPrefix].some((prefix) =>
+    key.toLowerCase().startsWith(prefix),
+  );
+}
 
 function matches({ key, equal, value }: Constraint, node: Node): boolean {
   const actual = actualValue(key, node);
