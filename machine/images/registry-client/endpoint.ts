@@ -2,8 +2,10 @@
  * Determines the API host of a registry and whether its certificate is verified. Loopback addresses
  * and registries that are configured as insecure may use plain HTTP or any certificate.
  */
-import { BlockList, isIP } from 'node:net';
+
+import { isIP } from 'node:net';
 import { ShoalError } from '#lib/errors';
+import { parseSubnet } from '#lib/ip/ip-address';
 
 export type Scheme = 'https' | 'http';
 
@@ -26,25 +28,19 @@ function hostOf(domain: string): string {
   return domain.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
 }
 
-function isLoopback(host: string): boolean {
+export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);
 }
 
 /** As in Docker's option, the entries are `host[:port]` or, for addresses, CIDR blocks. */
 function isListed(domain: string, insecureRegistries: readonly string[]): boolean {
   const host = hostOf(domain);
-  const family = isIP(host);
   return insecureRegistries.some((entry) => {
-    const slash = entry.indexOf('/');
-    if (slash < 0) return entry === domain;
-    if (family === 0) return false;
-    const [network = '', bits = ''] = entry.split('/');
-    if (isIP(network) === 0 || !/^\d+$/.test(bits)) {
-      throw new ShoalError('invalid_argument', `insecure registry ${entry} is not a CIDR block`);
-    }
-    const block = new BlockList();
-    block.addSubnet(network, Number(bits), isIP(network) === 6 ? 'ipv6' : 'ipv4');
-    return block.check(host, family === 6 ? 'ipv6' : 'ipv4');
+    if (!entry.includes('/')) return entry === domain;
+    if (isIP(host) === 0) return false;
+    const block = parseSubnet(entry);
+    if (block !== undefined) return block.contains(host);
+    throw new ShoalError('invalid_argument', `insecure registry ${entry} is not a CIDR block`);
   });
 }
 

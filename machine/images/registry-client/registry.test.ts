@@ -246,6 +246,12 @@ describe('endpoint: which registries may be insecure', () => {
       assert.deepEqual(endpoint.schemes, insecure ? ['https', 'http'] : ['https']);
     });
   }
+  it('a prefix longer than the address → an error that names the entry', () => {
+    assert.throws(() => resolveEndpoint('10.1.2.3', ['10.0.0.0/99']), {
+      code: 'invalid_argument',
+      message: 'insecure registry 10.0.0.0/99 is not a CIDR block',
+    });
+  });
   it('docker.io → registry-1.docker.io', () => {
     assert.equal(resolveEndpoint('docker.io', []).host, 'registry-1.docker.io');
   });

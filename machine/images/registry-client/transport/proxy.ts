@@ -2,8 +2,11 @@
  * Chooses the proxy for a request. Like dockerd, it follows Go's rules for HTTP_PROXY, HTTPS_PROXY
  * and NO_PROXY.
  */
-import { BlockList, isIP } from 'node:net';
+
+import { isIP } from 'node:net';
 import { ShoalError } from '#lib/errors';
+import { parseSubnet } from '#lib/ip/ip-address';
+import { isLoopback } from '../endpoint.ts';
 
 export interface ProxySettings {
   /** A URL such as `http://user:password@proxy.example:3128`; empty for no proxy. */
@@ -28,29 +31,13 @@ export function maskPassword(text: string): string {
   return text.replace(/^([a-z0-9+.-]{1,16}:\/\/)?[^/@]*@/i, '$1xxxxx:xxxxx@');
 }
 
-function isLocal(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);
-}
-
-function isInBlock(host: string, entry: string): boolean {
-  const [network = '', bits = ''] = entry.split('/');
-  const families = [isIP(network), isIP(host)];
-  if (families.includes(0) || families[0] !== families[1]) return false;
-  if (bits === '') return network === host;
-  if (!/^\d{1,3}$/.test(bits) || Number(bits) > (families[0] === 6 ? 128 : 32)) return false;
-  const family = families[0] === 6 ? 'ipv6' : 'ipv4';
-  const block = new BlockList();
-  block.addSubnet(network, Number(bits), family);
-  return block.check(host, family);
-}
-
 /** `example.com` matches the domain and its subdomains, `.example.com` only the subdomains. */
 function isExcepted(host: string, port: string, entry: string): boolean {
   const [, named = entry, wantedPort] = /^(.*[^:]):(\d+)$/.exec(entry) ?? [];
   const isAddress = isIP(entry.replace(/^\[|\]$/g, '')) !== 0;
   const name = (isAddress ? entry : named).replace(/^\[|\]$/g, '').toLowerCase();
   if (name === '' || (!isAddress && wantedPort !== undefined && wantedPort !== port)) return false;
-  if (isIP(host) !== 0) return isInBlock(host, name);
+  if (isIP(host) !== 0) return parseSubnet(name)?.contains(host) ?? false;
   const domain = name.replace(/^\*?\./, '');
   return host.endsWith(`.${domain}`) || (host === domain && domain === name);
 }
@@ -59,7 +46,7 @@ function isExcepted(host: string, port: string, entry: string): boolean {
 export function proxyFor(url: URL, proxies: ProxySettings): string {
   const proxy = url.protocol === 'https:' ? proxies.https : proxies.http;
   const host = url.hostname.replace(/^\[|\]$/g, '').toLowerCase();
-  if (proxy === '' || isLocal(host)) return '';
+  if (proxy === '' || isLoopback(host)) return '';
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   const exceptions = proxies.none.split(',').map((entry) => entry.trim());
   const isDirect = exceptions.some((entry) => entry === '*' || isExcepted(host, port, entry));
