@@ -2,6 +2,7 @@
  * Secrets and configs that managers sent for this node's tasks. They are held in memory, and on
  * disk only encrypted.
  */
+
 import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { SecretFile } from '#machine/containers/secret-files';
@@ -21,11 +22,11 @@ import {
 } from '#proto/gen/swarm';
 import type { DataSources, TemplateContext } from '#proto/model/template';
 import { expandData } from '#proto/model/template';
+import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
 import type { SavedDependencies } from './saved-dependencies.ts';
 
 const secretsDirectory = '/run/secrets';
-const templateDriver = 'golang';
 /** The next number means "unchanged" in chown(2). */
 const ownerMax = 2 ** 32 - 2;
 

@@ -59,6 +59,8 @@ const earlyEventsMax = 10_000;
 
 const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
+/** containerd's namespace for our images and containers. */
+const namespace = 'shoal';
 /** Measured: two starts per processor keep a machine busy, four are not faster. */
 const startsMax = 8;
 const execsMaxDefault = 8;
@@ -72,8 +74,6 @@ export interface ContainerdRuntimeOptions {
   readonly socketPath?: string | undefined;
   /** The program of the private containerd; `containerd` by default. */
   readonly containerdBinary?: string;
-  /** containerd's namespace for our images and containers: `shoal` by default. */
-  readonly namespace?: string;
   /** The parent cgroup of the containers: `/shoal` by default. */
   readonly cgroupParent?: string;
   readonly registries?: Partial<RegistrySettings>;
@@ -139,7 +139,6 @@ export class ContainerdRuntime implements Runtime {
     const stopping = new AbortController();
     // Every running container adds a listener, so many listeners are not a leak.
     setMaxListeners(0, stopping.signal);
-    const { namespace = 'shoal' } = options;
     const shims = new ShimExits({ ...deps, findShims: () => findShims(socketPath, namespace) });
     const beforeStart = (): Promise<void> => shims.ask();
     const daemon =
@@ -393,9 +392,9 @@ function createForwarders(
 }
 
 async function ensureNamespace(connection: Connection): Promise<void> {
-  const namespace = createNamespace({ name: connection.namespace, labels: {} });
+  const request = { namespace: createNamespace({ name: connection.namespace, labels: {} }) };
   try {
-    await connection.clients.namespaces.create({ namespace }, callOptions);
+    await connection.clients.namespaces.create(request, callOptions);
   } catch (error) {
     if (!isShoalError(error, 'already_exists')) throw error;
   }

@@ -6,6 +6,7 @@
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { settings } from '#proto/model/settings/table';
+import { hasFailed } from '#proto/model/task-state';
 import { NodeSet } from './node-set.ts';
 import { revisionOf } from './plan.ts';
 
@@ -21,11 +22,6 @@ export function isAbandoned(task: Task): boolean {
     task.desiredState > TaskState.COMPLETE &&
     task.desiredState < TaskState.REMOVE
   );
-}
-
-function hasFailed(task: Task): boolean {
-  const state = task.status?.state;
-  return state === TaskState.FAILED || state === TaskState.REJECTED;
 }
 
 /** The service's label for tasks that wait for the node with their volumes. */

@@ -19,6 +19,11 @@ export function observedState(task: Task): TaskState {
   return task.status?.state ?? TaskState.NEW;
 }
 
+export function hasFailed(task: Task): boolean {
+  const state = observedState(task);
+  return state === TaskState.FAILED || state === TaskState.REJECTED;
+}
+
 const texts: Readonly<Record<TaskState, string>> = {
   [TaskState.NEW]: 'new',
   [TaskState.PENDING]: 'pending',

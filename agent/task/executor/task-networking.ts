@@ -9,6 +9,7 @@ import type { Network, NetworkAttachment, Task } from '#proto/gen/swarm';
 import {
   macvlanDriver,
   macvlanModeOf,
+  overlayDriver,
   parentOf,
   requestedMtuOf,
   taskAliases,
@@ -18,7 +19,6 @@ import type { TemplateContext } from '#proto/model/template';
 /** Drivers of networks that belong to the node instead of the cluster. */
 const hostDriver = 'host';
 const noneDrivers = new Set(['none', 'null']);
-const overlayDriver = 'overlay';
 const clusterDrivers = new Set([overlayDriver, macvlanDriver]);
 
 export function networkingOf(task: Task): ContainerNetworking {

@@ -8,11 +8,7 @@ import type { InterfaceSettings } from '../../network/bridge/types.ts';
 import type { PortRequest } from '../../network/host-ports.ts';
 import type { ContainerDns } from '../../network/resolver/resolv-conf.ts';
 import type { NodeAccess } from '../../runtime/access.ts';
-import {
-  type ContainerSettings,
-  type MountRequest,
-  type ResourceRequest,
-} from '../../runtime/types.ts';
+import type { ContainerSettings, MountRequest, ResourceRequest } from '../../runtime/types.ts';
 
 export interface RestartPolicy {
   readonly name: 'no' | 'always' | 'unless-stopped' | 'on-failure';

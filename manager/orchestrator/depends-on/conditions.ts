@@ -5,7 +5,7 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import type { Dependency } from '#proto/model/settings/dependencies';
 import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
+import { hasFailed, observedState } from '#proto/model/task-state';
 import { groupSlots, representatives, type Slot } from '../slot.ts';
 import { isActive, isLost, type NodeLookup, specVersionOf } from '../task.ts';
 
@@ -53,11 +53,6 @@ function currentSlots({ service, tasks }: Target): Slot[] {
     (task) => isOfIteration(service, task) && task.desiredState < TaskState.REMOVE,
   );
   return [...groupSlots(current, grouping).values()];
-}
-
-function hasFailed(task: Task): boolean {
-  const state = observedState(task);
-  return state === TaskState.FAILED || state === TaskState.REJECTED;
 }
 
 /** Whether every replica has exited with code 0, with the current spec. */

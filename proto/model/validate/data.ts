@@ -5,7 +5,7 @@ import { invalid, validateLabels } from './common.ts';
 
 /** Services name them in files, not in DNS, so dots are allowed. */
 const namePattern = /^[a-zA-Z0-9](?:[-_.a-zA-Z0-9]*[a-zA-Z0-9])?$/;
-const templateDriver = 'golang';
+export const templateDriver = 'golang';
 
 export function validateSecretSpec(spec: SecretSpec | undefined): asserts spec is SecretSpec {
   if (spec === undefined) throw invalid('Name', 'the request has no spec');
