@@ -79,7 +79,8 @@ export function addCluster(store: MemoryStore): Promise<Cluster> {
     caCert: Buffer.from('the certificate'),
     joinTokens: JoinTokens.create({ worker: 'worker-1', manager: 'manager-1' }),
   });
-  return store.update((tx) => tx.create('cluster', newCluster({ id: 'cluster-1', rootCa })));
+  const cluster = newCluster({ id: 'cluster-1', rootCa });
+  return store.update((tx) => tx.cluster.get(cluster.id) ?? tx.create('cluster', cluster));
 }
 
 export function addNode(
