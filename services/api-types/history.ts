@@ -1,5 +1,5 @@
 /** The JSON of the routes `history`, `rollback` and `explain` below `/shoal/v1/services/{id}`. */
-import type { explain, history, rollback } from '../api/routes/history/history.ts';
+import type { explain, history, rollback } from '../api/routes/cluster/history.ts';
 import type { Item, Result } from './derive.ts';
 
 /** Has a `Spec` only when a single revision is requested. */

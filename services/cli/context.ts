@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
-import { sleep, systemClock } from '#lib/clock';
+import { pause, systemClock } from '#lib/clock';
 import { visibleLines } from '#lib/text/visible';
 import { localMachine, type MachineReader } from '#services/doctor/read/machine';
 import { Client } from './client.ts';
@@ -52,14 +52,6 @@ function staleOf(program: Command): ((note: string) => void) | undefined {
   };
 }
 
-async function sleepOrAbort(ms: number, signal: AbortSignal): Promise<void> {
-  try {
-    await sleep(systemClock, ms, signal);
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  }
-}
-
 /** Escapes control characters on a terminal only; files and pipes get the text unchanged. */
 export function forStream(
   text: string | Uint8Array,
@@ -89,7 +81,7 @@ export function makeContext(program: Command, env: Environment): Context {
     },
     nowMs: () => systemClock.now(),
     isTerminal: process.stderr.isTTY === true,
-    sleep: sleepOrAbort,
+    sleep: (ms, signal) => pause(systemClock, ms, signal),
     input: () => process.stdin,
     console: () => systemConsole,
     machine: localMachine,

@@ -1,7 +1,7 @@
 /** Keeps a connection to NATS, repeats the work of senders until it succeeds, and knows what fails. */
 import { once, setMaxListeners } from 'node:events';
 import { Backoff } from '#lib/backoff';
-import { type Clock, sleep } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -116,7 +116,7 @@ export class Link {
         // The stream may have been deleted.
         this.#prepared.delete(kind);
         if (!broker.closed.aborted) this.#fail(work, `stream "${kind}": ${explain(error)}`);
-        await this.#pause(backoff, signal);
+        await pause(this.#deps.clock, backoff.nextMs(), signal);
       }
     }
     this.#failures.delete(work);
@@ -151,11 +151,6 @@ export class Link {
     return this.isConnected && !signal.aborted ? this.#broker : undefined;
   }
 
-  #pause(backoff: Backoff, signal: AbortSignal): Promise<void> {
-    // An abort ends the pause and then the caller's loop.
-    return sleep(this.#deps.clock, backoff.nextMs(), signal).catch(() => undefined);
-  }
-
   async #run(): Promise<void> {
     const { clock, random, log, connect } = this.#deps;
     const backoff = new Backoff(retry, random);
@@ -173,7 +168,7 @@ export class Link {
       }
       if (this.signal.aborted) return;
       if (this.#reason !== before) log.warn('no connection to NATS', { reason: this.#reason });
-      await this.#pause(backoff, this.signal);
+      await pause(clock, backoff.nextMs(), this.signal);
     }
   }
 

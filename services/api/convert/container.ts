@@ -1,6 +1,8 @@
 /** Containers of this node as the API shows them. */
 
+import { isObject } from '#lib/objects';
 import { clockSkewMsMax } from '#lib/skew';
+import { humanDuration } from '#lib/text/human-duration';
 import { isRestarting } from '#machine/containers/standalone/next-step';
 import type {
   ContainerInfo,
@@ -11,7 +13,6 @@ import type {
 import type { ContainerSpec } from '#proto/gen/swarm';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';
-import { isObject } from './codec.ts';
 import { bindsOf, mountsJson } from './container-mounts.ts';
 import {
   type LocalNetworkIds,
@@ -23,7 +24,6 @@ import {
   portsJson,
   requestedPortsJson,
 } from './container-network.ts';
-import { humanDuration } from './human-time.ts';
 import { shortImageName } from './image.ts';
 import { accessJson } from './run/access.ts';
 import {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
+import { humanDuration } from '#lib/text/human-duration';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import {
   Cluster,
@@ -36,7 +37,6 @@ import { timestampOfMs } from '#proto/model/time';
 import { makeContainer, makeImage, makeNode, managerId } from '../testing/objects.ts';
 import { clusterInfoJson, mergeClusterSpec, swarmJson } from './cluster.ts';
 import { containerJson, statusText } from './container.ts';
-import { humanDuration } from './human-time.ts';
 import { groupImages, imageSummaryJson } from './image.ts';
 import { nodeJson, nodeSpec } from './node.ts';
 import { serviceJson } from './service.ts';

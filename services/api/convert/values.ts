@@ -2,9 +2,10 @@
  * Codecs for single values (strings, numbers, durations in nanoseconds, base64 bytes, enums) and
  * for combinations of them (lists, maps, optional values).
  */
+import { isObject } from '#lib/objects';
 import type { Duration } from '#proto/gen/google';
 import { durationOfNs, nsOfDuration } from '#proto/model/time';
-import { type Codec, invalidJson, isObject, mismatch, pathOf } from './codec.ts';
+import { type Codec, invalidJson, mismatch, pathOf } from './codec.ts';
 
 export const text: Codec<string, string> = {
   wants: 'a string',

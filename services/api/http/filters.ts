@@ -4,10 +4,10 @@
  */
 import { Budget } from '#lib/budget';
 import { ShoalError } from '#lib/errors';
+import { isObject } from '#lib/objects';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
 import { printable } from '#lib/text/printable';
-import { isObject } from '../convert/codec.ts';
 
 /** Each value of a filter is compared with each object. */
 export const filterValuesMax = 1_000;

@@ -2,6 +2,7 @@
  * Finds the route for a request. In a pattern, `{name}` matches one segment of the path and
  * `{name*}` matches several, for image names, which contain slashes. Earlier routes win.
  */
+import { groupBy } from '#lib/collections';
 import type { Role } from '#proto/model/access/roles';
 import type { Answer } from './answer.ts';
 import { HttpError } from './http-error.ts';
@@ -91,15 +92,10 @@ export class Router {
   /**
    * Keyed by the first segment of the path, so that a request is compared with only a few patterns.
    */
-  readonly #routes = new Map<string, Compiled[]>();
+  readonly #routes: ReadonlyMap<string, readonly Compiled[]>;
 
   constructor(routes: readonly Route[]) {
-    for (const route of routes) {
-      const key = firstPart(route.pattern);
-      const bucket = this.#routes.get(key) ?? [];
-      bucket.push(compile(route));
-      this.#routes.set(key, bucket);
-    }
+    this.#routes = groupBy(routes.map(compile), ({ route }) => firstPart(route.pattern));
   }
 
   /**

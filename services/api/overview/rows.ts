@@ -11,6 +11,7 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
+import { stackLabel } from '#proto/model/access/roles';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
@@ -32,8 +33,6 @@ import type {
 import { availabilityWords, nodeStateText } from '../convert/node.ts';
 import { autoscaleJson } from '../convert/scaling.ts';
 import { updateStateText } from '../convert/service.ts';
-
-const stackLabel = 'com.docker.stack.namespace';
 
 /** Whether the client may see the objects of a stack. The empty name stands for all others. */
 export type StackFilter = (stack: string) => boolean;

@@ -4,9 +4,9 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { isObject } from '#lib/objects';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { credentialsOf, decodeCredentials } from '#machine/images/registry-client/credentials';
-import { isObject } from '../convert/codec.ts';
 import type { ApiRequest } from '../http/request.ts';
 
 const headerName = 'x-registry-auth';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { isObject } from '#lib/objects';
 import { parsePlatform } from '#machine/images/registry-client/platform';
 import { requestOf } from '#machine/network/bridge/testing/fake-bridges';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
-import { isObject } from '../convert/codec.ts';
 import { Harness, type Loose } from '../testing/harness.ts';
 import { busybox, fillRuntime, makeImage } from '../testing/objects.ts';
 import { filters } from '../testing/reading.ts';

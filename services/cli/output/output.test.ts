@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
+import { humanDuration } from '#lib/text/human-duration';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { forStream } from '../context.ts';
 import { readFrames } from './frames.ts';
-import { ago, ellipsis, humanDuration, humanMemory, humanSize, shortId } from './human.ts';
+import { ago, ellipsis, humanMemory, humanSize, shortId } from './human.ts';
 import { type Column, renderList } from './list.ts';
 import { compareNatural } from './natural.ts';
 import { meshPorts } from './ports.ts';

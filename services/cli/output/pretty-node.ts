@@ -1,4 +1,5 @@
 /** `node inspect --pretty`, with docker's fields and headings. */
+import { groupBy } from '#lib/collections';
 import type { NodeJson } from '#services/api-types/cluster';
 import { capitalize, humanMemory, timeText } from './human.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
@@ -7,13 +8,10 @@ const nanosPerCpu = 1e9;
 
 /** Plugins by type: `Volume: local`. */
 function plugins({ Description }: NodeJson): string {
-  const kinds = new Map<string, string[]>();
-  for (const { Type = '', Name = '' } of Description.Engine?.Plugins ?? []) {
-    kinds.set(Type, [...(kinds.get(Type) ?? []), Name]);
-  }
+  const kinds = groupBy(Description.Engine?.Plugins ?? [], ({ Type = '' }) => Type);
   const sorted = [...kinds].sort(([a], [b]) => (a < b ? -1 : 1));
   return lines(
-    sorted.map(([kind, names]) => [kind, names.join(', ')]),
+    sorted.map(([kind, own]) => [kind, own.map(({ Name }) => Name).join(', ')]),
     ' ',
   );
 }

@@ -1,5 +1,6 @@
 /** Decides when a node removes unused images and build cache, and which images it may remove. Pure. */
 
+import { groupBy } from '#lib/collections';
 import type { DiskSpace } from '#lib/disk/space';
 import type { LocalImage } from '#machine/images/image-store';
 import type { ImageNames } from '#proto/gen/shoal';
@@ -40,11 +41,7 @@ export function excessBytes(space: DiskSpace, thresholdPercent: number): number 
  * their names and does not use. The one that has been idle longest comes first, then the oldest.
  */
 export function candidatesOf({ records, usedIds, idleMs }: NodeImages): readonly ImageNames[] {
-  const byId = new Map<string, ImageRecord[]>();
-  for (const record of records) {
-    byId.set(record.configDigest, [...(byId.get(record.configDigest) ?? []), record]);
-  }
-  return [...byId]
+  return [...groupBy(records, ({ configDigest }) => configDigest)]
     .filter(([id, own]) => !usedIds.has(id) && own.every(({ origin }) => origin === 'pull'))
     .map(([id, own]) => ({ id, own, idle: idleMs(id), createdAt: own[0]?.createdAt ?? '' }))
     .filter(({ idle }) => idle >= idleMsMin)

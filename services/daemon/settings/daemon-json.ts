@@ -1,8 +1,8 @@
 /** Converts the text of a daemon.json to the values of options, and judges its other keys. Pure. */
 import { isShoalError, type ShoalError } from '#lib/errors';
+import { isObject } from '#lib/objects';
 import { jsonProblem } from '#lib/text/json-problem';
 import { nearestWord } from '#lib/text/nearest-word';
-import { isObject } from '#services/api/convert/codec';
 import { type GivenOptions, unusable } from './option-reader.ts';
 import { isOptionName, type OptionName, options, type Values } from './options.ts';
 import { otherKeys } from './other-keys.ts';

@@ -4,8 +4,8 @@
  */
 
 import { blockAround, ipBlockCovers } from '#lib/ip/ip-block';
+import { isObject } from '#lib/objects';
 import { cdiDirectories } from '#machine/runtime/access';
-import { isObject } from '#services/api/convert/codec';
 
 export interface Verdict {
   readonly kind: 'ignored' | 'refused';

@@ -5,11 +5,12 @@
 import { isIP } from 'node:net';
 import { ShoalError } from '#lib/errors';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { isObject } from '#lib/objects';
 import { builtInDefaults } from '#machine/containers/defaults';
 import type { NetworkSettings, WantedNetwork } from '#machine/containers/standalone/types';
 import { hostGateway } from '#proto/model/network';
 import { validateLine } from '#proto/model/validate/common';
-import { invalidJson, isObject } from '../codec.ts';
+import { invalidJson } from '../codec.ts';
 import { flag, list, text } from '../values.ts';
 import { checkPredefinedEndpoint, endpointOf, hardwareOf, linksOf } from './endpoint.ts';
 import { Reader } from './reader.ts';

@@ -2,13 +2,14 @@
 
 import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
+import { isObject } from '#lib/objects';
 import { fixedClient } from '#machine/builds/fixed-client';
 import type { BuildRequest, StepLimits } from '#machine/builds/types';
 import type { NetworkSettings } from '#machine/containers/standalone/types';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { credentialsOf } from '#machine/images/registry-client/credentials';
 import { type Platform, parsePlatform } from '#machine/images/registry-client/platform';
-import { type Codec, isObject } from '../../convert/codec.ts';
+import type { Codec } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
 import { networkSettingsOf } from '../../convert/run/network-settings.ts';
 import { Reader } from '../../convert/run/reader.ts';

@@ -1,5 +1,5 @@
 /** Access to the cluster's control service, for the routes that need the cluster. */
-import { isShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -54,4 +54,13 @@ export function localView(swarm: Backend['swarm']): ReadTx | undefined {
     if (isShoalError(error, 'unavailable')) return undefined;
     throw error;
   }
+}
+
+/** Explains a call that the leader does not know. `lack` continues "a version", as "without users". */
+export function olderLeader(lack: string): (error: unknown) => never {
+  return (error) => {
+    if (!isShoalError(error, 'unimplemented')) throw error;
+    const message = `the leader runs a version ${lack}: upgrade all managers`;
+    throw new ShoalError('unimplemented', message, { cause: error });
+  };
 }

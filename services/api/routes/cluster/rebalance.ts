@@ -1,23 +1,19 @@
 /** `/shoal/v1/services/{id}/rebalance`: previews, starts and cancels moves of tasks to emptier nodes. */
 
 import { must } from '#lib/assert';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { GetRebalancePlanRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
 import { planJson, rebalanceJson } from '../../convert/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import type { RouteDeps } from '../deps.ts';
-import { callOptions } from './control.ts';
+import { callOptions, olderLeader } from './control.ts';
 import { resolveService } from './resolve.ts';
 
 const pattern = '/shoal/v1/services/{id}/rebalance';
 
-function explainOlderLeader(error: unknown): never {
-  if (!isShoalError(error, 'unimplemented')) throw error;
-  const message = 'the leader runs a version that cannot rebalance services: upgrade all managers';
-  throw new ShoalError('unimplemented', message);
-}
+const explainOlderLeader = olderLeader('that cannot rebalance services');
 
 async function preview({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();

@@ -1,7 +1,7 @@
 /** `/shoal/v1/users` and `/shoal/v1/whoami`: who may use the API over the network. */
 
 import { must } from '#lib/assert';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { type IssuedUserResponse, type User, UserSpec } from '#proto/gen/swarm';
 import { localActor } from '#proto/model/events/actor';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
@@ -10,7 +10,7 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
 import { type Body, readBody } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
-import { callOptions } from './control.ts';
+import { callOptions, olderLeader } from './control.ts';
 
 /** `Stacks` is empty for the whole swarm. An item of `Shared` is like `network:proxy`. */
 export function specJson({ name, role, stacks, shared }: UserSpec) {
@@ -113,13 +113,7 @@ async function whoami({ backend, user }: RouteDeps): Promise<Answer> {
   return json(specJson(user ?? UserSpec.create({ name, role: 'admin' })));
 }
 
-function explainOlderLeader(error: unknown): never {
-  if (!isShoalError(error, 'unimplemented')) throw error;
-  throw new ShoalError(
-    'unimplemented',
-    'the leader runs a version without users: upgrade all managers',
-  );
-}
+const explainOlderLeader = olderLeader('without users');
 
 export function userRoutes(deps: RouteDeps): readonly Route[] {
   const route = routeMaker(deps);

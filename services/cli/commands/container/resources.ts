@@ -1,6 +1,7 @@
 /** `shoal stats` and `update`: what containers of this node use, and their limits. */
 
 import type { Command } from 'commander';
+import { sum } from '#lib/collections';
 import type { ContainerStatsJson } from '#services/api-types/node';
 import type { UsageJson } from '#services/api-types/tasks';
 import { path } from '../../client.ts';
@@ -24,7 +25,6 @@ function usageOf(stats: ContainerStatsJson): UsageJson | undefined {
   const { usage = 0, limit = 0, stats: details = {} } = stats.memory_stats;
   // Files that the kernel can drop at once.
   const cached = details.total_inactive_file ?? details.inactive_file ?? 0;
-  const sum = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
   const interfaces = Object.values(stats.networks ?? {});
   const io = stats.blkio_stats.io_service_bytes_recursive ?? [];
   const ioOf = (wanted: string): number =>

@@ -1,6 +1,7 @@
 /** `shoal stack`: groups of services with the networks, secrets and configs that they use. */
 
 import type { Command } from 'commander';
+import { addCount } from '#lib/collections';
 import { stackLabel } from '#proto/model/access/roles';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { renderProject } from '#services/compose/render';
@@ -27,10 +28,7 @@ const columns: readonly Column<StackRow>[] = [
 async function list(context: Context, flags: ListOptions): Promise<void> {
   const services = await context.client().list<ServiceJson>('/services', [`label=${stackLabel}`]);
   const counts = new Map<string, number>();
-  for (const { Spec } of services) {
-    const stack = Spec.Labels?.[stackLabel] ?? '';
-    counts.set(stack, (counts.get(stack) ?? 0) + 1);
-  }
+  for (const { Spec } of services) addCount(counts, Spec.Labels?.[stackLabel] ?? '', 1);
   const rows = [...counts].sort(([a], [b]) => compareNatural(a, b));
   context.print(renderList(rows, columns, ([name]) => name, flags));
 }

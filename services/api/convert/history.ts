@@ -9,9 +9,9 @@ import {
 import { rfc3339 } from '#proto/model/time';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type FieldChangeJson, serviceChanges } from '#services/service-spec/changes';
-import { ifSet } from '../../convert/meta.ts';
-import { updateStateText } from '../../convert/service.ts';
-import { serviceSpec } from '../../convert/spec/service-spec.ts';
+import { ifSet } from './meta.ts';
+import { updateStateText } from './service.ts';
+import { serviceSpec } from './spec/service-spec.ts';
 
 const causeTexts = {
   [Cause.CREATE]: 'create',

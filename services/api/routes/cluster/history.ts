@@ -1,18 +1,18 @@
 /** `history`, `rollback` and `explain` below `/shoal/v1/services/{id}`. */
 
 import { must } from '#lib/assert';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { type Service, UpdateServiceRequest } from '#proto/gen/swarm';
 import { requireRevision } from '#proto/model/revision/history';
+import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
 import { json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { type Handler, type Route, routeMaker } from '../../http/router.ts';
-import { type Control, callOptions } from '../cluster/control.ts';
-import { resolveService } from '../cluster/resolve.ts';
-import { withRequestAuth } from '../cluster/service-spec.ts';
 import type { RouteDeps } from '../deps.ts';
 import { dryRunBackend } from '../dry-run/backend.ts';
-import { changesJson, problemJson, revisionJson, specJson } from './convert.ts';
+import { type Control, callOptions, olderLeader } from './control.ts';
+import { resolveService } from './resolve.ts';
+import { withRequestAuth } from './service-spec.ts';
 
 interface Call {
   readonly deps: RouteDeps;
@@ -27,18 +27,13 @@ function revisionNumber(text: string): number {
   throw new ShoalError('invalid_argument', `invalid revision ${JSON.stringify(text)}: ${want}`);
 }
 
-function blameOlderLeader(error: unknown): never {
-  if (!isShoalError(error, 'unimplemented')) throw error;
-  const message =
-    'the leader runs a version without history and explanations: upgrade all managers';
-  throw new ShoalError('unimplemented', message, { cause: error });
-}
+const explainOlderLeader = olderLeader('without history and explanations');
 
 /** All revisions or, if the path names one, that one with its spec. */
 export async function history({ control, request, service }: Call) {
   const { revisions } = await control
     .listServiceRevisions({ serviceId: service.id }, callOptions(request))
-    .catch(blameOlderLeader);
+    .catch(explainOlderLeader);
   const wanted = request.param('revision');
   if (wanted === '') return revisions.map((revision) => revisionJson(revision, revisions));
   const found = requireRevision(service, revisions, revisionNumber(wanted));
@@ -57,7 +52,7 @@ export async function rollback({ deps, control, request, service }: Call) {
     request.text('version') === ''
       ? service.meta?.version
       : { index: versionParam(request, 'service') };
-  const plan = await control.getRollbackSpec(query, callOptions(request)).catch(blameOlderLeader);
+  const plan = await control.getRollbackSpec(query, callOptions(request)).catch(explainOlderLeader);
   if (plan.isCurrent) return { Changes: [], Unchanged: true };
   const spec = must(plan.spec, 'a plan has a spec');
   const update = UpdateServiceRequest.create({
@@ -78,7 +73,7 @@ export async function rollback({ deps, control, request, service }: Call) {
 export async function explain({ control, request, service }: Call) {
   const { summary, problems } = await control
     .getServiceExplanation({ serviceId: service.id }, callOptions(request))
-    .catch(blameOlderLeader);
+    .catch(explainOlderLeader);
   const name = service.spec?.annotations?.name ?? '';
   return { ID: service.id, Name: name, Summary: summary, Problems: problems.map(problemJson) };
 }
