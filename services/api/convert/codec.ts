@@ -5,6 +5,7 @@
  * what it expects.
  */
 import { ShoalError } from '#lib/errors';
+import { isObject } from '#lib/objects';
 
 /** `T` is the value in the message, and `J` its JSON. */
 export interface Codec<T, J = unknown> {
@@ -40,10 +41,6 @@ export function mismatch(path: string, wants: string, value: unknown): ShoalErro
 /** An error that names the field. An empty path means the whole body. */
 export function invalidJson(path: string, why: string): ShoalError {
   return new ShoalError('invalid_argument', `invalid JSON: ${path || 'the body'}: ${why}`);
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** The values of an object by lower-case key. Nulls are left out, as if they had not been sent. */

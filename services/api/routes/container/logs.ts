@@ -1,10 +1,10 @@
 /** `/containers/{id}/logs`: the past and future output of a container. */
 
 import { ShoalError } from '#lib/errors';
+import { isObject } from '#lib/objects';
 import type { LogLine, LogQuery } from '#machine/runtime/types';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
 import type { Backend } from '../../backend.ts';
-import { isObject } from '../../convert/codec.ts';
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { Chunk } from '../../http/raw-connection.ts';
