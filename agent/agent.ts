@@ -71,6 +71,7 @@ export class Agent {
   readonly #tables: NodeTables;
   readonly #relay: Relay<typeof AgentService>;
   #parts: Parts | undefined;
+  #starting: Promise<void> | undefined;
   /** Resolves when `start` has ended, even with an error. Assignments wait for it. */
   readonly #started = deferred<void>();
   /** This node as the managers last described it. */
@@ -102,13 +103,19 @@ export class Agent {
    * Starts looking for a manager, and resumes the tasks of an earlier run. Resolves once they are
    * resumed; throws if the node's disk or kernel prevents the agent from working.
    */
-  async start(): Promise<void> {
+  start(): Promise<void> {
+    this.#starting = this.#start().finally(() => this.#started.resolve());
+    return this.#starting;
+  }
+
+  async #start(): Promise<void> {
     const { networks } = this.#deps.machine;
     const [abilities] = await Promise.all([
       networks.probe(this.#options.dataPathAddress),
       this.#tables.start(),
       this.#describer.readVolumes(),
     ]);
+    if (this.#stop.signal.aborted) return;
     this.#abilities = abilities;
     // Everything that decides which tasks can come here is known, so the node can register now.
     // Assignments wait in `onAssignments` until the rest is ready.
@@ -123,7 +130,6 @@ export class Agent {
       await this.#session.stop();
       throw error;
     }
-    this.#started.resolve();
   }
 
   /** What the machine's networks get from this agent. */
@@ -177,6 +183,8 @@ export class Agent {
   /** Stops the agent; containers keep running. */
   async stop(): Promise<void> {
     this.#stop.abort(new ShoalError('cancelled', 'the agent stops'));
+    // Otherwise a start that is under way would leave its worker and loops running.
+    await Promise.allSettled([this.#starting]);
     this.#stopWatching();
     await this.#relay.stop();
     await this.#session.stop();

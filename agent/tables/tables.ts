@@ -5,8 +5,7 @@
  */
 
 import { join } from 'node:path';
-import type { Clock } from '#lib/clock';
-import { sleep } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -82,7 +81,8 @@ export class NodeTables implements TableSource {
   #endStream = new AbortController();
   /** The last `TablesMessage.verify` that was carried out. */
   #verified = 0;
-  #saved: Tables | undefined;
+  /** Initially equal to `#tables`: a stop before the start must not save empty tables. */
+  #saved: Tables | undefined = this.#tables;
   /** Tasks to which no node sends new connections any more. */
   readonly #drained = new Set<string>();
 
@@ -111,7 +111,7 @@ export class NodeTables implements TableSource {
       return [];
     });
     this.#tables = replay(saved, since);
-    if (since.length === 0) this.#saved = this.#tables;
+    this.#saved = since.length === 0 ? this.#tables : undefined;
     this.#watching.start();
     this.#reporting.start();
     this.#saving.start();
@@ -138,11 +138,6 @@ export class NodeTables implements TableSource {
   /** Call when the result of `report` has changed. */
   reportChanged(): void {
     this.#reporting.wake();
-  }
-
-  /** Call when the result of `describe` has changed. The leader learns it from a new stream. */
-  descriptionChanged(): void {
-    this.sessionChanged();
   }
 
   /** Whether this node receives tables from the leader. */
@@ -293,14 +288,5 @@ export class NodeTables implements TableSource {
       }
     }
     return this.#deps.clock.now() + idlePeriodMs;
-  }
-}
-
-/** Returns early, without an error, when the signal aborts. */
-async function pause(clock: Clock, durationMs: number, signal: AbortSignal): Promise<void> {
-  try {
-    await sleep(clock, durationMs, signal);
-  } catch (error) {
-    if (!signal.aborted) throw error;
   }
 }
