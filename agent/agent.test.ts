@@ -1,18 +1,19 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { createHook } from 'node:async_hooks';
 import { test } from 'node:test';
-import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
-import { nullLogger } from '#lib/log';
-import { seededRandom } from '#lib/random';
 import { deferred } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import type { RunCommand } from '#machine/network/command';
-import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
-import { FakeRuntime } from '#machine/runtime/testing/fake';
-import { openBareMachine } from '#machine/testing/bare-machine';
+import { plainRequest } from '#machine/containers/standalone/testing/records';
+import type { MachineCore } from '#machine/core';
+import { ModelHost, modelPlaces } from '#machine/testing/model-host';
+import {
+  createNetworkTable,
+  createTableEndpoint,
+  createTableNode,
+  createTableService,
+  EndpointState,
+} from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -22,6 +23,10 @@ import {
   createAssignmentChange,
   createAssignmentsMessage,
   createContainerSpec,
+  createDriver,
+  createNetwork,
+  createNetworkAttachment,
+  createNetworkSpec,
   createNode,
   createTask,
   createTaskSpec,
@@ -32,18 +37,8 @@ import { Agent } from './agent.ts';
 import { noCopies } from './images/testing/no-copies.ts';
 import { add, FakeManager } from './session/testing/fake-manager.ts';
 import { FakeTables } from './tables/testing/fake-tables.ts';
-import type { AgentMachine } from './types.ts';
 
 const roundsMax = 20_000;
-/** Limit for operations on real files, which a busy machine can delay. */
-const filesMsMax = 20_000;
-
-/** A kernel that accepts every command and reports nothing. */
-const obedient: RunCommand = async (_program, args) => ({
-  code: 0,
-  stdout: args.includes('list') ? 'table ip any {\n}\n' : '',
-  stderr: '',
-});
 
 const task: Task = createTask({
   id: 'task1',
@@ -56,91 +51,105 @@ const task: Task = createTask({
   desiredState: TaskState.RUNNING,
 });
 
-const complete = createAssignmentsMessage({
-  type: AssignmentsMessageType.COMPLETE,
-  resultsIn: '1',
-  changes: [
-    createAssignmentChange({
-      assignment: createAssignment({ task }),
-      action: AssignmentChangeAssignmentAction.UPDATE,
+function assigning(assigned: Task) {
+  const assignment = createAssignment({ task: assigned });
+  const action = AssignmentChangeAssignmentAction.UPDATE;
+  const changes = [createAssignmentChange({ assignment, action })];
+  return createAssignmentsMessage({
+    type: AssignmentsMessageType.COMPLETE,
+    resultsIn: '1',
+    changes,
+  });
+}
+
+const complete = assigning(task);
+
+const overlay = createNetworkTable({
+  networkId: 'front',
+  version: 1,
+  vni: 4097,
+  mtu: 1450,
+  subnets: ['10.0.1.0/24'],
+  services: [createTableService({ serviceId: 'service1', virtualIps: ['10.0.1.200'] })],
+  nodes: [1, 2].map((number) =>
+    createTableNode({ nodeId: `node${number}`, number, address: `192.0.2.${number}` }),
+  ),
+  endpoints: [1, 2].map((number) =>
+    createTableEndpoint({
+      taskId: `task${number}`,
+      serviceId: 'service1',
+      nodeId: `node${number}`,
+      addresses: [`10.0.1.1${number}`],
+      state: EndpointState.ENDPOINT_READY,
     }),
-  ],
+  ),
 });
 
+const onOverlay: Task = {
+  ...task,
+  networks: [
+    createNetworkAttachment({
+      addresses: ['10.0.1.11/24'],
+      network: createNetwork({
+        id: 'front',
+        spec: createNetworkSpec({ annotations: createAnnotations({ name: 'front' }) }),
+        driverState: createDriver({ name: 'overlay' }),
+      }),
+    }),
+  ],
+};
+
+const port = { protocol: 'tcp', publishedPort: 8080, targetPort: 80 } as const;
+
+/** A machine in memory and its managers. */
 class Bench {
   readonly clock = new FakeClock();
-  readonly runtime = new FakeRuntime({}, { clock: this.clock });
+  readonly host = new ModelHost(this.clock);
+  readonly runtime = this.host.runtime;
+  readonly kernel = this.host.kernel;
   readonly connections: FakeManager[] = [];
+  readonly tables = new FakeTables();
   readonly saved: string[] = [];
-  readonly directory: string;
-  hostname = 'host1';
-  readonly kernel = new ModelKernel();
-  /** Programs started so far. */
-  programs = 0;
   tablesAsked = 0;
+  /** The machine of the last run. */
+  machine!: MachineCore;
 
-  constructor(directory: string) {
-    this.directory = directory;
+  constructor() {
     this.runtime.addImage('web:1');
   }
 
-  /** The machine of the last agent. */
-  machine!: AgentMachine;
-
   /** Starts another run of the daemon, and returns its agent. */
   async agent(addresses: readonly string[]): Promise<Agent> {
-    const places = {
-      dataRoot: join(this.directory, 'data'),
-      execRoot: join(this.directory, 'run'),
-      netnsDirectory: join(this.directory, 'netns'),
-      namespacePrefix: 'shoal-',
-    };
-    const runCommand: RunCommand = (...command) => {
-      this.programs++;
-      return obedient(...command);
-    };
-    const shared = {
-      disk: systemDisk,
-      clock: this.clock,
-      random: seededRandom(1),
-      log: nullLogger,
-      runCommand,
-    };
-    this.machine = await openBareMachine(places, {
-      ...shared,
-      runtime: this.runtime,
-      kernel: this.kernel,
-      startDetached: async () => {
-        this.programs++;
-        return process.pid;
-      },
-      readProcNet: async () => '',
-      readResolvConf: () => '',
-    });
+    await this.machine?.stop();
+    this.machine = await this.host.open();
+    return this.nextAgent(addresses);
+  }
+
+  /** Returns a new agent for the machine that is open. */
+  nextAgent(addresses: readonly string[]): Agent {
     return new Agent(
       {
-        ...places,
+        ...modelPlaces,
         nodeId: 'node1',
         dataPathAddress: '',
         engine: { version: '0.1.0', labels: {} },
         managers: addresses.map((address) => ({ nodeId: address, address })),
       },
       {
-        ...shared,
+        ...this.host.deps,
         machine: this.machine,
         attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
         sealing: { seal: (plain) => plain, open: (sealed) => sealed },
         connect: (address) => add(this.connections, new FakeManager(address)).client(),
         connectTables: () => {
           this.tablesAsked++;
-          return new FakeTables().client();
+          return this.tables.client();
         },
         copier: noCopies,
         connectRelay: () => assert.fail('no manager calls this agent'),
-        readKernelFile: () => '',
         tunnelAddress: () => '',
         readMachine: () => ({
-          hostname: this.hostname,
+          hostname: this.host.hostname,
           machine: 'x86_64',
           os: 'linux',
           processors: 2,
@@ -160,43 +169,55 @@ class Bench {
   }
 
   async until(what: string, isTrue: () => boolean): Promise<void> {
-    const endMs = performance.now() + filesMsMax;
-    for (let round = 0; round < roundsMax || performance.now() < endMs; round++) {
+    for (let round = 0; round < roundsMax; round++) {
       if (isTrue()) return;
       this.clock.advance(10);
       await settle();
     }
     throw new Error(`never happened: ${what}`);
   }
-}
 
-async function withBench(story: (bench: Bench) => Promise<void>): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'shoal-agent-'));
-  try {
-    await story(new Bench(directory));
-  } finally {
-    await rm(directory, { recursive: true, force: true });
+  /** Advances the clock until `work` has ended. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    let isOver = false;
+    void Promise.allSettled([work]).then(() => {
+      isOver = true;
+    });
+    await this.until('the end of the work', () => isOver);
+    return work;
   }
 }
 
-async function stop(bench: Bench, agent: Agent): Promise<void> {
-  let isStopped = false;
-  const stopped = agent.stop().then(() => {
-    isStopped = true;
-  });
-  await bench.until('stopped', () => isStopped);
-  await stopped;
+async function withBench(story: (bench: Bench) => Promise<void>): Promise<void> {
+  const bench = new Bench();
+  await story(bench);
+  await bench.finish(bench.machine.stop());
+}
+
+function stop(bench: Bench, agent: Agent): Promise<void> {
+  return bench.finish(agent.stop());
+}
+
+/** Runs a container that publishes `port`, as `docker run` does outside a swarm. */
+async function runStandalone(bench: Bench, name: string): Promise<string> {
+  const { standalone } = bench.machine;
+  const request = plainRequest({ name, image: 'web:1' });
+  const id = await standalone.create({ ...request, place: { ...request.place, ports: [port] } });
+  await bench.finish(standalone.start(id));
+  return id;
 }
 
 /** An agent that is connected to a leader and runs one task. */
-async function withTask(bench: Bench): Promise<Agent> {
+async function withTask(bench: Bench, assigned = task): Promise<Agent> {
   const agent = await bench.agent(['m1']);
   await agent.start();
   await bench.until('connected', () => bench.connections.length > 0);
   const [manager] = bench.connections;
   manager?.register('s1', { node: createNode({ id: 'node1', gatewaySubnet: '10.240.4.0/23' }) });
   await bench.until('asked for assignments', () => manager?.assignments.length === 1);
-  manager?.assignments[0]?.push(complete);
+  await bench.until('asked for tables', () => bench.tables.streams.length > 0);
+  if (assigned.networks.length > 0) bench.tables.pushTables(overlay);
+  manager?.assignments[0]?.push(assigning(assigned));
   const isRunning = () => manager?.statuses.get('task1')?.state === TaskState.RUNNING;
   await bench.until('reported as running', isRunning);
   return agent;
@@ -295,7 +316,7 @@ test('agent: the hostname changes → the leader gets it within the session', ()
     const [manager] = bench.connections;
     manager?.register();
     await bench.until('beating', () => (manager?.heartbeats ?? 0) > 0);
-    bench.hostname = 'host2';
+    bench.host.hostname = 'host2';
     await bench.until('told', () => manager?.descriptions.at(-1) === 'host2');
     assert.equal(bench.connections.length, 1);
     await stop(bench, agent);
@@ -305,16 +326,122 @@ test('agent: nothing changes for eight minutes → no program runs', () =>
   withBench(async (bench) => {
     const agent = await withTask(bench);
     const programsWithin = async (minutes: number): Promise<number> => {
-      const before = bench.programs;
+      const before = bench.host.programs;
       for (let second = 0; second < minutes * 60; second++) {
         bench.clock.advance(1_000);
-        // The agent reads the disk, which takes real time.
-        await readdir(bench.directory);
+        await settle();
       }
-      return bench.programs - before;
+      return bench.host.programs - before;
     };
     // The first round comes soon after the start.
     for (let minute = 0; minute < 5 && (await programsWithin(1)) > 0; minute++);
     assert.equal(await programsWithin(7), 0);
+    await stop(bench, agent);
+  }));
+
+test('agent: a machine in memory → a task runs on an overlay, and nothing real is used', () =>
+  withBench(async (bench) => {
+    const resources = new Set<string>();
+    const hook = createHook({ init: (_id, type) => void resources.add(type) }).enable();
+    const agent = await withTask(bench, onOverlay).finally(() => hook.disable());
+    const { network } = bench.machine.containerStatus(agent.tasks()[0]?.containerId ?? '');
+    assert.deepEqual(network?.overlays[0]?.addresses, ['10.0.1.11']);
+    const applied = bench.kernel.applied.join('\n');
+    assert.match(applied, /10\.0\.1\.12/, 'the task on the other node has a route');
+    assert.match(applied, /192\.0\.2\.2/, 'the other node has a tunnel');
+    const balanced = [...bench.kernel.namespaces.values()].flatMap((ns) =>
+      ns.backends('10.0.1.200'),
+    );
+    assert.deepEqual(balanced.sort(), ['10.0.1.11', '10.0.1.12']);
+    assert.deepEqual(bench.host.names.client(network?.address ?? '')?.networkIds, ['front']);
+    // `settle` makes the immediates. Files, sockets, processes and timers have other types.
+    for (const type of ['PROMISE', 'Immediate', 'TickObject', 'Microtask']) resources.delete(type);
+    assert.deepEqual([...resources], []);
+    await stop(bench, agent);
+  }));
+
+test('agent: stopped before its start → the saved tables stay', () =>
+  withBench(async (bench) => {
+    await stop(bench, await withTask(bench, onOverlay));
+    await stop(bench, await bench.agent([]));
+    const agent = await bench.agent([]);
+    await bench.finish(agent.start());
+    assert.deepEqual(agent.tables.tables(), [overlay]);
+    await stop(bench, agent);
+  }));
+
+test('agent: stopped at any point of its start → nothing runs afterwards', async () => {
+  for (let turns = 0, hasStarted = false; !hasStarted; turns = turns * 2 + 1) {
+    const bench = new Bench();
+    await stop(bench, await withTask(bench));
+    const agent = await bench.agent([]);
+    const starting = agent.start().then(() => {
+      hasStarted = true;
+    });
+    for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+    const wasLate: boolean = hasStarted;
+    await bench.finish(Promise.all([starting, agent.stop().then(() => bench.machine.stop())]));
+    hasStarted = wasLate;
+    // The daemon ends each start with this call, also if it is stopping.
+    await bench.finish(bench.machine.networks.leave());
+    const [container] = await bench.runtime.containers.list();
+    assert.equal(container?.state, 'running');
+    const before = bench.kernel.readCount;
+    bench.runtime.end(container.id, 3);
+    await bench.clock.advanceAsync(600_000);
+    assert.notEqual(agent.tasks()[0]?.status.state, TaskState.FAILED, `after ${turns} turns`);
+    assert.equal(bench.kernel.readCount, before, `after ${turns} turns`);
+  }
+});
+
+test('standalone container: join, leave and a failed join → its status never changes', () =>
+  withBench(async (bench) => {
+    const agent = await bench.agent([]);
+    const { networks, standalone, containerStatus } = bench.machine;
+    await networks.leave();
+    const id = await runStandalone(bench, 'web');
+    const { network } = containerStatus(id);
+    assert.deepEqual(network?.ports, [port]);
+    const seen = new Set<string>();
+    const look = (): void => void seen.add(JSON.stringify(containerStatus(id).network));
+    // Looks whenever any promise continues.
+    const hook = createHook({ after: look }).enable();
+    try {
+      await bench.finish(agent.start());
+      await bench.clock.advanceAsync(1_000);
+      await bench.finish(standalone.leave().then(() => agent.stop()));
+      await bench.finish(networks.leave());
+      await bench.clock.advanceAsync(1_000);
+      const { read } = bench.kernel;
+      bench.kernel.read = () => Promise.reject(new ShoalError('internal', 'no such luck'));
+      await assert.rejects(bench.finish(bench.nextAgent([]).start()), /no such luck/);
+      bench.kernel.read = read;
+      await networks.settle();
+    } finally {
+      hook.disable();
+    }
+    assert.deepEqual([...seen], [JSON.stringify(network)]);
+    await bench.finish(standalone.stopContainer(id, 0));
+    assert.equal(containerStatus(id).network, undefined, 'a stopped container has no ports');
+  }));
+
+test('standalone container: its stop lasts through a join → its port is free afterwards', () =>
+  withBench(async (bench) => {
+    const agent = await bench.agent([]);
+    const { networks, standalone } = bench.machine;
+    await networks.leave();
+    const id = await runStandalone(bench, 'first');
+    const gate = deferred<void>();
+    const { containers } = bench.runtime;
+    const stopNow = containers.stop.bind(containers);
+    containers.stop = (...call) => gate.promise.then(() => stopNow(...call));
+    const stopping = standalone.stopContainer(id, 60_000);
+    await bench.finish(agent.start());
+    await bench.clock.advanceAsync(1_000);
+    gate.resolve();
+    await bench.finish(stopping);
+    await bench.clock.advanceAsync(1_000);
+    const second = await runStandalone(bench, 'second');
+    assert.deepEqual(networks.status(second)?.ports, [port]);
     await stop(bench, agent);
   }));

@@ -7,12 +7,10 @@ import type { Random } from '#lib/random';
 import type { Handlers } from '#lib/rpc/types';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
-import type { ContainerFiles } from '#machine/containers/container-files';
 import type { DefaultsDeps } from '#machine/containers/defaults';
-import type { Machine } from '#machine/machine';
+import type { MachineCore } from '#machine/core';
 import type { RunCommand } from '#machine/network/command';
 import type { NetworkAttachments } from '#machine/network/table-source';
-import type { Runtime } from '#machine/runtime/types';
 import type { AgentService } from '#proto/gen/shoal';
 import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
 import type { RelayClient } from './calls/relay.ts';
@@ -22,7 +20,6 @@ import type { Sealing } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
 import type { Connect } from './session/types.ts';
 import type { TablesClient } from './tables/tables.ts';
-import type { Presence } from './task/executor/attachment-executor.ts';
 
 export interface AgentOptions {
   readonly nodeId: string;
@@ -41,12 +38,10 @@ export interface AgentOptions {
 }
 
 /** The parts of the machine that an agent uses. */
-export interface AgentMachine
-  extends Pick<Machine, 'networks' | 'volumes' | 'volumeArchives' | 'taskFiles'> {
-  readonly runtime: Runtime;
-  readonly containers: { readonly files: ContainerFiles };
-  readonly standalone: { readonly presence: Presence };
-}
+export type AgentMachine = Pick<
+  MachineCore,
+  'runtime' | 'networks' | 'volumes' | 'volumeArchives' | 'taskFiles' | 'containers' | 'standalone'
+>;
 
 export interface AgentDeps extends DefaultsDeps {
   readonly clock: Clock;

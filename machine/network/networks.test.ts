@@ -18,6 +18,7 @@ import type { RunCommand } from './command.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { linkName } from './names.ts';
 import { Networks } from './networks.ts';
+import { memoryResolver } from './resolver/testing/memory-resolver.ts';
 import { renderTable } from './sandbox/nft-table.ts';
 import { noTables, type SwarmSource } from './table-source.ts';
 
@@ -87,6 +88,8 @@ class World {
         startDetached: () => assert.fail('nothing is encrypted here'),
         readProcNet: async (name) => (name === 'protocols' ? 'SCTP 1\n' : ''),
         readResolvConf: () => '',
+        openProbe: () => assert.fail('there is no other node'),
+        placeResolver: memoryResolver(),
       },
     );
     this.networks.watch(async (state) => {

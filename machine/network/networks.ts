@@ -27,10 +27,10 @@ import {
 } from './addresses/saved-block.ts';
 import { type ContainerStatus, networkStatus } from './attachment/container-status.ts';
 import type { NetworksDeps, NetworksOptions } from './attachment/networks-deps.ts';
+import type { TaskAttachment } from './attachment/task-attachment.ts';
 import type { Bridges } from './bridge/bridges.ts';
 import { openBridges } from './bridge/open-bridges.ts';
 import { ContainerNetworks } from './container-networks.ts';
-import { openProbe } from './mesh/probe-socket.ts';
 import { hostAddress, sandboxName } from './names.ts';
 import { readUnderlayMtu } from './overlay/underlay.ts';
 import { NodeProbe } from './probe/node-probe.ts';
@@ -80,6 +80,9 @@ export class Networks {
   #running: Running | undefined;
   /** The swarm's networks after `suspend`, which `leave` removes from the kernel. */
   #suspended: ContainerNetworks | undefined;
+  /** The networks that ran before the last `suspend`. They only answer `status`. */
+  #earlier: ContainerNetworks | undefined;
+  #isClosed = false;
   #listener: (state: NetworksState) => Promise<void> = async () => undefined;
   #blockSaved: Promise<void> = Promise.resolve();
   /** Why the first container got no networks; empty if it got them. */
@@ -110,8 +113,9 @@ export class Networks {
     return networks;
   }
 
-  /** Stops all work; the networks stay in the kernel. */
+  /** Stops all work for good; the networks stay in the kernel. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     await this.suspend();
     await this.#bridges.stop();
   }
@@ -144,6 +148,7 @@ export class Networks {
     resume: (networks: ContainerNetworks) => Promise<void>,
   ): Promise<void> {
     await this.#turns.run(async () => {
+      if (this.#isClosed) throw new ShoalError('cancelled', 'this daemon is stopping');
       this.#running = await this.#start(abilities, swarm, resume);
       this.#source = swarm;
       this.#suspended = undefined;
@@ -157,6 +162,7 @@ export class Networks {
     await this.#turns.run(async () => {
       const running = this.#running;
       if (this.swarm !== undefined) this.#suspended = running?.networks;
+      this.#earlier = running?.networks ?? this.#earlier;
       this.#source = 'unknown';
       this.#running = undefined;
       this.#problem = '';
@@ -173,9 +179,12 @@ export class Networks {
   async leave(): Promise<void> {
     if (this.#source !== 'none') {
       await this.suspend();
-      await this.#suspended?.clear(new Set(this.#deps.presence()?.idsOutsideSwarm()));
-      this.#suspended = undefined;
-      this.#source = 'none';
+      await this.#turns.run(async () => {
+        if (this.#isClosed) return;
+        await this.#suspended?.clear(new Set(this.#deps.presence()?.idsOutsideSwarm()));
+        this.#suspended = undefined;
+        this.#source = 'none';
+      });
       const { namespacePrefix } = this.#options;
       try {
         // Containers may still run, and the rules of ended ones must be removed.
@@ -227,8 +236,23 @@ export class Networks {
 
   /** Undefined for a container that is not attached. */
   status(containerId: string): ContainerStatus['network'] {
-    const attachment = this.#running?.networks.find(containerId);
+    const attachment = this.#running?.networks.find(containerId) ?? this.#kept(containerId);
     return attachment && networkStatus(attachment);
+  }
+
+  /**
+   * The attachment that a container had before the source changed, until it is attached again. The
+   * kernel keeps its address and ports meanwhile.
+   */
+  #kept(containerId: string): TaskAttachment | undefined {
+    const earlier = this.#earlier?.find(containerId);
+    const presence = this.#deps.presence();
+    if (presence?.knows(containerId)) {
+      if (!presence.isUp(containerId)) return undefined;
+      // The kernel has nothing by which the new reconcilers could know such a container.
+      if (earlier?.networking.kind === 'host') return earlier;
+    }
+    return this.#running?.networks.has(containerId) === false ? undefined : earlier;
   }
 
   /** The addresses of the network `bridge`; undefined if no block is free. */
@@ -253,7 +277,9 @@ export class Networks {
       if (!isShoalError(error)) throw error;
       log.error('the address block is unusable', { err: explain(error) });
     }
-    this.#blockSaved = saveClusterBlock(this.#blockPath, block, log);
+    // One at a time, so that the newest block is the one on disk.
+    const save = (): Promise<void> => saveClusterBlock(this.#blockPath, block, this.#deps);
+    this.#blockSaved = this.#blockSaved.then(save);
   }
 
   get #blockPath(): string {
@@ -323,7 +349,7 @@ export class Networks {
         ...this.#options,
         ...probe,
         nodeId: swarm?.nodeId ?? '',
-        clusterBlock: swarm && (await loadClusterBlock(this.#blockPath, deps.log)),
+        clusterBlock: swarm && (await loadClusterBlock(this.#blockPath, deps)),
         // In a swarm, standalone containers can do without: they get addresses as tasks do.
         chooseLocalBlock: () =>
           swarm ? loadLocalBlock(dataRoot, deps, swarm.managers) : ensureLocalBlock(dataRoot, deps),
@@ -332,7 +358,7 @@ export class Networks {
         planContainer: planDns,
         encryption: { mode: probe.wireguard, key, link: wireguardLink, underlayMtuBytes, pidFile },
       },
-      { ...deps, run: deps.runCommand, openProbe },
+      { ...deps, run: deps.runCommand },
     );
     networks.onKernelChange(() => this.#bridges.checkSoon());
     try {
@@ -342,15 +368,12 @@ export class Networks {
       await networks.stop();
       throw error;
     }
-    const names = new NodeResolver(
-      {},
-      {
-        ...deps,
-        networks: networks.forResolver,
-        tasks: () => swarm?.tasks().map(({ task }) => task) ?? [],
-        containerIdOf: (taskId) => swarm?.containerIdOf(taskId) ?? '',
-      },
-    );
+    const names = new NodeResolver({
+      ...deps,
+      networks: networks.forResolver,
+      tasks: () => swarm?.tasks().map(({ task }) => task) ?? [],
+      containerIdOf: (taskId) => swarm?.containerIdOf(taskId) ?? '',
+    });
     names.start();
     const tidying = new ReconcileLoop({ ...deps, round: () => this.#tidy(networks, swarm) });
     tidying.start();

@@ -4,7 +4,7 @@
  */
 
 import { chown } from 'node:fs/promises';
-import { networkInterfaces } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import { readMachine as readResources } from '#agent/description/node-description';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
@@ -20,10 +20,12 @@ import type { Handlers } from '#lib/rpc/types';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
-import { Machine, type MachineDeps } from '#machine/machine';
+import { type Machine, type MachineDeps, openMachine } from '#machine/machine';
 import { runCommand, startDetached } from '#machine/network/command';
 import { openKernel } from '#machine/network/kernel/open';
+import { openProbe } from '#machine/network/mesh/probe-socket';
 import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
+import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
 import { stopGraceMs } from '#proto/model/spec-defaults';
@@ -82,11 +84,11 @@ export class Daemon {
     const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
     this.#deps = {
       ...deps,
-      ...{ conditions, diskWatch, runCommand, startDetached },
+      ...{ conditions, diskWatch, runCommand, startDetached, openProbe, hostname },
       kernel: openKernel({ netnsDirectory }, { run: runCommand }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
-      resolverProcess: resolverProcessOf(flags.execRoot),
+      placeResolver: resolverOnHost(resolverProcessOf(flags.execRoot)),
     };
   }
 
@@ -108,7 +110,7 @@ export class Daemon {
     } catch (error) {
       log.debug('cannot mount a tmpfs for namespaces', { reason: explain(error) });
     }
-    const machine = await Machine.open(
+    const machine = await openMachine(
       {
         ...this.#flags,
         ...{ netnsDirectory, namespacePrefix, apiSocket: sockets.forContainers },

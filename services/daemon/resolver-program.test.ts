@@ -19,7 +19,7 @@ import {
   recordDaemon,
 } from '#machine/network/resolver/process/files';
 import type { ResolverProgram } from '#machine/network/resolver/process/messages';
-import { lingerMs } from '#machine/network/resolver/process/placement';
+import { lingerMs, resolverOnHost } from '#machine/network/resolver/process/placement';
 import { openHere } from '#machine/network/resolver/sockets/open';
 import { makeTable, webTask } from '#machine/network/resolver/testing/tables';
 import { noTables } from '#machine/network/table-source';
@@ -61,26 +61,23 @@ class Node {
       return sockets;
     };
     const program = (): ResolverProgram => ({ ...this.installed.program(), ...this.program });
-    this.daemon = new NodeResolver(
-      {},
-      {
-        clock: this.clock,
-        random: seededRandom(1),
-        log: { ...nullLogger, info, warn: problem, error: problem },
-        networks: {
-          sockets: { open, namespaceId: async () => 1, onNamespaceRemoved: () => undefined },
-          attachments: () => this.attachments,
-          onChange: (listener) => {
-            this.changed = listener;
-          },
+    this.daemon = new NodeResolver({
+      clock: this.clock,
+      random: seededRandom(1),
+      log: { ...nullLogger, info, warn: problem, error: problem },
+      networks: {
+        sockets: { open, namespaceId: async () => 1, onNamespaceRemoved: () => undefined },
+        attachments: () => this.attachments,
+        onChange: (listener) => {
+          this.changed = listener;
         },
-        resolverProcess: { ...this.installed, program },
-        tasks: () => [],
-        containerIdOf: String,
-        tables: noTables,
-        readResolvConf: () => '',
       },
-    );
+      placeResolver: resolverOnHost({ ...this.installed, program }),
+      tasks: () => [],
+      containerIdOf: String,
+      tables: noTables,
+      readResolvConf: () => '',
+    });
     this.daemon.start();
   }
 

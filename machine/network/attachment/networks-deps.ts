@@ -14,7 +14,7 @@ import type { ReadProcNet } from '../listeners.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
 import type { NodeNetworkOptions } from '../network.ts';
 import type { RepairSchedule } from '../repair-schedule.ts';
-import type { ResolverProcessSettings } from '../resolver/process/placement.ts';
+import type { PlaceResolver } from '../resolver/process/placement.ts';
 import type { TableSource } from '../table-source.ts';
 import type { WireguardOptions } from '../wireguard/wireguard.ts';
 
@@ -50,12 +50,10 @@ export interface NetworksOptions {
   readonly namespacePrefix: string;
 }
 
-export interface NetworksDeps
-  extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'openProbe' | 'repairs'> {
+export interface NetworksDeps extends Omit<ContainerNetworksDeps, 'run' | 'tables' | 'repairs'> {
   readonly runCommand: RunCommand;
   readonly runtime: Runtime;
-  /** The process that resolves names while the daemon is away; without it, the daemon does. */
-  readonly resolverProcess?: ResolverProcessSettings;
+  readonly placeResolver: PlaceResolver;
   /** The standalone containers; undefined until their records are loaded. */
   presence(): Presence | undefined;
   /** The text of the machine's own resolv.conf. */

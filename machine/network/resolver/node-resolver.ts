@@ -11,8 +11,8 @@ import type { Task } from '#proto/gen/swarm';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
 import type { NetworkTablesView } from '../table-source.ts';
 import { type ClientAttachment, clientsOf, type NodeClients } from './directory/clients.ts';
-import { type PlacementDeps, ResolverPlacement } from './process/placement.ts';
-import type { ResolverOptions } from './resolver.ts';
+import type { NameServerDeps } from './directory/name-server.ts';
+import type { Placement, PlaceResolver } from './process/placement.ts';
 import type { GatewaySockets } from './sockets/gateway-sockets.ts';
 import type { ResolverCounters } from './types.ts';
 
@@ -32,7 +32,8 @@ export interface ResolverNetworks {
   onChange(listener: () => Promise<void>): void;
 }
 
-export interface NodeResolverDeps extends Omit<PlacementDeps, 'sockets' | 'wake'>, DefaultsDeps {
+export interface NodeResolverDeps extends NameServerDeps, DefaultsDeps {
+  readonly placeResolver: PlaceResolver;
   readonly networks: ResolverNetworks;
   readonly tasks: () => readonly Task[];
   readonly containerIdOf: (taskId: string) => string;
@@ -41,7 +42,7 @@ export interface NodeResolverDeps extends Omit<PlacementDeps, 'sockets' | 'wake'
 
 export class NodeResolver {
   readonly #deps: NodeResolverDeps;
-  readonly #placement: ResolverPlacement;
+  readonly #placement: Placement;
   readonly #turns = new Limiter(1);
   readonly #loop: ReconcileLoop;
   /** Undefined after a change of the containers. */
@@ -51,11 +52,11 @@ export class NodeResolver {
   #stopWatching: (() => void) | undefined;
   #hasFailed = false;
 
-  constructor(options: ResolverOptions, deps: NodeResolverDeps) {
+  constructor(deps: NodeResolverDeps) {
     this.#deps = deps;
     const { sockets } = deps.networks;
     const wake = (): void => this.#loop.wake();
-    this.#placement = new ResolverPlacement(options, { ...deps, sockets, wake });
+    this.#placement = deps.placeResolver({ ...deps, sockets, wake });
     this.#loop = new ReconcileLoop({ ...deps, round: () => this.#round() });
     deps.networks.onChange(() => this.#containersChanged());
     sockets.onNamespaceRemoved(async () => {

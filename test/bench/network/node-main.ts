@@ -18,6 +18,7 @@ import { openKernel } from '#machine/network/kernel/open';
 import { openProbe } from '#machine/network/mesh/probe-socket';
 import { type ProbeReport, probeNetwork } from '#machine/network/probe/probe';
 import { NodeResolver } from '#machine/network/resolver/node-resolver';
+import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { wireguardLink } from '#machine/network/wireguard/numbers';
 import type { TablesMessage } from '#proto/gen/shoal';
@@ -95,17 +96,15 @@ class NodeAgent {
         },
       },
     );
-    this.#names = new NodeResolver(
-      {},
-      {
-        ...deps,
-        networks: this.#networks.forResolver,
-        tasks: () => this.#tasks,
-        containerIdOf: (taskId) => this.#containers.get(taskId) ?? '',
-        readResolvConf: () => '',
-        tables,
-      },
-    );
+    this.#names = new NodeResolver({
+      placeResolver: resolverOnHost(),
+      ...deps,
+      networks: this.#networks.forResolver,
+      tasks: () => this.#tasks,
+      containerIdOf: (taskId) => this.#containers.get(taskId) ?? '',
+      readResolvConf: () => '',
+      tables,
+    });
   }
 
   async start(): Promise<void> {

@@ -12,15 +12,16 @@ import { readMachine } from '#agent/description/node-description';
 import { noCopies } from '#agent/images/testing/no-copies';
 import { add, FakeManager } from '#agent/session/testing/fake-manager';
 import { FakeTables } from '#agent/tables/testing/fake-tables';
-import type { AgentMachine } from '#agent/types';
 import { systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import { type MachineCore, openMachineCore } from '#machine/core';
 import type { RunCommand } from '#machine/network/command';
 import { runCommand, startDetached } from '#machine/network/command';
-import { openBareMachine } from '#machine/testing/bare-machine';
+import { openProbe } from '#machine/network/mesh/probe-socket';
+import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -60,7 +61,7 @@ const onHost: RunCommand = (program, args, input) =>
 
 let fixture: Fixture;
 let runtime: ContainerdRuntime;
-let machine: AgentMachine;
+let machine: MachineCore;
 let agent: Agent;
 let manager: FakeManager;
 const connections: FakeManager[] = [];
@@ -80,15 +81,22 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
     log,
     runCommand: onHost,
   };
-  machine ??= await openBareMachine(places, {
-    ...shared,
-    runtime,
-    kernel: kernelIn(host),
-    readResolvConf: () => '',
-    startDetached: (program, args) =>
-      startDetached('nsenter', [`--net=/run/netns/${host}`, program, ...args]),
-    readProcNet: async (name) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
-  });
+  machine ??= await openMachineCore(
+    { ...places, apiSocket: '' },
+    {
+      hostname: () => 'host1',
+      readKernelFile: () => '',
+      openProbe,
+      placeResolver: resolverOnHost(),
+      ...shared,
+      runtime,
+      kernel: kernelIn(host),
+      readResolvConf: () => '',
+      startDetached: (program, args) =>
+        startDetached('nsenter', [`--net=/run/netns/${host}`, program, ...args]),
+      readProcNet: async (name) => (await onHost('cat', [`/proc/net/${name}`], '')).stdout,
+    },
+  );
   return new Agent(
     {
       ...places,
@@ -204,7 +212,7 @@ before(async () => {
 after(async () => {
   if (options.skip !== false) return;
   await agent.stop();
-  await machine.networks.close();
+  await machine.stop();
   // The fixture is on a disk, so the agent has mounted a tmpfs for secrets.
   await runCommand('umount', [join(fixture.folder, 'exec', 'agent', 'secrets')], '');
   await fixture.close();

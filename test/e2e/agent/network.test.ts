@@ -13,6 +13,7 @@ import { runCommand } from '#machine/network/command';
 import { NodeNetwork } from '#machine/network/network';
 import { probeNetwork } from '#machine/network/probe/probe';
 import { NodeResolver } from '#machine/network/resolver/node-resolver';
+import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { noTables } from '#machine/network/table-source';
 import { waitFor } from '../support/wait.ts';
@@ -199,22 +200,20 @@ test(
   'network: node firewall drops all input → containers still resolve names',
   options,
   async () => {
-    const names = new NodeResolver(
-      {},
-      {
-        ...networkDeps,
-        networks: {
-          sockets: network.resolverSockets,
-          attachments: () =>
-            network.attachments().map((each) => ({ ...each, networking: { taskId: '' } })),
-          onChange: () => undefined,
-        },
-        tasks: () => [],
-        containerIdOf: (taskId) => taskId,
-        readResolvConf: () => '',
-        tables: noTables,
+    const names = new NodeResolver({
+      placeResolver: resolverOnHost(),
+      ...networkDeps,
+      networks: {
+        sockets: network.resolverSockets,
+        attachments: () =>
+          network.attachments().map((each) => ({ ...each, networking: { taskId: '' } })),
+        onChange: () => undefined,
       },
-    );
+      tasks: () => [],
+      containerIdOf: (taskId) => taskId,
+      readResolvConf: () => '',
+      tables: noTables,
+    });
     const wall =
       'table inet wall { chain input { type filter hook input priority 0; policy drop; }; }';
     await must('nsenter', [`--net=${netnsDirectory}/${host}`, 'nft', wall]);

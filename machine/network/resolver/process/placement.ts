@@ -10,7 +10,6 @@ import { gatewayAddress, resolverPort } from '../../names.ts';
 import type { DirectoryUpdate } from '../directory/directory.ts';
 import { NameServer, type NameServerDeps } from '../directory/name-server.ts';
 import { DirectoryUpdates } from '../directory/updates.ts';
-import type { ResolverOptions } from '../resolver.ts';
 import type { GatewaySockets } from '../sockets/gateway-sockets.ts';
 import { newCounters, type ResolverCounters } from '../types.ts';
 import { ResolverConnection } from './connection.ts';
@@ -33,10 +32,9 @@ export interface ResolverProcessSettings {
   program(): ResolverProgram;
 }
 
-export interface PlacementDeps extends NameServerDeps {
+interface PlacementDeps extends NameServerDeps {
   readonly sockets: Pick<GatewaySockets, 'open' | 'namespaceId'>;
-  /** Without it, the daemon always answers itself. */
-  readonly resolverProcess?: ResolverProcessSettings | undefined;
+  readonly resolverProcess: ResolverProcessSettings | undefined;
   /** Asks for a call of `sync`. */
   wake(): void;
 }
@@ -46,9 +44,20 @@ type Server = { readonly namespaceId: number; readonly updates: DirectoryUpdates
   | { readonly kind: 'process'; readonly connection: ResolverConnection; readonly build: string }
 );
 
+export type Placement = Pick<
+  ResolverPlacement,
+  'counters' | 'startInMs' | 'sync' | 'leave' | 'end'
+>;
+/** Creates the part of the resolver that has sockets and a process. */
+export type PlaceResolver = (deps: Omit<PlacementDeps, 'resolverProcess'>) => Placement;
+
+/** Places the resolver on this host. Without `resolverProcess`, the daemon always answers itself. */
+export function resolverOnHost(resolverProcess?: ResolverProcessSettings): PlaceResolver {
+  return (deps) => new ResolverPlacement({ ...deps, resolverProcess });
+}
+
 /** No two calls of its methods may run at once. */
-export class ResolverPlacement {
-  readonly #options: ResolverOptions;
+class ResolverPlacement {
   readonly #deps: PlacementDeps;
   readonly #restarts: Backoff;
   #server: Server | undefined;
@@ -67,8 +76,7 @@ export class ResolverPlacement {
   /** The build of the program when this daemon last looked. */
   #installedBuild: string | undefined;
 
-  constructor(options: ResolverOptions, deps: PlacementDeps) {
-    this.#options = options;
+  constructor(deps: PlacementDeps) {
     this.#deps = deps;
     this.#restarts = new Backoff(restarts, deps.random);
   }
@@ -209,9 +217,8 @@ export class ResolverPlacement {
   }
 
   async #listen(namespaceId: number): Promise<Server> {
-    const { address = gatewayAddress, port = resolverPort } = this.#options;
-    const { udp, tcp } = await this.#deps.sockets.open(address, port);
-    const server = new NameServer(this.#options, this.#deps);
+    const { udp, tcp } = await this.#deps.sockets.open(gatewayAddress, resolverPort);
+    const server = new NameServer({}, this.#deps);
     server.resolver.continueFrom(this.#counters);
     server.resolver.serveUdp(udp);
     server.resolver.serveTcp(tcp);

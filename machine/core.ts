@@ -1,0 +1,91 @@
+/**
+ * The part of a machine that runs containers: its networks, volumes and files. It reaches the host
+ * only through `deps`, so tests open it on a fake runtime, a model kernel and a disk in memory.
+ */
+
+import { syncFileSystem } from '#lib/files/sync';
+import type { Task } from '#proto/gen/swarm';
+import { NodeContainers } from './containers/containers.ts';
+import { type BridgeStatus, bridgesOf } from './containers/standalone/on-bridges.ts';
+import { Standalone } from './containers/standalone/standalone.ts';
+import type { StandaloneRecord } from './containers/standalone/types.ts';
+import { TaskFiles } from './containers/task-files.ts';
+import type { ContainerStatus } from './network/attachment/container-status.ts';
+import type { NetworksDeps, NetworksOptions } from './network/attachment/networks-deps.ts';
+import { Networks } from './network/networks.ts';
+import type { Runtime } from './runtime/types.ts';
+import { VolumeUnmounter } from './volumes/unmounter.ts';
+import { VolumeArchives } from './volumes/volume-archives.ts';
+import { LocalVolumes } from './volumes/volumes.ts';
+
+export interface MachineCoreOptions extends NetworksOptions {
+  /** The API's socket, which containers get when they mount Docker's. */
+  readonly apiSocket: string;
+}
+
+export interface MachineCoreDeps extends Omit<NetworksDeps, 'presence'> {
+  hostname(): string;
+  /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
+  readKernelFile(path: string): string;
+}
+
+/** What the machine knows about a container but the runtime does not. */
+export interface MachineContainerStatus extends ContainerStatus {
+  /** Set for standalone containers, which do not belong to a task. */
+  readonly standalone?: StandaloneRecord;
+  /** The bridge networks of a standalone container. */
+  readonly bridges?: readonly BridgeStatus[];
+}
+
+export interface MachineCore {
+  readonly runtime: Runtime;
+  readonly networks: Networks;
+  readonly volumes: LocalVolumes;
+  readonly volumeArchives: VolumeArchives;
+  /** All containers, those of tasks included. */
+  readonly containers: NodeContainers;
+  /** The containers of `docker run`. */
+  readonly standalone: Standalone;
+  readonly taskFiles: TaskFiles;
+  /** The tasks that run their containers here. */
+  tasks(): readonly Task[];
+  containerStatus(id: string): MachineContainerStatus;
+  /** Stops managing the machine; containers keep running. The caller closes `runtime` last. */
+  stop(): Promise<void>;
+}
+
+/** Finds the containers of an earlier run. Their networks wait for `join` or `leave`. */
+export async function openMachineCore(
+  options: MachineCoreOptions,
+  deps: MachineCoreDeps,
+): Promise<MachineCore> {
+  const { dataRoot, execRoot, apiSocket, netnsDirectory, namespacePrefix } = options;
+  const volumes = new LocalVolumes({ directory: `${dataRoot}/volumes`, apiSocket }, deps);
+  const places = { dataRoot, execRoot, netnsDirectory, namespacePrefix };
+  let loaded: Standalone | undefined;
+  const networks = await Networks.open(places, { ...deps, presence: () => loaded?.presence });
+  const all = { ...deps, volumes, networks, bridges: networks.bridges };
+  const standalone = await Standalone.open({ ...places, nodeHostname: deps.hostname }, all);
+  loaded = standalone;
+  const unmounter = VolumeUnmounter.start(all);
+  const tasks = (): readonly Task[] => networks.swarm?.tasks().map(({ task }) => task) ?? [];
+  const holdVolumes = (names: readonly string[]) => volumes.hold(names);
+  return {
+    ...{ runtime: deps.runtime, networks, volumes, standalone, tasks },
+    volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
+    containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
+    taskFiles: new TaskFiles(options, all),
+    containerStatus: (id) => {
+      const network = networks.status(id);
+      const record = standalone.find(id);
+      if (record === undefined) return { network, health: networks.swarm?.health(id) };
+      const bridges = bridgesOf(record, networks.bridges);
+      return { network, health: standalone.health(id), standalone: record, bridges };
+    },
+    stop: async () => {
+      await standalone.stop();
+      await networks.close();
+      await unmounter.stop();
+    },
+  };
+}
