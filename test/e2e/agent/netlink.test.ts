@@ -3,7 +3,10 @@
  * of the unit tests. What the programs then show, and what `read` reports, must be equal. Needs root.
  */
 import assert from 'node:assert/strict';
+import { mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
+import { tryLock } from '#lib/linux/files';
 import { killedCode, runCommand } from '#machine/network/command';
 import type { Kernel } from '#machine/network/kernel/kernel';
 import { localTable, type Route, type Rule } from '#machine/network/kernel/objects';
@@ -219,6 +222,16 @@ for (const [family, type, address] of [
         const text = await kernel.listTable(direct, table);
         assert.deepEqual(describeChange(parseTable(text), table), []);
       }
+      const inModel = model.namespace(direct);
+      const { backends: wanted = [] } = table.targets.get('svc_true')?.balancer ?? {};
+      for (const [set, { elements }] of table.maps) {
+        assert.equal(inModel.elements(set).length, elements.size);
+        for (const [key] of [...elements].filter(([, value]) => value.startsWith('goto ')))
+          assert.deepEqual(
+            inModel.backends(key),
+            wanted.map(({ address, port }) => [address, port].filter(Boolean).join(' . ')),
+          );
+      }
       old = table;
     }
   });
@@ -292,5 +305,21 @@ test(
       realKernel.apply(direct, [deleteLink('v-6')]),
     ]);
     assert.doesNotMatch(await show(direct), /v-6@/);
+  },
+);
+
+test(
+  'kernel: another program mounts the directory of namespaces → unavailable',
+  options,
+  async (t) => {
+    const directory = await mkdtemp(`${tmpdir()}/shoal-netns-`);
+    t.after(() => rm(directory, { recursive: true }));
+    const lock = await open(directory);
+    t.after(() => lock.close());
+    assert.ok(tryLock(lock.fd));
+    const kernel = openKernel({ netnsDirectory: directory }, { run: runCommand });
+    await assert.rejects(kernel.apply(undefined, [{ kind: 'add-namespace', name: 'a' }]), {
+      code: 'unavailable',
+    });
   },
 );
