@@ -94,7 +94,7 @@ export class NodeNetwork {
       onChange: () => this.#blocksChanged(),
     });
     const sandbox = sandboxName(options.namespacePrefix);
-    this.resolverSockets = new GatewaySockets(options.netnsDirectory, sandbox, deps.kernel);
+    this.resolverSockets = new GatewaySockets(sandbox, deps.kernel);
     this.#gateway = new Gateway(options, {
       ...deps,
       desired: () => this.#desired(),
