@@ -32,8 +32,7 @@ export interface ChannelOptions {
 /** containerd's limit, too. Larger than the limit of requests, because of responses with lists. */
 const messageBytesMaxDefault = 16 * 1024 * 1024;
 /** A dead peer is detected after at most the sum, which is less than a node's grace period. */
-const keepalivePeriodMs = 2_000;
-const keepaliveTimeoutMsDefault = 3_000;
+export const clientKeepalive = { periodMs: 2_000, timeoutMs: 3_000 } as const;
 /**
  * The first retry is fast, for a restarting daemon; later ones still notice a healed network soon.
  */
@@ -122,9 +121,9 @@ export class Channel {
       'grpc.max_reconnect_backoff_ms': reconnectMaxMs,
       ...(keepalive
         ? {
-            'grpc.keepalive_time_ms': keepalivePeriodMs,
+            'grpc.keepalive_time_ms': clientKeepalive.periodMs,
             'grpc.keepalive_timeout_ms':
-              this.#options.keepaliveTimeoutMs ?? keepaliveTimeoutMsDefault,
+              this.#options.keepaliveTimeoutMs ?? clientKeepalive.timeoutMs,
           }
         : {}),
       ...(this.#options.windowBytes === undefined

@@ -36,8 +36,7 @@ export interface RpcServerDeps {
 const messageBytesMaxDefault = 4 * 1024 * 1024;
 const streamsMaxDefault = 1_000;
 /** A client that vanished is detected after the sum of these two. */
-const keepalivePeriodMs = 10_000;
-const keepaliveTimeoutMs = 5_000;
+export const serverKeepalive = { periodMs: 10_000, timeoutMs: 5_000 } as const;
 
 export class RpcServer {
   readonly #deps: RpcServerDeps;
@@ -55,8 +54,8 @@ export class RpcServer {
     this.#server = new grpc.Server({
       'grpc.max_receive_message_length': options.messageBytesMax ?? messageBytesMaxDefault,
       'grpc.max_concurrent_streams': options.streamsMax ?? streamsMaxDefault,
-      'grpc.keepalive_time_ms': keepalivePeriodMs,
-      'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
+      'grpc.keepalive_time_ms': serverKeepalive.periodMs,
+      'grpc.keepalive_timeout_ms': serverKeepalive.timeoutMs,
       'grpc.enable_channelz': 0,
     });
   }

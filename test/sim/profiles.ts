@@ -1,4 +1,7 @@
 /** The simulation profiles by name, and the events that many seeds of each must have seen. */
+import { loadFeatures } from './cluster/load-features.ts';
+import { runCluster } from './cluster/run.ts';
+import { shrink } from './cluster/shrink.ts';
 import { runCore } from './core-run.ts';
 import { raftProfile } from './profiles/raft.ts';
 import { storeProfile } from './profiles/store.ts';
@@ -6,6 +9,8 @@ import { type RunOptions, type RunResult, runSeed } from './run.ts';
 
 export interface SimulationProfile {
   run(seed: number, options?: RunOptions): Promise<RunResult>;
+  /** Returns a run with fewer steps that fails in the same way. */
+  readonly shrink?: (failed: RunResult, options: RunOptions) => Promise<RunResult>;
   /**
    * Events that must occur in a batch of 100 seeds or more; otherwise the batch did not test them.
    */
@@ -29,6 +34,7 @@ const groupMustSee = [
   'writes unknown',
 ] as const;
 
+/** The profiles of consensus and store. */
 export const profiles: Readonly<Record<string, SimulationProfile>> = {
   raft: {
     run: (seed, options) => runSeed(seed, raftProfile(), options),
@@ -53,3 +59,15 @@ export const profiles: Readonly<Record<string, SimulationProfile>> = {
     ],
   },
 };
+
+/** All profiles. */
+export async function loadProfiles(): Promise<Readonly<Record<string, SimulationProfile>>> {
+  const features = await loadFeatures();
+  const cluster: SimulationProfile = {
+    run: (seed, options) => runCluster(seed, features, options),
+    shrink: (failed, options) =>
+      shrink(failed, (steps) => runCluster(failed.seed, features, { ...options, steps })),
+    mustBeSeen: [...features.values()].flatMap(({ mustBeSeen }) => mustBeSeen),
+  };
+  return { ...profiles, cluster };
+}

@@ -7,7 +7,7 @@ import { Nemesis, revive } from './group/nemesis.ts';
 import { Operator } from './group/operator.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import type { Clients, Profile } from './group/replica.ts';
-import { pick, World } from './world/world.ts';
+import { pick, type RunResult, World } from './world/world.ts';
 
 const machineNames = ['m1', 'm2', 'm3', 'm4', 'm5', 'm6', 'm7'];
 const firstSizes = [1, 2, 3, 3, 3, 5, 7];
@@ -22,20 +22,14 @@ const convergenceMsMax = 60_000;
 /** Between two attempts of the last write. */
 const retryMs = 100;
 
-export interface RunResult {
-  readonly seed: number;
-  readonly violation: string | undefined;
-  readonly hash: string;
-  readonly simulatedMs: number;
-  readonly eventCount: number;
-  readonly seen: ReadonlyMap<string, number>;
-  /** The last lines of the trace. */
-  readonly trace: readonly string[];
-}
+export type { RunResult };
 
 export interface RunOptions {
   readonly onLine?: (line: string) => void;
-  /** Kinds of faults to leave out. */
+  /** For a cluster: the number of its nodes, and the only steps of its plan that are taken. */
+  readonly nodes?: number | undefined;
+  readonly steps?: readonly number[] | undefined;
+  /** Kinds of faults to leave out; for a cluster also operations and whole features. */
   readonly without?: readonly string[];
   /** The longest time with faults; by default long enough for members to fall behind a snapshot. */
   readonly faultsMsMax?: number;
@@ -162,22 +156,5 @@ export async function runSeed(
 ): Promise<RunResult> {
   const world = new World(seed);
   world.trace.onLine = options.onLine;
-  const onRejection = (reason: unknown): void => {
-    world.fail(`unhandled: ${reason instanceof Error ? reason.stack : String(reason)}`);
-  };
-  process.on('unhandledRejection', onRejection);
-  try {
-    await new Run(world, profile, options).run();
-  } finally {
-    process.off('unhandledRejection', onRejection);
-  }
-  return {
-    seed,
-    violation: world.violation?.message,
-    hash: world.trace.hash,
-    simulatedMs: world.nowMs,
-    eventCount: world.scheduler.eventCount,
-    seen: world.seen,
-    trace: world.trace.last,
-  };
+  return world.judge(() => new Run(world, profile, options).run());
 }

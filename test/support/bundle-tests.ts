@@ -23,13 +23,8 @@ const locations: Plugin = {
   },
 };
 
-/** `folder` lies below `root`, so that the bundle finds the npm packages. */
-export async function bundleTests(
-  root: string,
-  files: readonly string[],
-  folder: string,
-): Promise<void> {
-  const options = {
+function optionsOf(root: string): BuildOptions {
+  return {
     absWorkingDir: root,
     bundle: true,
     platform: 'node',
@@ -38,7 +33,25 @@ export async function bundleTests(
     packages: 'external',
     conditions: ['source'],
     logLevel: 'warning',
-  } satisfies BuildOptions;
+  };
+}
+
+const withSources = { sourcemap: 'linked', sourcesContent: false } as const;
+
+/** `outfile` lies below `root`, so that the bundle finds the npm packages. */
+export async function bundleProgram(root: string, entry: string, outfile: string): Promise<void> {
+  const options = { ...optionsOf(root), ...withSources, plugins: [locations] };
+  await build({ ...options, entryPoints: [entry], outfile });
+  await stop();
+}
+
+/** `folder` lies below `root`, so that the bundle finds the npm packages. */
+export async function bundleTests(
+  root: string,
+  files: readonly string[],
+  folder: string,
+): Promise<void> {
+  const options = optionsOf(root);
   await build({
     ...options,
     outdir: folder,
@@ -51,8 +64,7 @@ export async function bundleTests(
     ...options,
     stdin: { contents: files.map((file) => `import './${file}';`).join('\n'), resolveDir: root },
     outfile: join(folder, bundled.tests),
-    sourcemap: 'linked',
-    sourcesContent: false,
+    ...withSources,
     plugins: [locations],
   });
   // The compiler would keep its memory until the tests end.

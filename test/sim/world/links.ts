@@ -15,6 +15,8 @@ export class Links {
   readonly #cut = new Set<string>();
   /** Additional delay by direction. */
   readonly #clogged = new Map<string, number>();
+  /** Addresses of machines without power. */
+  readonly dark = new Set<string>();
   /** Multiplies all delays. */
   slowness = 1;
 
@@ -25,6 +27,11 @@ export class Links {
   /** Blocks messages from `from` to `to`; the sender does not notice. */
   cut(from: string, to: string): void {
     this.#cut.add(`${from} ${to}`);
+  }
+
+  /** Opens one direction again. */
+  mend(from: string, to: string): void {
+    this.#cut.delete(`${from} ${to}`);
   }
 
   /** Opens both directions again; messages that were held up arrive. */
@@ -44,7 +51,8 @@ export class Links {
   }
 
   isCut(from: string, to: string): boolean {
-    return this.#cut.has(`${from} ${to}`);
+    if (this.dark.has(from) || this.dark.has(to)) return true;
+    return this.#cut.size > 0 && this.#cut.has(`${from} ${to}`);
   }
 
   get isCalm(): boolean {
@@ -56,6 +64,7 @@ export class Links {
     const { least, most } = calmMs;
     const plain = least + this.#random.fraction() * (most - least);
     const late = this.#random.integer(lateOneIn) === 0 ? this.#random.fraction() * lateMsMax : 0;
-    return (plain + late) * this.slowness + (this.#clogged.get(`${from} ${to}`) ?? 0);
+    const clogMs = this.#clogged.size === 0 ? 0 : (this.#clogged.get(`${from} ${to}`) ?? 0);
+    return (plain + late) * this.slowness + clogMs;
   }
 }

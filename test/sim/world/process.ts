@@ -10,11 +10,11 @@ import type { Scheduled, Scheduler } from './scheduler.ts';
 /** The longest turn of an event loop. */
 const turnMsMax = 0.2;
 /** The wall clock at the start of a run. */
-const epochMs = Date.UTC(2026, 0, 1);
+export const epochMs = Date.UTC(2026, 0, 1);
 
 export interface ClockError {
-  /** Added to the right time. */
-  readonly offsetMs: number;
+  /** Added to the right time. It changes when the clock is set. */
+  offsetMs: number;
   /** Speed of the clock; 1 is right. */
   readonly rate: number;
 }
@@ -39,10 +39,10 @@ export class SimProcess {
     this.#scheduler = scheduler;
     this.#random = random;
     this.#clockError = clockError;
-    const { offsetMs, rate } = clockError;
+    const { rate } = clockError;
     const elapsed = (): number => scheduler.nowMs * rate;
     this.clock = {
-      now: () => Math.floor(epochMs + offsetMs + elapsed()),
+      now: () => Math.floor(epochMs + clockError.offsetMs + elapsed()),
       monotonic: elapsed,
       schedule: (delayMs, callback) => this.#timer(delayMs, callback),
     };

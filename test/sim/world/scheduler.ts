@@ -2,7 +2,13 @@
  * The event queue that drives a simulated world in virtual time. All promises settle between two
  * events, so a run depends only on its seed.
  */
-import { settle } from '#lib/testing/fake-clock';
+import { setImmediate } from 'node:timers';
+
+/** Work that needs more turns of the event loop without any time passing will never end. */
+const turnsMax = 20_000;
+
+/** Resolves when all promises have settled that need no event. */
+const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 interface Item {
   readonly at: number;
@@ -67,6 +73,7 @@ class Heap {
 
 export class Scheduler {
   readonly #heap = new Heap();
+  #turn: (() => void)[] = [];
   #order = 0;
   #nowMs = 0;
   /** Number of events that have run. */
@@ -95,6 +102,11 @@ export class Scheduler {
     };
   }
 
+  /** Runs `run` once all promises have settled, before the next event. */
+  readonly nextTurn = (run: () => void): void => {
+    this.#turn.push(run);
+  };
+
   /** Resolves after `delayMs` of virtual time. */
   sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => this.after(delayMs, resolve));
@@ -104,6 +116,7 @@ export class Scheduler {
   async runUntil(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = this.#nowMs + limitMs;
     await settle();
+    await this.#takeTurns();
     while (!isDone()) {
       const next = this.#heap.first;
       if (next === undefined || next.at > endMs) {
@@ -116,8 +129,17 @@ export class Scheduler {
       this.eventCount++;
       next.run();
       await settle();
+      if (this.#turn.length > 0) await this.#takeTurns();
       this.onStep();
     }
     return true;
+  }
+
+  async #takeTurns(): Promise<void> {
+    for (let turns = 0; this.#turn.length > 0; turns++) {
+      if (turns === turnsMax) throw new Error('a process is busy for ever');
+      this.#turn.shift()?.();
+      await settle();
+    }
   }
 }

@@ -20,7 +20,7 @@ export class Trace {
 
   /** Adds a readable line. */
   note(line: string): void {
-    const text = `${this.#now().toFixed(3)} ${line}`;
+    const text = `${this.time} ${line}`;
     this.count(text);
     this.#lines.push(text);
     if (this.#lines.length > 2 * this.#keptMax) this.#lines = this.#lines.slice(-this.#keptMax);
@@ -31,6 +31,11 @@ export class Trace {
   count(text: string | Uint8Array): void {
     this.#hash = crc32(text, this.#hash);
     this.#length++;
+  }
+
+  /** The present time in seconds, as lines begin with it. */
+  get time(): string {
+    return (this.#now() / 1_000).toFixed(4).padStart(9);
   }
 
   get hash(): string {

@@ -11,11 +11,24 @@ import { Scheduler } from './scheduler.ts';
 import { Trace } from './trace.ts';
 
 /** Number of trace lines that a failure shows. */
-const keptLines = 60;
+const keptLinesDefault = 60;
 
 /** An invariant does not hold. */
 export class Violation extends Error {
   override readonly name = 'Violation';
+}
+
+export interface RunResult {
+  readonly seed: number;
+  readonly violation: string | undefined;
+  readonly hash: string;
+  readonly simulatedMs: number;
+  readonly eventCount: number;
+  readonly seen: ReadonlyMap<string, number>;
+  /** The last lines of the trace. */
+  readonly trace: readonly string[];
+  /** For a run that follows a plan: the numbers of the steps that began. */
+  readonly steps?: readonly number[];
 }
 
 export class World {
@@ -31,7 +44,7 @@ export class World {
   /** The first violation ends the run. */
   violation: Violation | undefined;
 
-  constructor(seed: number) {
+  constructor(seed: number, keptLines = keptLinesDefault) {
     this.seed = seed;
     this.random = seededRandom(seed);
     const { scheduler } = this;
@@ -62,14 +75,14 @@ export class World {
   }
 
   note(line: string): void {
-    this.trace.note(line);
+    if (this.violation === undefined) this.trace.note(line);
   }
 
   /** Reports a violation. Only the first one is kept. */
   fail(message: string): void {
     if (this.violation !== undefined) return;
-    this.violation = new Violation(message);
     this.note(`VIOLATION ${message}`);
+    this.violation = new Violation(message);
   }
 
   must(condition: boolean, message: string | (() => string)): void {
@@ -81,6 +94,25 @@ export class World {
     const isOver = (): boolean => this.violation !== undefined || isDone();
     await this.scheduler.runUntil(isOver, limitMs);
     return isDone();
+  }
+
+  /** Awaits a whole run. An error that nothing has handled is a violation, too. */
+  async judge(run: () => Promise<void>): Promise<RunResult> {
+    const onError = (reason: unknown): void => {
+      this.fail(`unhandled: ${reason instanceof Error ? reason.stack : String(reason)}`);
+    };
+    process.on('unhandledRejection', onError);
+    await run().catch(onError);
+    process.off('unhandledRejection', onError);
+    return {
+      seed: this.seed,
+      violation: this.violation?.message,
+      hash: this.trace.hash,
+      simulatedMs: this.nowMs,
+      eventCount: this.scheduler.eventCount,
+      seen: this.seen,
+      trace: this.trace.last,
+    };
   }
 }
 

@@ -1,0 +1,40 @@
+/** What features can observe in a simulated cluster. */
+import type { ContainerRequest, RuntimeEvent } from '#machine/runtime/types';
+import type { Commit, ReadTx } from '#manager/store/types';
+import type { SimHost } from './host.ts';
+
+export interface ClusterEvents {
+  /** The first manager has applied a transaction. `view` is the state after it. */
+  commit(commit: Commit, view: ReadTx): void;
+  /** A container was created, has started or has ended, also while no daemon runs. */
+  container(host: SimHost, event: RuntimeEvent, request: ContainerRequest): void;
+  /**
+   * A daemon's call is about to take effect. `what` is like `disk.sync`, `containers.stop`,
+   * `images.pull` or `kernel.apply`. An error that a listener throws fails the call.
+   */
+  effect(host: SimHost, what: string, args: readonly unknown[]): void;
+  /** A daemon has logged a line above the level `debug`. */
+  log(host: SimHost, level: string, message: string, fields: object): void;
+}
+
+export class Events {
+  readonly #listeners: { [Name in keyof ClusterEvents]: Set<ClusterEvents[Name]> } = {
+    commit: new Set(),
+    container: new Set(),
+    effect: new Set(),
+    log: new Set(),
+  };
+
+  /** Returns a function that stops the listener. */
+  on<Name extends keyof ClusterEvents>(name: Name, listener: ClusterEvents[Name]): () => void {
+    this.#listeners[name].add(listener);
+    return () => this.#listeners[name].delete(listener);
+  }
+
+  emit<Name extends keyof ClusterEvents>(
+    name: Name,
+    ...args: Parameters<ClusterEvents[Name]>
+  ): void {
+    for (const listener of this.#listeners[name]) Reflect.apply(listener, undefined, args);
+  }
+}

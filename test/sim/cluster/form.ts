@@ -1,0 +1,40 @@
+/** Forms the swarm with which a run begins, as an operator does. */
+import { must } from '#lib/assert';
+import type { SimCluster } from './cluster.ts';
+import type { SimHost } from './host.ts';
+
+const pollMs = 50;
+
+function addressesOf({ address }: SimHost) {
+  return { listenAddr: '0.0.0.0:2377', advertiseAddr: address, dataPathAddr: '', availability: '' };
+}
+
+export async function joinSwarm(
+  cluster: SimCluster,
+  host: SimHost,
+  role: 'manager' | 'worker',
+  through: SimHost,
+): Promise<void> {
+  const joinToken = cluster.view.cluster.all()[0]?.rootCa?.joinTokens?.[role] ?? '';
+  const request = { ...addressesOf(host), joinToken, remoteAddrs: [`${through.address}:2377`] };
+  await host.call((swarm) => swarm.join(request));
+}
+
+export async function formSwarm(cluster: SimCluster, managers: number): Promise<void> {
+  const { hosts } = cluster;
+  const first = must(hosts[0], 'a swarm has a node');
+  for (const host of hosts) host.start();
+  while (hosts.some(({ daemon }) => daemon?.swarm?.membership().state !== 'inactive')) {
+    await cluster.sleep(pollMs);
+  }
+  const request = {
+    ...addressesOf(first),
+    ...{ dataPathPort: 0, defaultAddrPool: [], subnetSize: 0, spec: {} },
+    ...{ forceNewCluster: false, autoLockManagers: false },
+  };
+  await first.call((swarm) => swarm.init(request));
+  const roleAt = (at: number): 'manager' | 'worker' => (at + 1 < managers ? 'manager' : 'worker');
+  await Promise.all(hosts.slice(1).map((host, at) => joinSwarm(cluster, host, roleAt(at), first)));
+  const names = hosts.map(({ name }, at) => (at < managers ? `${name} (manager)` : name));
+  cluster.tell(`the swarm has formed: ${names.join(', ')}`);
+}

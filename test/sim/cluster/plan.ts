@@ -1,0 +1,75 @@
+/**
+ * The plan of a run: the swarm's size, and when which action starts. Each kind of action has a
+ * random stream of its own, so leaving one out or adding a feature moves no other step.
+ */
+import { createHash } from 'node:crypto';
+import { type Random, seededRandom } from '#lib/random';
+import { pick } from '../world/world.ts';
+import type { Action } from './feature.ts';
+
+/** Nodes and, among them, managers. Small swarms are cheaper and meet the same decisions. */
+const sizes = [
+  [3, 1],
+  [3, 1],
+  [3, 3],
+  [3, 3],
+  [4, 1],
+  [4, 3],
+  [4, 3],
+  [5, 3],
+  [5, 3],
+  [7, 5],
+  [9, 3],
+] as const;
+const durationsMs = [20_000, 40_000, 40_000, 70_000];
+/** The share of runs that have a kind of action. With all at once, none would go deep. */
+const shares = { operation: 0.5, fault: 0.25 };
+/** Multiplies the frequency of a kind of action in one run. */
+const paces = [0.5, 1, 1, 3];
+
+export interface Shape {
+  readonly nodes: number;
+  readonly managers: number;
+  /** For how long actions start. */
+  readonly durationMs: number;
+}
+
+export interface NamedAction extends Action {
+  readonly name: string;
+  readonly kind: keyof typeof shares;
+}
+
+export interface Step {
+  /** The position in the whole plan, by which `--steps` selects it. */
+  readonly number: number;
+  readonly atMs: number;
+  readonly action: NamedAction;
+  readonly seed: number;
+}
+
+/** The random stream of a run for one purpose. */
+export function streamOf(seed: number, purpose: string): Random {
+  return seededRandom(createHash('sha256').update(`${seed} ${purpose}`).digest().readUInt32BE());
+}
+
+export function shapeOf(seed: number, nodes?: number): Shape {
+  const random = streamOf(seed, 'shape');
+  const [drawn, managers] = pick(random, sizes);
+  const durationMs = pick(random, durationsMs);
+  if (nodes === undefined) return { nodes: drawn, managers, durationMs };
+  return { nodes, managers: Math.min(managers, nodes, 3), durationMs };
+}
+
+export function stepsOf(seed: number, shape: Shape, actions: readonly NamedAction[]): Step[] {
+  const steps: Omit<Step, 'number'>[] = [];
+  for (const action of actions) {
+    const random = streamOf(seed, action.name);
+    if (random.fraction() >= shares[action.kind] && action.isAlways !== true) continue;
+    const meanMs = action.everyMs / pick(random, paces);
+    const gapMs = (): number => -Math.log(1 - random.fraction()) * meanMs;
+    for (let atMs = gapMs(); atMs < shape.durationMs; atMs += gapMs()) {
+      steps.push({ atMs, action, seed: random.integer(2 ** 32) });
+    }
+  }
+  return steps.sort((a, b) => a.atMs - b.atMs).map((step, at) => ({ ...step, number: at + 1 }));
+}

@@ -1,0 +1,171 @@
+/** Both ends of one gRPC call on a simulated connection, below `ClientCall` and `ServerCall`. */
+import { Metadata, status } from '@grpc/grpc-js';
+import type { Timer } from '#lib/clock';
+import type { CallTransport } from '#lib/rpc/client-call';
+import type { ServerTransport } from '#lib/rpc/server-call';
+import type { Socket } from './socket.ts';
+
+type ClientListener = Parameters<CallTransport['start']>[1];
+type ServerListener = Parameters<ServerTransport['start']>[0];
+
+/** Holds what has arrived until the reader asks for the next item. */
+class Arrivals {
+  readonly #items: { readonly deliver: () => void; readonly needsRead: boolean }[] = [];
+  #isReading = false;
+  #isMoving = false;
+
+  push(deliver: () => void, needsRead = true): void {
+    this.#items.push({ deliver, needsRead });
+    this.#move();
+  }
+
+  read(): void {
+    this.#isReading = true;
+    if (this.#items.length > 0) queueMicrotask(() => this.#move());
+  }
+
+  #move(): void {
+    if (this.#isMoving) return;
+    this.#isMoving = true;
+    for (let [next] = this.#items; next !== undefined; [next] = this.#items) {
+      if (next.needsRead && !this.#isReading) break;
+      this.#items.shift();
+      this.#isReading = false;
+      next.deliver();
+    }
+    this.#isMoving = false;
+  }
+}
+
+/** A connection whose handshake is complete. */
+export interface Established {
+  readonly client: Socket;
+  readonly server: Socket;
+  /** The calls that the server has begun and not ended. */
+  readonly served: Set<SimCall>;
+  /** Runs in the server's process. */
+  begin(path: string, call: ServerTransport): void;
+  /** Sees each message when it is sent. */
+  tap(from: Socket, path: string, message: Buffer): void;
+}
+
+export class SimCall implements CallTransport {
+  readonly #path: string;
+  readonly #onEnd: (call: SimCall) => void;
+  readonly #requests = new Arrivals();
+  readonly #responses = new Arrivals();
+  /** What the client has done before it had a connection. */
+  #unsent: ((connection: Established) => void)[] = [];
+  #connection: Established | undefined;
+  #client: ClientListener | undefined;
+  #server: ServerListener | undefined;
+  deadline: Timer | undefined;
+
+  constructor(path: string, onEnd: (call: SimCall) => void) {
+    this.#path = path;
+    this.#onEnd = onEnd;
+  }
+
+  connect(connection: Established): void {
+    this.#connection = connection;
+    for (const send of this.#unsent.splice(0)) send(connection);
+  }
+
+  start(metadata: Metadata, listener: ClientListener): void {
+    this.#client = listener;
+    this.#whenConnected((connection) =>
+      connection.client.send(0, () => {
+        connection.served.add(this);
+        connection.begin(this.#path, this.#serverEnd(connection, metadata));
+      }),
+    );
+  }
+
+  startRead(): void {
+    this.#responses.read();
+  }
+
+  sendMessageWithContext({ callback }: { callback?: () => void }, message: Buffer): void {
+    this.#whenConnected((connection) =>
+      this.#send(connection, connection.client, message, callback, (copy) =>
+        this.#requests.push(() => this.#server?.onReceiveMessage(copy)),
+      ),
+    );
+  }
+
+  halfClose(): void {
+    this.#whenConnected(({ client }) =>
+      client.send(0, () => this.#requests.push(() => this.#server?.onReceiveHalfClose())),
+    );
+  }
+
+  cancelWithStatus(code: status, details: string): void {
+    if (this.#client === undefined) return;
+    this.#connection?.client.send(0, () => this.cancelAtServer());
+    this.end(code, details);
+  }
+
+  /** Ends the call for the client. */
+  end(code: status, details: string, metadata = new Metadata()): void {
+    const client = this.#client;
+    if (client === undefined) return;
+    this.#client = undefined;
+    this.#unsent = [];
+    this.deadline?.cancel();
+    this.#onEnd(this);
+    client.onReceiveStatus({ code, details, metadata });
+  }
+
+  cancelAtServer(): void {
+    const server = this.#server;
+    this.#leaveServer();
+    server?.onCancel();
+  }
+
+  #leaveServer(): void {
+    this.#server = undefined;
+    this.#connection?.served.delete(this);
+  }
+
+  #whenConnected(send: (connection: Established) => void): void {
+    if (this.#client === undefined) return;
+    if (this.#connection === undefined) this.#unsent.push(send);
+    else send(this.#connection);
+  }
+
+  #send(
+    { tap }: Established,
+    socket: Socket,
+    message: Buffer,
+    onWritten: (() => void) | undefined,
+    deliver: (copy: Buffer) => void,
+  ): void {
+    tap(socket, this.#path, message);
+    // Processes share no memory.
+    const copy = Buffer.from(message);
+    socket.send(copy.length, () => deliver(copy));
+    void socket.whenWritable().then(() => socket.process.whenAwake(() => onWritten?.()));
+  }
+
+  #serverEnd(connection: Established, metadata: Metadata): ServerTransport {
+    const { server } = connection;
+    return {
+      start: (listener) => {
+        this.#server = listener;
+        listener.onReceiveMetadata(metadata);
+      },
+      startRead: () => this.#requests.read(),
+      sendMetadata: () => undefined,
+      sendMessage: (message: Buffer, callback) =>
+        this.#send(connection, server, message, callback, (copy) =>
+          this.#responses.push(() => this.#client?.onReceiveMessage(copy)),
+        ),
+      sendStatus: ({ code = status.OK, details = '', metadata: trailers }) => {
+        this.#leaveServer();
+        const end = (): void => this.end(code, details, trailers ?? undefined);
+        server.send(0, () => this.#responses.push(end, false));
+      },
+      getDeadline: () => Number.POSITIVE_INFINITY,
+    };
+  }
+}

@@ -1,0 +1,95 @@
+/** A simulated server: the production routes behind simulated connections. */
+import { must } from '#lib/assert';
+import { type Clock, sleep } from '#lib/clock';
+import type { RoleProof } from '#lib/rpc/authorize';
+import type { ClientTls } from '#lib/rpc/channel';
+import { Routes } from '#lib/rpc/routes';
+import {
+  type RpcServerDeps,
+  type RpcServerOptions,
+  type ServerTls,
+  serverKeepalive,
+} from '#lib/rpc/server';
+import type { Service } from '#lib/rpc/service';
+import type { Server } from '#lib/rpc/transport';
+import type { Handlers } from '#lib/rpc/types';
+import type { Established, SimCall } from './call.ts';
+import type { Handshakes } from './handshake.ts';
+import type { Socket } from './socket.ts';
+
+const drainPollMs = 10;
+
+export interface SimServerDeps extends RpcServerDeps {
+  readonly handshakes: Handshakes;
+  /** Takes a port of the machine, and returns the function that gives it back. */
+  bind(port: number, server: SimServer): () => void;
+}
+
+interface Accepted {
+  readonly certPem: string | undefined;
+  readonly served: ReadonlySet<SimCall>;
+}
+
+export class SimServer implements Server {
+  readonly #routes: Routes;
+  readonly #deps: SimServerDeps;
+  readonly #accepted = new Map<Socket, Accepted>();
+  #tls: ServerTls | undefined;
+  #unbind: (() => void) | undefined;
+
+  constructor(options: RpcServerOptions, deps: SimServerDeps) {
+    this.#routes = new Routes(options.rules, deps);
+    this.#deps = deps;
+  }
+
+  get tls(): ServerTls {
+    return must(this.#tls, 'a server that gets connections listens');
+  }
+
+  handle<S extends Service>(service: S, handlers: Handlers<S>, proof?: RoleProof): void {
+    this.#routes.add(service, handlers, proof);
+  }
+
+  async listenTls({ port }: { readonly port: number }, tls: ServerTls): Promise<number> {
+    this.#tls = tls;
+    this.#unbind = this.#deps.bind(port, this);
+    return port;
+  }
+
+  updateTls(tls: ServerTls): void {
+    const hasNewRoots = tls.rootsPem !== this.#tls?.rootsPem;
+    this.#tls = tls;
+    for (const [socket, { certPem }] of hasNewRoots ? this.#accepted : []) {
+      if (certPem === undefined || this.#deps.handshakes.isTrusted(certPem, tls.rootsPem)) continue;
+      socket.close('the roots have changed');
+    }
+  }
+
+  async stop(deadlineMs: number): Promise<void> {
+    this.#unbind?.();
+    await this.#routes.stop(() => this.#drained(this.#deps.clock, deadlineMs));
+    for (const socket of this.#accepted.keys()) socket.close('the server has stopped');
+  }
+
+  /** The server's part of the handshake. */
+  accept(socket: Socket, client: ClientTls): Pick<Established, 'served' | 'begin'> {
+    const caller = this.#deps.handshakes.caller(client, this.tls, socket.remoteAddress);
+    const served = new Set<SimCall>();
+    this.#accepted.set(socket, { certPem: client.identity?.certPem, served });
+    socket.onClose(() => {
+      this.#accepted.delete(socket);
+      for (const call of served) call.cancelAtServer();
+    });
+    socket.keepAlive({ ...serverKeepalive, isWanted: () => true });
+    if (this.#routes.isStopping) socket.close('the server has stopped');
+    return { served, begin: (path, call) => this.#routes.begin(path, call, caller) };
+  }
+
+  async #drained(clock: Clock, deadlineMs: number): Promise<void> {
+    const isBusy = (): boolean =>
+      [...this.#accepted.values()].some(({ served }) => served.size > 0);
+    for (let waitedMs = 0; waitedMs < deadlineMs && isBusy(); waitedMs += drainPollMs) {
+      await sleep(clock, drainPollMs);
+    }
+  }
+}
