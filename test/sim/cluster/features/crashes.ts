@@ -1,20 +1,19 @@
-/** Daemons that die at any `await`, pause or restart, and hosts that lose their power. */
+/** Daemons that die at any `await`, pause or restart, and hosts that reboot or lose power. */
+import { must } from '#lib/assert';
+import { nullLogger } from '#lib/log';
 import type { Random } from '#lib/random';
+import { stopGraceMs } from '#proto/model/spec-defaults';
+import { stopContainers } from '#services/daemon/process/stop-containers';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
+import { outagesMs, restartWithinMs, victimOf } from '../support/victims.ts';
 
-/** Around the times after which the leader acts: 3 s without a machine, 15 s without a daemon. */
-const outagesMs = [200, 1_000, 1_000, 2_500, 5_000, 12_000, 25_000];
-const restartWithinMs = 120_000;
+/** The default of `--shutdown-timeout`. */
+const shutdownMs = 90_000;
 /** An aimed crash waits for at most so many calls of the daemon, and for so long. */
 const aim = { effects: 12, waitMs: 3_000 };
-
-function victimOf(cluster: SimCluster, random: Random): SimHost {
-  const host = pick(random, cluster.hosts);
-  return random.integer(3) === 0 ? (cluster.leader ?? host) : host;
-}
 
 /** Resolves right after one of the daemon's next calls to its disk, runtime or kernel. */
 async function amidWork(cluster: SimCluster, host: SimHost, random: Random): Promise<void> {
@@ -46,6 +45,41 @@ function outage(cluster: SimCluster, kind: string, end: (host: SimHost) => void)
   };
 }
 
+/** Shuts the host down as systemd does: the daemon stops the containers, and the disk is synced. */
+async function shutDown(host: SimHost): Promise<void> {
+  const tasks = host.daemon?.swarm?.node?.agent.tasks() ?? [];
+  const graces = new Map(tasks.map((each) => [each.containerId, stopGraceMs(each.task.spec)]));
+  await host.stop(0);
+  const options = { limitMs: shutdownMs, graceMs: (id: string) => graces.get(id) };
+  await stopContainers(options, { runtime: host.runtime, log: nullLogger });
+  // A failing disk, or a power cut meanwhile, leaves the writes unsynced.
+  await Promise.allSettled([host.disk.memory.mount().syncFileSystem('/', 'all files')]);
+  host.powerCut();
+}
+
+/** An outage that an operator begins. It lasts at least until `stop` has ended. */
+function plannedOutage(
+  cluster: SimCluster,
+  kind: string,
+  stop: (host: SimHost) => Promise<void>,
+): Action {
+  return {
+    everyMs: 25_000,
+    run: async (random) => {
+      const host = victimOf(cluster, random);
+      if (host.daemon === undefined) return;
+      const over = cluster.fault(kind, [host], pick(random, outagesMs));
+      const fault = must(cluster.faults.at(-1), 'the fault was recorded');
+      const stopped = stop(host);
+      await over;
+      fault.untilMs = Number.POSITIVE_INFINITY;
+      await stopped;
+      fault.untilMs = cluster.nowMs;
+      host.start();
+    },
+  };
+}
+
 export const feature: Feature = {
   mustBeSeen: [
     'daemons ended amid their work',
@@ -53,6 +87,7 @@ export const feature: Feature = {
     'fault: power cut',
     'fault: pause',
     'fault: restart',
+    'fault: reboot',
   ],
   start: (cluster) => ({
     faults: {
@@ -76,16 +111,8 @@ export const feature: Feature = {
           await cluster.fault('pause', [host], durationMs, { isFixed: true });
         },
       },
-      restart: {
-        everyMs: 25_000,
-        run: async (random) => {
-          const host = victimOf(cluster, random);
-          if (host.daemon === undefined) return;
-          const over = cluster.fault('restart', [host], pick(random, outagesMs));
-          await Promise.all([host.stop(restartWithinMs), over]);
-          host.start();
-        },
-      },
+      restart: plannedOutage(cluster, 'restart', (host) => host.stop(restartWithinMs)),
+      reboot: plannedOutage(cluster, 'reboot', shutDown),
     },
   }),
 };
