@@ -7,6 +7,7 @@
  *   npm test -- lib manager/store   of these, only the files below the given paths
  *   npm run test:slow -- --seed N   property tests with other random histories
  *   npm test -- --retry             runs the files that failed once more, and reports them as flaky
+ *   npm test -- --mutant TEXT       with the mutant whose name contains the text
  *
  * A file that is named in full runs in both. With paths, an uncaught error is reported with the name
  * of its test; without, that would take too long.
@@ -16,6 +17,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
+import { editOf, findMutant } from './mutants/mutant.ts';
 import { bundleTests } from './support/bundle-tests.ts';
 import { bundled } from './support/bundled.ts';
 import { allRuns } from './support/runs.ts';
@@ -40,6 +42,7 @@ const { values, positionals: wanted } = parseArgs({
   options: {
     slow: { type: 'boolean', default: false },
     retry: { type: 'boolean', default: false },
+    mutant: { type: 'string' },
     seed: { type: 'string', default: '1' },
   },
   allowPositionals: true,
@@ -61,13 +64,15 @@ if (!Number.isSafeInteger(Number(values.seed))) {
   throw new Error(`--seed ${values.seed}: must be an integer`);
 }
 
+const edit = values.mutant === undefined ? undefined : editOf(await findMutant(values.mutant));
+
 /** Returns the files that failed, with '' for a failure that belongs to no file. */
 async function run(files: readonly string[]): Promise<readonly string[]> {
   const cache = join(root, 'node_modules/.cache');
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, 'tests-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  await bundleTests(root, files, folder);
+  await bundleTests(root, files, folder, edit);
   const flags = [
     '--disable-warning=ExperimentalWarning',
     '--single-threaded-gc',

@@ -1,64 +1,90 @@
 /**
- * `npm run mutants -- [--only TEXT] [--by PROFILE] [--seed N] [--seeds K] [--jobs J]`: puts known
- * bugs into copies of the tree, one at a time. Prints after how many seeds the simulator found
- * each, and whether its unit tests found it. Exits with 1 if a mutant survived either.
+ * `npm run mutants`: bundles the simulator with one known bug at a time. Prints after how many seeds
+ * it found each, and whether the bug's unit tests found it. Exits with 1 if a mutant survived either.
  */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { coreMutants } from './core-mutants.ts';
-import type { Mutant } from './mutant.ts';
-import { raftMutants } from './raft-mutants.ts';
-import { storeMutants } from './store-mutants.ts';
-import { type Tested, TreeCopy, type Verdict } from './tree-copy.ts';
+import { Arguments, type ProfileName, profileNames } from '../sim/options.ts';
+import { bundleSimulator, Simulator } from '../sim/simulator.ts';
+import { editOf, loadMutants, type Mutant } from './mutant.ts';
+import { search } from './search.ts';
 
+const given = new Arguments(`usage: npm run mutants -- [OPTIONS]
+  --by PROFILE     only the mutants that this profile must find
+  --only TEXT      only those whose name contains the text; can be repeated
+  --seed N         the first seed (1)
+  --seeds K        give up after so many seeds (200; 500 for the cluster)
+  --without NAME   as for the simulator
+  --jobs J         try so many mutants side by side (1)
+`);
 /** Every mutant must be found within this many seeds. */
-const seedsDefault = '200';
-const jobsDefault = '2';
-const shown = 90;
+const seedsMax = { raft: 200, store: 200, core: 200, cluster: 500 } as const;
+const violationShown = 160;
 
-type Tried = Verdict & { readonly tested: Tested };
+const values = given.parse({
+  only: { type: 'string', multiple: true, default: [''] },
+  by: { type: 'string' },
+  seed: { type: 'string', default: '1' },
+  seeds: { type: 'string' },
+  without: { type: 'string', multiple: true, default: [] },
+  jobs: { type: 'string', default: '1' },
+});
+const firstSeed = given.number('seed', values.seed, 0);
+const seedsGiven = values.seeds === undefined ? undefined : given.number('seeds', values.seeds, 1);
+const jobs = given.number('jobs', values.jobs, 1);
+const wanted = values.by === undefined ? undefined : given.choice('by', values.by, profileNames);
+const queue = (await loadMutants()).filter(
+  ({ name, by }) => values.only.some((text) => name.includes(text)) && by === (wanted ?? by),
+);
+if (queue.length === 0) given.refuse('no mutant fits these options');
+const total = queue.length;
+const plain = new Simulator(await bundleSimulator());
+let survivors = 0;
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-function lineOf({ name }: Mutant, { seeds, violation, tested }: Tried, limit: string): string {
-  const count = seeds === undefined ? `> ${limit}` : String(seeds);
-  const units = tested === 'none' ? '' : tested;
-  const what = violation === '' ? '' : `: ${violation.slice(0, shown)}`;
-  return `${count.padStart(6)}  ${units.padEnd(6)}  ${name}${what}`;
+async function passes(path: string, ...options: readonly string[]): Promise<boolean> {
+  const command = [...process.execArgv, join(import.meta.dirname, '../run.ts'), path, ...options];
+  const [code] = await once(spawn(process.execPath, command, { stdio: 'ignore' }), 'exit');
+  return code === 0;
 }
 
-const { values } = parseArgs({
-  options: {
-    only: { type: 'string', default: '' },
-    by: { type: 'string' },
-    seed: { type: 'string', default: '1' },
-    seeds: { type: 'string', default: seedsDefault },
-    jobs: { type: 'string', default: jobsDefault },
-  },
-});
-const all = [...raftMutants, ...storeMutants, ...coreMutants];
-const queue = all.filter(({ name, by }) => name.includes(values.only) && by === (values.by ?? by));
-if (queue.length === 0) throw new Error(`no mutant is called ${values.only}`);
-const total = queue.length;
-let survivors = 0;
+async function test({ name, tests }: Mutant): Promise<'found' | 'missed' | ''> {
+  if (tests === undefined) return '';
+  if (await passes(tests, '--mutant', name)) return 'missed';
+  if (await passes(tests)) return 'found';
+  throw new Error(`the tests below ${tests} fail without a mutant, so they prove nothing`);
+}
+
+function runnerOf(simulator: Simulator, profile: ProfileName) {
+  return async (seed: number): Promise<string | undefined> =>
+    (await simulator.run({ profile, seed, options: { without: values.without } })).violation;
+}
+
+async function attempt(mutant: Mutant): Promise<void> {
+  const seeds = seedsGiven ?? seedsMax[mutant.by];
+  const mutated = new Simulator(await bundleSimulator(editOf(mutant)));
+  const runs = { mutated: runnerOf(mutated, mutant.by), plain: runnerOf(plain, mutant.by) };
+  const { found, spoiled } = await search(firstSeed, seeds, runs);
+  mutated.stop();
+  const tested = await test(mutant);
+  if (found === undefined || tested === 'missed') survivors++;
+  const count = found === undefined ? `> ${seeds}` : String(found.seed - firstSeed + 1);
+  print(`${count.padStart(6)}  ${tested.padEnd(6)}  ${mutant.name}`);
+  const note = (text: string): void => print(`${' '.repeat(18)}${text}`);
+  if (found !== undefined) note(found.violation.replace(/\n.*/s, '').slice(0, violationShown));
+  if (spoiled.length > 0) note(`seeds that fail without the mutant, too: ${spoiled.join(', ')}`);
+}
 
 async function work(): Promise<void> {
-  const tree = await TreeCopy.open(join(import.meta.dirname, '../..'));
-  try {
-    await tree.checkBaseline();
-    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      const verdict = await tree.try(next, Number(values.seed), Number(values.seeds));
-      if (verdict.seeds === undefined || verdict.tested === 'missed') survivors++;
-      print(lineOf(next, verdict, values.seeds));
-    }
-  } finally {
-    await tree.close();
-  }
+  for (let next = queue.shift(); next !== undefined; next = queue.shift()) await attempt(next);
 }
 
 print(' seeds  tests   mutant');
-await Promise.all(Array.from({ length: Number(values.jobs) }, work));
+await Promise.all(Array.from({ length: jobs }, work));
+plain.stop();
 print(survivors === 0 ? `all ${total} were found` : `${survivors} of ${total} survived`);
 process.exitCode = survivors === 0 ? 0 : 1;

@@ -2,6 +2,13 @@
  * A mutant is production code with one deliberate bug, made by replacing a text that occurs exactly
  * once in a file.
  */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ProfileName } from '../sim/options.ts';
+import type { Edit } from '../support/bundle-tests.ts';
+import { coreMutants } from './core-mutants.ts';
+import { raftMutants } from './raft-mutants.ts';
+import { storeMutants } from './store-mutants.ts';
 
 export interface Mutant {
   /** The behaviour of the bug. */
@@ -10,9 +17,9 @@ export interface Mutant {
   readonly search: string;
   readonly replace: string;
   /** The profile of the simulator that must find the bug. */
-  readonly by: 'raft' | 'store' | 'core';
+  readonly by: ProfileName;
   /** Unit tests below this path must find the bug, too. */
-  readonly tests?: `manager/${string}`;
+  readonly tests?: string;
 }
 
 /** Returns the source with the bug. Throws unless `search` occurs exactly once. */
@@ -26,4 +33,29 @@ export function mutate({ name, path, search, replace }: Mutant, source: string):
   }
   if (search === replace) throw new Error(`mutant "${name}" changes nothing`);
   return before + replace + after;
+}
+
+export function editOf(mutant: Mutant): Edit {
+  return { path: mutant.path, apply: (source) => mutate(mutant, source) };
+}
+
+/** All mutants. Each file in `cluster/` exports some as `mutants`. */
+export async function loadMutants(): Promise<Mutant[]> {
+  const all = [...raftMutants, ...storeMutants, ...coreMutants];
+  const folder = join(import.meta.dirname, 'cluster');
+  for (const file of readdirSync(folder).sort()) {
+    if (!file.endsWith('.ts')) continue;
+    const name = file.replace(/\.ts$/, '');
+    const loaded: { readonly mutants: readonly Mutant[] } = await import(`./cluster/${name}.ts`);
+    all.push(...loaded.mutants);
+  }
+  return all;
+}
+
+/** The mutant with this name, or the only one whose name contains `text`. */
+export async function findMutant(text: string): Promise<Mutant> {
+  const similar = (await loadMutants()).filter(({ name }) => name.includes(text));
+  const found = similar.length === 1 ? similar[0] : similar.find(({ name }) => name === text);
+  if (found !== undefined) return found;
+  throw new Error(`the names of ${similar.length} mutants contain "${text}"; name exactly one`);
 }

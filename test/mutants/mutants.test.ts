@@ -2,24 +2,21 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { coreMutants } from './core-mutants.ts';
-import { mutate } from './mutant.ts';
-import { raftMutants } from './raft-mutants.ts';
-import { storeMutants } from './store-mutants.ts';
-import { verdictOf } from './tree-copy.ts';
+import { loadMutants, mutate } from './mutant.ts';
+import { search } from './search.ts';
 
 const root = join(import.meta.dirname, '../..');
-const mutants = [...raftMutants, ...storeMutants, ...coreMutants];
 
 describe('mutants', () => {
-  it('each mutant → its text occurs exactly once in the current source', () => {
-    for (const mutant of mutants) {
+  it('each mutant → its text occurs exactly once in the current source', async () => {
+    for (const mutant of await loadMutants()) {
       const source = readFileSync(join(root, mutant.path), 'utf8');
       assert.notEqual(mutate(mutant, source), source);
     }
   });
 
-  it('names → unique, and at least 20 of them', () => {
+  it('names → unique, and at least 20 of them', async () => {
+    const mutants = await loadMutants();
     assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length);
     assert.ok(mutants.length >= 20);
   });
@@ -32,9 +29,14 @@ describe('mutants', () => {
     assert.throws(() => mutate({ ...mutant, replace: 'a' }, '-a-'), /changes nothing/);
   });
 
-  it('output of the simulator → seeds until the first failure', () => {
-    const output = '  trace\nFAIL seed 12: two leaders\n     again: …\n';
-    assert.deepEqual(verdictOf(output, 10), { seeds: 3, violation: 'two leaders' });
-    assert.equal(verdictOf('no violations\n', 1).seeds, undefined);
+  it('search: a seed that fails without the mutant, too → it does not count', async () => {
+    const failing = (seeds: readonly number[]) => async (seed: number) =>
+      seeds.includes(seed) ? `rule ${seed}` : undefined;
+    const runs = { mutated: failing([11, 13]), plain: failing([11]) };
+    assert.deepEqual(await search(10, 4, runs), {
+      found: { seed: 13, violation: 'rule 13' },
+      spoiled: [11],
+    });
+    assert.deepEqual(await search(10, 3, runs), { found: undefined, spoiled: [11] });
   });
 });

@@ -1,124 +1,124 @@
 /** Runs a batch of seeds and reports failures, speed, and which situations occurred. */
-import { parseArgs } from 'node:util';
-import { loadProfiles, type SimulationProfile } from './profiles.ts';
-import type { RunOptions, RunResult } from './run.ts';
-
-const usage = `usage: npm run sim -- [OPTIONS]
-  --profile NAME   raft, store, core or cluster; by default all
-  --seed N         the first seed (1)
-  --seeds K        the number of seeds (100)
-  --first          stop at the first failure
-  --trace          print each run as it goes, with the daemons' logs
-  --without NAME   leave out a kind of fault; for a cluster also an operation, a feature or "faults"
- for the cluster:
-  --nodes N        3 to 9 nodes; by default the seed decides
-  --steps A,B,...  take only these steps of the plan
-  --no-shrink      do not look for a shorter run after a failure
-`;
+import { shrink } from './cluster/shrink.ts';
+import type { ProfileName } from './options.ts';
+import type { RunResult } from './run.ts';
+import type { Answer, Request, Simulator } from './simulator.ts';
 
 /** A batch of at least this many seeds fails if it has not seen everything in `mustBeSeen`. */
-const seedsForCoverage = 100;
+export const seedsForCoverage = 100;
 const storyLinesMax = 80;
+const lineLengthMax = 600;
+const progressPeriodMs = 60_000;
 
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
+export interface Batch {
+  readonly profile: ProfileName;
+  readonly firstSeed: number;
+  readonly seeds: number;
+  readonly options: Request['options'];
+  /** The name of the mutant in the simulators. */
+  readonly mutant?: string | undefined;
+  readonly stopsAtFailure: boolean;
+  readonly isTraced: boolean;
+  readonly shrinks: boolean;
 }
 
-function refuse(problem: string): never {
-  process.stderr.write(`${problem}\n${usage}`);
-  process.exit(2);
+export interface BatchDeps {
+  /** Each takes the next seed when it is free. */
+  readonly simulators: readonly Pick<Simulator, 'run'>[];
+  print(line: string): void;
+  now(): number;
 }
 
-function numberOf(name: string, text: string, least: number, most = 2 ** 32 - 1): number {
-  const isValid = /^\d+$/.test(text) && Number(text) >= least && Number(text) <= most;
-  return isValid ? Number(text) : refuse(`--${name} takes ${least} to ${most}, not "${text}"`);
-}
+class Totals {
+  seeds = 0;
+  readonly failed: number[] = [];
+  readonly seen = new Map<string, number>();
+  readonly mustBeSeen = new Set<string>();
+  #simulatedMs = 0;
+  #processorMs = 0;
+  #events = 0;
 
-function readArguments() {
-  try {
-    return parseArgs({
-      options: {
-        profile: { type: 'string' },
-        seed: { type: 'string', default: '1' },
-        seeds: { type: 'string', default: String(seedsForCoverage) },
-        first: { type: 'boolean', default: false },
-        trace: { type: 'boolean', default: false },
-        without: { type: 'string', multiple: true, default: [] },
-        nodes: { type: 'string' },
-        steps: { type: 'string' },
-        'no-shrink': { type: 'boolean', default: false },
-      },
-    }).values;
-  } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+  add(answer: Answer): void {
+    this.seeds++;
+    if (answer.violation !== undefined) this.failed.push(answer.seed);
+    this.#simulatedMs += answer.simulatedMs;
+    this.#processorMs += answer.processorMs;
+    this.#events += answer.eventCount;
+    for (const what of answer.mustBeSeen) this.mustBeSeen.add(what);
+    for (const [what, times] of answer.seen) {
+      this.seen.set(what, (this.seen.get(what) ?? 0) + times);
+    }
+  }
+
+  get speed(): string {
+    const ratio = Math.round(this.#simulatedMs / Math.max(1, this.#processorMs));
+    const simulated = `${Math.round(this.#simulatedMs / 1_000)} s simulated`;
+    return `${simulated} (${ratio} per second of processor time), ${this.#events} events`;
   }
 }
 
-const values = readArguments();
-const firstSeed = numberOf('seed', values.seed, 0);
-const seeds = numberOf('seeds', values.seeds, 1);
-const options: RunOptions = {
-  without: values.without,
-  nodes: values.nodes === undefined ? undefined : numberOf('nodes', values.nodes, 3, 9),
-  steps: values.steps?.split(',').map((step) => numberOf('steps', step, 0)),
-};
+function quoted(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}
 
-function printFailure(name: string, { seed, violation, trace }: RunResult, steps = options.steps) {
+/** The story of a failed run, and the command that repeats it. */
+function failureLines(batch: Batch, failed: RunResult, steps = batch.options.steps): string[] {
+  const { without = [], nodes } = batch.options;
   const flags = [
-    ...values.without.map((kind) => ` --without '${kind}'`),
-    options.nodes === undefined ? '' : ` --nodes ${options.nodes}`,
-    steps === undefined ? '' : ` --steps ${steps.join() || 0}`,
+    `--profile ${batch.profile} --seed ${failed.seed} --seeds 1`,
+    ...without.map((kind) => `--without ${quoted(kind)}`),
+    ...(batch.mutant === undefined ? [] : [`--mutant ${quoted(batch.mutant)}`]),
+    ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
+    ...(steps === undefined ? [] : [`--steps ${steps.join() || 0}`]),
   ];
-  if (!values.trace) for (const line of trace.slice(-storyLinesMax)) print(line.slice(0, 600));
-  print(`FAIL seed ${seed}: ${violation}`);
-  const again = `npm run sim -- --profile ${name} --seed ${seed} --seeds 1${flags.join('')}`;
-  print(`     again: ${again} --trace`);
+  const story = batch.isTraced ? [] : failed.trace.slice(-storyLinesMax);
+  return [
+    ...story.map((line) => line.slice(0, lineLengthMax)),
+    `FAIL seed ${failed.seed}: ${failed.violation}`,
+    `     again: npm run sim -- ${flags.join(' ')} --trace`,
+  ];
 }
 
-async function report(name: string, { shrink }: SimulationProfile, failed: RunResult) {
-  if (shrink === undefined || values['no-shrink'] || values.trace) {
-    printFailure(name, failed);
-    return;
+/** Prints the summary, and returns the number of failures. */
+function summarize(batch: Batch, totals: Totals, { print }: BatchDeps): number {
+  const { without = [], nodes, steps } = batch.options;
+  print(`${batch.profile}: ${totals.seeds} seeds, ${totals.speed}`);
+  for (const [what, times] of [...totals.seen].sort(([a], [b]) => a.localeCompare(b))) {
+    print(`  ${what}: ${times}`);
   }
-  const shorter = await shrink(failed, options);
-  printFailure(name, shorter, shorter.steps);
+  const isWhole = without.length === 0 && (nodes ?? steps) === undefined;
+  const wanted = isWhole && totals.seeds >= seedsForCoverage ? [...totals.mustBeSeen] : [];
+  const missed = wanted.filter((what) => (totals.seen.get(what) ?? 0) === 0);
+  for (const what of missed) print(`FAIL never seen: ${what}`);
+  const failed = totals.failed.toSorted((a, b) => a - b);
+  if (failed.length > 1) print(`failed seeds: ${failed.join(', ')}`);
+  return failed.length + missed.length;
 }
 
 /** Returns the number of failures. */
-async function runProfile(name: string, profile: SimulationProfile): Promise<number> {
-  const seen = new Map<string, number>();
-  const total = { seeds: 0, failed: 0, simulatedMs: 0, events: 0, processorMs: 0 };
-  while (total.seeds < seeds && !(values.first && total.failed > 0)) {
-    const before = process.cpuUsage();
-    const seed = firstSeed + total.seeds++;
-    const result = await profile.run(seed, { ...options, ...(values.trace && { onLine: print }) });
-    const { user, system } = process.cpuUsage(before);
-    total.processorMs += (user + system) / 1_000;
-    total.simulatedMs += result.simulatedMs;
-    total.events += result.eventCount;
-    for (const [what, times] of result.seen) seen.set(what, (seen.get(what) ?? 0) + times);
-    if (seeds === 1) print(`trace hash ${result.hash}`);
-    if (result.violation === undefined) continue;
-    total.failed++;
-    await report(name, profile, result);
-  }
-  const speed = `${Math.round(total.simulatedMs / total.processorMs)} per second of processor time`;
-  const simulated = `${Math.round(total.simulatedMs / 1_000)} s simulated (${speed})`;
-  print(`${name}: ${total.seeds} seeds, ${simulated}, ${total.events} events`);
-  const isWhole = values.without.length === 0 && (values.nodes ?? values.steps) === undefined;
-  const wanted = isWhole && total.seeds >= seedsForCoverage ? profile.mustBeSeen : [];
-  const missed = wanted.filter((what) => (seen.get(what) ?? 0) === 0);
-  for (const what of missed) print(`FAIL never seen: ${what}`);
-  for (const [what, times] of [...seen].sort(([a], [b]) => a.localeCompare(b))) {
-    print(`  ${what}: ${times}`);
-  }
-  return total.failed + missed.length;
+export async function runBatch(batch: Batch, deps: BatchDeps): Promise<number> {
+  const { profile, options, isTraced } = batch;
+  const totals = new Totals();
+  let begun = 0;
+  let progressAtMs = deps.now() + progressPeriodMs;
+  const work = async (simulator: Pick<Simulator, 'run'>): Promise<void> => {
+    while (begun < batch.seeds && !(batch.stopsAtFailure && totals.failed.length > 0)) {
+      const seed = batch.firstSeed + begun++;
+      const answer = await simulator.run({ profile, seed, options, isTraced });
+      totals.add(answer);
+      if (batch.seeds === 1) deps.print(`trace hash ${answer.hash}`);
+      if (answer.violation !== undefined) {
+        const runOnly = (steps: readonly number[]): Promise<RunResult> =>
+          simulator.run({ profile, seed, options: { ...options, steps } });
+        const shorter = batch.shrinks ? await shrink(answer, runOnly) : undefined;
+        deps.print(failureLines(batch, shorter ?? answer, shorter?.steps).join('\n'));
+      }
+      if (deps.now() < progressAtMs) continue;
+      progressAtMs = deps.now() + progressPeriodMs;
+      const done = `${totals.seeds} of ${batch.seeds} seeds, ${totals.failed.length} failed`;
+      deps.print(`${profile}: ${done}, ${totals.speed}`);
+    }
+  };
+  await Promise.all(deps.simulators.map(work));
+  return summarize(batch, totals, deps);
 }
-
-const profiles = await loadProfiles();
-let failures = 0;
-for (const name of values.profile === undefined ? Object.keys(profiles) : [values.profile]) {
-  failures += await runProfile(name, profiles[name] ?? refuse(`there is no profile ${name}`));
-}
-print(failures === 0 ? 'no violations' : `${failures} failures`);
-process.exitCode = failures === 0 ? 0 : 1;

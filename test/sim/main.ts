@@ -1,18 +1,69 @@
-/**
- * `npm run sim`: bundles the simulator and runs it; `batch.ts` has the options. A bundle starts
- * sooner than a thousand modules, and runs without the loader's wrapper around each function.
- */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { bundleProgram } from '../support/bundle-tests.ts';
+/** `npm run sim`: runs a batch of seeds for each profile. */
+import { editOf, findMutant } from '../mutants/mutant.ts';
+import { type Batch, runBatch, seedsForCoverage } from './batch.ts';
+import { Arguments, profileNames } from './options.ts';
+import { bundleSimulator, Simulator } from './simulator.ts';
 
-const root = join(import.meta.dirname, '../..');
-const cache = join(root, 'node_modules/.cache');
-mkdirSync(cache, { recursive: true });
-const folder = mkdtempSync(join(cache, 'sim-'));
-process.on('exit', () => rmSync(folder, { recursive: true }));
-const bundle = join(folder, 'batch.js');
-await bundleProgram(root, join(import.meta.dirname, 'batch.ts'), bundle);
-process.setSourceMapsEnabled(process.argv.includes('--trace'));
-await import(pathToFileURL(bundle).href);
+const given = new Arguments(`usage: npm run sim -- [OPTIONS]
+  --profile NAME   raft, store, core or cluster; by default all
+  --seed N         the first seed (1)
+  --seeds K        the number of seeds (100)
+  --jobs J         run so many seeds side by side (1)
+  --first          stop at the first failure
+  --trace          print each run as it goes, with the daemons' logs
+  --without NAME   leave out a kind of fault; for a cluster also an operation, a feature or "faults"
+  --mutant TEXT    put in the mutant whose name contains the text
+ for the cluster:
+  --nodes N        3 to 9 nodes; by default the seed decides
+  --steps A,B,...  take only these steps of the plan
+  --no-shrink      do not look for a shorter run after a failure
+`);
+const values = given.parse({
+  profile: { type: 'string', multiple: true, default: [...profileNames] },
+  seed: { type: 'string', default: '1' },
+  seeds: { type: 'string', default: String(seedsForCoverage) },
+  jobs: { type: 'string', default: '1' },
+  first: { type: 'boolean', default: false },
+  trace: { type: 'boolean', default: false },
+  without: { type: 'string', multiple: true, default: [] },
+  mutant: { type: 'string' },
+  nodes: { type: 'string' },
+  steps: { type: 'string' },
+  'no-shrink': { type: 'boolean', default: false },
+});
+const profiles = values.profile.map((name) => given.choice('profile', name, profileNames));
+const jobs = given.number('jobs', values.jobs, 1, 256);
+if (values.trace && jobs > 1) given.refuse('--trace prints one run at a time: leave out --jobs');
+const mutant =
+  values.mutant === undefined
+    ? undefined
+    : await findMutant(values.mutant).catch(({ message }: Error) => given.refuse(message));
+const batch: Omit<Batch, 'profile'> = {
+  firstSeed: given.number('seed', values.seed, 0),
+  seeds: given.number('seeds', values.seeds, 1),
+  options: {
+    without: values.without,
+    nodes: values.nodes === undefined ? undefined : given.number('nodes', values.nodes, 3, 9),
+    steps: values.steps?.split(',').map((step) => given.number('steps', step, 0)),
+  },
+  mutant: mutant?.name,
+  stopsAtFailure: values.first,
+  isTraced: values.trace,
+  shrinks: !values['no-shrink'] && !values.trace,
+};
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1));
+const bundle = await bundleSimulator(mutant && editOf(mutant));
+const simulators = Array.from({ length: jobs }, () => new Simulator(bundle));
+process.on('exit', () => {
+  for (const simulator of simulators) simulator.stop();
+});
+const deps = { simulators, print, now: () => performance.now() };
+let failures = 0;
+for (const profile of profiles) failures += await runBatch({ ...batch, profile }, deps);
+print(failures === 0 ? 'no violations' : `${failures} failures`);
+process.exit(failures === 0 ? 0 : 1);

@@ -1,16 +1,14 @@
 /** The simulation profiles by name, and the events that many seeds of each must have seen. */
 import { loadFeatures } from './cluster/load-features.ts';
 import { runCluster } from './cluster/run.ts';
-import { shrink } from './cluster/shrink.ts';
 import { runCore } from './core-run.ts';
+import type { ProfileName } from './options.ts';
 import { raftProfile } from './profiles/raft.ts';
 import { storeProfile } from './profiles/store.ts';
 import { type RunOptions, type RunResult, runSeed } from './run.ts';
 
 export interface SimulationProfile {
   run(seed: number, options?: RunOptions): Promise<RunResult>;
-  /** Returns a run with fewer steps that fails in the same way. */
-  readonly shrink?: (failed: RunResult, options: RunOptions) => Promise<RunResult>;
   /**
    * Events that must occur in a batch of 100 seeds or more; otherwise the batch did not test them.
    */
@@ -35,7 +33,7 @@ const groupMustSee = [
 ] as const;
 
 /** The profiles of consensus and store. */
-export const profiles: Readonly<Record<string, SimulationProfile>> = {
+export const profiles: Readonly<Record<Exclude<ProfileName, 'cluster'>, SimulationProfile>> = {
   raft: {
     run: (seed, options) => runSeed(seed, raftProfile(), options),
     mustBeSeen: groupMustSee,
@@ -61,12 +59,10 @@ export const profiles: Readonly<Record<string, SimulationProfile>> = {
 };
 
 /** All profiles. */
-export async function loadProfiles(): Promise<Readonly<Record<string, SimulationProfile>>> {
+export async function loadProfiles(): Promise<Readonly<Record<ProfileName, SimulationProfile>>> {
   const features = await loadFeatures();
   const cluster: SimulationProfile = {
     run: (seed, options) => runCluster(seed, features, options),
-    shrink: (failed, options) =>
-      shrink(failed, (steps) => runCluster(failed.seed, features, { ...options, steps })),
     mustBeSeen: [...features.values()].flatMap(({ mustBeSeen }) => mustBeSeen),
   };
   return { ...profiles, cluster };

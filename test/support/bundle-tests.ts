@@ -8,20 +8,37 @@ import { pathToFileURL } from 'node:url';
 import { type BuildOptions, build, type Plugin, stop } from 'esbuild';
 import { bundled } from './bundled.ts';
 
-/** Tests find their data beside their source, not beside the bundle. */
-const locations: Plugin = {
-  name: 'locations',
-  setup({ onLoad }) {
-    onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const source = readFileSync(path, 'utf8');
-      if (!source.includes('import.meta.')) return undefined;
-      const contents = source
-        .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
-        .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href));
-      return { contents, loader: 'ts' };
-    });
-  },
-};
+/** Changes one source file on its way into a bundle. */
+export interface Edit {
+  /** Relative to the root. */
+  readonly path: string;
+  apply(source: string): string;
+}
+
+/** Applies the edit. Tests find their data beside their source, not beside the bundle. */
+function sources(root: string, edit: Edit | undefined): Plugin {
+  return {
+    name: 'sources',
+    setup({ onLoad, onEnd }) {
+      let unapplied = edit;
+      onLoad({ filter: /\.ts$/ }, ({ path }) => {
+        let source = readFileSync(path, 'utf8');
+        if (edit !== undefined && path === join(root, edit.path)) {
+          source = edit.apply(source);
+          unapplied = undefined;
+        } else if (!source.includes('import.meta.')) return undefined;
+        const contents = source
+          .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
+          .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href));
+        return { contents, loader: 'ts' };
+      });
+      onEnd(({ errors }) => {
+        if (unapplied === undefined || errors.length > 0) return undefined;
+        return { errors: [{ text: `nothing in the bundle imports ${unapplied.path}` }] };
+      });
+    },
+  };
+}
 
 function optionsOf(root: string): BuildOptions {
   return {
@@ -39,10 +56,14 @@ function optionsOf(root: string): BuildOptions {
 const withSources = { sourcemap: 'linked', sourcesContent: false } as const;
 
 /** `outfile` lies below `root`, so that the bundle finds the npm packages. */
-export async function bundleProgram(root: string, entry: string, outfile: string): Promise<void> {
-  const options = { ...optionsOf(root), ...withSources, plugins: [locations] };
+export async function bundleProgram(
+  root: string,
+  entry: string,
+  outfile: string,
+  edit?: Edit,
+): Promise<void> {
+  const options = { ...optionsOf(root), ...withSources, plugins: [sources(root, edit)] };
   await build({ ...options, entryPoints: [entry], outfile });
-  await stop();
 }
 
 /** `folder` lies below `root`, so that the bundle finds the npm packages. */
@@ -50,6 +71,7 @@ export async function bundleTests(
   root: string,
   files: readonly string[],
   folder: string,
+  edit?: Edit,
 ): Promise<void> {
   const options = optionsOf(root);
   await build({
@@ -65,7 +87,7 @@ export async function bundleTests(
     stdin: { contents: files.map((file) => `import './${file}';`).join('\n'), resolveDir: root },
     outfile: join(folder, bundled.tests),
     ...withSources,
-    plugins: [locations],
+    plugins: [sources(root, edit)],
   });
   // The compiler would keep its memory until the tests end.
   await stop();

@@ -1,0 +1,109 @@
+/**
+ * Runs seeds in a child process, so that a run that crashes or never ends is reported with its seed.
+ * The process runs a bundle, which starts sooner and runs faster than a thousand modules.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { systemClock } from '#lib/clock';
+import { bundleProgram, type Edit } from '../support/bundle-tests.ts';
+import { SourcePositions } from '../support/source-positions.ts';
+import type { ProfileName } from './options.ts';
+import type { RunOptions, RunResult } from './run.ts';
+
+const root = join(import.meta.dirname, '../..');
+/** Hundreds of times what a seed takes on an idle machine. */
+const seedMsMax = 600_000;
+const flags = ['--single-threaded-gc', '--min-semi-space-size=32', '--max-semi-space-size=32'];
+
+export interface Request {
+  readonly profile: ProfileName;
+  readonly seed: number;
+  readonly options: Pick<RunOptions, 'without' | 'nodes' | 'steps'>;
+  /** Prints the run as it goes. */
+  readonly isTraced?: boolean;
+}
+
+export interface Answer extends RunResult {
+  readonly processorMs: number;
+  readonly mustBeSeen: readonly string[];
+}
+
+let folder: string | undefined;
+let bundles = 0;
+
+/** Returns the path of the bundle. It is removed when this process ends. */
+export async function bundleSimulator(edit?: Edit): Promise<string> {
+  if (folder === undefined) {
+    const cache = join(root, 'node_modules/.cache');
+    mkdirSync(cache, { recursive: true });
+    const made = mkdtempSync(join(cache, 'sim-'));
+    process.on('exit', () => rmSync(made, { recursive: true }));
+    folder = made;
+  }
+  const bundle = join(folder, `worker-${++bundles}.js`);
+  await bundleProgram(root, join(import.meta.dirname, 'worker.ts'), bundle, edit);
+  return bundle;
+}
+
+function lost(seed: number, violation: string): Answer {
+  const nothing = { simulatedMs: 0, eventCount: 0, processorMs: 0, hash: '', seen: new Map() };
+  return { ...nothing, seed, violation, trace: [], mustBeSeen: [] };
+}
+
+export class Simulator {
+  readonly #bundle: string;
+  readonly #positions: SourcePositions;
+  #child: ChildProcess | undefined;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(bundle: string) {
+    this.#bundle = bundle;
+    this.#positions = new SourcePositions(bundle);
+  }
+
+  /** Runs the seed after those that were requested before. */
+  async run(request: Request): Promise<Answer> {
+    const running = this.#last.then(() => this.#ask(request));
+    this.#last = running;
+    const answer = await running;
+    if (answer.violation === undefined) return answer;
+    const translate = (text: string): string => this.#positions.translate(text);
+    return {
+      ...answer,
+      violation: translate(answer.violation),
+      trace: answer.trace.map(translate),
+    };
+  }
+
+  /** Ends the process, and with it a seed that runs. */
+  stop(): void {
+    this.#child?.kill();
+  }
+
+  #ask(request: Request): Promise<Answer> {
+    const child = this.#child ?? fork(this.#bundle, { execArgv: flags, serialization: 'advanced' });
+    this.#child = child;
+    return new Promise((resolve) => {
+      let problem: string | undefined;
+      const timer = systemClock.schedule(seedMsMax, () => {
+        problem = `every run ends: this one was still busy after ${seedMsMax / 1_000} s`;
+        child.kill('SIGKILL');
+      });
+      const finish = (answer: Answer): void => {
+        timer.cancel();
+        child.off('message', finish).off('exit', onExit);
+        resolve(answer);
+      };
+      const onExit = (code: number | null, signal: string | null): void => {
+        this.#child = undefined;
+        finish(
+          lost(request.seed, problem ?? `the simulator never crashes: exit ${signal ?? code}`),
+        );
+      };
+      child.on('message', finish).on('exit', onExit);
+      // If the process has died, `exit` reports it.
+      child.send(request, () => undefined);
+    });
+  }
+}
