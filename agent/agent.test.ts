@@ -160,7 +160,6 @@ class Bench {
         },
         onNode: () => undefined,
         onRootCa: () => undefined,
-        onNetworkKeys: () => undefined,
         onBroken: (error) => {
           throw error;
         },

@@ -272,7 +272,6 @@ export class Agent {
   }
 
   #listener(): ConstructorParameters<typeof Session>[1]['listener'] {
-    const { onRootCa, onNetworkKeys } = this.#deps;
     return {
       onConnected: () => {
         this.#relay.sessionChanged();
@@ -284,8 +283,7 @@ export class Agent {
         this.#tables.sessionChanged();
       },
       onNode: (node) => this.#applyNode(node),
-      onRootCa,
-      onNetworkKeys,
+      onRootCa: this.#deps.onRootCa,
       onManagers: (managers) => {
         this.#deps.saveManagers(managers).catch((error: unknown) => {
           this.#deps.log.error('the list of managers was not saved', { err: explain(error) });

@@ -12,7 +12,7 @@ import type { MachineCore } from '#machine/core';
 import type { RunCommand } from '#machine/network/command';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import type { AgentService } from '#proto/gen/shoal';
-import type { EncryptionKey, Node, NodeTLSInfo } from '#proto/gen/swarm';
+import type { Node, NodeTLSInfo } from '#proto/gen/swarm';
 import type { RelayClient } from './calls/relay.ts';
 import type { EngineSettings, MachineResources } from './description/node-description.ts';
 import type { ImageCopier } from './images/image-copier.ts';
@@ -76,7 +76,6 @@ export interface AgentDeps extends DefaultsDeps {
   saveManagers(managers: readonly ManagerAddress[]): Promise<void>;
   onNode(node: Node): void;
   onRootCa(certificate: Uint8Array): void;
-  onNetworkKeys(keys: readonly EncryptionKey[]): void;
   /** Called on a bug: the process must not continue. */
   onBroken(error: unknown): void;
 }

@@ -62,7 +62,6 @@ async function withSession(
         onDisconnected: () => heard.push('disconnected'),
         onNode: (node) => heard.push(`node ${node.id}`),
         onRootCa: () => heard.push('root'),
-        onNetworkKeys: () => heard.push('keys'),
         onManagers: (list) => heard.push(`managers ${list.map(({ address }) => address)}`),
         onAssignments: async (message) => {
           applied.push(message);

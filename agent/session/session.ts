@@ -303,9 +303,6 @@ export class Session {
     if (this.#remotes.replace(managers)) listener.onManagers(managers);
     if (message.node !== undefined) listener.onNode(message.node);
     if (message.rootCa.length > 0) listener.onRootCa(message.rootCa);
-    if (message.networkBootstrapKeys.length > 0) {
-      listener.onNetworkKeys(message.networkBootstrapKeys);
-    }
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Client } from '#lib/rpc/types';
 import type { RelayService } from '#proto/gen/shoal';
-import type { AssignmentsMessage, DispatcherService, EncryptionKey, Node } from '#proto/gen/swarm';
+import type { AssignmentsMessage, DispatcherService, Node } from '#proto/gen/swarm';
 import type { ManagerAddress } from './remotes.ts';
 
 export interface DispatcherClient extends Omit<Client<typeof DispatcherService>, 'heartbeats'> {
@@ -27,7 +27,6 @@ export interface SessionListener {
   /** This node as the cluster sees it. */
   onNode(node: Node): void;
   onRootCa(certificate: Uint8Array): void;
-  onNetworkKeys(keys: readonly EncryptionKey[]): void;
   /** The cluster's managers changed; the list should be saved. */
   onManagers(managers: readonly ManagerAddress[]): void;
   /** Resolves once applied. The next message of the stream waits for it; heartbeats do not. */

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { AssertionError } from '#lib/assert';
 import { Backoff } from '#lib/backoff';
 import { type Clock, pause } from '#lib/clock';
-import { explain } from '#lib/errors';
+import { explain, messageOf } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
@@ -384,7 +384,7 @@ export class Runner {
       this.#deps.managersDueMs() === undefined &&
       now - this.#failing.sinceMs >= temporaryFailuresMs;
     // The message may quote several lines of a program's output, but a status is a single line.
-    const err = printable(error instanceof Error ? error.message : String(error));
+    const err = printable(messageOf(error));
     if (mayGiveUp && (isOver || !isTemporary(error))) {
       this.#deps.log.warn('task failed', { task: this.#task.id, step: kind, err: explain(error) });
       this.#failure = { err };

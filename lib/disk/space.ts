@@ -1,6 +1,8 @@
 /** Reads how much room a file system has, and whether it takes writes. */
+
 import { constants } from 'node:fs';
 import { access, open, stat, statfs } from 'node:fs/promises';
+import { unlessMissing } from '../errors.ts';
 import { type DiskProblem, diskProblemOf } from './problem.ts';
 
 export interface DiskSpace {
@@ -28,14 +30,7 @@ export interface Disks {
 const unnamedFileFlags = 0o20000000 | constants.O_DIRECTORY | constants.O_WRONLY;
 
 export const systemDisks: Disks = {
-  async device(directory) {
-    try {
-      return (await stat(directory)).dev;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw error;
-    }
-  },
+  device: async (directory) => (await unlessMissing(stat(directory)))?.dev,
 
   async space(directory) {
     const { bsize, blocks, bavail, bfree, files, ffree } = await statfs(directory);

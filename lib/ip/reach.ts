@@ -1,5 +1,7 @@
 /** Tries a TCP connection and sends nothing. */
+
 import { connect } from 'node:net';
+import { messageOf } from '#lib/errors';
 
 export interface Unreached {
   readonly reason: string;
@@ -25,7 +27,7 @@ export function tryConnection(
     );
     socket.once('error', (error: NodeJS.ErrnoException) => {
       const first = error instanceof AggregateError ? error.errors[0] : error;
-      const reason = first instanceof Error ? first.message : String(first);
+      const reason = messageOf(first);
       end({ reason, isRefused: error.code === 'ECONNREFUSED' });
     });
   });

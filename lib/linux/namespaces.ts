@@ -61,19 +61,6 @@ function die(message: string): void {
   }
 }
 
-/** Runs `work` with a descriptor of a namespace, as a netlink message names it. */
-export async function withNamespaceFd<T>(
-  netnsPath: string,
-  work: (fd: number) => Promise<T>,
-): Promise<T> {
-  const fd = openSync(netnsPath, 'r');
-  try {
-    return await work(fd);
-  } finally {
-    closeSync(fd);
-  }
-}
-
 /**
  * Makes the directory a shared mount, so that a deletion reaches all mount namespaces. An empty
  * directory gets a tmpfs: bound onto itself, it would hold each namespace twice, and runc copies

@@ -110,11 +110,6 @@ test('invalid certificate → refused with the reason, even by anonymous methods
   assert.deepEqual(refusal?.details, { root: 'foreign' });
 });
 
-test('local socket: no certificate → every method is allowed', () => {
-  const local: Caller = { kind: 'local', peer: anonymous.peer };
-  assert.equal(verdict(local, []), 'allowed');
-});
-
 test('authorize: a certificate that is not valid yet → may call the methods that renew it', () => {
   assert.equal(verdict(node('worker'), ['anonymous'], nowMs - 1_001), 'allowed');
 });

@@ -38,8 +38,6 @@ export function refusalOf(
   nowMs: number,
 ): ShoalError | undefined {
   switch (caller.kind) {
-    case 'local':
-      return undefined;
     case 'refused':
       return new ShoalError('unauthenticated', caller.reason, { details: caller.details });
     case 'anonymous':

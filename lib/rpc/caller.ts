@@ -14,9 +14,9 @@ interface Verified {
   readonly notAfterMs: number;
 }
 
-/** A caller without a certificate. `local` is a caller on a unix socket, which is trusted. */
+/** A caller without a certificate. */
 interface Anonymous {
-  readonly kind: 'anonymous' | 'local';
+  readonly kind: 'anonymous';
   readonly peer: Peer;
 }
 

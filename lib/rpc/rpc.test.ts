@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
-import { systemClock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { type Logger, nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
@@ -16,7 +12,6 @@ import { deferred } from '#lib/signal';
 import { crossSign } from '#lib/tls/certificate';
 import { type Channel, openChannel } from './channel.ts';
 import { createClient } from './client.ts';
-import { RpcServer } from './server.ts';
 import {
   channelTo,
   EchoService,
@@ -472,21 +467,5 @@ suite('rpc', () => {
     });
     stuck.close();
     mute.close();
-  });
-
-  test('unix socket: no TLS → every method is allowed', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'shoal-rpc-'));
-    const path = join(directory, 'test.sock');
-    const server = new RpcServer(
-      { rules: { organization, standingOf: () => undefined } },
-      { clock: systemClock, log: nullLogger },
-    );
-    server.handle(EchoService, { local: async (request) => request });
-    await server.listenLocal(path);
-    const local = openChannel({ address: `unix://${path}` });
-    assert.equal((await createClient(EchoService, local).local({ text: 'hi' })).text, 'hi');
-    local.close();
-    await server.stop(0);
-    await rm(directory, { recursive: true });
   });
 });

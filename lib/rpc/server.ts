@@ -1,14 +1,13 @@
-/** The RPC server: serves any number of services on TLS ports and unix sockets. */
+/** The RPC server: serves any number of services on TLS ports. */
 
-import { createServer, type Server as NetServer, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { assert } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { RoleProof, Rules } from './authorize.ts';
-import { anonymousPeer, type Caller, callerOf } from './caller.ts';
+import { type Caller, callerOf } from './caller.ts';
 import { releaseLastMessage } from './last-message.ts';
 import { Routes } from './routes.ts';
 import type { Service } from './service.ts';
@@ -43,8 +42,6 @@ export class RpcServer {
   readonly #server: grpc.Server;
   readonly #routes: Routes;
   readonly #tlsListeners = new Set<TlsListener>();
-  readonly #localListeners = new Set<NetServer>();
-  readonly #localSockets = new Set<Socket>();
   /** Connections that were handed over to grpc-js. */
   readonly #served = new Set<Socket>();
 
@@ -80,25 +77,6 @@ export class RpcServer {
   }
 
   /**
-   * Listens on a unix socket without TLS. Every process that can open the socket may call every
-   * method, so the directory must restrict access.
-   */
-  async listenLocal(path: string): Promise<void> {
-    const listener = createServer((socket) => {
-      this.#localSockets.add(socket);
-      socket.on('close', () => this.#localSockets.delete(socket));
-      this.#serve(socket, { kind: 'local', peer: anonymousPeer('') });
-    });
-    await new Promise<void>((resolve, reject) => {
-      listener.once('error', (cause) => {
-        reject(new ShoalError('unavailable', `cannot listen on ${path}`, { cause }));
-      });
-      listener.listen(path, resolve);
-    });
-    this.#localListeners.add(listener);
-  }
-
-  /**
    * New connections use this key material. Existing connections stay open unless the roots have
    * changed and the peer's certificate does not chain to the new ones.
    */
@@ -111,16 +89,10 @@ export class RpcServer {
    * Resolves once every connection is closed.
    */
   async stop(deadlineMs: number): Promise<void> {
-    const closed = [
-      ...[...this.#tlsListeners].map((listener) => listener.close()),
-      ...[...this.#localListeners].map(
-        (listener) => new Promise<void>((resolve) => listener.close(() => resolve())),
-      ),
-    ];
+    const closed = [...this.#tlsListeners].map((listener) => listener.close());
     await this.#routes.stop(() => within(this.#deps.clock, deadlineMs, this.#drained()));
     this.#server.forceShutdown();
     for (const listener of this.#tlsListeners) listener.destroyConnections();
-    for (const socket of this.#localSockets) socket.destroy();
     await Promise.all(closed);
   }
 

@@ -4,7 +4,7 @@
  * which they ran, because each was checked against the results of the earlier ones.
  */
 import { assert } from '#lib/assert';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { encodeEntry, entryOverheadBytes, transactionOverheadBytes } from './entry.ts';
 import type { StoreLimits } from './limits.ts';
@@ -174,7 +174,7 @@ export class Pipeline {
   #dropRefused(entry: Entry, error: unknown): void {
     const index = this.#inFlight.indexOf(entry);
     if (index === -1) return;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const waiting = new ShoalError('unavailable', `an earlier change was refused: ${reason}`);
     if (isShoalError(error, 'unavailable') || isShoalError(error, 'resource_exhausted')) {
       // The entry never gets into the log, and managers skip later entries that build on it.

@@ -4,7 +4,7 @@
  * one chunk at a time.
  */
 
-import { ShoalError } from '#lib/errors';
+import { messageOf, ShoalError } from '#lib/errors';
 import { nextTurn } from '#lib/slices';
 import { Reader, Writer } from '#proto/codec/runtime';
 import type { Network } from '#proto/gen/swarm';
@@ -95,7 +95,7 @@ function decodePart(bytes: Uint8Array): StoreSnapshot {
   try {
     return StoreSnapshot.decode(bytes);
   } catch (error) {
-    throw damaged(error instanceof Error ? error.message : String(error), error);
+    throw damaged(messageOf(error), error);
   }
 }
 

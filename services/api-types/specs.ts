@@ -1,6 +1,5 @@
 /** The specs that clients send, and read back to change them. */
 import type { clusterSpec } from '../api/convert/cluster.ts';
-import type { nodeSpec } from '../api/convert/node.ts';
 import type { networkSpec } from '../api/convert/spec/network-spec.ts';
 import type { secretSpec } from '../api/convert/spec/secret-and-config.ts';
 import type { serviceSpec } from '../api/convert/spec/service-spec.ts';
@@ -38,12 +37,10 @@ export type NetworkAttachmentJson = Item<Template['Networks']>;
 export type ContainerSpecJson = Template['ContainerSpec'];
 export type MountJson = Item<ContainerSpecJson['Mounts']>;
 export type SecretReferenceJson = Item<ContainerSpecJson['Secrets']>;
-export type ConfigReferenceJson = Item<ContainerSpecJson['Configs']>;
 export type ReferenceFileJson = NonNullable<SecretReferenceJson['File']>;
 
 export type NetworkSpecJson = Draft<Encoded<typeof networkSpec>, 'Name' | 'Driver' | 'Labels'>;
 export type PoolJson = Item<NonNullable<NetworkSpecJson['IPAM']>['Config']>;
 /** The spec of a secret or a config. A config has no `Driver`. */
 export type DataSpecJson = Draft<Encoded<typeof secretSpec>, 'Name' | 'Labels'>;
-export type NodeSpecJson = Draft<Encoded<typeof nodeSpec>, 'Role' | 'Availability'>;
 export type ClusterSpecJson = Draft<Encoded<typeof clusterSpec>>;

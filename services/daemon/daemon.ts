@@ -17,6 +17,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { systemTransport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
+import { parsePairs } from '#lib/text/units';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
@@ -124,7 +125,7 @@ export class Daemon {
       {
         paths,
         version,
-        labels: labelsOf(this.#flags.labels),
+        labels: parsePairs(this.#flags.labels),
         defaultAdvertiseAddr: this.#flags.defaultAdvertiseAddr,
       },
       {
@@ -278,15 +279,6 @@ export class Daemon {
     }
     return graces;
   }
-}
-
-function labelsOf(labels: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    labels.map((label) => [
-      label.slice(0, label.indexOf('=')),
-      label.slice(label.indexOf('=') + 1),
-    ]),
-  );
 }
 
 function makeBackend(swarm: SwarmBackend, machine: Machine, info: () => EngineInfo): Backend {

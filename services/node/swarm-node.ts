@@ -355,9 +355,6 @@ export class SwarmNode {
         ),
       onNode: (node) => this.#onNode(node),
       onRootCa: (certificate) => this.#onRootCa(certificate),
-      onNetworkKeys: () => {
-        // Keys for Swarm's gossip, which Shoal does not use.
-      },
     });
   }
 

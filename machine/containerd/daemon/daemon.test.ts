@@ -7,7 +7,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
-import { systemClock } from '#lib/clock';
+import { promisify } from 'node:util';
+import { type handleUnaryCall, Server, ServerCredentials } from '@grpc/grpc-js';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import {
@@ -19,7 +20,6 @@ import {
   writeIdentity,
 } from '#lib/process-identity';
 import { seededRandom } from '#lib/random';
-import { RpcServer } from '#lib/rpc/server';
 import { createVersionResponse, VersionService } from '#proto/gen/containerd/version';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
 import { daemonPaths, renderDaemonConfig } from './config.ts';
@@ -127,17 +127,19 @@ it('pid file: written → read back; missing or damaged → undefined', async ()
 });
 
 /** Starts a server on containerd's socket that answers version requests. */
-async function answerAt(socketPath: string, onQuestion = (): void => {}): Promise<RpcServer> {
-  const rules = { organization: 'o', standingOf: () => undefined };
-  const server = new RpcServer({ rules }, { clock: systemClock, log: nullLogger });
-  server.handle(VersionService, {
-    version: async () => {
-      onQuestion();
-      return createVersionResponse({ version: '1', revision: '1' });
-    },
-  });
+async function answerAt(socketPath: string, onQuestion = (): void => {}): Promise<Server> {
+  const { path, request, response } = VersionService.methods.version;
+  const answer = createVersionResponse({ version: '1', revision: '1' });
+  const handler: handleUnaryCall<unknown, typeof answer> = (_call, respond) => {
+    onQuestion();
+    respond(null, answer);
+  };
+  const server = new Server();
+  const encode = (message: typeof answer): Buffer => Buffer.from(response.encode(message));
+  server.register(path, handler, encode, request.decode, 'unary');
   await mkdir(dirname(socketPath), { recursive: true });
-  await server.listenLocal(socketPath);
+  const bind = promisify(server.bindAsync.bind(server));
+  await bind(`unix://${socketPath}`, ServerCredentials.createInsecure());
   return server;
 }
 
@@ -170,7 +172,7 @@ it('running, but its program was upgraded → ended, and the new version started
     assert.deepEqual(starts, ['ended'], 'shims are asked before there is another containerd');
   } finally {
     old.kill('SIGKILL');
-    await server.stop(0);
+    server.forceShutdown();
     await rm(folder, { recursive: true, force: true });
   }
 });
@@ -179,7 +181,7 @@ it('running and answering → process checked every period, pinged rarely', asyn
   const folder = await mkdtemp(join(tmpdir(), 'shoal-idle-'));
   const program = spawn('sleep', ['600'], { stdio: 'ignore' });
   const stopping = new AbortController();
-  let server: RpcServer | undefined;
+  let server: Server | undefined;
   let questions = 0;
   let looks = 0;
   const clock = skippingClock((nowMs) => {
@@ -210,7 +212,7 @@ it('running and answering → process checked every period, pinged rarely', asyn
   } finally {
     stopping.abort();
     program.kill('SIGKILL');
-    await server?.stop(0);
+    server?.forceShutdown();
     await rm(folder, { recursive: true, force: true });
   }
 });

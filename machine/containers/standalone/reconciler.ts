@@ -6,7 +6,7 @@
 import type { Clock } from '#lib/clock';
 import { within } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Bridges } from '../../network/bridge/bridges.ts';
 import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
@@ -194,7 +194,7 @@ export class ContainerReconciler {
    * it has `autoRemove`. Clients no longer wait for its output or its end.
    */
   async undoStart(id: string, error: unknown): Promise<void> {
-    const words = error instanceof Error ? error.message : String(error);
+    const words = messageOf(error);
     await this.changeRecord(id, (record) => {
       return { ...record, phase: 'down', error: words, exitCode: exitCodeOfFailure(words) };
     });

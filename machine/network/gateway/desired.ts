@@ -1,4 +1,5 @@
 /** Says what the gateway network needs on the node and in the sandbox, apart from endpoints. Pure. */
+
 import { ipBlockHas, parseIp, requireIpv4Block } from '#lib/ip/ip-block';
 import { gatewayAddress6Of, gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
 import { ownAddress } from '../addresses/address-pool.ts';
@@ -8,6 +9,7 @@ import * as names from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
 import type { Ownership } from '../sandbox/observe.ts';
 import { indexAddresses, indexRoutes, type LinkState } from '../sandbox/state.ts';
+import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { DesiredGateway, NetworkSettings } from '../types.ts';
 import { hostTables, sandboxTables } from './rules.ts';
 
@@ -29,7 +31,7 @@ export function gatewayParts(
   release: () => Promise<void>,
 ): readonly [sandbox: Part, node: Part] {
   const sandbox = sandboxPart(desired, settings);
-  const sysctls = { ...sandboxSysctls, ...(desired.hasIpv6 && sandboxSysctls6) };
+  const sysctls = { ...routerSysctls, ...(desired.hasIpv6 && sandboxSysctls6) };
   const onNode: Operation[] = [{ kind: 'set-sysctls', settings: hostSysctls }];
   if (desired.hasIpv6) onNode.push({ kind: 'forward-ipv6' });
   return [
@@ -140,23 +142,6 @@ function sandboxPart(desired: DesiredGateway, settings: NetworkSettings): Part {
     routes: indexRoutes(routes),
   };
 }
-
-/**
- * The sandbox forwards packets of all containers. Strict reverse-path filtering on their links
- * prevents spoofed source addresses.
- */
-const sandboxSysctls = {
-  'net.ipv4.ip_forward': '1',
-  'net.ipv4.conf.all.rp_filter': '0',
-  'net.ipv4.conf.default.rp_filter': '1',
-  'net.ipv4.conf.all.send_redirects': '0',
-  'net.ipv4.conf.default.send_redirects': '0',
-  // No limit per client: each refused connection gets an ICMP error instead of a timeout.
-  'net.ipv4.icmp_ratelimit': '0',
-  // No global limit: a container that is refused a thousand times per second would use it up, and
-  // other nodes would take this one for dead, because it answers probes with ICMP errors.
-  'net.ipv4.icmp_ratemask': '0',
-} as const;
 
 const sandboxSysctls6 = {
   'net.ipv6.conf.all.forwarding': '1',

@@ -2,6 +2,7 @@
  * Manages one overlay network on this node: its containers here, and the state that they and the
  * newest table need from the kernel.
  */
+
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
@@ -14,24 +15,13 @@ import { type Desired, wholePart, wholeRemoval } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
 import type { Ownership } from '../sandbox/observe.ts';
 import { type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
+import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { NetworkStep } from '../types.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { desiredOverlay } from './desired.ts';
 import { planContainerSide } from './inside.ts';
 
-const sandboxSysctls = {
-  'net.ipv4.ip_forward': '1',
-  'net.ipv6.conf.all.forwarding': '1',
-  'net.ipv4.conf.all.rp_filter': '0',
-  // Strict filtering on containers' links prevents spoofed sources. For IPv6, rules do this.
-  'net.ipv4.conf.default.rp_filter': '1',
-  'net.ipv4.conf.all.send_redirects': '0',
-  'net.ipv4.conf.default.send_redirects': '0',
-  // No limits for ICMP errors: with them, one container could use up the errors for all others, and
-  // refused clients would wait for a timeout.
-  'net.ipv4.icmp_ratelimit': '0',
-  'net.ipv4.icmp_ratemask': '0',
-} as const;
+const sandboxSysctls = { ...routerSysctls, 'net.ipv6.conf.all.forwarding': '1' } as const;
 
 export const ownership: Ownership = {
   ownsDevice: (name) => name.startsWith('v-') || /^vx\d+$/.test(name),

@@ -8,7 +8,7 @@ import { Backoff } from '#lib/backoff';
 import type { Clock } from '#lib/clock';
 import { diskProblemOf } from '#lib/disk/problem';
 import type { Disks } from '#lib/disk/space';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { type DiskState, diskCondition } from '#machine/conditions/disk-state';
@@ -173,9 +173,4 @@ export class ManagerResumer {
 function isOfDisk(error: unknown): boolean {
   const inner = isShoalError(error) ? error.cause : error;
   return inner instanceof WalFailure || diskProblemOf(error) !== undefined;
-}
-
-/** The errors of the log already quote their causes. */
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -87,7 +87,6 @@ export class SimulatedAgent {
           onDisconnected: () => sessionChanged(false),
           onNode: ({ gatewaySubnet }) => this.#network.setBlock(gatewaySubnet),
           onRootCa: () => {},
-          onNetworkKeys: () => {},
           onManagers: () => {},
           onAssignments: async (message) => this.#assign(message),
         },

@@ -120,7 +120,6 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
       saveManagers: async () => undefined,
       onNode: () => undefined,
       onRootCa: () => undefined,
-      onNetworkKeys: () => undefined,
       onBroken: (error) => {
         throw error;
       },

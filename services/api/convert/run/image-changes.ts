@@ -3,7 +3,7 @@
  * `docker commit --change`. Pure.
  */
 import { posix } from 'node:path';
-import { ShoalError } from '#lib/errors';
+import { messageOf, ShoalError } from '#lib/errors';
 import { parseDuration } from '#lib/text/duration';
 import { splitCommand } from '#services/parse/command-line';
 
@@ -152,7 +152,7 @@ export function changeConfig(config: ConfigJson, changes: readonly string[]): Co
     try {
       changed = instruction(changed, text);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = messageOf(cause);
       throw new ShoalError('invalid_argument', `${word.toUpperCase()} ${text}: ${reason}`, {
         cause,
       });

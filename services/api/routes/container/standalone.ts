@@ -3,7 +3,7 @@
  * containers of tasks; all other routes serve both.
  */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import type { StandaloneContainers } from '#machine/containers/containers';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
@@ -23,6 +23,7 @@ import type { RouteDeps } from '../deps.ts';
 import { checkPlatform } from '../image/find-image.ts';
 import { removeLink, withLinks } from '../network/links.ts';
 import { parseUntil } from '../network/prune.ts';
+import { isRemoved } from '../prune.ts';
 import { graceParam } from './containers.ts';
 import { requireContainer } from './find.ts';
 
@@ -51,12 +52,9 @@ async function requireStandalone(
 async function findPeers(backend: Backend, body: unknown): Promise<Peers> {
   const peers = new Map<string, Peer>();
   for (const name of peerNamesOf(body)) {
-    try {
-      peers.set(name, (await requireContainer(backend, name)).request);
-    } catch (error) {
-      // The conversion reports it, with the field that names the container.
-      if (!isShoalError(error, 'not_found')) throw error;
-    }
+    // The conversion reports a missing one, with the field that names the container.
+    const peer = await unlessMissing(requireContainer(backend, name));
+    if (peer !== undefined) peers.set(name, peer.request);
   }
   return peers;
 }
@@ -128,7 +126,7 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   let SpaceReclaimed = 0;
   for (const { id } of ended) {
     const bytes = await backend.containers.writtenBytes(id, request.signal);
-    if (!(await tryRemove(standalone, id))) continue;
+    if (!(await isRemoved(standalone.remove(id, false, false), 'already_exists'))) continue;
     ids.push(id);
     SpaceReclaimed += bytes;
   }
@@ -137,15 +135,6 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 }
 
 /** False if the container was started or removed in the meantime. */
-async function tryRemove(standalone: StandaloneContainers, id: string): Promise<boolean> {
-  try {
-    await standalone.remove(id, false, false);
-    return true;
-  } catch (error) {
-    if (isShoalError(error, 'not_found') || isShoalError(error, 'already_exists')) return false;
-    throw error;
-  }
-}
 
 export function standaloneRoutes(deps: RouteDeps): readonly Route[] {
   const route = routeMaker(deps);

@@ -13,7 +13,6 @@ import { networkName } from '#proto/model/network';
 import { taskIdLabel } from '#proto/model/task-name';
 import { isActive } from '#proto/model/task-state';
 import type { Backend, NetworkAttachments } from '../../backend.ts';
-import { inputOf } from '../../convert/codec.ts';
 import { checkPredefinedEndpoint, endpointOf, hardwareOf } from '../../convert/run/endpoint.ts';
 import { Reader } from '../../convert/run/reader.ts';
 import {
@@ -23,7 +22,7 @@ import {
 } from '../../events/object-events.ts';
 import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { Body, requiredJson } from '../body.ts';
+import { type Body, readBody } from '../body.ts';
 import { requireContainer } from '../container/find.ts';
 import type { RouteDeps } from '../deps.ts';
 import { isPredefinedName, localNameOf } from './local.ts';
@@ -64,7 +63,7 @@ function configuredHardware(backend: Backend, id: string, target: string): Endpo
 export async function connectNetwork(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const target = localNameOf(backend, request.param('id'));
-  const body = new Body(inputOf(await requiredJson(request), ''));
+  const body = await readBody(request);
   const endpoint = endpointOf(body.raw('EndpointConfig'), 'EndpointConfig');
   const container = await containerOf(backend, body);
   const isStandalone = backend.containers.isStandalone(container.id);
@@ -142,7 +141,7 @@ function findAttachment(tasks: readonly Task[], container: ContainerInfo, wanted
 export async function disconnectNetwork(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const wanted = localNameOf(backend, request.param('id'));
-  const body = new Body(inputOf(await requiredJson(request), ''));
+  const body = await readBody(request);
   const container = await containerOf(backend, body);
   const before = networksOfContainer(backend, container.id);
   if (backend.containers.isStandalone(container.id)) {

@@ -1,4 +1,5 @@
 /** `POST /networks/prune`: removes unused networks of this node and of the swarm. */
+
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
@@ -9,6 +10,7 @@ import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
+import { isRemoved } from '../prune.ts';
 import { swarmNetworks } from './find.ts';
 import { usedNetworks } from './usage.ts';
 
@@ -36,17 +38,6 @@ function matchesFilters(network: NetworkJson, filters: Filters, beforeMs: number
   const { Labels, Created, Ingress } = network;
   const isExcluded = filters.has('label!') && filters.allowsLabels(Labels, 'label!');
   return !Ingress && filters.allowsLabels(Labels) && !isExcluded && Date.parse(Created) <= beforeMs;
-}
-
-/** False if the network is in use, which the code `inUse` says, or was removed in the meantime. */
-async function isRemoved(removal: Promise<unknown>, inUse: ShoalError['code']): Promise<boolean> {
-  try {
-    await removal;
-    return true;
-  } catch (error) {
-    if (isShoalError(error, inUse) || isShoalError(error, 'not_found')) return false;
-    throw error;
-  }
 }
 
 async function unusedSwarmNetworks(deps: RouteDeps, request: ApiRequest): Promise<NetworkJson[]> {

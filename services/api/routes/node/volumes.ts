@@ -1,6 +1,6 @@
 /** `/volumes`: the local volumes of this node. */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError, unlessMissing } from '#lib/errors';
 import { filterInTurns } from '#lib/slices';
 import type { ContainerInfo } from '#machine/runtime/types';
 import { containersWith, usersOf } from '#machine/volumes/volume-users';
@@ -9,14 +9,14 @@ import { refuseUnknownLabels } from '#proto/model/settings/validate';
 import { refusalOf } from '#proto/model/validate/common';
 import { anonymousLabel } from '#proto/model/volumes/report';
 import type { Backend, VolumeInfo } from '../../backend.ts';
-import { inputOf } from '../../convert/codec.ts';
 import { textMap } from '../../convert/values.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Route, routeMaker } from '../../http/router.ts';
-import { Body, requiredJson } from '../body.ts';
+import { readBody } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
+import { isRemoved } from '../prune.ts';
 
 const filterKeys = ['dangling', 'driver', 'label', 'name'] as const;
 const pruneFilterKeys = ['all', 'label', 'label!'] as const;
@@ -82,7 +82,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
 }
 
 async function create({ backend, random }: RouteDeps, request: ApiRequest) {
-  const body = new Body(inputOf(await requiredJson(request), ''));
+  const body = await readBody(request);
   const wanted = body.text('Name');
   const driver = body.text('Driver') || 'local';
   if (driver !== 'local') {
@@ -124,12 +124,8 @@ function anonymousName(random: RouteDeps['random']): string {
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const name = request.param('name');
   const containers = await backend.containers.list();
-  try {
-    await backend.localVolumes.remove(name, usersOf(name, containers, backend.tasks()));
-  } catch (error) {
-    if (isShoalError(error, 'not_found') && request.flag('force')) return empty(204);
-    throw error;
-  }
+  const removal = backend.localVolumes.remove(name, usersOf(name, containers, backend.tasks()));
+  await (request.flag('force') ? unlessMissing(removal) : removal);
   return empty(204);
 }
 
@@ -155,7 +151,7 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
     const containers = await backend.containers.list();
     if (usersOf(name, containers, backend.tasks()).length > 0) continue;
     const bytes = await volumeBytes(backend, volume);
-    if (!(await isRemoved(backend, name))) continue;
+    if (!(await pruneOne(backend, name))) continue;
     VolumesDeleted.push(name);
     SpaceReclaimed += bytes;
   }
@@ -164,15 +160,10 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
 }
 
 /** False if the volume has come into use or was removed in the meantime. */
-async function isRemoved(backend: Backend, name: string): Promise<boolean> {
+async function pruneOne(backend: Backend, name: string): Promise<boolean> {
   const containers = await backend.containers.list();
-  try {
-    await backend.localVolumes.remove(name, usersOf(name, containers, backend.tasks()));
-    return true;
-  } catch (error) {
-    if (isShoalError(error, 'not_found') || isShoalError(error, 'already_exists')) return false;
-    throw error;
-  }
+  const users = usersOf(name, containers, backend.tasks());
+  return isRemoved(backend.localVolumes.remove(name, users), 'already_exists');
 }
 
 export function volumeRoutes(deps: RouteDeps): readonly Route[] {
