@@ -15,7 +15,7 @@ import type { Server, Transport } from '#lib/rpc/transport';
 import type { Client, Peer } from '#lib/rpc/types';
 import type { ReadProcNet } from '#machine/network/listeners';
 import { Manager } from '#manager/manager';
-import type { Member, StartMode } from '#manager/raft/types';
+import type { Member, RaftOptions, StartMode } from '#manager/raft/types';
 import { CorruptionError, WalFailure } from '#manager/raft/wal/failure';
 import { type CallNotice, RaftPeerService, RelayService } from '#proto/gen/shoal';
 import { CAService, ControlService, RaftMember, RaftMembershipService } from '#proto/gen/swarm';
@@ -46,6 +46,8 @@ export interface LocalManagerOptions {
 }
 
 export interface LocalManagerDeps {
+  /** Replace Raft's defaults, so that the short logs of a simulation have snapshots. */
+  readonly raftLimits?: Pick<RaftOptions, 'snapshotEntries' | 'keepEntries'>;
   readonly disk: Disk;
   readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
@@ -84,7 +86,7 @@ export class LocalManager {
     const { clusterId, nodeId } = deps.material();
     const { advertiseAddr: address, paths } = options;
     this.manager = new Manager(
-      { clusterId, nodeId, address, directory: paths.raft },
+      { ...deps.raftLimits, clusterId, nodeId, address, directory: paths.raft },
       {
         disk: deps.disk,
         clock,

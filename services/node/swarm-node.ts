@@ -65,7 +65,7 @@ export interface SwarmNodeOptions {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export interface SwarmNodeDeps extends DefaultsDeps {
+export interface SwarmNodeDeps extends DefaultsDeps, Pick<LocalManagerDeps, 'raftLimits'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

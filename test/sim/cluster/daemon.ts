@@ -86,7 +86,8 @@ export class SimDaemon {
     const lock = new NodeLock(deps.disk, paths.lock, deps.random);
     const files = new IdentityFiles(deps.disk, paths.dataRoot, lock);
     const options = { paths, version: '0.0.0', labels: {}, defaultAdvertiseAddr: '' };
-    this.swarm = new SwarmBackend(options, { ...deps, machine, lock, files });
+    const { raftLimits } = host;
+    this.swarm = new SwarmBackend(options, { ...deps, machine, lock, files, raftLimits });
     await this.swarm.resume();
   }
 }

@@ -10,6 +10,7 @@ import { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
 import type { ContainerRequest } from '#machine/runtime/types';
 import { modelPlaces } from '#machine/testing/model-host';
+import type { LocalManagerDeps } from '#services/node/local-manager';
 import { type ClockError, SimProcess } from '../world/process.ts';
 import type { Stacks } from '../world/transport/stacks.ts';
 import type { World } from '../world/world.ts';
@@ -36,6 +37,8 @@ export class SimHost {
   /** What the resolver knows. It runs in a process of its own. */
   names = new Directory();
   daemon: SimDaemon | undefined;
+  /** For the managers that start from now on. */
+  raftLimits: NonNullable<LocalManagerDeps['raftLimits']> = {};
 
   constructor(number: number, deps: HostDeps) {
     const { world, events } = deps;
