@@ -1,8 +1,8 @@
 /**
  * A kernel in memory, for tests. test/e2e/agent/netlink.test.ts holds it to the real one. It does
- * not model the effect of sysctls, tracked connections, events, sockets and what the kernel adds
- * by itself.
+ * not model the effect of sysctls, tracked connections, sockets and what the kernel adds by itself.
  */
+import { constants } from 'node:os';
 import { must } from '#lib/assert';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { NftTable } from '../../sandbox/nft-table.ts';
@@ -13,6 +13,11 @@ import type { Operation, TableName } from '../operations.ts';
 import { ModelNamespace } from './model-namespace.ts';
 
 type LinkEnd = readonly [namespace: ModelNamespace, name: string];
+
+export interface ModelKernelOptions {
+  /** Leaves `applied` empty, for a kernel that runs for long. */
+  readonly isUnrecorded?: boolean;
+}
 
 export class ModelKernel implements Kernel {
   /** The node's own namespace has the name `undefined`. */
@@ -29,6 +34,11 @@ export class ModelKernel implements Kernel {
   /** Called after each operation. If it throws, the operation counts as failed. */
   onApplied: (operation: Operation) => void = () => undefined;
   #pairs: (readonly [LinkEnd, LinkEnd])[] = [];
+  readonly #options: ModelKernelOptions;
+
+  constructor(options: ModelKernelOptions = {}) {
+    this.#options = options;
+  }
 
   namespace(name: NamespaceName): ModelNamespace {
     return must(this.namespaces.get(name), `there is a namespace ${name}`);
@@ -36,15 +46,14 @@ export class ModelKernel implements Kernel {
 
   async apply(namespace: NamespaceName, operations: readonly Operation[]): Promise<void> {
     for (const operation of operations) {
-      const description = describeOperation(operation);
       try {
         this.#apply(this.namespace(namespace), operation);
-        this.applied.push(description);
+        if (this.#options.isUnrecorded !== true) this.applied.push(describeOperation(operation));
         this.onApplied(operation);
       } catch (error) {
         throw new ShoalError(
           isShoalError(error) ? error.code : 'internal',
-          `"${description}": ${explain(error)}`,
+          `"${describeOperation(operation)}": ${explain(error)}`,
           {
             details: { reason: explain(error) },
           },
@@ -73,7 +82,18 @@ export class ModelKernel implements Kernel {
     };
   }
 
-  readonly watch: Kernel['watch'] = () => () => undefined;
+  /** Reports each event during the call that causes it. */
+  readonly watch: Kernel['watch'] = (namespace, onEvent) => {
+    const watchers = this.namespaces.get(namespace)?.watchers;
+    if (watchers === undefined) {
+      const errno = constants.errno.ENOENT;
+      throw Object.assign(new Error(`there is no namespace ${namespace}`), { errno });
+    }
+    watchers.add(onEvent);
+    for (const name of namespace === undefined ? this.namespaces.keys() : [])
+      if (name !== undefined) onEvent({ kind: 'namespace', name, exists: true });
+    return () => void watchers.delete(onEvent);
+  };
 
   openSocket(): number {
     throw new ShoalError('failed_precondition', 'the model of the kernel has no sockets');
@@ -102,9 +122,11 @@ export class ModelKernel implements Kernel {
     if (operation.kind === 'add-namespace') {
       if (this.namespaces.has(operation.name)) throw new Error('the namespace exists');
       this.namespaces.set(operation.name, newNamespace());
+      this.namespace(undefined).notify({ kind: 'namespace', name: operation.name, exists: true });
     } else if (operation.kind === 'delete-namespace') {
       const gone = this.namespaces.get(operation.name);
-      this.namespaces.delete(operation.name);
+      if (!this.namespaces.delete(operation.name)) return;
+      this.namespace(undefined).notify({ kind: 'namespace', name: operation.name, exists: false });
       this.#deletePairs(([namespace]) => namespace === gone);
     } else if (operation.kind === 'add-link') {
       const { name, type } = operation;

@@ -1,4 +1,7 @@
-/** Models one network namespace for tests. It refuses what the kernel would refuse. */
+/**
+ * Models one network namespace for tests. It refuses what the kernel would refuse, and reports its
+ * changes as the kernel does.
+ */
 import { must } from '#lib/assert';
 import { type NftTable, parseTable, type Target } from '../../sandbox/nft-table.ts';
 import {
@@ -15,6 +18,7 @@ import {
 import type { ObservedSandbox } from '../../sandbox/testing/plans.ts';
 import type { NetworkStep } from '../../types.ts';
 import { describeBalancer, describeData } from '../describe.ts';
+import type { Address, Route } from '../objects.ts';
 import type {
   LinkChange,
   LinkType,
@@ -23,6 +27,7 @@ import type {
   TableChange,
   TableName,
 } from '../operations.ts';
+import type { KernelEvent } from '../watch.ts';
 
 interface Table {
   readonly hooks: Map<string, string[]>;
@@ -31,11 +36,31 @@ interface Table {
 }
 
 type Entries = Exclude<keyof SandboxState, 'links'>;
+type Entry = Partial<Route & Pick<Address, 'address'>>;
+
+/** NFPROTO_* */
+const familyNumbers: Readonly<Record<string, number>> = { inet: 1, ip: 2, netdev: 5, ip6: 10 };
 
 let namespaceCount = 0;
 
+function copyOf({ hooks, targets, maps }: Table): Table {
+  const copies = [...maps].map(
+    ([name, map]) => [name, { ...map, elements: new Map(map.elements) }] as const,
+  );
+  return { hooks: new Map(hooks), targets: new Map(targets), maps: new Map(copies) };
+}
+
+function idOf({ family, name }: TableName): string {
+  return `${family} ${name}`;
+}
+
+function tableEvent(kind: 'table' | 'tablePart', table: TableName, isDeleted: boolean) {
+  return { kind, family: familyNumbers[table.family] ?? 0, table: table.name, isDeleted };
+}
+
 export class ModelNamespace {
   readonly id = ++namespaceCount;
+  readonly watchers = new Set<(event: KernelEvent) => void>();
   state: SandboxState = emptyState;
   #tables = new Map<string, Table>();
 
@@ -51,7 +76,27 @@ export class ModelNamespace {
 
   table({ family, name }: TableName): NftTable | undefined {
     const table = this.#tables.get(`${family} ${name}`);
-    return table && { family, name, ...structuredClone(table) };
+    return table && { family, name, ...copyOf(table) };
+  }
+
+  /** The elements of one set or map, by key as `nft` prints it. Empty if it does not exist. */
+  elementsIn(table: TableName, set: string): ReadonlyMap<string, string> {
+    return this.#tables.get(idOf(table))?.maps.get(set)?.elements ?? new Map();
+  }
+
+  /** Deletes an element as another program would. */
+  deleteElement(table: TableName, set: string, key: string): void {
+    if (this.#tables.get(idOf(table))?.maps.get(set)?.elements.delete(key) === true)
+      this.notify(tableEvent('tablePart', table, true));
+  }
+
+  /** Deletes a neighbour as another program would. `key` is its key in `state.neighbours`. */
+  deleteNeighbour(key: string): void {
+    this.#change('neighbours', new Map([[key, {}]]), true);
+  }
+
+  notify(...events: readonly KernelEvent[]): void {
+    for (const event of events) for (const watcher of [...this.watchers]) watcher(event);
   }
 
   /** The elements of the sets and maps with this name, in any table, as `nft` prints them. */
@@ -84,8 +129,7 @@ export class ModelNamespace {
       this.#change(field, index([entry as T]), isDeletion);
     if (operation.kind === 'add-link') this.addLink(operation, operation.type);
     else if (operation.kind === 'set-link') this.#setLink(operation);
-    else if (operation.kind === 'delete-link')
-      this.state = withoutLinks(this.state, new Set([operation.name]));
+    else if (operation.kind === 'delete-link') this.#deleteLink(operation.name);
     else if (operation.kind === 'write-tables') this.#writeTables(operation.text);
     else if (operation.kind === 'change-tables') this.#changeTables(operation.changes);
     else if (kind.endsWith('-address')) change('addresses', indexAddresses);
@@ -124,21 +168,41 @@ export class ModelNamespace {
     });
   }
 
+  /** The link takes its entries and its netdev chains with it. Only addresses are reported. */
+  #deleteLink(device: string): void {
+    const { links, addresses } = this.state;
+    if (!links.has(device)) return;
+    this.state = withoutLinks(this.state, new Set([device]));
+    for (const { hooks } of this.#tables.values()) {
+      for (const [chain, [hook = '']] of hooks)
+        if (hook.includes(` device "${device}" `)) hooks.delete(chain);
+    }
+    if (links.get(device)?.isUp) this.notify({ kind: 'linkDown', device });
+    const lost = [...addresses.values()].filter((address) => address.device === device);
+    this.notify(...lost.map(deletionOf), { kind: 'linkDeleted', device });
+  }
+
   #link(name: string): LinkState {
     return must(this.state.links.get(name), `there is a link ${name}`);
   }
 
   #put(name: string, link: LinkState): void {
     this.state = { ...this.state, links: new Map(this.state.links).set(name, link) };
+    this.notify(link.isUp ? { kind: 'changed' } : { kind: 'linkDown', device: name });
   }
 
   #change(field: Entries, entries: ReadonlyMap<string, unknown>, isDeletion: boolean): void {
-    const changed = new Map<string, unknown>(this.state[field]);
+    const before: ReadonlyMap<string, Entry> = this.state[field];
+    const changed = new Map<string, unknown>(before);
     for (const [key, entry] of entries) {
       if (isDeletion) changed.delete(key);
       else changed.set(key, entry);
     }
     this.state = { ...this.state, [field]: changed };
+    // A watch does not subscribe to these.
+    if (field === 'neighbours' || field === 'tunnels') return;
+    if (!isDeletion) this.notify({ kind: 'changed' });
+    else this.notify(...[...entries.keys()].flatMap((k) => before.get(k) ?? []).map(deletionOf));
   }
 
   /** Reads the text of `renderTable`, after it has laid it out as `nft` would list it. */
@@ -151,6 +215,7 @@ export class ModelNamespace {
       if (table === undefined) continue;
       const { family, name, ...contents } = table;
       this.#tables.set(`${family} ${name}`, contents as Table);
+      this.notify(...replacementOf(table));
       for (const [, set = '', list = ''] of part.matchAll(
         /^add element \S+ \S+ (\S+) \{ (.*) \}$/gm,
       ))
@@ -162,7 +227,12 @@ export class ModelNamespace {
 
   /** All or nothing, as in the kernel. */
   #changeTables(changes: readonly TableChange[]): void {
-    const before = structuredClone(this.#tables);
+    const before = this.#tables;
+    this.#tables = new Map(before);
+    for (const id of new Set(changes.map(({ table }) => idOf(table)))) {
+      const table = before.get(id);
+      if (table !== undefined) this.#tables.set(id, copyOf(table));
+    }
     try {
       for (const change of changes) this.#changeTable(change);
       this.#refuseDangling();
@@ -170,10 +240,11 @@ export class ModelNamespace {
       this.#tables = before;
       throw error;
     }
+    this.notify(...changes.flatMap(eventsOf));
   }
 
   #changeTable(change: TableChange): void {
-    const id = `${change.table.family} ${change.table.name}`;
+    const id = idOf(change.table);
     // The rules of DNS are not modelled, because nothing reads them.
     if (change.kind === 'delete-table' || change.kind === 'redirect-dns') {
       this.#tables.delete(id);
@@ -205,4 +276,24 @@ export class ModelNamespace {
       }
     }
   }
+}
+
+function deletionOf({ device, address, destination, via, source }: Entry): KernelEvent {
+  const addresses = [address, destination, via, source].filter((each) => each !== undefined);
+  return { kind: 'entryDeleted', device, addresses };
+}
+
+/** A table is replaced by deleting and adding it. */
+function replacementOf(table: TableName): KernelEvent[] {
+  return [
+    ...[tableEvent('tablePart', table, true), tableEvent('table', table, true)],
+    ...[tableEvent('table', table, false), tableEvent('tablePart', table, false)],
+  ];
+}
+
+function eventsOf({ kind, table }: TableChange): KernelEvent[] {
+  if (kind === 'redirect-dns') return replacementOf(table);
+  if (kind === 'delete-table') return replacementOf(table).slice(0, 2);
+  const part = (isDeleted: boolean): KernelEvent => tableEvent('tablePart', table, isDeleted);
+  return kind === 'set-balancer' ? [part(true), part(false)] : [part(kind !== 'add-elements')];
 }

@@ -7,13 +7,16 @@ import { newCounters } from '../types.ts';
 /** Like the resolver's process, `directory` outlives the daemon. */
 export function memoryResolver(directory = new Directory()): PlaceResolver {
   return () => {
-    const updates = new DirectoryUpdates();
+    let updates = new DirectoryUpdates();
     return {
       counters: newCounters(),
       startInMs: Number.POSITIVE_INFINITY,
       sync: async (_hasContainers, nextUpdate) => directory.apply(nextUpdate(updates)),
       leave: async () => undefined,
-      end: async () => directory.apply({ addresses: [], clients: [], tables: [] }),
+      end: async () => {
+        directory.apply({ addresses: [], clients: [], tables: [] });
+        updates = new DirectoryUpdates();
+      },
     };
   };
 }
