@@ -17,7 +17,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { editOf, findMutant } from './mutants/mutant.ts';
+import { editsOf, findMutant } from './mutants/mutant.ts';
 import { bundleTests } from './support/bundle-tests.ts';
 import { bundled } from './support/bundled.ts';
 import { allRuns } from './support/runs.ts';
@@ -64,7 +64,7 @@ if (!Number.isSafeInteger(Number(values.seed))) {
   throw new Error(`--seed ${values.seed}: must be an integer`);
 }
 
-const edit = values.mutant === undefined ? undefined : editOf(await findMutant(values.mutant));
+const edits = values.mutant === undefined ? [] : editsOf(await findMutant(values.mutant));
 
 /** Returns the files that failed, with '' for a failure that belongs to no file. */
 async function run(files: readonly string[]): Promise<readonly string[]> {
@@ -72,7 +72,7 @@ async function run(files: readonly string[]): Promise<readonly string[]> {
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, 'tests-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  await bundleTests(root, files, folder, edit);
+  await bundleTests(root, files, folder, edits);
   const flags = [
     '--disable-warning=ExperimentalWarning',
     '--single-threaded-gc',

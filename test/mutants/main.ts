@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { Arguments, type ProfileName, profileNames } from '../sim/options.ts';
 import { bundleSimulator, Simulator } from '../sim/simulator.ts';
-import { editOf, loadMutants, type Mutant } from './mutant.ts';
+import { editsOf, loadMutants, type Mutant } from './mutant.ts';
 import { search } from './search.ts';
 
 const given = new Arguments(`usage: npm run mutants -- [OPTIONS]
@@ -66,7 +66,7 @@ function runnerOf(simulator: Simulator, profile: ProfileName) {
 
 async function attempt(mutant: Mutant): Promise<void> {
   const seeds = seedsGiven ?? seedsMax[mutant.by];
-  const mutated = new Simulator(await bundleSimulator(editOf(mutant)));
+  const mutated = new Simulator(await bundleSimulator(editsOf(mutant)));
   const runs = { mutated: runnerOf(mutated, mutant.by), plain: runnerOf(plain, mutant.by) };
   const { found, spoiled } = await search(firstSeed, seeds, runs);
   mutated.stop();

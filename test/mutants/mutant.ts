@@ -10,12 +10,17 @@ import { coreMutants } from './core-mutants.ts';
 import { raftMutants } from './raft-mutants.ts';
 import { storeMutants } from './store-mutants.ts';
 
-export interface Mutant {
-  /** The behaviour of the bug. */
-  readonly name: string;
+export interface Replacement {
   readonly path: string;
   readonly search: string;
   readonly replace: string;
+}
+
+export interface Mutant extends Replacement {
+  /** The behaviour of the bug. */
+  readonly name: string;
+  /** For a bug that lies in several places. */
+  readonly also?: readonly Replacement[];
   /** The profile of the simulator that must find the bug. */
   readonly by: ProfileName;
   /** Unit tests below this path must find the bug, too. */
@@ -35,8 +40,11 @@ export function mutate({ name, path, search, replace }: Mutant, source: string):
   return before + replace + after;
 }
 
-export function editOf(mutant: Mutant): Edit {
-  return { path: mutant.path, apply: (source) => mutate(mutant, source) };
+export function editsOf(mutant: Mutant): Edit[] {
+  return [mutant, ...(mutant.also ?? [])].map((each) => ({
+    path: each.path,
+    apply: (source) => mutate({ ...mutant, ...each }, source),
+  }));
 }
 
 /** All mutants. Each file in `cluster/` exports some as `mutants`. */

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { loadMutants, mutate } from './mutant.ts';
+import { editsOf, loadMutants, mutate } from './mutant.ts';
 import { search } from './search.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 describe('mutants', () => {
   it('each mutant → its text occurs exactly once in the current source', async () => {
-    for (const mutant of await loadMutants()) {
-      const source = readFileSync(join(root, mutant.path), 'utf8');
-      assert.notEqual(mutate(mutant, source), source);
+    for (const { path, apply } of (await loadMutants()).flatMap(editsOf)) {
+      const source = readFileSync(join(root, path), 'utf8');
+      assert.notEqual(apply(source), source);
     }
   });
 

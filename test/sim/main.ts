@@ -1,5 +1,5 @@
 /** `npm run sim`: runs a batch of seeds for each profile. */
-import { editOf, findMutant } from '../mutants/mutant.ts';
+import { editsOf, findMutant } from '../mutants/mutant.ts';
 import { type Batch, runBatch, seedsForCoverage } from './batch.ts';
 import { Arguments, profileNames } from './options.ts';
 import { bundleSimulator, Simulator } from './simulator.ts';
@@ -57,7 +57,7 @@ function print(line: string): void {
 }
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1));
-const bundle = await bundleSimulator(mutant && editOf(mutant));
+const bundle = await bundleSimulator(mutant && editsOf(mutant));
 const simulators = Array.from({ length: jobs }, () => new Simulator(bundle));
 process.on('exit', () => {
   for (const simulator of simulators) simulator.stop();

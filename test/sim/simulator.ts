@@ -33,7 +33,7 @@ let folder: string | undefined;
 let bundles = 0;
 
 /** Returns the path of the bundle. It is removed when this process ends. */
-export async function bundleSimulator(edit?: Edit): Promise<string> {
+export async function bundleSimulator(edits: readonly Edit[] = []): Promise<string> {
   if (folder === undefined) {
     const cache = join(root, 'node_modules/.cache');
     mkdirSync(cache, { recursive: true });
@@ -42,7 +42,7 @@ export async function bundleSimulator(edit?: Edit): Promise<string> {
     folder = made;
   }
   const bundle = join(folder, `worker-${++bundles}.js`);
-  await bundleProgram(root, join(import.meta.dirname, 'worker.ts'), bundle, edit);
+  await bundleProgram(root, join(import.meta.dirname, 'worker.ts'), bundle, edits);
   return bundle;
 }
 

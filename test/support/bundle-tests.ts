@@ -15,26 +15,25 @@ export interface Edit {
   apply(source: string): string;
 }
 
-/** Applies the edit. Tests find their data beside their source, not beside the bundle. */
-function sources(root: string, edit: Edit | undefined): Plugin {
+/** Applies the edits. Tests find their data beside their source, not beside the bundle. */
+function sources(root: string, edits: readonly Edit[]): Plugin {
   return {
     name: 'sources',
     setup({ onLoad, onEnd }) {
-      let unapplied = edit;
+      let isEdited = false;
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        let source = readFileSync(path, 'utf8');
-        if (edit !== undefined && path === join(root, edit.path)) {
-          source = edit.apply(source);
-          unapplied = undefined;
-        } else if (!source.includes('import.meta.')) return undefined;
+        const own = edits.filter((edit) => path === join(root, edit.path));
+        const source = own.reduce((text, edit) => edit.apply(text), readFileSync(path, 'utf8'));
+        if (own.length === 0 && !source.includes('import.meta.')) return undefined;
+        isEdited ||= own.length > 0;
         const contents = source
           .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
           .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href));
         return { contents, loader: 'ts' };
       });
       onEnd(({ errors }) => {
-        if (unapplied === undefined || errors.length > 0) return undefined;
-        return { errors: [{ text: `nothing in the bundle imports ${unapplied.path}` }] };
+        if (edits.length === 0 || isEdited || errors.length > 0) return undefined;
+        return { errors: [{ text: `nothing in the bundle imports ${edits[0]?.path}` }] };
       });
     },
   };
@@ -60,9 +59,9 @@ export async function bundleProgram(
   root: string,
   entry: string,
   outfile: string,
-  edit?: Edit,
+  edits: readonly Edit[] = [],
 ): Promise<void> {
-  const options = { ...optionsOf(root), ...withSources, plugins: [sources(root, edit)] };
+  const options = { ...optionsOf(root), ...withSources, plugins: [sources(root, edits)] };
   await build({ ...options, entryPoints: [entry], outfile });
 }
 
@@ -71,7 +70,7 @@ export async function bundleTests(
   root: string,
   files: readonly string[],
   folder: string,
-  edit?: Edit,
+  edits: readonly Edit[] = [],
 ): Promise<void> {
   const options = optionsOf(root);
   await build({
@@ -87,7 +86,7 @@ export async function bundleTests(
     stdin: { contents: files.map((file) => `import './${file}';`).join('\n'), resolveDir: root },
     outfile: join(folder, bundled.tests),
     ...withSources,
-    plugins: [sources(root, edit)],
+    plugins: [sources(root, edits)],
   });
   // The compiler would keep its memory until the tests end.
   await stop();

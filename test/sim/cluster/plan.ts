@@ -21,7 +21,8 @@ const sizes = [
   [7, 5],
   [9, 3],
 ] as const;
-const durationsMs = [20_000, 40_000, 40_000, 70_000];
+/** The longest runs cross three due times of a schedule. */
+const durationsMs = [20, 20, 20, 20, 40, 40, 40, 40, 40, 70, 70, 150].map((s) => s * 1_000);
 /** The share of runs that have a kind of action. With all at once, none would go deep. */
 const shares = { operation: 0.5, fault: 0.25 };
 /** Multiplies the frequency of a kind of action in one run. */

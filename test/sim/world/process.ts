@@ -9,8 +9,8 @@ import type { Scheduled, Scheduler } from './scheduler.ts';
 
 /** The longest turn of an event loop. */
 const turnMsMax = 0.2;
-/** The wall clock at the start of a run. */
-export const epochMs = Date.UTC(2026, 0, 1);
+/** The wall clock at the start of a run. Every schedule is due 20 s later, amid the faults. */
+export const epochMs = Date.UTC(2025, 11, 31, 23, 59, 40);
 
 export interface ClockError {
   /** Added to the right time. It changes when the clock is set. */
