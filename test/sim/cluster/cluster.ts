@@ -51,7 +51,8 @@ export class SimCluster {
       const [name = ''] = request.image.replace(/^.*\//, '').split(/[:@]/);
       return this.#programs.get(name)?.(request, host) ?? {};
     };
-    const deps = { world, stacks: this.stacks, events: this.#events, program };
+    const hosts = (): readonly SimHost[] => this.hosts;
+    const deps = { world, stacks: this.stacks, events: this.#events, program, hosts };
     this.hosts = Array.from({ length: nodes }, (_, at) => new SimHost(at + 1, deps));
     world.scheduler.onStep = () => this.#watchManagers();
   }

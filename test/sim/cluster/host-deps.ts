@@ -1,35 +1,77 @@
 /** What a simulated host gives to its daemon in place of Linux. */
 import type { NetworkInterfaceInfo } from 'node:os';
 import type { Kernel } from '#machine/network/kernel/kernel';
+import type { Watch } from '#machine/network/kernel/watch';
 import type { OpenProbe } from '#machine/network/mesh/prober';
 import { memoryResolver } from '#machine/network/resolver/testing/memory-resolver';
+import { emptyState, type SandboxState } from '#machine/network/sandbox/state';
 import type { SimProcess } from '../world/process.ts';
 import type { SimHost } from './host.ts';
+import { gatewayNamespace, tunnelEndOf, uplink } from './host-kernel.ts';
 import { runtimeOf } from './host-runtime.ts';
 import { type Boundary, inProcess } from './in-process.ts';
 
 const kernelLatencyMs = 4;
 
-function kernelOf(host: SimHost, { process, before }: Omit<Boundary, 'latencyMs'>): Kernel {
-  return inProcess<Kernel>(host.kernel, {
-    process,
-    before: (call, args) => before(`kernel.${call}`, args),
-    latencyMs: (call) =>
-      call === 'watch' || call === 'openSocket'
-        ? undefined
-        : host.random.fraction() * kernelLatencyMs,
+/** A watch reports only while its process is awake, and ends with it. */
+function watchOf({ kernel }: SimHost, process: SimProcess): Watch {
+  const stops = new Set<() => void>();
+  void process.death.then(() => {
+    for (const stop of stops) stop();
   });
+  return (namespace, onEvent) => {
+    let isStopped = false;
+    const stop = kernel.watch(namespace, (event) => {
+      process.whenAwake(() => isStopped || onEvent(event));
+    });
+    stops.add(stop);
+    return () => {
+      isStopped = true;
+      stops.delete(stop);
+      stop();
+    };
+  };
 }
 
-/** The other machine's kernel answers a probe if the link is open in both directions. */
-function probesOf({ address: own, deps }: SimHost, process: SimProcess): OpenProbe {
-  const { links } = deps.world;
+function kernelOf(host: SimHost, { process, before }: Omit<Boundary, 'latencyMs'>): Kernel {
+  const calls = inProcess<Kernel>(host.kernel, {
+    process,
+    before: (call, args) => before(`kernel.${call}`, args),
+    latencyMs: () => host.random.fraction() * kernelLatencyMs,
+  });
+  const { apply, read, listNamespaces, namespaceId, listTable, readSysctl } = calls;
+  return {
+    ...{ apply, read, listNamespaces, namespaceId, listTable, readSysctl },
+    watch: watchOf(host, process),
+    openSocket: () => host.kernel.openSocket(),
+  };
+}
+
+function gatewayOf({ kernel }: SimHost): SandboxState {
+  return kernel.namespaces.get(gatewayNamespace)?.state ?? emptyState;
+}
+
+/** The host whose kernel has the address on the gateway network, if the tunnels lead there and back. */
+function probedHost(from: SimHost, address: string): SimHost | undefined {
+  const end = tunnelEndOf(gatewayOf(from), address);
+  const to = from.deps.hosts().find((host) => host.address === end);
+  if (to === undefined) return undefined;
+  const { addresses, tunnels } = gatewayOf(to);
+  const hasAddress = [...addresses.values()].some((each) => each.address === `${address}/32`);
+  const hasWayBack = [...tunnels.values()].some((entry) => entry.address === from.address);
+  return hasAddress && hasWayBack ? to : undefined;
+}
+
+/** The other host's kernel answers a probe, also without a daemon, if the link is open both ways. */
+function probesOf(host: SimHost, process: SimProcess): OpenProbe {
+  const { links } = host.deps.world;
   return (address, onAnswer) => {
     let isClosed = false;
     return {
       ask: () => {
-        if (links.isCut(own, address) || links.isCut(address, own)) return;
-        const roundTripMs = links.delayMs(own, address) + links.delayMs(address, own);
+        const [own, other] = [host.address, probedHost(host, address)?.address];
+        if (other === undefined || links.isCut(own, other) || links.isCut(other, own)) return;
+        const roundTripMs = links.delayMs(own, other) + links.delayMs(other, own);
         process.after(roundTripMs, () => isClosed || onAnswer());
       },
       close: () => {
@@ -40,8 +82,13 @@ function probesOf({ address: own, deps }: SimHost, process: SimProcess): OpenPro
 }
 
 function interfaceOf({ address }: SimHost): NetworkInterfaceInfo {
-  const link = { mac: '02:00:00:00:00:01', internal: false, netmask: '255.255.255.0' };
-  return { ...link, address, family: 'IPv4', cidr: `${address}/24` };
+  const link = { mac: uplink.hardware, internal: false, netmask: '255.255.255.0' };
+  return { ...link, address, family: 'IPv4', cidr: `${address}/${uplink.prefix}` };
+}
+
+function procNetOf({ address, deps }: SimHost, name: string): string {
+  if (name === 'tcp') return deps.stacks.tcpTable(address);
+  return name === 'protocols' ? 'SCTP 1\n' : '';
 }
 
 export function hostDeps(host: SimHost, process: SimProcess) {
@@ -60,12 +107,12 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     runCommand: async () => ({ code: 0, stdout: '', stderr: '' }),
     startDetached: () => Promise.reject(new Error('a simulated host starts no programs')),
     hostname: () => host.name,
-    networkInterfaces: () => ({ eth0: [interfaceOf(host)] }),
+    networkInterfaces: () => ({ [uplink.name]: [interfaceOf(host)] }),
     readMachine: () => ({
       ...{ hostname: host.name, machine: 'x86_64', os: 'linux' },
       ...{ processors: 4, memoryBytes: 8 * 2 ** 30 },
     }),
-    readProcNet: async (name: string) => (name === 'tcp' ? stacks.tcpTable(host.address) : ''),
+    readProcNet: async (name: string) => procNetOf(host, name),
     readResolvConf: () => '',
     readKernelFile: () => '',
   };

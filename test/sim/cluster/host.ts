@@ -4,7 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
-import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
+import type { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
 import { Directory } from '#machine/network/resolver/directory/directory';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
@@ -17,12 +17,14 @@ import type { World } from '../world/world.ts';
 import { SimDaemon } from './daemon.ts';
 import type { Events } from './events.ts';
 import { HostDisk } from './host-disk.ts';
+import { bootKernel } from './host-kernel.ts';
 
 export interface HostDeps {
   readonly world: World;
   readonly stacks: Stacks;
   readonly events: Events;
   program(request: ContainerRequest, host: SimHost): FakeProgram;
+  hosts(): readonly SimHost[];
 }
 
 export class SimHost {
@@ -33,7 +35,7 @@ export class SimHost {
   readonly clockError: ClockError;
   readonly disk: HostDisk;
   readonly runtime: FakeRuntime;
-  kernel = new ModelKernel();
+  kernel: ModelKernel;
   /** What the resolver knows. It runs in a process of its own. */
   names = new Directory();
   daemon: SimDaemon | undefined;
@@ -47,6 +49,7 @@ export class SimHost {
     this.deps = deps;
     const random = world.fork();
     this.random = random;
+    this.kernel = bootKernel(this.address, random);
     this.clockError = { offsetMs: random.integer(4_000) - 2_000, rate: 1 };
     this.disk = new HostDisk({
       random,
@@ -102,7 +105,7 @@ export class SimHost {
     this.deps.world.links.dark.add(this.address);
     this.kill();
     this.runtime.powerOff();
-    this.kernel = new ModelKernel();
+    this.kernel = bootKernel(this.address, this.random);
     this.names = new Directory();
     this.disk.memory.powerCut(this.random);
   }
