@@ -1,12 +1,13 @@
 /** Lets managers save and restore volumes of this node. */
+
 import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
+import { dataOf } from '#machine/containers/archive/file-calls';
 import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import {
   type AgentService,
   createBackupVolumeResponse,
   createRestoreVolumeResponse,
-  type RestoreVolumeRequest,
 } from '#proto/gen/shoal';
 
 type Calls = Pick<Handlers<typeof AgentService>, 'backupVolume' | 'restoreVolume'>;
@@ -25,10 +26,4 @@ export function archiveCalls(archives: Pick<VolumeArchives, 'backup' | 'restore'
       return createRestoreVolumeResponse({ notes });
     },
   };
-}
-
-async function* dataOf(parts: AsyncIterator<RestoreVolumeRequest>): AsyncGenerator<Uint8Array> {
-  for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
-    yield next.value.data;
-  }
 }

@@ -1,18 +1,15 @@
 /** Reads files of the kernel, and the resolver configuration of the machine. */
+
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { unlessMissing } from '../errors.ts';
 
 /**
  * The content of /proc/net/`name`; undefined if this kernel has no such table. /proc/net itself
  * follows the main thread, which may be in a container's namespace while the pool opens the file.
  */
 export async function readProcNet(name: string): Promise<string | undefined> {
-  try {
-    return await readFile(`/proc/thread-self/net/${name}`, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
+  return unlessMissing(readFile(`/proc/thread-self/net/${name}`, 'utf8'));
 }
 
 export function readResolvConf(): string {

@@ -266,13 +266,8 @@ export class ImageStore {
     if (sync) await this.abandonedLeases.release();
     this.namingTimes.forget(name);
     const request = { name, sync, target: undefined };
-    try {
-      await this.#connection.clients.images.delete(request, callOptions);
-    } catch (error) {
-      if (!isShoalError(error, 'not_found')) throw error;
-    } finally {
-      this.#lookups.clear();
-    }
+    const deleted = this.#connection.clients.images.delete(request, callOptions);
+    await unlessMissing(deleted).finally(() => this.#lookups.clear());
     this.#damaged.delete(name);
   }
 

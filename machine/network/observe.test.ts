@@ -15,8 +15,8 @@ test('observe: the node → links, addresses, and routes of the main table', asy
     links: new Map([['lo', { isUp: false }]]),
     addresses: new Set(['lo 127.0.0.1/8']),
     routes: [
-      { destination: 'default', device: 'lo', via: 'fe80::1', isUnreachable: false },
-      { destination: '10.240.4.0/23', device: undefined, via: undefined, isUnreachable: true },
+      { destination: 'default', device: 'lo', via: 'fe80::1', isAutomatic: false },
+      { destination: '10.240.4.0/23', type: 'unreachable', isAutomatic: false },
     ],
   });
 });

@@ -15,12 +15,9 @@ export async function observeNode(kernel: Kernel): Promise<ObservedNamespace> {
     addresses: new Set(addresses.map(({ device, address }) => `${device} ${address}`)),
     routes: routes
       .filter(({ table }) => table === undefined)
-      .map(({ destination, device, via, type }) => ({
-        destination: destination === '::/0' ? 'default' : destination,
-        device,
-        via,
-        isUnreachable: type === 'unreachable',
-      })),
+      .map((route) =>
+        route.destination === '::/0' ? { ...route, destination: 'default' } : route,
+      ),
   };
 }
 

@@ -2,7 +2,7 @@
  * Types of the network plans: the desired state of a node, the observed state, and the steps
  * between them. Planners only produce steps; the executor runs them.
  */
-import type { NamespaceName } from './kernel/objects.ts';
+import type { NamespaceName, Route } from './kernel/objects.ts';
 import type { Operation } from './kernel/operations.ts';
 
 export type TransportProtocol = 'tcp' | 'udp' | 'sctp';
@@ -104,15 +104,7 @@ export interface ObservedNamespace {
   readonly links: ReadonlyMap<string, { readonly isUp: boolean }>;
   /** `DEVICE ADDRESS/LENGTH`. */
   readonly addresses: ReadonlySet<string>;
-  readonly routes: readonly ObservedRoute[];
-}
-
-export interface ObservedRoute {
-  /** `default`, an address, or a prefix with its length. */
-  readonly destination: string;
-  readonly device: string | undefined;
-  readonly via: string | undefined;
-  readonly isUnreachable: boolean;
+  readonly routes: readonly Route[];
 }
 
 /** Plans further steps for a container's namespace and the interface in it. */

@@ -7,7 +7,6 @@ import {
   createReadTaskFilesResponse,
   createStatTaskFileResponse,
   createWriteTaskFilesResponse,
-  type WriteTaskFilesRequest,
 } from '#proto/gen/shoal';
 import type { ContainerFiles, FileAccess } from '../container-files.ts';
 
@@ -22,7 +21,9 @@ export interface FileCallsDeps {
   containerIdOf(taskId: string): string;
 }
 
-async function* dataOf(parts: AsyncIterator<WriteTaskFilesRequest>): AsyncGenerator<Uint8Array> {
+export async function* dataOf(
+  parts: AsyncIterator<{ readonly data: Uint8Array }>,
+): AsyncGenerator<Uint8Array> {
   for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
     yield next.value.data;
   }

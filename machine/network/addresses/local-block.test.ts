@@ -1,22 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
+import type { Route } from '../kernel/objects.ts';
 import { type Addressing, dockerAddressing } from '../subnet-pools.ts';
-import type { ObservedRoute } from '../types.ts';
 import { type BlockRequest, fixedBlockConflict, freeBlock } from './local-block.ts';
 
-const route = (destination: string, device = 'eth0'): ObservedRoute => ({
+const route = (destination: string, device = 'eth0'): Route => ({
   destination,
   device,
   via: undefined,
-  isUnreachable: false,
 });
 
-const choose = (
-  routes: readonly ObservedRoute[],
-  saved?: string,
-  needed: BlockRequest['needed'] = [],
-) => freeBlock(routes, { saved, needed });
+const choose = (routes: readonly Route[], saved?: string, needed: BlockRequest['needed'] = []) =>
+  freeBlock(routes, { saved, needed });
 const allTaken = [route('172.16.0.0/12'), route('192.168.0.0/16')];
 
 test('local block: all blocks free → Docker’s first one, or the saved one', () => {
@@ -73,7 +69,7 @@ test('local block: the operator’s pools → replace a saved block, and are nev
 test('local block: the operator’s block → used, unless it would hide a network or a server', () => {
   const bridge = { subnet: '10.9.0.0/24', gateway: '10.9.0.5', range: '10.9.0.0/24' };
   const request = { needed: ['10.9.0.5'], addressing: { ...dockerAddressing, bridge } };
-  const outcome = (routes: readonly ObservedRoute[], more: Partial<BlockRequest> = {}) => [
+  const outcome = (routes: readonly Route[], more: Partial<BlockRequest> = {}) => [
     freeBlock(routes, { ...request, ...more }),
     fixedBlockConflict(routes, { ...request, ...more }),
   ];

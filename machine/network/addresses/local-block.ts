@@ -11,6 +11,7 @@ import {
   ipBlocksOverlap,
   parseIpBlock,
 } from '#lib/ip/ip-block';
+import type { Route } from '../kernel/objects.ts';
 import { hostLink } from '../names.ts';
 import {
   type Addressing,
@@ -20,7 +21,6 @@ import {
   isPoolSubnet,
   widened,
 } from '../subnet-pools.ts';
-import type { ObservedRoute } from '../types.ts';
 import { ownAddress } from './address-pool.ts';
 
 /** No private address block is wider, so a wider route is a default route in disguise. */
@@ -46,11 +46,11 @@ export interface BlockRequest {
 }
 
 /** The blocks that a new subnet of this node must not overlap with. */
-export function takenBlocks(routes: readonly ObservedRoute[], request: BlockRequest): IpBlock[] {
+export function takenBlocks(routes: readonly Route[], request: BlockRequest): IpBlock[] {
   const { needed, bridgeSubnets = [], addressing = dockerAddressing } = request;
   const chosen = [...addressing.pools.map(({ base }) => base), addressing.bridge?.subnet ?? ''];
   // A wider route through a router does not count: the operator has taken addresses out of it.
-  const isAround = ({ via, destination }: ObservedRoute): boolean =>
+  const isAround = ({ via, destination }: Route): boolean =>
     via !== undefined &&
     blockOf(destination).some((outer) =>
       chosen.flatMap(blockOf).some((own) => own.prefix > outer.prefix && ipBlockCovers(outer, own)),
@@ -64,7 +64,7 @@ export function takenBlocks(routes: readonly ObservedRoute[], request: BlockRequ
 
 /** What keeps the node from using the operator's block; undefined if nothing does. */
 export function fixedBlockConflict(
-  routes: readonly ObservedRoute[],
+  routes: readonly Route[],
   request: BlockRequest,
 ): string | undefined {
   const { subnet = '', gateway } = request.addressing?.bridge ?? {};
@@ -80,7 +80,7 @@ export function fixedBlockConflict(
  * Chooses a block. `saved` is kept while it is free and one of the pools' subnets, and also when no
  * other block is free, because containers have its addresses. Throws `unavailable` when there is none.
  */
-export function freeBlock(routes: readonly ObservedRoute[], request: BlockRequest): string {
+export function freeBlock(routes: readonly Route[], request: BlockRequest): string {
   const { addressing = dockerAddressing, nameservers = [] } = request;
   const { bridge } = addressing;
   if (bridge !== undefined && fixedBlockConflict(routes, request) === undefined) {

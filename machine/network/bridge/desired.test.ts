@@ -32,7 +32,6 @@ test('bridge: the node has lost the route → restored; nothing is missing → n
     destination: '172.18.0.0/16',
     device: 'br-f00',
     via: undefined,
-    isUnreachable: false,
   };
   const node = {
     links: new Map([['br-f00', { isUp: true }]]),

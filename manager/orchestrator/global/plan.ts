@@ -2,18 +2,18 @@
  * Plans a global service: one active task with the current spec on each suitable node. The plan
  * depends only on the stored objects and the time.
  */
+
 import { type Node, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
+import { isFilled } from '../filled.ts';
 import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { firstDesiredState } from '../restart/delay.ts';
-import { shouldRestart } from '../restart/policy.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
-import { activeTasks, representatives, type Slot, type SlotKey } from '../slot.ts';
+import type { SlotKey } from '../slot.ts';
 import { mustDrain } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
-import { isRollback } from '../update/config.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
 
@@ -62,12 +62,4 @@ function fill(draft: Draft, key: SlotKey): void {
   if (isFilled(draft, slot)) return;
   const desired = firstDesiredState(slot, draft.info, 0);
   draft.replace([], TaskState.REMOVE, key, desired);
-}
-
-/** Like a replicated service: a finished task that must not be restarted fills its slot. */
-function isFilled(draft: Draft, slot: Slot): boolean {
-  if (activeTasks(slot).length > 0) return true;
-  const [last] = representatives(slot);
-  if (last === undefined || isRollback(draft.service)) return false;
-  return !shouldRestart(last, slot, draft.info.nowMs);
 }

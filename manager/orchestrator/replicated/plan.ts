@@ -2,17 +2,17 @@
  * Plans a replicated service: as many filled slots as it has replicas, each with one active task
  * that has the current spec. The plan depends only on the stored objects and the time.
  */
+
 import { TaskState } from '#proto/gen/swarm';
 import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
+import { isFilled } from '../filled.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { firstDesiredState } from '../restart/delay.ts';
-import { shouldRestart } from '../restart/policy.ts';
 import { restartTasks, startHeldTasks } from '../restart/restart.ts';
-import { activeTasks, representatives, type Slot, type SlotKey } from '../slot.ts';
+import { representatives, type Slot, type SlotKey } from '../slot.ts';
 import { adoptSpec } from '../update/adopt.ts';
-import { isRollback } from '../update/config.ts';
 import { rollOut } from '../update/roll-out.ts';
 import { stopFailedUpdate } from '../update/update.ts';
 import { advanceMoves } from './moves.ts';
@@ -57,17 +57,6 @@ function scale(draft: Draft): SlotKey[] {
     .slots()
     .filter(isPresent)
     .map(({ key }) => key);
-}
-
-/**
- * A slot is filled if it has an active task, or if its last task ended and must not be restarted. A
- * rollback restarts those, too.
- */
-function isFilled(draft: Draft, slot: Slot): boolean {
-  const [task] = representatives(slot);
-  if (task === undefined) return false;
-  if (activeTasks(slot).length > 0) return true;
-  return !isRollback(draft.service) && !shouldRestart(task, slot, draft.info.nowMs);
 }
 
 function isPresent(slot: Slot): boolean {

@@ -22,8 +22,8 @@ export const idleSandboxes: BridgesDeps['sandboxes'] = {
 export function fakeBridges(changes: Partial<BridgesDeps> = {}): Bridges {
   const saved = new Map<string, BridgeNetwork>();
   const routes = [
-    { destination: '172.19.0.0/24', device: 'eth0', via: undefined, isUnreachable: false },
-    { destination: '10.0.0.0/8', device: 'eth0', via: '172.19.0.1', isUnreachable: false },
+    { destination: '172.19.0.0/24', device: 'eth0', via: undefined },
+    { destination: '10.0.0.0/8', device: 'eth0', via: '172.19.0.1' },
   ];
   const host = { links: new Map([['eth0', { isUp: true }]]), addresses: new Set<string>(), routes };
   return new Bridges({
