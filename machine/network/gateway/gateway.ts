@@ -23,7 +23,7 @@ import {
 import { renderQueryLimit } from './rules.ts';
 
 /** Containers whose own namespace is checked per round. Each check takes two milliseconds. */
-const containersPerRound = 16;
+export const containersPerRound = 16;
 
 export interface GatewayOptions extends EndpointSettings {
   /** Whether the node's kernel supports IPv6 (see the probe). */

@@ -3,10 +3,33 @@
  * subnets. The default route stays on the gateway network.
  */
 import { isIPv6 } from 'node:net';
+import type { Snapshot } from '../kernel/objects.ts';
 import type { Operation } from '../kernel/operations.ts';
-import { gatewayAddress, gatewayAddress6 } from '../names.ts';
+import { gatewayAddress, gatewayAddress6, shortId } from '../names.ts';
 import type { NetworkStep } from '../types.ts';
 import type { OverlayEndpoint } from './desired.ts';
+
+/** What the container's namespace has lost of its end. */
+export function lossesInside(
+  endpoint: OverlayEndpoint,
+  subnets: readonly string[],
+  { addresses, routes }: Snapshot,
+): { readonly steps: NetworkStep[]; readonly faults: string[] } {
+  const has = (address: string): boolean => addresses.some((each) => each.address === address);
+  // A container may disable IPv6 for itself.
+  const usable = endpoint.addresses.filter((address) => !isIPv6(address) || has('::1/128'));
+  const steps = planContainerSide({ ...endpoint, addresses: usable }, subnets);
+  const lost = steps
+    .flatMap(({ operations }) => operations)
+    .flatMap((step) => {
+      if (step.kind === 'replace-address' && !has(step.address)) return `address ${step.address}`;
+      if (step.kind !== 'replace-route') return [];
+      const isThere = routes.some(({ destination }) => destination === step.destination);
+      return isThere ? [] : `route ${step.destination}`;
+    });
+  const place = `in container ${shortId(endpoint.containerId)}`;
+  return { steps, faults: lost.map((what) => `missing ${what} ${place}`) };
+}
 
 /** All operations can be repeated. */
 export function planContainerSide(

@@ -4,22 +4,23 @@
  */
 
 import { must } from '#lib/assert';
-import { ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
 import { deepEqual } from '#proto/model/equal';
-import type { NetworkExecutor } from '../executor.ts';
+import { asRepaired } from '#proto/model/mesh/verification';
+import { containersPerRound } from '../gateway/gateway.ts';
 import { loopbackUp } from '../kernel/operations.ts';
 import { linkName, shortId } from '../names.ts';
 import { type Desired, wholePart, wholeRemoval } from '../sandbox/desired.ts';
 import type { KeepLink } from '../sandbox/difference.ts';
 import type { Ownership } from '../sandbox/observe.ts';
-import { type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
+import { describeVerification, type KernelDeps, Reconciler } from '../sandbox/reconciler.ts';
 import { routerSysctls } from '../sandbox/sysctls.ts';
 import type { NetworkStep } from '../types.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { desiredOverlay } from './desired.ts';
-import { planContainerSide } from './inside.ts';
+import { lossesInside, planContainerSide } from './inside.ts';
 
 const sandboxSysctls = { ...routerSysctls, 'net.ipv6.conf.all.forwarding': '1' } as const;
 
@@ -46,7 +47,7 @@ export interface OverlayInputs {
 export class OverlayNetwork {
   readonly #options: OverlayNetworkOptions;
   readonly #inputs: OverlayInputs;
-  readonly #executor: NetworkExecutor;
+  readonly #deps: KernelDeps;
   readonly reconciler: Reconciler;
   /** By short container id. */
   readonly #endpoints = new Map<string, OverlayEndpoint>();
@@ -66,7 +67,7 @@ export class OverlayNetwork {
   ) {
     this.#options = options;
     this.#inputs = inputs;
-    this.#executor = deps.executor;
+    this.#deps = deps;
     this.hasSandbox = hasSandbox;
     this.reconciler = new Reconciler(
       {
@@ -103,9 +104,36 @@ export class OverlayNetwork {
     if (this.#endpoints.delete(id)) await this.reconciler.change();
   }
 
+  /** Compares the network with the kernel and repairs it. Resolves to a line for each fault. */
+  async verify(): Promise<string> {
+    const lines = [describeVerification(await this.reconciler.verify())];
+    for (const id of [...this.#joined].slice(0, containersPerRound)) {
+      if (!this.#joined.delete(id)) continue;
+      // The next round begins with the other containers.
+      this.#joined.add(id);
+      lines.push(...(await this.#repairInside(id)));
+    }
+    return lines.filter((line) => line !== '').join('\n');
+  }
+
+  async #repairInside(id: string): Promise<string[]> {
+    const endpoint = must(this.#endpoints.get(id), 'a joined container has an endpoint');
+    const subnets = this.#inputs.table()?.subnets ?? [];
+    try {
+      const snapshot = await this.#deps.kernel.read(endpoint.namespace);
+      if (snapshot === undefined || !this.#joined.has(id)) return [];
+      const { steps, faults } = lossesInside(endpoint, subnets, snapshot);
+      if (faults.length > 0) await this.#deps.executor.submit(id, steps);
+      return faults.map(asRepaired);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+      return this.#joined.has(id) ? [`container ${id}: ${explain(error)}`] : [];
+    }
+  }
+
   async #configureContainer(endpoint: OverlayEndpoint): Promise<void> {
     const subnets = this.#inputs.table()?.subnets ?? [];
-    await this.#executor.submit(
+    await this.#deps.executor.submit(
       shortId(endpoint.containerId),
       planContainerSide(endpoint, subnets),
     );

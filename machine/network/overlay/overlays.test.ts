@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNetworkTable, createTableNode, type NetworkTable } from '#proto/gen/shoal';
-import type { NetworkExecutor } from '../executor.ts';
+import { NetworkExecutor } from '../executor.ts';
+import { loopbackUp } from '../kernel/operations.ts';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';
 import { overlayNamespace } from '../names.ts';
 import { renderSteps } from '../sandbox/testing/render-steps.ts';
@@ -88,3 +89,56 @@ test('overlays: container joins a network during its cleanup → namespace stays
     const later = submitted.slice(length).join('\n');
     assert.ok(!later.includes(`netns delete ${overlayNamespace(prefix, second)}`), later);
   }));
+
+/** The network `one` with a container in the namespace `c1`. */
+async function withContainer(addresses = ['10.0.2.2']) {
+  const kernel = new ModelKernel();
+  await kernel.apply(undefined, [{ kind: 'add-namespace', name: 'c1' }]);
+  await kernel.apply('c1', [loopbackUp]);
+  const table = { ...tableOf('one'), subnets: ['10.0.2.0/24', 'fd00::/64'] };
+  const overlays = new Overlays(
+    { nodeId: 'a', tunnelPort: 4789, namespacePrefix: prefix, hasConntrack: false },
+    {
+      kernel,
+      executor: new NetworkExecutor({ kernel }),
+      tables: { table: () => table, tables: () => [table], onChange: () => () => undefined },
+      clock: new FakeClock(),
+      silentNodes: () => new Set(),
+      wireguard: { ready: async () => undefined },
+    },
+  );
+  const port = { containerId: 'c'.repeat(64), namespace: 'c1', device: 'eth1', addresses };
+  await overlays.attach({ networkId: 'one', networkName: 'one', ...port });
+  const verify = async () => (await overlays.verify()).get('one');
+  return { kernel, verify };
+}
+
+test('verify: a neighbour was deleted → reported and restored', async () => {
+  const { kernel, verify } = await withContainer();
+  const sandbox = kernel.namespace(overlayNamespace(prefix, 'one'));
+  const key = '10.0.2.2 dev v-cccccccccccc';
+  sandbox.deleteNeighbour(key);
+  assert.equal(await verify(), `repaired: missing neighbour ${key}`);
+  assert.ok(sandbox.state.neighbours.has(key));
+});
+
+test('verify: a container has lost its address and route → reported and restored', async () => {
+  const { kernel, verify } = await withContainer();
+  const { state } = kernel.namespace('c1');
+  await kernel.apply('c1', [
+    { kind: 'delete-route', destination: '10.0.2.0/24' },
+    { kind: 'delete-address', device: 'eth1', address: '10.0.2.2/32' },
+  ]);
+  assert.match((await verify()) ?? '', /^repaired: missing address .*\nrepaired: missing route /);
+  assert.deepEqual(kernel.namespace('c1').state, state);
+  assert.equal(await verify(), '');
+});
+
+test('verify: a container has disabled IPv6 → not a fault', async () => {
+  const { kernel, verify } = await withContainer(['10.0.2.2', 'fd00::2']);
+  await kernel.apply('c1', [
+    { kind: 'delete-address', device: 'lo', address: '::1/128' },
+    { kind: 'delete-address', device: 'eth1', address: 'fd00::2/128' },
+  ]);
+  assert.equal(await verify(), '');
+});

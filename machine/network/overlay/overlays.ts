@@ -5,7 +5,7 @@ import { ShoalError } from '#lib/errors';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
-import { describeVerification, type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
+import { type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
 import type { ContainerLink, NetworkTablesView } from '../table-source.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
@@ -211,7 +211,7 @@ export class Overlays {
   async verify(): Promise<ReadonlyMap<string, string>> {
     const found = new Map<string, string>();
     for (const [id, network] of [...this.#networks]) {
-      found.set(id, describeVerification(await network.reconciler.verify()));
+      found.set(id, await network.verify());
     }
     return found;
   }

@@ -88,6 +88,9 @@ export function difference(
       ...addresses
         .filter(([, { device }]) => !isNew(device, base, to))
         .map(([key]) => `missing address ${key}`),
+      ...neighbours
+        .filter(([key, { device }]) => !base.neighbours.has(key) && !isNew(device, base, to))
+        .map(([key]) => `missing neighbour ${key}`),
       ...routes.descriptions,
       ...tunnels.map(([key]) => `missing tunnel entry ${key}`),
       ...oldTunnels.map(([key]) => `extra tunnel entry ${key}`),

@@ -158,6 +158,8 @@ export class ModelNamespace {
 
   #setLink({ name, isUp, mtu, hardware, master, macvlanMode }: LinkChange): void {
     if (master !== undefined) this.#link(master);
+    for (const address of name === 'lo' && isUp ? ['127.0.0.1/8', '::1/128'] : [])
+      this.apply({ kind: 'replace-address', device: name, address });
     this.#put(name, {
       ...this.#link(name),
       ...(isUp && { isUp }),
