@@ -14,12 +14,34 @@ function replace(target: object, values: Readonly<Record<string, unknown>>): () 
   return () => Object.assign(target, before);
 }
 
+/** Remembers the results for texts and buffers. */
+function remembering<T, R>(parse: (input: T) => R): (input: T) => R {
+  const results = new Map<string, R>();
+  // No arrow function, because it may stand in for a class.
+  return function parseOnce(input) {
+    if (typeof input !== 'string' && !Buffer.isBuffer(input)) return parse(input);
+    const key = input.toString('latin1');
+    const result = results.get(key) ?? parse(input);
+    results.set(key, result);
+    return result;
+  };
+}
+
+/** OpenSSL is slow to parse keys and certificates. The results cannot change, so nodes share them. */
+function parsedOnce(): Record<'X509Certificate' | 'createPrivateKey', unknown> {
+  const { X509Certificate, createPrivateKey } = crypto;
+  return {
+    X509Certificate: remembering((input: Buffer) => new X509Certificate(input)),
+    createPrivateKey: remembering(createPrivateKey),
+  };
+}
+
 /** Runs `run` with the world's built-ins. Only one world can run at a time. */
 export async function withBuiltins<T>(world: World, run: () => Promise<T>): Promise<T> {
   const restores = [
     replace(globalThis, { setImmediate: world.scheduler.nextTurn }),
     replace(performance, { now: () => world.nowMs }),
-    replace(crypto, seededKeys(world.fork())),
+    replace(crypto, { ...seededKeys(world.fork()), ...parsedOnce() }),
   ];
   syncBuiltinESMExports();
   try {

@@ -59,6 +59,12 @@ export class Links {
     return this.#cut.size === 0 && this.#clogged.size === 0;
   }
 
+  /** Whether messages in this direction take only the usual few milliseconds. */
+  isFast(from: string, to: string): boolean {
+    if (this.slowness > 1 || this.isCut(from, to)) return false;
+    return this.#clogged.size === 0 || !this.#clogged.get(`${from} ${to}`);
+  }
+
   /** Draws the delay of the next message. */
   delayMs(from: string, to: string): number {
     const { least, most } = calmMs;

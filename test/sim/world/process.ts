@@ -9,6 +9,9 @@ import type { Scheduled, Scheduler } from './scheduler.ts';
 
 /** The longest turn of an event loop. */
 const turnMsMax = 0.2;
+/** After a freeze, timers run this much before all else; but after one in so many, in order. */
+const timersMs = 0.01;
+const inOrderOneIn = 4;
 /** The wall clock at the start of a run. Every schedule is due 20 s later, amid the faults. */
 export const epochMs = Date.UTC(2025, 11, 31, 23, 59, 40);
 
@@ -26,6 +29,7 @@ export class SimProcess {
   readonly #clockError: ClockError;
   readonly #death = deferred<void>();
   #isAlive = true;
+  #timersFromMs = 0;
   #frozenUntilMs = 0;
   readonly clock: Clock;
 
@@ -64,10 +68,13 @@ export class SimProcess {
 
   /**
    * Stops the process for `durationMs`, like a paused virtual machine or a long garbage collection.
+   * Afterwards Node.js mostly runs all timers that are due before it reads what has arrived.
    */
   freeze(durationMs: number): void {
     const untilMs = this.#scheduler.nowMs + durationMs;
-    this.#frozenUntilMs = Math.max(this.#frozenUntilMs, untilMs);
+    if (untilMs <= this.#timersFromMs) return;
+    this.#timersFromMs = untilMs;
+    this.#frozenUntilMs = untilMs + (this.#random.integer(inOrderOneIn) === 0 ? 0 : timersMs);
   }
 
   get isFrozen(): boolean {
@@ -76,20 +83,25 @@ export class SimProcess {
 
   /** Runs `run` in this process after `delayMs`, later if it is frozen, never if it is dead. */
   after(delayMs: number, run: () => void): Scheduled {
-    let scheduled = this.#scheduler.after(delayMs, () => {
-      scheduled = this.whenAwake(run) ?? scheduled;
-    });
-    return { cancel: () => scheduled.cancel() };
+    return this.#at(this.#scheduler.nowMs + Math.max(0, delayMs), run, false);
   }
 
   /** Runs `run` at once, or after a freeze; never if the process is dead. */
-  whenAwake(run: () => void): Scheduled | undefined {
-    if (!this.#isAlive) return undefined;
-    if (this.#frozenUntilMs > this.#scheduler.nowMs) {
-      return this.#scheduler.at(this.#frozenUntilMs, () => this.whenAwake(run));
-    }
-    run();
-    return undefined;
+  whenAwake(run: () => void): void {
+    if (!this.#isAlive) return;
+    if (this.isFrozen) this.#at(this.#frozenUntilMs, run, false);
+    else run();
+  }
+
+  #at(atMs: number, run: () => void, isTimer: boolean): Scheduled {
+    const wake = (): void => {
+      if (!this.#isAlive) return;
+      const fromMs = isTimer ? this.#timersFromMs : this.#frozenUntilMs;
+      if (fromMs > this.#scheduler.nowMs) scheduled = this.#scheduler.at(fromMs, wake);
+      else run();
+    };
+    let scheduled = this.#scheduler.at(atMs, wake);
+    return { cancel: () => scheduled.cancel() };
   }
 
   /** Runs `callback` in the next turn of the event loop. */
@@ -104,6 +116,7 @@ export class SimProcess {
 
   /** Like timers of Node: whole milliseconds, at least one. */
   #timer(delayMs: number, callback: () => void): Timer {
-    return this.after(Math.max(1, Math.trunc(delayMs)) / this.#clockError.rate, callback);
+    const realMs = Math.max(1, Math.trunc(delayMs)) / this.#clockError.rate;
+    return this.#at(this.#scheduler.nowMs + realMs, callback, true);
   }
 }

@@ -7,18 +7,31 @@ import { setImmediate } from 'node:timers';
 /** Work that needs more turns of the event loop without any time passing will never end. */
 const turnsMax = 20_000;
 
-/** Resolves when all promises have settled that need no event. */
-const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
-interface Item {
-  readonly at: number;
-  readonly order: number;
-  readonly run: () => void;
-  isCancelled: boolean;
-}
+/**
+ * Node.js settles all promises between two immediates, also within one turn of its event loop. So
+ * many are queued at once, which saves the loop's system calls.
+ */
+const immediatesPerTurn = 64;
 
 export interface Scheduled {
   cancel(): void;
+}
+
+class Item implements Scheduled {
+  readonly at: number;
+  readonly order: number;
+  /** Undefined once it is cancelled. */
+  run: (() => void) | undefined;
+
+  constructor(at: number, order: number, run: () => void) {
+    this.at = at;
+    this.order = order;
+    this.run = run;
+  }
+
+  cancel(): void {
+    this.run = undefined;
+  }
 }
 
 function isBefore(a: Item, b: Item): boolean {
@@ -74,6 +87,9 @@ class Heap {
 export class Scheduler {
   readonly #heap = new Heap();
   #turn: (() => void)[] = [];
+  /** Set during `runUntil`. */
+  #step: (() => void) | undefined;
+  #immediates = 0;
   #order = 0;
   #nowMs = 0;
   /** Number of events that have run. */
@@ -92,14 +108,9 @@ export class Scheduler {
 
   /** Runs `run` at `atMs`, or as soon as possible if that time has passed. */
   at(atMs: number, run: () => void): Scheduled {
-    const at = Math.max(this.#nowMs, atMs);
-    const item: Item = { at, order: this.#order++, run, isCancelled: false };
+    const item = new Item(Math.max(this.#nowMs, atMs), this.#order++, run);
     this.#heap.push(item);
-    return {
-      cancel: () => {
-        item.isCancelled = true;
-      },
-    };
+    return item;
   }
 
   /** Runs `run` once all promises have settled, before the next event. */
@@ -113,33 +124,64 @@ export class Scheduler {
   }
 
   /** Runs events until `isDone` or for `limitMs` of virtual time. Returns whether it was done. */
-  async runUntil(isDone: () => boolean, limitMs: number): Promise<boolean> {
+  runUntil(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = this.#nowMs + limitMs;
-    await settle();
-    await this.#takeTurns();
-    while (!isDone()) {
-      const next = this.#heap.first;
-      if (next === undefined || next.at > endMs) {
-        this.#nowMs = endMs;
-        return isDone();
+    let hasEventRun = false;
+    let turns = 0;
+    /** Runs one turn or one event. Returns the result when there is one. */
+    const step = (): boolean | undefined => {
+      const turn = this.#turn.shift();
+      if (turn !== undefined) {
+        if (++turns === turnsMax) throw new Error('a process is busy for ever');
+        turn();
+        return undefined;
       }
-      this.#heap.pop();
-      if (next.isCancelled) continue;
-      this.#nowMs = next.at;
-      this.eventCount++;
-      next.run();
-      await settle();
-      if (this.#turn.length > 0) await this.#takeTurns();
-      this.onStep();
-    }
-    return true;
+      if (hasEventRun) this.onStep();
+      if (isDone()) return true;
+      turns = 0;
+      hasEventRun = this.#runNext(endMs);
+      return hasEventRun ? undefined : isDone();
+    };
+    return new Promise((resolve, reject) => {
+      this.#step = () => {
+        try {
+          const result = step();
+          if (result === undefined) return;
+          resolve(result);
+        } catch (error) {
+          reject(error);
+        }
+        this.#step = undefined;
+      };
+      this.#queueImmediates();
+    });
   }
 
-  async #takeTurns(): Promise<void> {
-    for (let turns = 0; this.#turn.length > 0; turns++) {
-      if (turns === turnsMax) throw new Error('a process is busy for ever');
-      this.#turn.shift()?.();
-      await settle();
+  /** Runs the next event. If none is due until `endMs`, goes to that time and returns false. */
+  #runNext(endMs: number): boolean {
+    const heap = this.#heap;
+    for (let next = heap.first; next !== undefined && next.at <= endMs; next = heap.first) {
+      heap.pop();
+      const { run } = next;
+      if (run === undefined) continue;
+      this.#nowMs = next.at;
+      this.eventCount++;
+      run();
+      return true;
     }
+    this.#nowMs = endMs;
+    return false;
   }
+
+  #queueImmediates(): void {
+    if (this.#immediates > 0) return;
+    for (; this.#immediates < immediatesPerTurn; this.#immediates++)
+      setImmediate(this.#onImmediate);
+  }
+
+  readonly #onImmediate = (): void => {
+    this.#immediates--;
+    this.#step?.();
+    if (this.#step !== undefined) this.#queueImmediates();
+  };
 }

@@ -1,12 +1,14 @@
 /** Both ends of one gRPC call on a simulated connection, below `ClientCall` and `ServerCall`. */
 import { Metadata, status } from '@grpc/grpc-js';
-import type { Timer } from '#lib/clock';
+import type { Clock, Timer } from '#lib/clock';
 import type { CallTransport } from '#lib/rpc/client-call';
 import type { ServerTransport } from '#lib/rpc/server-call';
 import type { Socket } from './socket.ts';
 
 type ClientListener = Parameters<CallTransport['start']>[1];
 type ServerListener = Parameters<ServerTransport['start']>[0];
+
+const lateText = 'Deadline exceeded';
 
 /** Holds what has arrived until the reader asks for the next item. */
 class Arrivals {
@@ -59,11 +61,20 @@ export class SimCall implements CallTransport {
   #connection: Established | undefined;
   #client: ClientListener | undefined;
   #server: ServerListener | undefined;
-  deadline: Timer | undefined;
+  readonly #clock: Clock;
+  /** On the client's monotonic clock. */
+  readonly #dueMs: number;
+  readonly #clientTimer: Timer | undefined;
+  #serverTimer: Timer | undefined;
 
-  constructor(path: string, onEnd: (call: SimCall) => void) {
+  constructor(path: string, deadlineMs: number, clock: Clock, onEnd: (call: SimCall) => void) {
     this.#path = path;
     this.#onEnd = onEnd;
+    this.#clock = clock;
+    this.#dueMs = clock.monotonic() + deadlineMs;
+    if (!Number.isFinite(deadlineMs)) return;
+    const late = (): void => this.cancelWithStatus(status.DEADLINE_EXCEEDED, lateText);
+    this.#clientTimer = clock.schedule(deadlineMs, late);
   }
 
   connect(connection: Established): void {
@@ -73,12 +84,13 @@ export class SimCall implements CallTransport {
 
   start(metadata: Metadata, listener: ClientListener): void {
     this.#client = listener;
-    this.#whenConnected((connection) =>
+    this.#whenConnected((connection) => {
+      const leftMs = this.#dueMs - this.#clock.monotonic();
       connection.client.send(0, () => {
         connection.served.add(this);
-        connection.begin(this.#path, this.#serverEnd(connection, metadata));
-      }),
-    );
+        connection.begin(this.#path, this.#serverEnd(connection, metadata, leftMs));
+      });
+    });
   }
 
   startRead(): void {
@@ -111,7 +123,7 @@ export class SimCall implements CallTransport {
     if (client === undefined) return;
     this.#client = undefined;
     this.#unsent = [];
-    this.deadline?.cancel();
+    this.#clientTimer?.cancel();
     this.#onEnd(this);
     client.onReceiveStatus({ code, details, metadata });
   }
@@ -124,6 +136,7 @@ export class SimCall implements CallTransport {
 
   #leaveServer(): void {
     this.#server = undefined;
+    this.#serverTimer?.cancel();
     this.#connection?.served.delete(this);
   }
 
@@ -144,11 +157,20 @@ export class SimCall implements CallTransport {
     // Processes share no memory.
     const copy = Buffer.from(message);
     socket.send(copy.length, () => deliver(copy));
-    void socket.whenWritable().then(() => socket.process.whenAwake(() => onWritten?.()));
+    if (onWritten !== undefined) socket.whenWritable(onWritten);
   }
 
-  #serverEnd(connection: Established, metadata: Metadata): ServerTransport {
+  /** The server enforces the deadline, too: the client's cancellation may never arrive. */
+  #serverEnd(connection: Established, metadata: Metadata, leftMs: number): ServerTransport {
     const { server } = connection;
+    const { clock } = server.process;
+    const deadline = clock.now() + Math.trunc(leftMs);
+    if (Number.isFinite(leftMs)) {
+      this.#serverTimer = clock.schedule(leftMs, () => {
+        server.send(0, () => this.end(status.DEADLINE_EXCEEDED, lateText));
+        this.cancelAtServer();
+      });
+    }
     return {
       start: (listener) => {
         this.#server = listener;
@@ -163,9 +185,10 @@ export class SimCall implements CallTransport {
       sendStatus: ({ code = status.OK, details = '', metadata: trailers }) => {
         this.#leaveServer();
         const end = (): void => this.end(code, details, trailers ?? undefined);
-        server.send(0, () => this.#responses.push(end, false));
+        // A failure overtakes the messages that the client has not read.
+        server.send(0, code === status.OK ? () => this.#responses.push(end, false) : end);
       },
-      getDeadline: () => Number.POSITIVE_INFINITY,
+      getDeadline: () => deadline,
     };
   }
 }

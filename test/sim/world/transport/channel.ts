@@ -7,6 +7,12 @@ import type { SimProcess } from '../process.ts';
 import { type Established, SimCall } from './call.ts';
 import type { Socket } from './socket.ts';
 
+/** As in grpc-js and `lib/rpc/channel.ts`. */
+const reconnectMs = { first: 50, factor: 1.6, most: 1_000 } as const;
+/** Only after this text does a client know that its request was not sent. */
+const neverConnected = 'No connection established. ';
+const abandoned = 'Channel closed before call started';
+
 /** Opens a socket. It is closed with the reason if the connection cannot be established. */
 export type Dial = (onEstablished: (connection: Established) => void) => Socket;
 
@@ -18,6 +24,9 @@ export class SimChannel implements OpenChannel {
   readonly #calls = new Set<SimCall>();
   #socket: Socket | undefined;
   #connection: Established | undefined;
+  /** After a failed attempt to connect, grpc-js fails all calls until its next attempt. */
+  #failure: { readonly details: string; readonly untilMs: number } | undefined;
+  #backoffMs: number = reconnectMs.first;
   #isClosed = false;
 
   constructor(options: ChannelOptions, process: SimProcess, dial: Dial) {
@@ -31,40 +40,39 @@ export class SimChannel implements OpenChannel {
     if (this.#isClosed) {
       throw new ShoalError('unavailable', `the channel to ${this.address} is closed`);
     }
-    const call = new SimCall(path, (ended) => {
+    const call = new SimCall(path, deadlineMs, this.#process.clock, (ended) => {
       this.#calls.delete(ended);
       if (this.#isClosed) this.close();
     });
     this.#calls.add(call);
-    if (Number.isFinite(deadlineMs)) {
-      const late = (): void => call.cancelWithStatus(status.DEADLINE_EXCEEDED, 'Deadline exceeded');
-      call.deadline = this.#process.clock.schedule(deadlineMs, late);
-    }
+    const failure = this.#failure;
     if (this.#connection !== undefined) call.connect(this.#connection);
-    this.#socket ??= this.#connect();
+    else if (failure === undefined || failure.untilMs <= this.#process.clock.monotonic()) {
+      this.#socket ??= this.#connect();
+    } else this.#process.defer(() => call.end(status.UNAVAILABLE, failure.details));
     return call;
   }
 
   explainUnavailable(details: string): string {
-    return details.replace('No connection established. ', '');
+    if (details !== abandoned) return details.replace(neverConnected, '');
+    return this.#isClosed ? 'the channel is closed' : 'no connection in time';
   }
 
   /** Open calls keep the connection until they end. */
   close(): void {
     this.#isClosed = true;
     if (this.#calls.size > 0 && this.#connection !== undefined) return;
-    this.#socket?.close('the channel is closed');
+    this.#socket?.close(abandoned);
   }
 
   #connect(): Socket {
     const { keepalive = true, keepaliveTimeoutMs = clientKeepalive.timeoutMs } = this.#options;
     const { connectTimeoutMs = connectTimeoutMsDefault } = this.#options;
-    const timer = this.#process.clock.schedule(connectTimeoutMs, () =>
-      socket.close(`no connection within ${connectTimeoutMs} ms`),
-    );
+    const timer = this.#process.clock.schedule(connectTimeoutMs, () => socket.close(abandoned));
     const socket = this.#dial((connection) => {
       timer.cancel();
       this.#connection = connection;
+      this.#backoffMs = reconnectMs.first;
       for (const call of this.#calls) call.connect(connection);
       const isWanted = (): boolean => this.#calls.size > 0;
       if (keepalive)
@@ -72,7 +80,12 @@ export class SimChannel implements OpenChannel {
     });
     socket.onClose((reason) => {
       timer.cancel();
-      const details = this.#connection ? reason : `No connection established. ${reason}`;
+      const isRefused = this.#connection === undefined && reason !== abandoned;
+      const details = isRefused ? neverConnected + reason : reason;
+      if (isRefused) {
+        this.#failure = { details, untilMs: this.#process.clock.monotonic() + this.#backoffMs };
+        this.#backoffMs = Math.min(this.#backoffMs * reconnectMs.factor, reconnectMs.most);
+      }
       this.#socket = undefined;
       this.#connection = undefined;
       for (const call of [...this.#calls]) call.end(status.UNAVAILABLE, details);

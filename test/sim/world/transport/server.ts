@@ -1,4 +1,5 @@
 /** A simulated server: the production routes behind simulated connections. */
+import { status } from '@grpc/grpc-js';
 import { must } from '#lib/assert';
 import { type Clock, sleep } from '#lib/clock';
 import type { RoleProof } from '#lib/rpc/authorize';
@@ -33,6 +34,7 @@ interface Accepted {
 export class SimServer implements Server {
   readonly #routes: Routes;
   readonly #deps: SimServerDeps;
+  readonly #paths = new Set<string>();
   readonly #accepted = new Map<Socket, Accepted>();
   #tls: ServerTls | undefined;
   #unbind: (() => void) | undefined;
@@ -48,6 +50,7 @@ export class SimServer implements Server {
 
   handle<S extends Service>(service: S, handlers: Handlers<S>, proof?: RoleProof): void {
     this.#routes.add(service, handlers, proof);
+    for (const { path } of Object.values(service.methods)) this.#paths.add(path);
   }
 
   async listenTls({ port }: { readonly port: number }, tls: ServerTls): Promise<number> {
@@ -82,7 +85,11 @@ export class SimServer implements Server {
     });
     socket.keepAlive({ ...serverKeepalive, isWanted: () => true });
     if (this.#routes.isStopping) socket.close('the server has stopped');
-    return { served, begin: (path, call) => this.#routes.begin(path, call, caller) };
+    const begin: Established['begin'] = (path, call) => {
+      if (this.#paths.has(path)) this.#routes.begin(path, call, caller);
+      else call.sendStatus({ code: status.UNIMPLEMENTED, details: `no method ${path}` });
+    };
+    return { served, begin };
   }
 
   async #drained(clock: Clock, deadlineMs: number): Promise<void> {

@@ -2,13 +2,13 @@
  * One end of a simulated TCP connection. Its kernel takes packets while its process is frozen, and
  * resets the connection when the process is gone.
  */
-import { Direction } from '../direction.ts';
+import { Direction, retransmitMs } from '../direction.ts';
 import type { Links } from '../links.ts';
 import type { SimProcess } from '../process.ts';
 import type { Scheduler } from '../scheduler.ts';
 
-/** Linux sends a packet again after this time without an acknowledgement. */
-const retransmitMs = 200;
+/** Linux doubles the time between retransmissions up to this. */
+const retransmitMsMax = 120_000;
 /** Linux gives up after about this time. */
 const giveUpMs = 925_000;
 
@@ -42,7 +42,7 @@ export class Socket {
     this.remoteAddress = remoteAddress;
     this.process = process;
     this.#deps = deps;
-    this.#out = new Direction(address, remoteAddress, deps.scheduler, deps.links);
+    this.#out = new Direction(address, remoteAddress, deps.scheduler, deps.links, retransmitMsMax);
   }
 
   get isOpen(): boolean {
@@ -51,6 +51,7 @@ export class Socket {
 
   /** Whether the kernel sends packets again because they are not acknowledged. */
   get isRetransmitting(): boolean {
+    if (this.#out.isWaitingToRetry) return true;
     if (this.#isPathOpen()) return false;
     const { nowMs } = this.#deps.scheduler;
     return nowMs - (this.#unacknowledgedSinceMs ?? nowMs) > retransmitMs;
@@ -80,17 +81,20 @@ export class Socket {
     });
   }
 
-  whenWritable(): Promise<void> {
-    return this.#out.whenWritable();
+  /** Runs `then` in this end's process once the kernel takes more data. */
+  whenWritable(then: () => void): void {
+    const room = this.#out.isWritable ? Promise.resolve() : this.#out.whenWritable();
+    void room.then(() => this.process.whenAwake(then));
   }
 
   /** Runs `deliver` in this end's process once it is awake and has read all earlier data. */
   receive(deliver: () => void): void {
-    if (this.#unread.push(deliver) > 1) return;
-    this.process.whenAwake(() => {
-      for (const each of this.#unread.splice(0)) if (this.#isOpen) each();
-    });
+    if (this.#unread.push(deliver) === 1) this.process.whenAwake(this.#read);
   }
+
+  readonly #read = (): void => {
+    for (const each of this.#unread.splice(0)) if (this.#isOpen) each();
+  };
 
   /** Closes this end. The other end learns of it after the data that is on its way. */
   close(reason: string): void {
@@ -119,7 +123,8 @@ export class Socket {
       if (!this.#isOpen) return;
       const { peer } = this;
       // A ping that would be answered at once changes nothing, and costs two events.
-      const isAnswered = this.#isPathOpen() && peer?.isOpen === true && !peer.process.isFrozen;
+      const isAnswered =
+        peer?.isOpen === true && !peer.process.isFrozen && this.#out.isFast && peer.#out.isFast;
       if (isAnswered || !isWanted()) {
         clock.schedule(periodMs, check);
         return;

@@ -42,7 +42,7 @@ export class Stacks {
 
   /** The transport of a process on the machine with this address. */
   transport(address: string, process: SimProcess): Transport {
-    const { ports } = this.#stack(address);
+    const { ports, sockets } = this.#stack(address);
     const bind = (port: number, server: SimServer): (() => void) => {
       if (ports.has(port)) throw new ShoalError('unavailable', `port ${port} is in use`);
       ports.set(port, { server, process });
@@ -60,6 +60,7 @@ export class Stacks {
         );
         const isUp = await within(process.clock, deadlineMs, answer);
         socket.drop(true);
+        sockets.delete(socket);
         return isUp === true;
       },
     };
