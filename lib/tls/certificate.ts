@@ -131,7 +131,6 @@ export interface CertificateInfo extends Validity {
 /** Reads the first certificate in the text. Throws `invalid_argument` if there is none. */
 export function certificateInfo(certPem: string): CertificateInfo {
   const certificate = parseCertificate(certPem);
-  const { tbsCertificate } = AsnConvert.parse(certificate.raw, asn1.Certificate);
   const subject = certificate.toLegacyObject().subject;
   return {
     commonName: single(subject.CN),
@@ -139,8 +138,14 @@ export function certificateInfo(certPem: string): CertificateInfo {
     organization: single(subject.O),
     notBeforeMs: Date.parse(certificate.validFrom),
     notAfterMs: Date.parse(certificate.validTo),
-    publicKey: publicKeyDer(certificate.publicKey),
-    subjectDer: Buffer.from(AsnConvert.serialize(tbsCertificate.subject)),
+    // These two take most of the time, and few callers need them.
+    get publicKey(): Buffer {
+      return publicKeyDer(certificate.publicKey);
+    },
+    get subjectDer(): Buffer {
+      const { tbsCertificate } = AsnConvert.parse(certificate.raw, asn1.Certificate);
+      return Buffer.from(AsnConvert.serialize(tbsCertificate.subject));
+    },
   };
 }
 

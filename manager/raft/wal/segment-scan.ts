@@ -53,9 +53,10 @@ function readBatch(
   };
 }
 
+/** Compares the bytes with themselves, shifted by one: far faster than a loop over megabytes. */
 function isZero(bytes: Uint8Array, from: number): boolean {
-  for (let at = from; at < bytes.length; at++) if (bytes[at] !== 0) return false;
-  return true;
+  if (from >= bytes.length) return true;
+  return bytes[from] === 0 && !Buffer.compare(bytes.subarray(from, -1), bytes.subarray(from + 1));
 }
 
 function classifyTail(bytes: Uint8Array, from: number, segment: SegmentHead): Tail {
