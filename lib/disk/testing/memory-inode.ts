@@ -10,34 +10,53 @@ type Pending =
   | { readonly kind: 'write'; readonly offset: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly sizeBytes: number };
 
-/** A buffer that doubles its size when full, so many small appends stay cheap. */
+/** Writes of zeros share these bytes. A log fills megabytes with zeros before it uses them. */
+const zeros = new Uint8Array(1024 * 1024);
+
+function copyOf(bytes: Uint8Array): Uint8Array {
+  const shared = zeros.subarray(0, bytes.length);
+  return Buffer.compare(bytes, shared) === 0 ? shared : new Uint8Array(bytes);
+}
+
+/** A buffer that doubles its size when full. Zeros at the end take no memory until they are read. */
 class Content {
   #buffer = new Uint8Array(0);
   sizeBytes = 0;
 
   write(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length;
-    if (end > this.#buffer.length) {
-      const grown = new Uint8Array(Math.max(end, this.#buffer.length * 2));
-      grown.set(this.view());
-      this.#buffer = grown;
-    }
-    this.#buffer.set(bytes, offset);
+    if (bytes.buffer === zeros.buffer) this.#buffer.fill(0, offset, end);
+    else this.#grown(end).set(bytes, offset);
     this.sizeBytes = Math.max(this.sizeBytes, end);
   }
 
   truncate(sizeBytes: number): void {
-    if (sizeBytes > this.sizeBytes) this.write(sizeBytes - 1, new Uint8Array(1));
     this.#buffer.fill(0, sizeBytes);
     this.sizeBytes = sizeBytes;
   }
 
   view(): Uint8Array {
-    return this.#buffer.subarray(0, this.sizeBytes);
+    return this.#grown(this.sizeBytes).subarray(0, this.sizeBytes);
   }
 
   flip(offset: number, bit: number): void {
-    if (offset < this.sizeBytes) this.#buffer[offset] = (this.#buffer[offset] ?? 0) ^ (1 << bit);
+    const bytes = this.view();
+    if (offset < bytes.length) bytes[offset] = (bytes[offset] ?? 0) ^ (1 << bit);
+  }
+
+  copy(): Content {
+    const copy = new Content();
+    copy.#buffer = this.#buffer.slice();
+    copy.sizeBytes = this.sizeBytes;
+    return copy;
+  }
+
+  #grown(sizeBytes: number): Uint8Array {
+    if (sizeBytes <= this.#buffer.length) return this.#buffer;
+    const grown = new Uint8Array(Math.max(sizeBytes, this.#buffer.length * 2));
+    grown.set(this.#buffer);
+    this.#buffer = grown;
+    return grown;
   }
 }
 
@@ -74,7 +93,7 @@ export class MemoryInode {
    * called.
    */
   write(offset: number, bytes: Uint8Array): () => void {
-    const change: Pending = { kind: 'write', offset, bytes: new Uint8Array(bytes) };
+    const change: Pending = { kind: 'write', offset, bytes: copyOf(bytes) };
     this.#visible.write(offset, change.bytes);
     this.#pending.push(change);
     return () => this.#confirm([change]);
@@ -115,8 +134,7 @@ export class MemoryInode {
         );
     }
     this.#pending = [];
-    this.#visible = new Content();
-    this.#visible.write(0, this.#durable.view());
+    this.#visible = this.#durable.copy();
   }
 
   #confirm(changes: readonly Pending[]): void {
