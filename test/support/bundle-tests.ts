@@ -26,9 +26,10 @@ function sources(root: string, edits: readonly Edit[]): Plugin {
         const source = own.reduce((text, edit) => edit.apply(text), readFileSync(path, 'utf8'));
         if (own.length === 0 && !source.includes('import.meta.')) return undefined;
         isEdited ||= own.length > 0;
+        // Patterns rather than texts, because this file is bundled, too.
         const contents = source
-          .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
-          .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href));
+          .replaceAll(/import\.meta\.dirname/g, JSON.stringify(dirname(path)))
+          .replaceAll(/import\.meta\.url/g, JSON.stringify(pathToFileURL(path).href));
         return { contents, loader: 'ts' };
       });
       onEnd(({ errors }) => {

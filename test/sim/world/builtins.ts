@@ -3,6 +3,7 @@
  * whole run: turns of the event loop, the time within a turn, keys and signatures.
  */
 import crypto from 'node:crypto';
+import { getEventListeners } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 import { seededKeys } from './seeded-keys.ts';
 import type { World } from './world.ts';
@@ -36,12 +37,37 @@ function parsedOnce(): Record<'X509Certificate' | 'createPrivateKey', unknown> {
   };
 }
 
+/**
+ * Node.js keeps a signal from `AbortSignal.any` for as long as it has a listener, and with it the
+ * whole world. Returns a function that removes the listeners.
+ */
+function trackSignals(): () => void {
+  const { any } = AbortSignal;
+  const signals: AbortSignal[] = [];
+  const restore = replace(AbortSignal, {
+    any: (sources: AbortSignal[]): AbortSignal => {
+      const signal = any(sources);
+      signals.push(signal);
+      return signal;
+    },
+  });
+  return () => {
+    restore();
+    for (const signal of signals) {
+      for (const listener of getEventListeners(signal, 'abort')) {
+        signal.removeEventListener('abort', listener as () => void);
+      }
+    }
+  };
+}
+
 /** Runs `run` with the world's built-ins. Only one world can run at a time. */
 export async function withBuiltins<T>(world: World, run: () => Promise<T>): Promise<T> {
   const restores = [
     replace(globalThis, { setImmediate: world.scheduler.nextTurn }),
     replace(performance, { now: () => world.nowMs }),
     replace(crypto, { ...seededKeys(world.fork()), ...parsedOnce() }),
+    trackSignals(),
   ];
   syncBuiltinESMExports();
   try {

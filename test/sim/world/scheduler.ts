@@ -143,15 +143,22 @@ export class Scheduler {
       return hasEventRun ? undefined : isDone();
     };
     return new Promise((resolve, reject) => {
+      let failure: { readonly error: unknown } | undefined;
       this.#step = () => {
+        // After an error, the waiting turns still run: `lib/slices.ts` counts on them in later runs.
+        if (failure !== undefined && (this.#turn.length === 0 || turns >= turnsMax)) {
+          this.#step = undefined;
+          reject(failure.error);
+          return;
+        }
         try {
           const result = step();
           if (result === undefined) return;
+          this.#step = undefined;
           resolve(result);
         } catch (error) {
-          reject(error);
+          failure ??= { error };
         }
-        this.#step = undefined;
       };
       this.#queueImmediates();
     });
