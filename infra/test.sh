@@ -15,8 +15,8 @@ source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
 
-# All profiles together take about two minutes of CPU time.
-SIMULATED_SEEDS=150
+# The smallest batch that fails if a required situation did not occur.
+SIMULATED_SEEDS=100
 # The oldest and the newest supported release of Node.js.
 NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
@@ -27,26 +27,24 @@ check_sources() {
   npm run --silent check
 }
 
-simulate() {
-  local profile
-  for profile in raft store core; do
-    step "simulator: $SIMULATED_SEEDS seeds of $profile under faults"
-    npm run --silent sim -- --profile "$profile" --seeds "$SIMULATED_SEEDS"
-  done
-}
-
-# Unit tests run in one process and use one CPU, so the simulator runs in parallel. Its output is
-# printed at the end.
-units_and_simulator() {
+# Checks and unit tests mostly use one CPU, so the simulator runs in parallel. Its output is printed
+# at the end.
+checks_and_simulator() {
   local output simulator failed=0
   output=$(mktemp)
-  simulate >"$output" 2>&1 &
+  node --conditions=source --import tsx test/sim/main.ts --seeds "$SIMULATED_SEEDS" \
+    >"$output" 2>&1 &
   simulator=$!
+  # shellcheck disable=SC2064 # the values are known now
+  trap "rm -f '$output'; kill $simulator 2>/dev/null || true" EXIT
+  check_sources
   step 'unit tests'
   npm test --silent -- --retry || failed=1
   step 'slow unit tests'
   npm run --silent test:slow -- --retry || failed=1
+  step "simulator: $SIMULATED_SEEDS seeds each of raft, store, core and the whole cluster"
   wait "$simulator" || failed=1
+  trap - EXIT
   cat "$output"
   rm -f "$output"
   return "$failed"
@@ -62,8 +60,7 @@ main() {
   ensure_build_packages
   ensure_node_modules
   infra/clients.sh true || step 'tests with the current Docker clients will be skipped'
-  check_sources
-  units_and_simulator
+  checks_and_simulator
   step "checks, unit tests and simulator passed after $((SECONDS - began)) s"
   build_if_stale
   step 'end-to-end tests: real containers on hosts of one kernel'

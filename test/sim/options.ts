@@ -19,6 +19,10 @@ export class Arguments {
   parse<const T extends ParseArgsConfig['options']>(
     options: T,
   ): ReturnType<typeof parseArgs<{ options: T }>>['values'] {
+    if (process.argv.includes('--help')) {
+      process.stdout.write(this.#usage);
+      process.exit(0);
+    }
     try {
       return parseArgs({ options }).values;
     } catch (error) {
