@@ -14,7 +14,17 @@ import type { RunOptions, RunResult } from './run.ts';
 const root = join(import.meta.dirname, '../..');
 /** Hundreds of times what a seed takes on an idle machine. */
 const seedMsMax = 600_000;
-const flags = ['--single-threaded-gc', '--min-semi-space-size=32', '--max-semi-space-size=32'];
+/** With V8's defaults, the collector and the optimizing compiler take over a third of the time. */
+const flags = [
+  '--single-threaded-gc',
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=300',
+  '--no-flush-bytecode',
+  '--max-inlined-bytecode-size-cumulative=200',
+  // Later releases of Node.js have no such flag, and a faster compiler.
+  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=600000'] : []),
+];
 
 export interface Request {
   readonly profile: ProfileName;
