@@ -61,7 +61,8 @@ function start(cluster: SimCluster): Behaviour {
         const tasks = task.all().filter(({ serviceId }) => serviceId === each.id);
         const running = tasks.filter(({ status }) => status?.state === TaskState.RUNNING).length;
         const wanted = each.spec?.replicated?.replicas;
-        if (running !== wanted) return `${nameOf(each)} runs ${running} of ${wanted} tasks`;
+        if (wanted !== undefined && running !== wanted)
+          return `${nameOf(each)} runs ${running} of ${wanted} tasks`;
       }
       return undefined;
     },
