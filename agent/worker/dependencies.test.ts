@@ -17,6 +17,7 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
+import { containerIdOf } from '../task/executor/container-request.ts';
 import { image, Node, taskOf } from './testing/node.ts';
 
 const { UPDATE, REMOVE } = AssignmentChangeAssignmentAction;
@@ -151,4 +152,17 @@ test('task: it has ended → its files are removed, its container stays', () =>
     assert.equal((await node.runtime.ids()).length, 1);
     await node.apply(INCREMENTAL, [secretChange('', REMOVE)]);
     assert.deepEqual(await node.memory.mount().list('/data/worker'), []);
+  }));
+
+test('task: it has no address and ends while the agent is away → its secret files are removed', () =>
+  onNode(async (node) => {
+    const files = (): string[] => node.memory.paths().filter((path) => path.includes('/secrets/'));
+    await node.apply(COMPLETE, [secretChange('geheim'), assignment(taskWithSecret('a'))]);
+    await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
+    assert.equal(files().length, 1);
+    // After a restart, the network knows nothing of a container that uses the host's network.
+    node.network.attached.clear();
+    await Promise.all([node.crash(), node.runtime.end(containerIdOf('a'), 0)]);
+    await node.until('complete', () => node.stateOf('a') === TaskState.COMPLETE);
+    await node.until('no files', () => files().length === 0);
   }));

@@ -90,7 +90,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   async inspect(
     task: Task,
     _observed: TaskState,
-    _shouldRun: boolean,
+    shouldRun: boolean,
     signal: AbortSignal,
   ): Promise<ContainerView> {
     const id = containerIdOf(task.id);
@@ -101,6 +101,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const isUnrecorded = info?.state === 'exited' && info.exit === undefined;
     const view = viewOf(isUnrecorded ? { ...info, exit: await containers.wait(id, signal) } : info);
     if (view.kind === 'running') await this.#adopt(task, view.pid);
+    else if ((view.kind === 'exited' || !shouldRun) && !this.holdsNetwork(task)) {
+      // `release` follows only for a task with an address. One on the host's network has none.
+      await this.#removeSecrets(id);
+    }
     return view;
   }
 
@@ -245,9 +249,13 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   }
 
   async release(task: Task): Promise<void> {
-    this.#prepared.delete(containerIdOf(task.id));
-    await this.#deps.taskFiles.removeSecrets(containerIdOf(task.id));
+    await this.#removeSecrets(containerIdOf(task.id));
     await this.#deps.network.detach(containerIdOf(task.id));
+  }
+
+  #removeSecrets(containerId: string): Promise<void> {
+    this.#prepared.delete(containerId);
+    return this.#deps.taskFiles.removeSecrets(containerId);
   }
 
   async remove(task: Task): Promise<void> {
