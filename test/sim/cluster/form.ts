@@ -9,13 +9,13 @@ function addressesOf({ address }: SimHost) {
   return { listenAddr: '0.0.0.0:2377', advertiseAddr: address, dataPathAddr: '', availability: '' };
 }
 
-export async function joinSwarm(
-  cluster: SimCluster,
-  host: SimHost,
-  role: 'manager' | 'worker',
-  through: SimHost,
-): Promise<void> {
-  const joinToken = cluster.view.cluster.all()[0]?.rootCa?.joinTokens?.[role] ?? '';
+export type RoleName = 'manager' | 'worker';
+
+export function joinTokenOf(cluster: SimCluster, role: RoleName): string {
+  return cluster.view.cluster.all()[0]?.rootCa?.joinTokens?.[role] ?? '';
+}
+
+export async function joinSwarm(host: SimHost, joinToken: string, through: SimHost): Promise<void> {
   const request = { ...addressesOf(host), joinToken, remoteAddrs: [`${through.address}:2377`] };
   await host.call((swarm) => swarm.join(request));
 }
@@ -33,8 +33,9 @@ export async function formSwarm(cluster: SimCluster, managers: number): Promise<
     ...{ forceNewCluster: false, autoLockManagers: false },
   };
   await first.call((swarm) => swarm.init(request));
-  const roleAt = (at: number): 'manager' | 'worker' => (at + 1 < managers ? 'manager' : 'worker');
-  await Promise.all(hosts.slice(1).map((host, at) => joinSwarm(cluster, host, roleAt(at), first)));
+  const tokenAt = (at: number): string =>
+    joinTokenOf(cluster, at + 1 < managers ? 'manager' : 'worker');
+  await Promise.all(hosts.slice(1).map((host, at) => joinSwarm(host, tokenAt(at), first)));
   const names = hosts.map(({ name }, at) => (at < managers ? `${name} (manager)` : name));
   cluster.tell(`the swarm has formed: ${names.join(', ')}`);
 }

@@ -1,0 +1,99 @@
+/** `docker node update` and `docker node rm`, repeated until they have had their effect. */
+import type { Random } from '#lib/random';
+import {
+  NodeRole,
+  type NodeSpec,
+  NodeSpecAvailability,
+  TaskState,
+  UpdateNodeRequest,
+} from '#proto/gen/swarm';
+import type { Outcome, SimCluster } from '../../cluster.ts';
+import type { SimHost } from '../../host.ts';
+import { taskContainersOf } from './host-facts.ts';
+import { insist } from './patience.ts';
+
+export interface Target {
+  readonly nodeId: string;
+  /** For the story. */
+  readonly name: string;
+}
+
+const changes = {
+  drain: { availability: NodeSpecAvailability.DRAIN },
+  pause: { availability: NodeSpecAvailability.PAUSE },
+  activate: { availability: NodeSpecAvailability.ACTIVE },
+  promote: { desiredRole: NodeRole.MANAGER },
+  demote: { desiredRole: NodeRole.WORKER },
+} satisfies Record<string, Partial<NodeSpec>>;
+
+export type NodeVerb = keyof typeof changes;
+
+export function updateNode(
+  cluster: SimCluster,
+  random: Random,
+  verb: NodeVerb,
+  { nodeId, name }: Target,
+): Promise<Outcome<unknown>> {
+  return cluster.control(random, `${verb} ${name}`, async (control) => {
+    const { node } = await control.getNode({ nodeId });
+    const spec = node?.spec && { ...node.spec, ...changes[verb] };
+    const nodeVersion = node?.meta?.version;
+    await control.updateNode(UpdateNodeRequest.create({ nodeId, nodeVersion, spec }));
+  });
+}
+
+/** Returns false if the managers refuse the change. A late duplicate fails on its version. */
+export async function changeNode(
+  cluster: SimCluster,
+  random: Random,
+  verb: NodeVerb,
+  target: Target,
+): Promise<boolean> {
+  let isRefused = false;
+  const problem = (): string | undefined => {
+    const spec = cluster.view.node.get(target.nodeId)?.spec;
+    const lacks = ([key, value]: [string, unknown]): boolean =>
+      spec !== undefined && Reflect.get(spec, key) !== value;
+    const isOpen = !isRefused && Object.entries(changes[verb]).some(lacks);
+    return isOpen ? `${verb} ${target.name}` : undefined;
+  };
+  await insist(cluster, 'a node can be updated', problem, async () => {
+    const { error } = await updateNode(cluster, random, verb, target);
+    isRefused = verb === 'demote' && error?.code === 'failed_precondition';
+  });
+  if (isRefused) cluster.count('demotions refused');
+  return !isRefused;
+}
+
+/** A task that should run on the node, or still does; undefined if there is none. */
+export function taskLeftOn(cluster: SimCluster, host: SimHost, nodeId: string): string | undefined {
+  const tasks = cluster.view.task.where('node', nodeId);
+  const task = tasks.find(
+    ({ desiredState, status, serviceId }) =>
+      serviceId !== '' &&
+      desiredState <= TaskState.RUNNING &&
+      (status?.state ?? TaskState.NEW) <= TaskState.RUNNING,
+  );
+  if (task !== undefined) return `${host.name} has task ${task.id}`;
+  const container = taskContainersOf(host).find(({ state }) => state === 'running');
+  return container && `${host.name} runs ${container.id}`;
+}
+
+/** Demotes the node first if the refusal asks for that. */
+export async function removeNode(
+  cluster: SimCluster,
+  random: Random,
+  target: Target,
+  force: boolean,
+): Promise<void> {
+  const { nodeId, name } = target;
+  const what = `node rm ${force ? '--force ' : ''}${name}`;
+  const problem = (): string | undefined => cluster.view.node.get(nodeId) && what;
+  await insist(cluster, 'a node can be removed', problem, async () => {
+    const { error } = await cluster.control(random, what, (control) =>
+      control.removeNode({ nodeId, force }),
+    );
+    if (error?.message.includes('must be demoted'))
+      await updateNode(cluster, random, 'demote', target);
+  });
+}
