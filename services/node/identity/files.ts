@@ -11,6 +11,8 @@ import { isKeyOf } from '#lib/tls/verify';
 import { inClear, isSealed, type Secrets } from '../lock/sealing.ts';
 import { type Material, type MaterialPem, materialOf } from './material.ts';
 
+/** The file that marks the identity as present. */
+export const certificateName = 'swarm-node.crt';
 /** Name under which the private key is sealed, in both of its files. */
 const keyName = 'swarm-node.key';
 
@@ -32,7 +34,7 @@ export class IdentityFiles {
     this.#secrets = secrets;
     this.directory = join(dataRoot, 'swarm', 'certificates');
     this.#rootPath = join(this.directory, 'swarm-root-ca.crt');
-    this.#certPath = join(this.directory, 'swarm-node.crt');
+    this.#certPath = join(this.directory, certificateName);
     this.#keyPath = join(this.directory, 'swarm-node.key');
     this.#nextKeyPath = join(this.directory, 'swarm-node.key.next');
   }

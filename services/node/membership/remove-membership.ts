@@ -6,6 +6,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
+import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';
 
@@ -26,12 +27,21 @@ export async function removeTaskContainers({
   }
 }
 
-/** Removes everything that a membership leaves on disk, and the files with secrets in memory. */
+/**
+ * Durably removes everything that a membership leaves on disk, and the files with secrets in memory.
+ * The node's state and certificate go last: after a crash they make the node ask for another leave.
+ */
 export async function removeMembership(
-  { swarm, dataRoot, execRoot }: Paths,
+  { swarm, dataRoot, execRoot, certificates, raft, raftKey }: Paths,
   { disk, lock }: { readonly disk: Disk; readonly lock: NodeLock },
 ): Promise<void> {
-  await lock.remove();
+  const keys = (await disk.list(certificates)).filter((name) => name !== certificateName);
+  const first = [...keys.map((name) => join(certificates, name)), raftKey, raft];
   const folders = [join(dataRoot, 'worker'), join(dataRoot, 'network'), join(execRoot, 'secrets')];
-  for (const folder of [swarm, ...folders]) await disk.removeTree(folder);
+  const sync = (): Promise<void> => disk.syncFileSystem(dataRoot, "the removal of the swarm's files");
+  for (const path of [...first, ...folders]) await disk.removeTree(path);
+  await lock.remove();
+  await sync();
+  await disk.removeTree(swarm);
+  await sync();
 }

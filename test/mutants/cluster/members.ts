@@ -1,0 +1,61 @@
+/** Bugs in membership, roles and certificates that the cluster simulator must find. */
+import type { Mutant } from '../mutant.ts';
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'a demoted manager keeps its Raft log',
+    path: 'services/node/membership/demote.ts',
+    search: '  await node.removeManagerState();\n',
+    replace: '',
+    by: 'cluster',
+  },
+  {
+    name: 'a power cut brings back the membership of a node that has left',
+    path: 'services/node/membership/remove-membership.ts',
+    search: '  await sync();\n  await disk.removeTree(swarm);\n  await sync();\n',
+    replace: '  await disk.removeTree(swarm);\n',
+    by: 'cluster',
+  },
+  {
+    name: 'a node that leaves keeps the containers of its tasks',
+    path: 'services/node/swarm-node.ts',
+    search: '    await removeTaskContainers({ runtime, log }).catch(leaveBehind);\n',
+    replace: '',
+    by: 'cluster',
+  },
+  {
+    name: 'a new manager reports its join before it votes',
+    path: 'services/node/membership/describe.ts',
+    search: 'return applied > 0 && members.some((member) => member.raftId === raftId && !member.learner);',
+    replace: 'return applied >= 0 && members.every((member) => member.raftId !== -raftId);',
+    by: 'cluster',
+  },
+  {
+    name: 'a demoted manager becomes a worker before it has left the Raft group',
+    path: 'manager/membership/role-manager.ts',
+    search: 'nodes.filter((node) => desiredRoleOf(node) === NodeRole.MANAGER)',
+    replace: 'nodes.filter((node) => node.role === NodeRole.MANAGER)',
+    by: 'cluster',
+  },
+  {
+    name: 'the certificate of a demoted manager still opens the control API',
+    path: 'manager/ca/standing.ts',
+    search: "return node.role === NodeRole.MANAGER ? 'manager' : 'worker';",
+    replace: 'return undefined;',
+    by: 'cluster',
+  },
+  {
+    name: 'a root rotation does not wait for nodes that are down',
+    path: 'manager/ca/rotation/plan.ts',
+    search: 'return !isHere && sinceUpdateMs(node, nowMs) >= absenceMaxMs;',
+    replace: 'return !isHere && sinceUpdateMs(node, nowMs) >= 0;',
+    by: 'cluster',
+  },
+  {
+    name: 'a demoted manager keeps its private key sealed',
+    path: 'services/node/swarm-node.ts',
+    search: '    lock.disable();\n',
+    replace: '',
+    by: 'cluster',
+  },
+];
