@@ -7,6 +7,7 @@ import { ShoalError } from '#lib/errors';
 import type { ClientTls } from '#lib/rpc/channel';
 import type { ServerTls } from '#lib/rpc/server';
 import { certificateInfo } from '#lib/tls/certificate';
+import { dersOf, pemOf } from '#lib/tls/pem';
 import { chainProblem, isKeyOf, issuerOf } from '#lib/tls/verify';
 import { roleOfUnit } from '#manager/ca/node-certificate';
 import { NodeRole, NodeTLSInfo } from '#proto/gen/swarm';
@@ -82,12 +83,32 @@ export function tlsInfoOf(material: MaterialPem): NodeTLSInfo {
   return info;
 }
 
+const trustedPems = new WeakMap<MaterialPem, string>();
+
+/**
+ * The root and, during a rotation, the cross-signed new root from the node's own chain. Once the
+ * rotation has ended, peers no longer send that certificate, but this node may have missed the end.
+ */
+function trustedPemOf(material: MaterialPem): string {
+  const known = trustedPems.get(material);
+  if (known !== undefined) return known;
+  const { certPem, rootCaPem } = material;
+  const [leaf = '', ...others] = dersOf('CERTIFICATE', certPem).map((der) =>
+    pemOf('CERTIFICATE', der),
+  );
+  const isOfRoot = others.length === 0 || chainProblem(leaf, rootCaPem) === undefined;
+  const vouched = isOfRoot ? [] : others.filter((pem) => chainProblem(pem, rootCaPem) === undefined);
+  const trusted = [rootCaPem, ...vouched].join('\n');
+  trustedPems.set(material, trusted);
+  return trusted;
+}
+
 export function serverTlsOf(material: Material): ServerTls {
-  const { rootCaPem: rootsPem, certPem, keyPem } = material;
-  return { rootsPem, certPem, keyPem };
+  const { certPem, keyPem } = material;
+  return { rootsPem: trustedPemOf(material), certPem, keyPem };
 }
 
 export function clientTlsOf(material: Material, serverName: string): ClientTls {
-  const { rootCaPem: rootsPem, certPem, keyPem } = material;
-  return { rootsPem, serverName, identity: { certPem, keyPem } };
+  const { certPem, keyPem } = material;
+  return { rootsPem: trustedPemOf(material), serverName, identity: { certPem, keyPem } };
 }
