@@ -22,12 +22,15 @@ export interface ClusterSecurity {
   readonly joinTokens: JoinTokens;
 }
 
-/** Creates a root certificate with its key, for a new cluster or for a rotation. */
-export function createClusterRoot(random: Random, nowMs: number, expiryMs = rootExpiryMs): KeyPair {
+/**
+ * Creates a root certificate with its key, for a new cluster or for a rotation. It is valid from
+ * `startMsMax` or earlier.
+ */
+export function createClusterRoot(random: Random, nowMs: number, expiryMs = rootExpiryMs, startMsMax = nowMs): KeyPair {
   return createRoot(
     generateKey(),
     { commonName: caServerName },
-    { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + expiryMs },
+    { notBeforeMs: Math.min(nowMs - hourMs, startMsMax), notAfterMs: nowMs + expiryMs },
     random,
   );
 }

@@ -42,6 +42,8 @@ export interface NodeIdentity {
   readonly nodeId: string;
   readonly role: NodeRole;
   readonly clusterId: string;
+  /** The certificate is valid from this time or earlier. */
+  readonly startMsMax?: number | undefined;
 }
 
 /**
@@ -69,7 +71,7 @@ export function issueNodeCertificate(
       },
       names,
       publicKey: publicKeyOfCsr(csrPem),
-      notBeforeMs: nowMs - backdateMs,
+      notBeforeMs: Math.min(nowMs - backdateMs, identity.startMsMax ?? nowMs),
       notAfterMs: Math.min(nowMs + lifetimeMs, certificateInfo(signer.certPem).notAfterMs),
     },
     signer,

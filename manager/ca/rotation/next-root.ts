@@ -47,7 +47,10 @@ export function updatedRootCa(
   }
   if (forceRotate === stored.forceRotate || forceRotate === rootCa.lastForcedRotation)
     return rootCa;
-  const rotating = startRotation(rootCa, createClusterRoot(random, nowMs), random);
+  // If this clock is ahead, a root that begins now would lock all nodes out once it is set right.
+  const { notBeforeMs } = certificateInfo(textOf(rootCa.caCert));
+  const next = createClusterRoot(random, nowMs, undefined, notBeforeMs);
+  const rotating = startRotation(rootCa, next, random);
   return { ...rotating, lastForcedRotation: forceRotate };
 }
 

@@ -5,7 +5,7 @@ import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import { createRoot } from '#lib/tls/certificate';
+import { certificateInfo, createRoot } from '#lib/tls/certificate';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { chainProblem, issuerOf, rootDigest } from '#lib/tls/verify';
@@ -78,6 +78,15 @@ function certified(authority: RootCA, id: string, isReported = true): Node {
 }
 
 describe('root rotation: next state of the root CA', () => {
+  test('the clock of the leader is ahead → the new root is valid once it is set right', () => {
+    const requested = CAConfig.create({ forceRotate: 1 });
+    const { rootRotation } = updatedRootCa(rootCa, unset, requested, nowMs + 3 * dayMs, random);
+    const { caCert, crossSignedCaCert } = must(rootRotation, 'a rotation is under way');
+    for (const pem of [caCert, crossSignedCaCert]) {
+      assert.ok(certificateInfo(textOf(pem)).notBeforeMs <= nowMs);
+    }
+  });
+
   test('forced rotation → a new root, cross-signed by the old one, which stays trusted', () => {
     const rotation = must(rotating.rootRotation, 'a rotation is under way');
     assert.equal(rotating.lastForcedRotation, 1);

@@ -11,7 +11,7 @@ import { parseToken } from '#manager/ca/join-token';
 import { caServerName } from '#manager/ca/node-certificate';
 import type { NodeSpecAvailability } from '#proto/gen/swarm';
 import { type CaCall, fetchRoot, requestCertificate } from './ca-client.ts';
-import { type Material, materialOf } from './material.ts';
+import { type Material, materialOf, refuseExpired } from './material.ts';
 
 export interface JoinOptions {
   /** `host:port` of one or more managers. */
@@ -61,6 +61,7 @@ export async function joinCluster(
         `${address} made us node ${nodeId} but sent the certificate of node ${material.nodeId}`,
       );
     }
+    refuseExpired(material, address, deps.clock.now());
     return material;
   });
 }

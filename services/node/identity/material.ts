@@ -69,6 +69,14 @@ export function expiryProblem(material: Material, nowMs: number): string | undef
   );
 }
 
+/** Throws `failed_precondition`: a node could not renew such a certificate. */
+export function refuseExpired({ notAfterMs }: Material, signer: string, nowMs: number): void {
+  if (nowMs <= notAfterMs) return;
+  const end = new Date(notAfterMs).toISOString();
+  const message = `${signer} signed a certificate that ended on ${end}: check the clocks`;
+  throw new ShoalError('failed_precondition', message);
+}
+
 /** Nodes describe themselves often but rarely get a new certificate, so parse each one once. */
 const tlsInfos = new WeakMap<MaterialPem, NodeTLSInfo>();
 

@@ -13,14 +13,14 @@ import { createTestStore } from '#manager/store/testing/test-store';
 import { CAConfig, Cluster, Node, NodeRole } from '#proto/gen/swarm';
 import { bootstrapIdentity } from './bootstrap.ts';
 import { IdentityFiles } from './files.ts';
-import { tlsInfoOf } from './material.ts';
+import { type Material, tlsInfoOf } from './material.ts';
 import { ownAuthority } from './own-authority.ts';
 import { CertificateRenewer } from './renewer.ts';
 
 const dayMs = 86_400_000;
 const nowMs = systemClock.now();
 const security = createClusterSecurity(systemRandom, nowMs);
-const { material } = bootstrapIdentity(security, 'n1', nowMs, systemRandom);
+const { material, certificate } = bootstrapIdentity(security, 'n1', nowMs, systemRandom);
 const common = {
   transport: systemTransport,
   clock: systemClock,
@@ -118,4 +118,31 @@ test('renewal: the clock of the CA is ahead → the node keeps its valid certifi
     /check the clocks/,
   );
   assert.equal(renewer.material, material);
+});
+
+/** Renews the certificate of `n1` at a CA with this clock. */
+async function renewedAt(caMs: number, nodeMs: number): Promise<Material> {
+  const clock = new FakeClock(caMs);
+  const store = createTestStore(clock);
+  await store.update((tx) => {
+    tx.create('cluster', Cluster.create({ id: security.clusterId, rootCa: rootCaOf(security) }));
+    tx.create('node', Node.create({ id: 'n1', role: NodeRole.MANAGER, certificate }));
+  });
+  const service = new CaService({ ...common, clock, store, leaderAddress: () => undefined });
+  const { clusterId: organization } = security;
+  const self = { role: 'manager', nodeId: 'n1', organization, address: '127.0.0.1' } as const;
+  const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
+  const deps = { ...common, clock: new FakeClock(nodeMs), files, managers: () => [] };
+  const renewer = new CertificateRenewer(material, deps);
+  await renewer.renewFrom(ownAuthority(service.nodeCaHandlers, self));
+  return renewer.material;
+}
+
+test('renewal: the clock of the CA is far behind → the expired certificate is refused', async () => {
+  await assert.rejects(renewedAt(nowMs - 100 * dayMs, nowMs), /ended on .*: check the clocks/);
+});
+
+test('renewal: a leader whose clock is ahead signs for itself → valid once it is set right', async () => {
+  const { notBeforeMs } = await renewedAt(nowMs + 3 * dayMs, nowMs + 3 * dayMs);
+  assert.ok(notBeforeMs <= nowMs);
 });

@@ -23,7 +23,7 @@ import {
   requestCertificate,
 } from './ca-client.ts';
 import type { IdentityFiles } from './files.ts';
-import { clientTlsOf, expiryProblem, type Material, materialOf } from './material.ts';
+import { clientTlsOf, expiryProblem, type Material, materialOf, refuseExpired } from './material.ts';
 
 export interface CertificateRenewerDeps {
   readonly clock: Clock;
@@ -244,7 +244,9 @@ export class CertificateRenewer {
       const isVouched = missed !== undefined && chainProblem(certPem, missed) === undefined;
       const rootCaPem = isVouched ? missed : current.rootCaPem;
       const renewed = materialOf({ rootCaPem, certPem, keyPem }, `the answer of ${address}`);
-      if (this.isNotValidYet || renewed.notBeforeMs <= this.#deps.clock.now()) return renewed;
+      const nowMs = this.#deps.clock.now();
+      if (nowMs <= current.notAfterMs) refuseExpired(renewed, address, nowMs);
+      if (this.isNotValidYet || renewed.notBeforeMs <= nowMs) return renewed;
       const start = new Date(renewed.notBeforeMs).toISOString();
       const message = `${address} signed a certificate that begins on ${start}: check the clocks`;
       throw new ShoalError('failed_precondition', message);

@@ -14,13 +14,11 @@ import { updateSwarm } from '../support/membership/patience.ts';
 const hourMs = 3_600_000;
 /** The least, the default, and the longest that a Go duration holds. */
 const lifetimesHours = [1, 1, 2_160, 2_562_047];
-/** A certificate begins this long before it is signed, for clocks that are behind. */
-const backdatedMs = hourMs;
 
 const textOf = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
 const rootOf = ({ view }: SimCluster): RootCA | undefined => view.cluster.all()[0]?.rootCa;
 
-function checkCommit(cluster: SimCluster, { changes }: Commit, view: ReadTx): void {
+function checkCommit(cluster: SimCluster, { changes, timeMs }: Commit, view: ReadTx): void {
   for (const change of changes) {
     if (change.table === 'cluster' && change.previous?.rootCa?.rootRotation !== undefined) {
       if (change.object.rootCa?.rootRotation === undefined) cluster.count('roots replaced');
@@ -30,10 +28,9 @@ function checkCommit(cluster: SimCluster, { changes }: Commit, view: ReadTx): vo
     const setting = view.cluster.all()[0]?.spec?.caConfig?.nodeCertExpiry;
     if (pem === textOf(change.previous?.certificate?.certificate) || setting === undefined)
       continue;
-    const { validFrom, validTo } = new X509Certificate(pem);
-    if (Date.parse(validTo) - Date.parse(validFrom) <= msOfDuration(setting) + backdatedMs)
-      continue;
-    cluster.fail('a certificate has the lifetime that is set', `${validFrom} to ${validTo}`);
+    const { validTo } = new X509Certificate(pem);
+    if (!timeMs || Date.parse(validTo) - timeMs <= msOfDuration(setting)) continue;
+    cluster.fail('a certificate lasts no longer than is set', `one ends on ${validTo}`);
   }
 }
 
