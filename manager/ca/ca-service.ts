@@ -158,7 +158,13 @@ export class CaService {
     return tx.update('node', { ...node, certificate });
   }
 
-  #sign(cluster: Cluster, nodeId: string, role: NodeRole, csr: Uint8Array, startMsMax?: number): Certificate {
+  #sign(
+    cluster: Cluster,
+    nodeId: string,
+    role: NodeRole,
+    csr: Uint8Array,
+    startMsMax?: number,
+  ): Certificate {
     const { clock, random } = this.#deps;
     const chainPem = issueNodeCertificate(
       { nodeId, role, clusterId: cluster.id, startMsMax },

@@ -26,7 +26,12 @@ export interface ClusterSecurity {
  * Creates a root certificate with its key, for a new cluster or for a rotation. It is valid from
  * `startMsMax` or earlier.
  */
-export function createClusterRoot(random: Random, nowMs: number, expiryMs = rootExpiryMs, startMsMax = nowMs): KeyPair {
+export function createClusterRoot(
+  random: Random,
+  nowMs: number,
+  expiryMs = rootExpiryMs,
+  startMsMax = nowMs,
+): KeyPair {
   return createRoot(
     generateKey(),
     { commonName: caServerName },

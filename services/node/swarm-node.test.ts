@@ -19,21 +19,33 @@ test('node: leaves its swarm → its secrets are removed, encrypted or not; volu
 test('node: power cut amid or after leaving → nothing is left, or its state still is', async () => {
   const paths = pathsOf('/data', '/run');
   const markers = [paths.nodeState, `${paths.certificates}/swarm-node.crt`];
-  const others = ['/data/worker/tasks', `${paths.raft}/wal/1`, `${paths.certificates}/swarm-node.key`];
+  const others = [
+    '/data/worker/tasks',
+    `${paths.raft}/wal/1`,
+    `${paths.certificates}/swarm-node.key`,
+  ];
   for (let cutAt = 1, isDone = false; !isDone; cutAt++) {
     let left = cutAt;
     const cut = (): void => memory.powerCut(seededRandom(cutAt));
-    const memory: MemoryDisk = new MemoryDisk({ delay: async () => (--left === 0 ? cut() : undefined) });
+    const memory: MemoryDisk = new MemoryDisk({
+      delay: async () => (--left === 0 ? cut() : undefined),
+    });
     const disk = memory.mount();
     for (const file of [...markers, ...others]) memory.place(file, '');
     const lock = new NodeLock(disk, paths.lock, seededRandom(1));
     const removal = removeMembership(paths, { disk, lock });
-    isDone = await removal.then(() => true, () => false);
+    isDone = await removal.then(
+      () => true,
+      () => false,
+    );
     cut();
     const kept = memory.paths();
     if (isDone) assert.deepEqual(kept, []);
     else if (others.some((file) => kept.includes(file))) {
-      assert.ok(markers.every((file) => kept.includes(file)), `step ${cutAt}: ${kept}`);
+      assert.ok(
+        markers.every((file) => kept.includes(file)),
+        `step ${cutAt}: ${kept}`,
+      );
     }
   }
 });

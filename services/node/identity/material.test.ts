@@ -18,7 +18,8 @@ const newRoot = (): KeyPair => createClusterRoot(systemRandom, systemClock.now()
 /** A manager that trusts `trusted`, with a certificate of `signer`. */
 function managerOf(trusted: KeyPair, signer: KeyPair): Material {
   const keyPem = generateKey();
-  const intermediatesPem = signer === trusted ? '' : crossSign(signer.certPem, trusted, systemRandom);
+  const intermediatesPem =
+    signer === trusted ? '' : crossSign(signer.certPem, trusted, systemRandom);
   const certPem = issueNodeCertificate(
     { nodeId: 'node', role: NodeRole.MANAGER, clusterId: 'cluster' },
     createCsr(keyPem, { commonName: 'node' }),

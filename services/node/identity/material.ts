@@ -105,7 +105,9 @@ function trustedPemOf(material: MaterialPem): string {
     pemOf('CERTIFICATE', der),
   );
   const isOfRoot = others.length === 0 || chainProblem(leaf, rootCaPem) === undefined;
-  const vouched = isOfRoot ? [] : others.filter((pem) => chainProblem(pem, rootCaPem) === undefined);
+  const vouched = isOfRoot
+    ? []
+    : others.filter((pem) => chainProblem(pem, rootCaPem) === undefined);
   const trusted = [rootCaPem, ...vouched].join('\n');
   trustedPems.set(material, trusted);
   return trusted;

@@ -23,7 +23,13 @@ import {
   requestCertificate,
 } from './ca-client.ts';
 import type { IdentityFiles } from './files.ts';
-import { clientTlsOf, expiryProblem, type Material, materialOf, refuseExpired } from './material.ts';
+import {
+  clientTlsOf,
+  expiryProblem,
+  type Material,
+  materialOf,
+  refuseExpired,
+} from './material.ts';
 
 export interface CertificateRenewerDeps {
   readonly clock: Clock;

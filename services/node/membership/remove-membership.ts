@@ -38,7 +38,8 @@ export async function removeMembership(
   const keys = (await disk.list(certificates)).filter((name) => name !== certificateName);
   const first = [...keys.map((name) => join(certificates, name)), raftKey, raft];
   const folders = [join(dataRoot, 'worker'), join(dataRoot, 'network'), join(execRoot, 'secrets')];
-  const sync = (): Promise<void> => disk.syncFileSystem(dataRoot, "the removal of the swarm's files");
+  const sync = (): Promise<void> =>
+    disk.syncFileSystem(dataRoot, "the removal of the swarm's files");
   for (const path of [...first, ...folders]) await disk.removeTree(path);
   await lock.remove();
   await sync();

@@ -26,7 +26,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a new manager reports its join before it votes',
     path: 'services/node/membership/describe.ts',
-    search: 'return applied > 0 && members.some((member) => member.raftId === raftId && !member.learner);',
+    search:
+      'return applied > 0 && members.some((member) => member.raftId === raftId && !member.learner);',
     replace: 'return applied >= 0 && members.every((member) => member.raftId !== -raftId);',
     by: 'cluster',
   },
