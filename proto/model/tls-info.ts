@@ -14,14 +14,19 @@ export function issuerInfo(issuerPem: string): Issuer {
   return { certIssuerSubject: subjectDer, certIssuerPublicKey: publicKey };
 }
 
+/** Each round of a rotation and each `info` during it ask for the issuer, so parse it once. */
+const issuers = new WeakMap<Uint8Array, Issuer>();
+
 /**
  * What every node should report. During a root rotation, nodes trust the old root and get
  * certificates from the new one.
  */
 export function expectedTlsInfo(rootCa: RootCA | undefined): NodeTLSInfo {
   const trustRoot = rootCa?.caCert ?? new Uint8Array(0);
-  const issuerPem = Buffer.from(rootCa?.rootRotation?.caCert ?? trustRoot).toString();
-  return NodeTLSInfo.create({ trustRoot, ...unlessInvalid(() => issuerInfo(issuerPem)) });
+  const cert = rootCa?.rootRotation?.caCert ?? trustRoot;
+  const issuer = issuers.get(cert) ?? unlessInvalid(() => issuerInfo(Buffer.from(cert).toString()));
+  if (issuer !== undefined) issuers.set(cert, issuer);
+  return NodeTLSInfo.create({ trustRoot, ...issuer });
 }
 
 export function isSameIssuer(one: Issuer, other: Issuer): boolean {
