@@ -52,7 +52,6 @@ export async function loadMutants(): Promise<Mutant[]> {
   const all = [...raftMutants, ...storeMutants, ...coreMutants];
   const folder = join(import.meta.dirname, 'cluster');
   for (const file of readdirSync(folder).sort()) {
-    if (!file.endsWith('.ts')) continue;
     const name = file.replace(/\.ts$/, '');
     const loaded: { readonly mutants: readonly Mutant[] } = await import(`./cluster/${name}.ts`);
     all.push(...loaded.mutants);

@@ -18,6 +18,8 @@ const formingMsMax = 60_000;
 const convergenceMsMax = 300_000;
 /** The cluster must stay converged for longer than a node's grace period. */
 const stableMs = 4_000;
+/** Looking for problems is costly, so a cluster that has one is left alone for this long. */
+const unsettledPeriodMs = 1_000;
 const tearDownPeriodMs = 2_000;
 const storyLinesMax = 2_000;
 
@@ -125,12 +127,13 @@ class Run {
   async #converge(rule: string, problem: () => string | undefined, forMs: number): Promise<void> {
     const world = this.#world;
     const endMs = world.nowMs + convergenceMsMax;
-    for (let sinceMs = world.nowMs; world.violation === undefined; await world.run(checkPeriodMs)) {
+    let sinceMs: number | undefined;
+    while (world.violation === undefined) {
       const found = problem();
-      if (found === undefined && world.nowMs - sinceMs >= forMs) return;
-      if (found === undefined) continue;
-      sinceMs = world.nowMs;
-      if (world.nowMs > endMs) this.#cluster.fail(rule, found);
+      sinceMs = found === undefined ? (sinceMs ?? world.nowMs) : undefined;
+      if (sinceMs !== undefined && world.nowMs - sinceMs >= forMs) return;
+      if (found !== undefined && world.nowMs > endMs) this.#cluster.fail(rule, found);
+      await world.run(found === undefined ? checkPeriodMs : unsettledPeriodMs);
     }
   }
 }
