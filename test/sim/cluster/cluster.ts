@@ -69,11 +69,12 @@ export class SimCluster {
 
   /** The host whose manager leads in the highest term. */
   get leader(): SimHost | undefined {
-    const termOf = ({ daemon }: SimHost): number => {
-      const status = daemon?.manager?.raft.status();
-      return status?.isLeader === true ? status.term : 0;
-    };
-    return this.hosts.filter((host) => termOf(host) > 0).sort((a, b) => termOf(b) - termOf(a))[0];
+    let [leader, term]: [SimHost | undefined, number] = [undefined, 0];
+    for (const host of this.hosts) {
+      const status = host.daemon?.manager?.raft.status();
+      if (status?.isLeader === true && status.term > term) [leader, term] = [host, status.term];
+    }
+    return leader;
   }
 
   /** The host that is or was this node. */
