@@ -10,11 +10,12 @@ import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
 import { Agreement } from '../support/membership/agreement.ts';
 import { Operator } from '../support/membership/operator.ts';
+import { linger } from '../support/membership/patience.ts';
 import { RoleWatch } from '../support/membership/role-watch.ts';
 
 const outagesMs = [200, 1_000, 2_500, 8_000];
 /** A crash waits so long for a change, and then for at most so many of its calls, or so long. */
-const aim = { waitMs: 10_000, effects: 40, effectsMs: 400 };
+const aim = { waitMs: 30_000, effects: 40, effectsMs: 400 };
 
 /** Resolves with a host in the midst of a change of its membership; undefined if none comes. */
 async function amidChange(
@@ -24,17 +25,18 @@ async function amidChange(
 ): Promise<SimHost | undefined> {
   const { scheduler } = cluster.world;
   let left = 1 + random.integer(aim.effects);
+  const awaitsCommand = random.integer(3) > 0;
   let victim: SimHost | undefined;
   let stop = (): void => undefined;
   await new Promise<void>((resolve) => {
-    scheduler.after(aim.waitMs, () => victim ?? resolve());
+    void linger(cluster, aim.waitMs).then(() => victim ?? resolve());
     stop = cluster.on('effect', (host, what, [path]) => {
       const isRemoval = what === 'disk.remove' && typeof path === 'string';
       const isOfIdentity =
         isRemoval && [paths.certificates, paths.lock].some((each) => path.startsWith(each));
       const isCommanded =
         host === operator.commanded && (isRemoval || what === 'containers.remove');
-      if (victim === undefined && (isOfIdentity || isCommanded)) {
+      if (victim === undefined && (awaitsCommand ? isCommanded : isOfIdentity)) {
         victim = host;
         scheduler.after(aim.effectsMs, resolve);
       }
@@ -74,7 +76,7 @@ function start(cluster: SimCluster): Behaviour {
     },
     faults: {
       'crash amid a change of membership': {
-        everyMs: 25_000,
+        everyMs: 20_000,
         isAlways: true,
         run: (random) => interrupt(cluster, operator, random),
       },
