@@ -99,6 +99,7 @@ const calm: TaskView = {
   retryAtMs: undefined,
   restartAtMs: undefined,
   holdsNetwork: false,
+  isCleared: true,
 };
 
 function textOf(step: Step): string {
@@ -203,6 +204,7 @@ const anyView: fc.Arbitrary<TaskView> = fc.record({
   retryAtMs: fc.constant(undefined),
   restartAtMs: fc.constantFrom(undefined, 0, 50),
   holdsNetwork: fc.boolean(),
+  isCleared: fc.boolean(),
 });
 
 test('next step: any view → states only move forward, and terminal ones never change', () => {

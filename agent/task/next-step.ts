@@ -52,6 +52,8 @@ export interface TaskView {
   readonly restartAtMs: number | undefined;
   /** Whether the task holds addresses or host ports. */
   readonly holdsNetwork: boolean;
+  /** Whether the step `remove` has succeeded. A task may have files and volumes without a container. */
+  readonly isCleared: boolean;
 }
 
 export interface Report {
@@ -107,7 +109,7 @@ function removalStep(view: TaskView): Step {
     case 'lost':
       return { kind: 'remove' };
     case 'absent':
-      return view.holdsNetwork ? { kind: 'remove' } : { kind: 'forget' };
+      return view.holdsNetwork || !view.isCleared ? { kind: 'remove' } : { kind: 'forget' };
   }
 }
 

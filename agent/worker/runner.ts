@@ -84,6 +84,7 @@ export class Runner {
   #task: Task;
   #status: TaskStatus;
   #isRemoved: boolean;
+  #isCleared = false;
   #container: ContainerView = { kind: 'unknown' };
   #health: HealthView = 'unchecked';
   #failure: TaskFailure | undefined;
@@ -147,6 +148,7 @@ export class Runner {
     const isLower = task.desiredState < this.#task.desiredState;
     this.#task = isLower ? { ...task, desiredState: this.#task.desiredState } : task;
     this.#isRemoved = false;
+    this.#isCleared = false;
     this.#replan();
   }
 
@@ -204,6 +206,7 @@ export class Runner {
       retryAtMs: this.#retryAtMs,
       restartAtMs: this.#restartAtMs,
       holdsNetwork: this.#deps.executor.holdsNetwork(this.#task),
+      isCleared: this.#isCleared,
     };
     return nextStep(view, this.#deps.clock.monotonic());
   }
@@ -324,6 +327,7 @@ export class Runner {
         break;
       case 'remove':
         await executor.remove(task);
+        this.#isCleared = this.#isRemoved;
         this.#container = { kind: 'unknown' };
         break;
     }

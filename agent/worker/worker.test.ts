@@ -290,3 +290,17 @@ test('worker: an update monitors the task → one more report after the period',
     await node.clock.advanceAsync(5_000);
     await node.until('confirmed', () => ranFor() === 5);
   }));
+
+test('worker: a task fails before it has a container → its files are removed with it', () =>
+  onNode(async (node) => {
+    const filesOfTasks = (): string[] =>
+      node.memory.paths().filter((path) => path.startsWith('/data/containers/'));
+    node.memory.failNext('write', /containers\/.*\/resolv\.conf/);
+    await node.complete([taskOf('a')]);
+    await node.until('rejected', () => node.stateOf('a') === TaskState.REJECTED);
+    await node.until('released', () => !node.network.has(containerIdOf('a')));
+    assert.notDeepEqual(filesOfTasks(), []);
+    await node.complete([]);
+    await node.until('forgotten', () => node.worker.tasks().length === 0);
+    assert.deepEqual(filesOfTasks(), []);
+  }));
