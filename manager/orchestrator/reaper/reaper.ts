@@ -15,7 +15,14 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import type { OrchestratorDeps } from '../service-loop.ts';
-import { historyLimit, isFinished, isRemovable, planHistory, planOrphans } from './plan.ts';
+import {
+  firstAttempt,
+  historyLimit,
+  isFinished,
+  isRemovable,
+  planHistory,
+  planOrphans,
+} from './plan.ts';
 
 /** The tasks to check: those of one slot or, for global services, of one service on one node. */
 interface SlotRef {
@@ -147,7 +154,9 @@ export class TaskReaper implements Planner {
     const tasks = tasksOfSlot(tx, slot);
     const removed = tasks.filter((task) => isRemovable(task, nodeOf));
     const history = tasks.filter((task) => !removed.includes(task) && !isResult(service, task));
-    removed.push(...planHistory(history, historyLimit(service, tx.cluster.all()[0]), nodeOf));
+    const surplus = planHistory(history, historyLimit(service, tx.cluster.all()[0]), nodeOf);
+    const kept = firstAttempt(service, history);
+    removed.push(...surplus.filter((task) => task !== kept));
     for (const task of removed) tx.remove('task', task.id);
     return removed.length;
   }
