@@ -242,3 +242,10 @@ test('next step: any stopped, removed or ended task → its running container is
     }),
   );
 });
+
+test('next step: an unhealthy container may not have stopped → the failure is not reported yet', () => {
+  const failure = { err: 'unhealthy', wasRunning: true };
+  const view = { ...calm, observed: TaskState.RUNNING, failure };
+  assert.equal(textOf(nextStep({ ...view, container: { kind: 'unknown' } }, 0)), 'inspect');
+  assert.equal(textOf(nextStep({ ...view, container: containers.exited }, 0)), 'report:FAILED');
+});

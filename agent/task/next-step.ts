@@ -33,6 +33,8 @@ export type HealthView = 'unchecked' | 'starting' | 'healthy';
 /** A failure that no retry can fix, such as an unhealthy container. */
 export interface TaskFailure {
   readonly err: string;
+  /** The container ran at the time, so the failure is reported only once it is known to have ended. */
+  readonly wasRunning?: boolean;
 }
 
 export interface TaskView {
@@ -144,6 +146,7 @@ function stopStep(view: TaskView): Step {
 
 function failureStep(view: TaskView, failure: TaskFailure): Step {
   if (view.container.kind === 'running') return { kind: 'shutdown' };
+  if (view.container.kind === 'unknown' && failure.wasRunning === true) return { kind: 'inspect' };
   return failed(view, failure.err);
 }
 

@@ -372,7 +372,7 @@ export class Runner {
         break;
       case 'unhealthy':
         this.#monitor.noteFailure();
-        this.#failure = { err: `task: unhealthy container: ${outcome.detail}` };
+        this.#failure = { err: `task: unhealthy container: ${outcome.detail}`, wasRunning: true };
         break;
     }
   }
