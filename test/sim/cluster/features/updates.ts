@@ -1,0 +1,207 @@
+/** Updates and rollbacks keep to their settings, for the services of all features. */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  RestartPolicyRestartCondition,
+  type Service,
+  TaskState,
+  UpdateConfigFailureAction,
+  UpdateConfigUpdateOrder,
+  UpdateStatusUpdateState,
+} from '#proto/gen/swarm';
+import {
+  type EffectiveUpdateConfig,
+  restartPolicyOf,
+  rollbackConfigOf,
+  updateConfigOf,
+} from '#proto/model/spec-defaults';
+import { observedState } from '#proto/model/task-state';
+import type { SimCluster } from '../cluster.ts';
+import type { Behaviour, Feature } from '../feature.ts';
+import { unmetConstraint } from '../support/placement.ts';
+import { nameOf } from '../support/services.ts';
+import { hasFailedAttempt, hasSpecOf, isPaused, isUpdating } from '../support/settled.ts';
+import {
+  describe,
+  hasEnded,
+  isRunning,
+  isWanted,
+  labelOf,
+  revisionOf,
+  secondsOf,
+  type TaskChange,
+  type TaskLog,
+  type TaskRecord,
+  taskLog,
+} from '../support/task-log.ts';
+
+const { COMPLETED, ROLLBACK_COMPLETED, ROLLBACK_STARTED } = UpdateStatusUpdateState;
+const { CONTINUE, ROLLBACK } = UpdateConfigFailureAction;
+/** Clocks count whole milliseconds. */
+const slackMs = 5;
+
+function isRollback({ updateStatus }: Service): boolean {
+  return updateStatus?.state === ROLLBACK_STARTED;
+}
+
+function configOf(service: Service): EffectiveUpdateConfig {
+  return isRollback(service) ? rollbackConfigOf(service.spec) : updateConfigOf(service.spec);
+}
+
+/** Whether the container has failed by itself within the monitor period, whatever the store says. */
+function failedEarly({ task, startedMs, exit }: TaskRecord, monitorMs: number): boolean {
+  if (observedState(task) === TaskState.REJECTED) return startedMs === undefined;
+  if (startedMs === undefined || exit === undefined || exit.isUnknown === true) return false;
+  const mayExit = restartPolicyOf(task.spec).condition !== RestartPolicyRestartCondition.ANY;
+  const wasStopped = !isWanted(task) && observedState(task) !== TaskState.FAILED;
+  return !wasStopped && !(exit.code === 0 && mayExit) && exit.atMs - startedMs < monitorMs;
+}
+
+class UpdateJudge {
+  readonly #cluster: SimCluster;
+  readonly #log: TaskLog;
+  /** The new tasks for which an update has taken a running one away, or will once they run. */
+  readonly #attempts = new WeakSet<TaskRecord>();
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+    this.#log = taskLog(cluster);
+  }
+
+  /** `before` is the service before the commit. */
+  judgeTask(service: Service, before: Service, change: TaskChange, all: readonly TaskChange[]) {
+    const { record } = change;
+    const config = configOf(isUpdating(service) ? service : before);
+    if (change.before !== undefined) {
+      const isRetired = isWanted(change.before) && record.task.desiredState === TaskState.SHUTDOWN;
+      if (isRetired && this.#serves(service, record)) this.#checkOrder(record, config);
+      return;
+    }
+    const wasWanted = (it: TaskRecord): boolean =>
+      isWanted(all.find((other) => other.record === it)?.before ?? it.task);
+    const others = record.slot.filter((it) => it !== record && it.isStored && wasWanted(it));
+    const isMove = record.task.slot !== 0 && record.task.nodeId !== '';
+    if (isMove || others.length !== 1 || !others.every((it) => this.#serves(service, it))) return;
+    this.#checkPace(service, record, config);
+    this.#attempts.add(record);
+  }
+
+  judgeStatus(service: Service, before: Service): void {
+    const state = service.updateStatus?.state;
+    if (state === undefined || state === before.updateStatus?.state) return;
+    this.#cluster.tell(`  ${nameOf(service)}: ${service.updateStatus?.message}`);
+    if (!isUpdating(before)) return;
+    if (state === COMPLETED || state === ROLLBACK_COMPLETED) this.#checkCompletion(before);
+    // The rollback of a user keeps the spec that it replaces.
+    else if (isPaused(service) || service.previousSpec === undefined) {
+      this.#checkFailure(service, before);
+    }
+  }
+
+  /** Whether the task runs where it may stay, and only an update can have a reason to retire it. */
+  #serves(service: Service, { task }: TaskRecord): boolean {
+    const node = this.#cluster.view.node.get(task.nodeId);
+    if (!isRunning(task) || this.#log.wasClosed(task, this.#cluster.nowMs)) return false;
+    if (task.slot === 0 && node && unmetConstraint(service.spec?.task, node)) return false;
+    return revisionOf(task) !== revisionOf(service);
+  }
+
+  #attemptsOf(service: Service): TaskRecord[] {
+    const isCurrent = ({ task }: TaskRecord): boolean =>
+      revisionOf(task) === revisionOf(service) && task.desiredState < TaskState.REMOVE;
+    const records = this.#log.slotsOf(service.id).flat();
+    return records.filter((record) => this.#attempts.has(record) && isCurrent(record));
+  }
+
+  #checkOrder({ task, slot }: TaskRecord, { order }: EffectiveUpdateConfig): void {
+    if (order !== UpdateConfigUpdateOrder.START_FIRST) return;
+    this.#cluster.count('tasks replaced start-first');
+    if (slot.some((other) => isWanted(other.task) && isRunning(other.task))) return;
+    const facts = `${labelOf(task)} was retired, and no other task of its slot runs`;
+    this.#cluster.fail('start-first keeps the old task until the new one runs', facts);
+  }
+
+  #checkPace(service: Service, next: TaskRecord, config: EffectiveUpdateConfig): void {
+    const cluster = this.#cluster;
+    const rule = 'an update takes no more tasks than its settings allow';
+    if (isPaused(service)) cluster.fail(rule, `the paused update created ${labelOf(next.task)}`);
+    const isBusy = ({ task, startedMs = 0, createdMs }: TaskRecord): boolean => {
+      if (!isWanted(task) || hasEnded(task) || this.#log.wasClosed(task, createdMs)) return false;
+      if (!isRunning(task)) return true;
+      const isSettling = startedMs + config.delayMs > cluster.nowMs + slackMs;
+      return isSettling && this.#log.hasOneLeaderSince(startedMs);
+    };
+    const busy = this.#attemptsOf(service).filter(isBusy);
+    if (config.parallelism === 0 || busy.length < config.parallelism) return;
+    const settings = `parallelism ${config.parallelism} and delay ${secondsOf(config.delayMs)}`;
+    const others = busy.map(({ task }) => describe(task)).join(', ');
+    cluster.fail(rule, `with ${settings}, ${labelOf(next.task)} was created beside ${others}`);
+  }
+
+  #checkCompletion(service: Service): void {
+    const cluster = this.#cluster;
+    const { failureAction, maxFailureRatio, monitorMs } = configOf(service);
+    cluster.count(isRollback(service) ? 'completed rollbacks' : 'completed updates');
+    const slots = this.#log.slotsOf(service.id).filter((slot) => slot.some((it) => it.isStored));
+    for (const { task, slot } of slots.flat()) {
+      if (!isWanted(task) || hasSpecOf(service, task) || hasFailedAttempt(service, slot)) continue;
+      // A paused node keeps the task of a global service.
+      if (task.slot === 0 && this.#log.wasClosed(task, cluster.nowMs)) continue;
+      cluster.fail('a completed update runs the new spec', `${describe(task)} has an old one`);
+    }
+    const failed = this.#attemptsOf(service).filter(
+      (it) => failedEarly(it, monitorMs) && !this.#log.wasClosed(it.task, it.createdMs),
+    );
+    if (failed.length > 0) cluster.count('updates completed with tolerated failures');
+    if (failureAction === CONTINUE || failed.length <= slots.length * maxFailureRatio) return;
+    const facts = `${failed.map(({ task }) => describe(task)).join(', ')} failed`;
+    cluster.fail('a failed update does not complete', `${facts} within ${secondsOf(monitorMs)}`);
+  }
+
+  #checkFailure(service: Service, before: Service): void {
+    const cluster = this.#cluster;
+    const { failureAction } = configOf(before);
+    const facts = `${nameOf(service)}: ${service.updateStatus?.message}`;
+    cluster.count(isPaused(service) ? 'paused updates' : 'automatic rollbacks');
+    const { previousSpec } = before;
+    const rollsBack = failureAction === ROLLBACK && !isRollback(before) && previousSpec;
+    const isRight = rollsBack
+      ? isRollback(service) && isDeepStrictEqual(service.spec?.task, previousSpec.task)
+      : isPaused(service) && failureAction !== CONTINUE;
+    if (!isRight) cluster.fail('a failed update does what its failure action says', facts);
+    if (this.#log.slotsOf(service.id).some((slot) => hasFailedAttempt(before, slot))) return;
+    cluster.fail('an update fails only if a new task has failed', facts);
+  }
+}
+
+function start(cluster: SimCluster): Behaviour {
+  const judge = new UpdateJudge(cluster);
+  taskLog(cluster).onCommit((changes, view, commit) => {
+    const earlier = new Map<string, Service>();
+    for (const { table, kind, object, previous } of commit.changes) {
+      if (table === 'service' && kind === 'update' && previous) earlier.set(object.id, previous);
+    }
+    for (const change of changes) {
+      const { serviceId, jobIteration } = change.record.task;
+      const service = view.service.get(serviceId);
+      if (service === undefined || jobIteration !== undefined) continue;
+      judge.judgeTask(service, earlier.get(serviceId) ?? service, change, changes);
+    }
+    for (const [id, before] of earlier) {
+      const service = view.service.get(id);
+      if (service !== undefined) judge.judgeStatus(service, before);
+    }
+  });
+  return {};
+}
+
+export const feature: Feature = {
+  mustBeSeen: [
+    'automatic rollbacks',
+    'completed rollbacks',
+    'completed updates',
+    'paused updates',
+    'tasks replaced start-first',
+    'updates completed with tolerated failures',
+  ],
+  start,
+};

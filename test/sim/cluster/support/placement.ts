@@ -1,0 +1,40 @@
+/** Where a task may run, by the manual's rules and without the scheduler's code. */
+import type { ReadTx } from '#manager/store/types';
+import { type Node, NodeRole, type Task, type TaskSpec, TaskState } from '#proto/gen/swarm';
+import { observedState } from '#proto/model/task-state';
+import { hasEnded, isWanted } from './task-log.ts';
+
+function valueAt(key: string, node: Node): string {
+  const label = /^node\.labels\.(.+)/.exec(key)?.[1];
+  if (label !== undefined) return node.spec?.annotations?.labels[label] ?? '';
+  if (key === 'node.id') return node.id;
+  if (key === 'node.hostname') return node.description?.hostname ?? '';
+  if (key === 'node.role') return node.role === NodeRole.MANAGER ? 'manager' : 'worker';
+  throw new Error(`the simulator cannot judge a constraint on ${key}`);
+}
+
+export function unmetConstraint(spec: TaskSpec | undefined, node: Node): string | undefined {
+  return spec?.placement?.constraints.find((constraint) => {
+    const [key = '', operator, value] = constraint.split(/\s*([=!]=)\s*/);
+    return (valueAt(key, node) === value) !== (operator === '==');
+  });
+}
+
+/** Why the task does not fit on the node beside the others there; undefined if it does. */
+export function objectionTo(view: ReadTx, task: Task, node: Node): string | undefined {
+  const unmet = unmetConstraint(task.spec, node);
+  if (unmet !== undefined) return `it does not meet ${unmet}`;
+  const others = view.task
+    .where('node', node.id)
+    .filter((it) => it.id !== task.id && observedState(it) >= TaskState.ASSIGNED && !hasEnded(it));
+  const replicasMax = task.spec?.placement?.maxReplicas || Infinity;
+  const replicas = others.filter((it) => it.serviceId === task.serviceId && isWanted(it)).length;
+  if (replicas >= replicasMax) return `it has ${replicas} replicas, and ${replicasMax} are allowed`;
+  for (const kind of ['nanoCpus', 'memoryBytes'] as const) {
+    const amountOf = ({ spec }: Task): number => spec?.resources?.reservations?.[kind] ?? 0;
+    const taken = others.reduce((sum, it) => sum + amountOf(it), 0);
+    const free = (node.description?.resources?.[kind] ?? 0) - taken;
+    if (amountOf(task) > Math.max(0, free)) return `it has only ${free} ${kind} free`;
+  }
+  return undefined;
+}
