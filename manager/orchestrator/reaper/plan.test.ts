@@ -134,3 +134,10 @@ test('history: a task with a volume waits for a node → the task that shows whe
   const assigned = makeTask({ state: RUNNING, node: 'a', spec, createdMs: 3 });
   assert.deepEqual(planHistory([...tasks, assigned], 0, nodeOf), [oldest, home, skipped]);
 });
+
+test('history: an old task is out of reach → the attempts after it stay, so that they are counted', () => {
+  const lost = makeTask({ desired: SHUTDOWN, state: RUNNING, node: 'a', createdMs: 0 });
+  const failed = makeTask({ desired: SHUTDOWN, state: FAILED, node: 'b', createdMs: 1 });
+  const restarted = makeTask({ desired: RUNNING, state: RUNNING, node: 'b', createdMs: 2 });
+  assert.deepEqual(planHistory([lost, failed, restarted], 2, nodeOf), []);
+});

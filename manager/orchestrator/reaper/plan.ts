@@ -89,9 +89,11 @@ export function planHistory(tasks: readonly Task[], limit: number, nodeOf: NodeL
   const predecessors = sorted
     .filter(({ desiredState }) => desiredState === TaskState.READY)
     .map((held) => predecessorOf(held, sorted));
+  // No younger task goes in place of an old one that must stay: the restart policy counts them.
+  const oldest = new Set(sorted.slice(0, surplus));
   return sorted
     .slice(0, -1)
     .filter((task) => task.desiredState > TaskState.COMPLETE && isFinished(task, nodeOf))
     .filter((task) => task !== atVolumes && !predecessors.includes(task))
-    .slice(0, surplus);
+    .filter((task) => oldest.has(task));
 }
