@@ -21,6 +21,13 @@ export const mutants: readonly Mutant[] = [
   },
   {
     by,
+    name: 'a task on a lost node pushes the counted restarts out of the history',
+    path: `${orchestrator}/reaper/plan.ts`,
+    search: '.filter((task) => oldest.has(task))',
+    replace: '.slice(0, surplus)',
+  },
+  {
+    by,
     name: 'a replacement starts while its predecessor is still stopping',
     path: `${orchestrator}/restart/restart.ts`,
     search: 'const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;',
