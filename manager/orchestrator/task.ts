@@ -33,6 +33,17 @@ export function hasEnded(task: Task): boolean {
   return isTerminal(observedState(task));
 }
 
+const endStates: ReadonlySet<TaskState> = new Set([
+  TaskState.COMPLETE,
+  TaskState.FAILED,
+  TaskState.REJECTED,
+]);
+
+/** Whether the task has ended without being stopped. */
+export function endedByItself(task: Task): boolean {
+  return endStates.has(observedState(task));
+}
+
 /** Whether the node is down or removed, so that nothing reports the end of its tasks. */
 export function isLost(node: Node | undefined): boolean {
   return node === undefined || node.status?.state === NodeStatusState.DOWN;

@@ -12,7 +12,7 @@ import { observedState } from '#proto/model/task-state';
 import { lastWithContainer, nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { predecessorOf } from '../restart/delay.ts';
 import { compareAge } from '../slot.ts';
-import { isFinal, type NodeLookup, specVersionOf } from '../task.ts';
+import { endedByItself, isFinal, type NodeLookup, specVersionOf } from '../task.ts';
 import { isUnderWay } from '../update/status.ts';
 
 export interface Reaping {
@@ -63,13 +63,13 @@ export function historyLimit(service: Service | undefined, cluster: Cluster | un
 }
 
 /**
- * The first task that a running update created in this slot. It must stay, because the update's delay
- * and monitor period count from it: a crash loop would otherwise postpone their end for ever.
+ * The first task of a running update that ended by itself in this slot. It must stay, because the
+ * update's delay and monitor period count from it: a crash loop would otherwise postpone their end.
  */
 export function firstAttempt(service: Service, tasks: readonly Task[]): Task | undefined {
   if (!isUnderWay(service)) return undefined;
   const attempts = tasks.filter((task) => specVersionOf(task) === specVersionOf(service));
-  return attempts.sort(compareAge)[0];
+  return attempts.filter(endedByItself).sort(compareAge)[0];
 }
 
 /**

@@ -6,7 +6,7 @@ import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 import type { Slot } from '../slot.ts';
-import { createdAtMs, hasEnded, reportedAtMs, specVersionOf } from '../task.ts';
+import { createdAtMs, endedByItself, hasEnded, reportedAtMs, specVersionOf } from '../task.ts';
 
 /** Whether a successful exit completes the task. */
 export function mayComplete(task: Task): boolean {
@@ -26,16 +26,6 @@ export function shouldRestart(task: Task, slot: Slot, nowMs: number): boolean {
   // Attempts limit crash loops. A task that was stopped or lost its node does not count.
   if (maxAttempts === 0 || !endedByItself(task)) return true;
   return countRestarts(task, slot, nowMs) < maxAttempts;
-}
-
-const endStates: ReadonlySet<TaskState> = new Set([
-  TaskState.COMPLETE,
-  TaskState.FAILED,
-  TaskState.REJECTED,
-]);
-
-function endedByItself(task: Task): boolean {
-  return endStates.has(observedState(task));
 }
 
 /**

@@ -10,7 +10,14 @@ import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { reportWaitMs, stopWaitMs, updateProgressDeadlineMs } from '../limits.ts';
 import { representatives, type Slot } from '../slot.ts';
-import { createdAtMs, hasEnded, isActive, reportedAtMs, specVersionOf } from '../task.ts';
+import {
+  createdAtMs,
+  endedByItself,
+  hasEnded,
+  isActive,
+  reportedAtMs,
+  specVersionOf,
+} from '../task.ts';
 import { isDirty } from './dirty.ts';
 
 export type Progress =
@@ -30,11 +37,16 @@ export type Progress =
   /** The attempt runs or has failed, but still counts until the update's delay is over. */
   | { readonly kind: 'settling'; readonly untilMs: number };
 
-/** The update's attempts in this slot. A task that is being removed says nothing about the spec. */
+/**
+ * The update's attempts in this slot. A task that was stopped, lost its node or is being removed says
+ * nothing about the spec.
+ */
 export function attemptsOf(draft: Draft, slot: Slot): Task[] {
   const version = specVersionOf(draft.service);
   return slot.tasks.filter(
-    (task) => specVersionOf(task) === version && task.desiredState < TaskState.REMOVE,
+    (task) =>
+      specVersionOf(task) === version &&
+      (isActive(task) || (endedByItself(task) && task.desiredState < TaskState.REMOVE)),
   );
 }
 

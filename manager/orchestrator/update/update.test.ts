@@ -4,6 +4,7 @@ import { Duration } from '#proto/gen/google';
 import {
   ContainerSpec,
   NodeRole,
+  NodeSpecAvailability,
   Placement,
   RestartPolicy,
   RestartPolicyRestartCondition,
@@ -402,5 +403,19 @@ test('update: a new task ran long enough and must leave its node → the update 
     const { status } = cluster.tasks('web').find(({ id }) => id === task?.id) ?? {};
     assert.equal(status?.state, TaskState.REJECTED);
     assert.equal(stateOf(cluster), updateState.UPDATING);
+  });
+});
+
+test('update: start-first, and the new task’s node is drained → the slot is tried again', async () => {
+  const update = config({ order: UpdateConfigUpdateOrder.START_FIRST });
+  await withService({ replicas: 1, update }, async (cluster) => {
+    const restart = RestartPolicy.create({ condition: RestartPolicyRestartCondition.NONE });
+    const placed = (): Task | undefined =>
+      cluster.tasks('web').find((task) => imageOf(task) === 'new' && task.nodeId !== '');
+    await cluster.updateService('web', { image: 'new', task: { restart } });
+    await cluster.runUntil(() => placed() !== undefined);
+    await cluster.setNode(placed()?.nodeId ?? '', { availability: NodeSpecAvailability.DRAIN });
+    await untilState(cluster, updateState.COMPLETED);
+    assert.deepEqual(cluster.running('web').map(imageOf), ['new']);
   });
 });
