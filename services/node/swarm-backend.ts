@@ -479,13 +479,13 @@ export class SwarmBackend implements Swarm {
   }
 
   async #leaveUnresumed(force: boolean): Promise<void> {
-    const { lock, log, machine } = this.#deps;
+    const { disk, lock, log, machine } = this.#deps;
     if (this.#notMemberReason() === undefined) {
       throw new ShoalError('unavailable', 'This node is not part of a swarm');
     }
     if (lock.isLocked && !force) throw new ShoalError('unavailable', leaveLockedNeedsForce);
     await machine.standalone.leave();
-    await removeTaskContainers({ runtime: machine.runtime, log });
+    await removeTaskContainers(this.#options.paths, { runtime: machine.runtime, disk, log });
     await removeMembership(this.#options.paths, this.#deps);
     this.#problem = '';
   }

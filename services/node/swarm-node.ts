@@ -304,7 +304,8 @@ export class SwarmNode {
     }
     await this.stop();
     // The node has stopped, so there is no way back.
-    await removeTaskContainers({ runtime, log }).catch(leaveBehind);
+    const { disk } = this.#deps;
+    await removeTaskContainers(this.#options.paths, { runtime, disk, log }).catch(leaveBehind);
     await networks.leave();
     await removeMembership(this.#options.paths, this.#deps);
     log.info('this node has left the swarm');

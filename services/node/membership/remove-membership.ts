@@ -1,6 +1,8 @@
 /** Removes what a swarm leaves on a node. */
 
 import { join } from 'node:path';
+import { containerIdOf } from '#agent/task/executor/container-request';
+import { savedTaskIds } from '#agent/worker/task-file';
 import type { Disk } from '#lib/disk/disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -10,18 +12,23 @@ import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';
 
-/** Removes the containers of the swarm's tasks. A failure is logged and does not stop the others. */
-export async function removeTaskContainers({
-  runtime,
-  log,
-}: {
-  readonly runtime: Runtime;
-  readonly log: Logger;
-}): Promise<void> {
+/**
+ * Removes the containers of the swarm's tasks and their files in /etc, which a task may also have
+ * without a container. A failure is logged and does not stop the others.
+ */
+export async function removeTaskContainers(
+  { dataRoot }: Paths,
+  { runtime, disk, log }: { readonly runtime: Runtime; readonly disk: Disk; readonly log: Logger },
+): Promise<void> {
   const containers = await runtime.containers.list();
   const ours = containers.filter((container) => taskIdLabel in container.labels);
-  for (const { id } of ours) {
-    await runtime.containers.remove(id).catch((error: unknown) => {
+  const saved = await savedTaskIds(disk, join(dataRoot, 'worker', 'tasks'));
+  const remove = async (id: string): Promise<void> => {
+    await runtime.containers.remove(id);
+    await disk.removeTree(join(dataRoot, 'containers', id));
+  };
+  for (const id of new Set([...ours.map(({ id }) => id), ...saved.map(containerIdOf)])) {
+    await remove(id).catch((error: unknown) => {
       log.error('a container of the swarm was not removed', { id, reason: explain(error) });
     });
   }
