@@ -266,4 +266,36 @@ describe('memory disk faults', () => {
     disk.flipBit('/f', 1, 3);
     assert.deepEqual([...disk.contentOf('/f')], [0, 8]);
   });
+
+  it('a refused change → fails with its code and has no effect', async () => {
+    let code: string | undefined;
+    const memory = new MemoryDisk({ refusal: () => code });
+    memory.place('/d/f', 'old');
+    const disk = memory.mount();
+    const file = await disk.open('/d/f', 'write');
+    code = 'EROFS';
+    const changes = [
+      file.write(0, text('newer')),
+      file.truncate(0),
+      disk.create('/d/g', 'new', 0o600),
+      disk.rename('/d/f', '/d/g'),
+      disk.remove('/d/f'),
+      disk.removeTree('/d'),
+      disk.makeDirectory('/d/e', 0o700),
+    ];
+    await Promise.all(changes.map((change) => assert.rejects(change, { code })));
+    assert.deepEqual(await disk.list('/d'), ['f']);
+    assert.equal(await read(disk, '/d/f'), 'old');
+  });
+
+  it('a tree removed and its parent synced → no power cut brings its files back', async () => {
+    for (let seed = 0; seed < 10; seed++) {
+      const memory = new MemoryDisk();
+      memory.place('/d/tree/below/f', 'old');
+      await memory.mount().removeTree('/d/tree');
+      await memory.mount().syncDirectory('/d');
+      memory.powerCut(seededRandom(seed));
+      assert.deepEqual(memory.paths(), []);
+    }
+  });
 });

@@ -18,11 +18,22 @@ interface Fault {
   remaining: number;
 }
 
+/** What an operation is about to change. A change of names or attributes has no bytes. */
+export interface DiskChange {
+  readonly path: string;
+  /** By how much the file grows. A new directory takes one byte. */
+  readonly addedBytes: number;
+  /** How many of the file's present bytes are replaced. */
+  readonly replacedBytes: number;
+}
+
 export interface MemoryDiskOptions {
   /** Writes that exceed this total fail with ENOSPC. Default: unlimited. */
   readonly capacityBytes?: number;
   /** Awaited by each operation before it takes effect. The simulator uses it for latency. */
   readonly delay?: (operation: DiskOperation, path: string) => Promise<void>;
+  /** Returns the code of an error, such as `EROFS`, to refuse a change. It then has no effect. */
+  readonly refusal?: (change: DiskChange) => string | undefined;
   /** A directory that is a tmpfs: a power cut empties it. Default: `/run`. */
   readonly tmpfs?: string;
 }
@@ -53,6 +64,11 @@ function bytesOf(content: string | Uint8Array): Uint8Array {
   return typeof content === 'string' ? new TextEncoder().encode(content) : content;
 }
 
+function refusedError(code: string, path: string): Error {
+  const text = code === 'EROFS' ? 'read-only file system' : 'no space left on device';
+  return Object.assign(systemError(code, path), { message: `${code}: ${text}, '${path}'` });
+}
+
 function systemError(code: string, path: string): Error {
   return Object.assign(new Error(`${code}: ${path}`), { code, path, syscall: 'simulated' });
 }
@@ -69,6 +85,7 @@ export class MemoryDisk {
   /** Incremented by each power cut. Handles from an earlier boot fail. */
   #boot = 0;
   readonly #delay: (operation: DiskOperation, path: string) => Promise<void>;
+  readonly #refusal: MemoryDiskOptions['refusal'];
   readonly #tmpfs: string;
   capacityBytes: number;
   /** `powerCut` tears writes at any byte. A test that damages files by hand may claim more. */
@@ -78,6 +95,7 @@ export class MemoryDisk {
 
   constructor(options: MemoryDiskOptions = {}) {
     this.capacityBytes = options.capacityBytes ?? Number.POSITIVE_INFINITY;
+    this.#refusal = options.refusal;
     this.#tmpfs = options.tmpfs ?? '/run';
     this.#delay = options.delay ?? (() => Promise.resolve());
   }
@@ -98,6 +116,24 @@ export class MemoryDisk {
     this.#inode(path).flipBit(offset, bit);
   }
 
+  /** Durably cuts off the end of a file. */
+  cut(path: string, sizeBytes: number): void {
+    const inode = this.#inode(path);
+    inode.truncate(sizeBytes);
+    inode.beginSync()();
+  }
+
+  /** Durably removes a file, or a directory with its content. */
+  erase(path: string): void {
+    this.#removeTree(path);
+    this.#syncDirectory(directoryOf(path));
+  }
+
+  /** Whether there is such a file or directory. */
+  has(path: string): boolean {
+    return this.#names.has(path) || this.#directories.has(path);
+  }
+
   /** Returns the paths of all files, sorted. */
   paths(): string[] {
     return [...this.#names.keys()].sort();
@@ -116,6 +152,8 @@ export class MemoryDisk {
   /** Creates a durable file and its directory. */
   place(path: string, content: string | Uint8Array): void {
     this.#makeDurableDirectory(directoryOf(path), ownerOnly.directory);
+    // An earlier removal of that name must not take effect after a power cut.
+    this.#syncDirectory(directoryOf(path));
     const inode = new MemoryInode(ownerOnly.file);
     inode.writeDurable(0, bytesOf(content));
     this.#names.set(path, inode);
@@ -161,6 +199,14 @@ export class MemoryDisk {
       this.#checkAlive(boot, path);
       return effect();
     };
+    const removeTree = (path: string): Promise<void> =>
+      perform('remove', path, () => {
+        if (this.has(path)) this.#admit(path);
+        this.#removeTree(path);
+      });
+    const admitDirectory = (path: string): void => {
+      if (!this.#directories.has(path)) this.#admit(path, 1);
+    };
     return {
       sectorBytes: this.sectorBytes,
       open: (path, mode) =>
@@ -189,24 +235,38 @@ export class MemoryDisk {
         perform('write', path, () => this.#setStatus(path, { modifiedMs })),
       realPath: (path) => perform('open', path, () => this.#realPath(path)),
       rename: (from, to) => perform('rename', from, () => this.#rename(from, to)),
-      remove: (path) => perform('remove', path, () => this.#remove(path)),
+      remove: (path) =>
+        perform('remove', path, () => {
+          if (this.#names.has(path)) this.#admit(path);
+          this.#remove(path);
+        }),
       list: (directory) => perform('open', directory, () => this.#list(directory)),
-      removeTree: (directory) => perform('remove', directory, () => this.#removeTree(directory)),
+      removeTree,
       removeUntrusted: async (paths) => {
-        for (const path of paths) await perform('remove', path, () => this.#removeTree(path));
+        for (const path of paths) await removeTree(path);
       },
       hasEntries: (directory) => perform('open', directory, () => this.#list(directory).length > 0),
       isInMemory: (directory) => perform('open', directory, () => isWithin(this.#tmpfs, directory)),
       makeDirectory: (directory, permissions) =>
-        perform('open', directory, () => this.#makeDirectory(directory, permissions)),
+        perform('open', directory, () => {
+          admitDirectory(directory);
+          this.#makeDirectory(directory, permissions);
+        }),
       makeDurableDirectory: (directory, permissions = ownerOnly.directory) =>
-        perform('syncDirectory', directory, () =>
-          this.#makeDurableDirectory(directory, permissions),
-        ),
+        perform('syncDirectory', directory, () => {
+          admitDirectory(directory);
+          this.#makeDurableDirectory(directory, permissions);
+        }),
       syncDirectory: (directory) =>
         perform('syncDirectory', directory, () => this.#syncDirectory(directory)),
       syncFileSystem: (path) => perform('sync', path, () => this.#syncAll()),
     };
+  }
+
+  /** Throws if the change is refused. */
+  #admit(path: string, addedBytes = 0, replacedBytes = 0): void {
+    const code = this.#refusal?.({ path, addedBytes, replacedBytes });
+    if (code !== undefined) throw refusedError(code, path);
   }
 
   #stat(path: string): FileStatus | undefined {
@@ -217,6 +277,7 @@ export class MemoryDisk {
 
   #setStatus(path: string, changes: Partial<FileStatus>): void {
     const inode = this.#inode(path);
+    this.#admit(path);
     inode.status = { ...inode.status, ...changes };
   }
 
@@ -240,6 +301,7 @@ export class MemoryDisk {
 
   #rename(from: string, to: string): void {
     this.#checkDirectory(directoryOf(to));
+    this.#admit(to);
     if (this.#directories.has(from)) {
       this.#renameDirectory(from, to);
       return;
@@ -282,10 +344,11 @@ export class MemoryDisk {
     for (const path of this.#looseDirectories) {
       if (directoryOf(path) === directory) this.#looseDirectories.delete(path);
     }
-    for (const change of this.#unsynced) {
-      if (change.directory === directory) change.apply(this.#durableNames);
-    }
-    this.#unsynced = this.#unsynced.filter((change) => change.directory !== directory);
+    // The removal of a directory's entry takes its content along.
+    const isSynced = ({ directory: changed }: NameChange): boolean =>
+      changed === directory || (!this.#directories.has(changed) && isWithin(directory, changed));
+    for (const change of this.#unsynced) if (isSynced(change)) change.apply(this.#durableNames);
+    this.#unsynced = this.#unsynced.filter((change) => !isSynced(change));
   }
 
   #checkAlive(boot: number, path: string): void {
@@ -294,6 +357,7 @@ export class MemoryDisk {
 
   #openInode(path: string, mode: OpenMode): MemoryInode {
     const inode = this.#names.get(path);
+    if (inode !== undefined && mode !== 'read') this.#admit(path);
     if (inode !== undefined) return inode;
     if (mode === 'read' || !this.#directories.has(directoryOf(path))) {
       throw new ShoalError('not_found', `${path} does not exist`);
@@ -304,6 +368,7 @@ export class MemoryDisk {
   #createInode(path: string, permissions: number): MemoryInode {
     this.#checkDirectory(directoryOf(path));
     if (this.#names.has(path) || this.#directories.has(path)) throw systemError('EEXIST', path);
+    this.#admit(path);
     const created = new MemoryInode(permissions);
     this.#change(directoryOf(path), (names) => names.set(path, created));
     return created;
@@ -352,6 +417,13 @@ export class MemoryDisk {
     return {
       write: async (offset, bytes) => {
         alive();
+        const addedBytes = Math.max(0, offset + bytes.length - inode.sizeBytes);
+        try {
+          this.#admit(path, addedBytes, Math.max(0, bytes.length - addedBytes));
+        } catch (error) {
+          await this.#delay('write', path);
+          throw error;
+        }
         const confirm = inode.write(offset, bytes);
         await this.#perform('write', path);
         alive();
@@ -375,6 +447,7 @@ export class MemoryDisk {
       },
       truncate: async (sizeBytes) => {
         alive();
+        this.#admit(path);
         inode.truncate(sizeBytes);
         await this.#perform('write', path);
         alive();

@@ -1,0 +1,120 @@
+/** Bugs that separate a replica from its data, or let a bad disk do more than stop new work. */
+import type { Mutant, Replacement } from '../mutant.ts';
+
+const homes = 'manager/scheduler/volumes/homes.ts';
+const records = 'machine/volumes/records.ts';
+
+/** Without this, a replica whose record is lost still finds the node that reports its volume. */
+const onlyPrefersVolumes: Replacement = {
+  path: 'manager/scheduler/volumes/volume-finder.ts',
+  search: 'if (seeker.waitsFor(info.id)) return true;',
+  replace: '',
+};
+
+/** Makes the scheduler ignore a replica's record if `condition` holds for its `earlier` tasks. */
+function forgetsHome(condition: string): Replacement {
+  const search = 'return currentRecord(view, key, tasksOf(view, key, task.serviceId));';
+  const replace = `
+    const earlier = tasksOf(view, key, task.serviceId).filter(({ id }) => id !== task.id);
+    if (${condition}) return ReplicaVolumes.create(key);
+    ${search}`;
+  return { path: homes, search, replace };
+}
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'one damaged record hides all volumes of a node, and their replicas go elsewhere',
+    path: records,
+    search: "if (bytes !== undefined) return parseRecord(bytes.toString());",
+    replace: 'if (bytes !== undefined) return JSON.parse(bytes.toString());',
+    also: [
+      {
+        path: records,
+        search: 'if (shortageCodes.has(code)) throw error;',
+        replace: 'throw error;',
+      },
+      {
+        path: 'manager/scheduler/volumes/volume-plan.ts',
+        search: 'if (place === undefined || info === undefined) return [];',
+        replace: 'if (!place || !info || !volumeOn(info, place.name)) return [];',
+      },
+      {
+        path: 'manager/scheduler/volumes/volume-finder.ts',
+        search:
+          'for (const holder of homes.holdersOf(name)) add(nodes.get(holder.nodeId), name, holder);',
+        replace: '',
+      },
+    ],
+    by: 'cluster',
+  },
+  {
+    name: 'a replica forgets its data when the history has no task with a container',
+    ...forgetsHome('earlier.length > 0 && !earlier.some(({ status }) => status?.container)'),
+    also: [onlyPrefersVolumes],
+    by: 'cluster',
+  },
+  {
+    name: 'after a scale to 0, a replica does not wait for the node with its data',
+    ...forgetsHome('earlier.length === 0'),
+    also: [onlyPrefersVolumes],
+    by: 'cluster',
+  },
+  {
+    name: 'a node replaces a missing volume by an empty one',
+    path: 'machine/volumes/volumes.ts',
+    search: 'if (demands?.isExpected === true) await this.#requireData(name, present);',
+    replace: '',
+    by: 'cluster',
+  },
+  {
+    name: 'the named volumes of a task are removed with it',
+    path: 'machine/containers/mounts.ts',
+    search: "ownerTaskId: isAnonymous ? taskId : '',",
+    replace: 'ownerTaskId: taskId,',
+    by: 'cluster',
+  },
+  {
+    name: 'a volume is acknowledged before its record is on disk',
+    path: records,
+    search: 'await writeDurable(disk, path, JSON.stringify(record));',
+    replace: 'await disk.overwrite(path, JSON.stringify(record), 0o600);',
+    by: 'cluster',
+  },
+  {
+    name: 'an assignment that cannot be saved ends the session',
+    path: 'agent/worker/worker.ts',
+    search: 'if (this.#saveRetry !== undefined) return;',
+    replace: `
+      if (change.kind === 'assign') throw error;
+      if (this.#saveRetry !== undefined) return;`,
+    by: 'cluster',
+  },
+  {
+    name: 'the daemon does not start if it cannot write the task file',
+    path: 'agent/worker/task-file.ts',
+    search: "log.warn('the task file was not written', { err: explain(error) });",
+    replace: 'throw error;',
+    by: 'cluster',
+  },
+  {
+    name: 'a manager whose log has failed stays out until it is restarted',
+    path: 'services/node/local-manager.ts',
+    search: 'onFatal: deps.onFailed,',
+    replace: 'onFatal: () => undefined,',
+    by: 'cluster',
+  },
+  {
+    name: 'the scheduler sends tasks to a node whose disk is full',
+    path: 'manager/scheduler/filters/condition.ts',
+    search: 'lacks: ({ node }) => refusalOf(node)?.summary,',
+    replace: 'lacks: () => undefined,',
+    by: 'cluster',
+  },
+  {
+    name: 'a node does not look at its disks after its start',
+    path: 'machine/conditions/disk-watch.ts',
+    search: "await this.#attempt('the disks were not checked', () => this.#look(mayWrite));",
+    replace: '',
+    by: 'cluster',
+  },
+];
