@@ -1,9 +1,6 @@
 /** Bugs that separate a replica from its data, or let a bad disk do more than stop new work. */
 import type { Mutant, Replacement } from '../mutant.ts';
 
-const homes = 'manager/scheduler/volumes/homes.ts';
-const records = 'machine/volumes/records.ts';
-
 /** Without this, a replica whose record is lost still finds the node that reports its volume. */
 const onlyPrefersVolumes: Replacement = {
   path: 'manager/scheduler/volumes/volume-finder.ts',
@@ -18,21 +15,18 @@ function forgetsHome(condition: string): Replacement {
     const earlier = tasksOf(view, key, task.serviceId).filter(({ id }) => id !== task.id);
     if (${condition}) return ReplicaVolumes.create(key);
     ${search}`;
-  return { path: homes, search, replace };
+  return { path: 'manager/scheduler/volumes/homes.ts', search, replace };
 }
 
 export const mutants: readonly Mutant[] = [
   {
     name: 'one damaged record hides all volumes of a node, and their replicas go elsewhere',
-    path: records,
-    search: "if (bytes !== undefined) return parseRecord(bytes.toString());",
-    replace: 'if (bytes !== undefined) return JSON.parse(bytes.toString());',
+    path: 'agent/description/volume-report.ts',
+    search: 'const all = await volumes.list();',
+    replace: `
+      const all = await volumes.list();
+      if (all.some(({ damage }) => damage)) throw new SyntaxError('Unexpected end of JSON input');`,
     also: [
-      {
-        path: records,
-        search: 'if (shortageCodes.has(code)) throw error;',
-        replace: 'throw error;',
-      },
       {
         path: 'manager/scheduler/volumes/volume-plan.ts',
         search: 'if (place === undefined || info === undefined) return [];',
@@ -75,7 +69,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a volume is acknowledged before its record is on disk',
-    path: records,
+    path: 'machine/volumes/records.ts',
     search: 'await writeDurable(disk, path, JSON.stringify(record));',
     replace: 'await disk.overwrite(path, JSON.stringify(record), 0o600);',
     by: 'cluster',
