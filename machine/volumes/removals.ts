@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { type Disk, ownerOnly } from '#lib/disk/disk';
+import { unlessMissing } from '#lib/errors';
 
 /** Not a valid name of a volume, so every version ignores it. */
 const removalsDirectory = '.removed';
@@ -56,8 +57,12 @@ export class Removals {
     await this.#disk.syncDirectory(this.#directory);
   }
 
+  /** Durably drops the note. Otherwise a new volume that goes missing would count as removed. */
   async forget(name: string): Promise<void> {
-    if ((await this.#load()).delete(name)) await this.#disk.remove(join(this.#directory, name));
+    if (!(await this.has(name))) return;
+    await this.#disk.remove(join(this.#directory, name));
+    await unlessMissing(this.#disk.syncDirectory(this.#directory));
+    (await this.#load()).delete(name);
   }
 
   async #load(): Promise<Map<string, number>> {

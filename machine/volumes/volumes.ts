@@ -160,7 +160,12 @@ export class LocalVolumes {
    */
   async create(request: VolumeRequest): Promise<Volume> {
     // Replicas of one service create their volume at the same time.
-    return this.#mutex.run(request.name, () => this.#create(request));
+    return this.#mutex.run(request.name, async () => {
+      const volume = await this.#create(request);
+      // The volume may be from a request that was interrupted before its record was durable.
+      await this.#disk.syncDirectory(join(this.#directory, volume.name));
+      return volume;
+    });
   }
 
   /**
@@ -230,7 +235,11 @@ export class LocalVolumes {
     else if (present !== undefined) await this.#refuseWrongRepair(present, options);
     // Create the data directory first, because an interrupted removal leaves only the record.
     await this.#records.makeDirectory(name);
-    if (isWhole) return present;
+    if (isWhole) {
+      // An interrupted creation may have left the note.
+      await this.#removals.forget(name);
+      return present;
+    }
     const { labels, ownerTaskId } = request;
     // A repair sets no time: the managers would take the volume for a new one.
     const createdAt = present !== undefined ? '' : new Date(this.#clock.now()).toISOString();
