@@ -3,6 +3,7 @@
  * forwarding rules and names. Managers can send the tables again, so an unreadable file is set
  * aside.
  */
+import { crc32 } from 'node:zlib';
 import type { Disk } from '#lib/disk/disk';
 import { setAside, writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
@@ -21,14 +22,19 @@ import type { Tables } from './apply.ts';
 const formatVersion = 1;
 
 export function renderTables(tables: Tables): string {
-  return `${JSON.stringify({ version: formatVersion, tables: [...tables.values()] })}\n`;
+  const list = JSON.stringify([...tables.values()]);
+  return `{"version":${formatVersion},"checksum":${crc32(list)},"tables":${list}}\n`;
 }
 
 /** Throws if the text is not the output of `renderTables`. */
 export function parseTables(text: string): Tables {
-  const json = JSON.parse(text) as { version?: unknown; tables?: unknown };
+  const json = JSON.parse(text) as { version?: unknown; checksum?: unknown; tables?: unknown };
   if (json.version !== formatVersion || !Array.isArray(json.tables)) {
     throw new TypeError(`not network tables of format ${formatVersion}`);
+  }
+  // A flipped bit often leaves valid JSON with a wrong address. Version 0.2.0 writes no checksum.
+  if (json.checksum !== undefined && json.checksum !== crc32(JSON.stringify(json.tables))) {
+    throw new TypeError('the checksum does not match');
   }
   const tables = (json.tables as Partial<NetworkTable>[]).map(complete);
   return new Map(tables.map((table) => [table.networkId, table]));
