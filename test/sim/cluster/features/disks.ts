@@ -5,7 +5,7 @@
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { Commit, ReadTx } from '#manager/store/types';
-import { type Node, NodeStatusState, TaskState } from '#proto/gen/swarm';
+import { MountType, type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
@@ -133,20 +133,29 @@ class DiskRules {
   }
 
   #onCommit({ changes }: Commit, view: ReadTx): void {
-    const cluster = this.#cluster;
     for (const change of changes) {
       if (change.kind === 'remove') continue;
       if (change.table === 'node') this.#onNode(change.object, change.previous);
-      if (change.table !== 'task') continue;
-      const { object: task, previous } = change;
-      const isAssigned =
-        task.status?.state === TaskState.ASSIGNED && previous?.status?.state === TaskState.PENDING;
-      const sinceMs = this.#reportedMs.get(task.nodeId);
-      if (!isAssigned || task.serviceId === '' || sinceMs === undefined) continue;
-      if (cluster.nowMs - sinceMs < planMsMax || !this.#hasPromptLeader(sinceMs)) continue;
-      const facts = `${view.node.get(task.nodeId)?.description?.hostname} got task ${task.id}`;
+      if (change.table === 'task') this.#onTask(change.object, change.previous, view);
+    }
+  }
+
+  #onTask(task: Task, previous: Task | undefined, view: ReadTx): void {
+    const cluster = this.#cluster;
+    const sinceMs = this.#reportedMs.get(task.nodeId);
+    if (task.serviceId === '' || sinceMs === undefined) return;
+    if (cluster.nowMs - sinceMs < planMsMax || !this.#hasPromptLeader(sinceMs)) return;
+    const facts = `task ${task.id} on ${view.node.get(task.nodeId)?.description?.hostname}`;
+    const { PENDING, ASSIGNED, RUNNING, SHUTDOWN } = TaskState;
+    if (task.status?.state === ASSIGNED && previous?.status?.state === PENDING) {
       cluster.fail('a node whose disk takes no writes gets no new tasks', facts);
     }
+    const isStopped = previous?.desiredState === RUNNING && task.desiredState === SHUTDOWN;
+    const hasVolume = task.spec?.container?.mounts.some(({ type }) => type === MountType.VOLUME);
+    const isUp = view.node.get(task.nodeId)?.status?.state === NodeStatusState.READY;
+    if (!isStopped || !hasVolume || !isUp || task.status?.state !== RUNNING) return;
+    if (nodeChangesSince(cluster, sinceMs).length > 0) return;
+    cluster.fail('an update stops no task whose volume is on a disk that takes no writes', facts);
   }
 
   /** Whether no fault can have held up a transaction since then. */

@@ -53,6 +53,10 @@ const databases: readonly Database[] = [
 const volumeNames = ['db-data', 'db-slot1', 'db-slot2', 'db-common', 'db-spare1', 'db-spare2'];
 const outagesMs = [1_000, 6_000, 20_000];
 
+function databaseOf({ container }: HostedContainer): Database | undefined {
+  return databases.find(({ name }) => name === serviceNameOf(container));
+}
+
 class Databases {
   readonly #cluster: SimCluster;
   readonly data: ReplicaData;
@@ -164,17 +168,20 @@ class Databases {
     host.runtime.end(container.id, 1);
   }
 
-  /** The database crashes because its disk is full, often before the node has noticed that. */
+  /** The database crashes on its full disk: before the node has noticed, or after an update. */
   async fillDisk(random: Random, target: HostedContainer): Promise<void> {
     const over = refuseWrites(this.#cluster, random, target.host, 'full');
-    await this.#cluster.sleep(pick(random, [0, 0, 0, 4_000]));
+    const delayMs = pick(random, [0, 0, 5_000]);
+    await this.#cluster.sleep(delayMs);
+    if (delayMs > 0) await this.deploy(random, databaseOf(target));
     this.#crash(target);
     await over;
   }
 
   /** The usual maintenance, except that the database is started before its machine. */
-  async maintain(random: Random, { host, container }: HostedContainer): Promise<void> {
+  async maintain(random: Random, target: HostedContainer): Promise<void> {
     const cluster = this.#cluster;
+    const { host } = target;
     let over: Promise<void> | undefined;
     const switchOff = async (): Promise<void> => {
       if (cluster.isCalm || host.daemon === undefined) return;
@@ -182,8 +189,7 @@ class Databases {
       host.powerCut();
       await cluster.sleep(pick(random, [0, 5_000]));
     };
-    const database = databases.find(({ name }) => name === serviceNameOf(container));
-    await this.interrupt(random, switchOff, database);
+    await this.interrupt(random, switchOff, databaseOf(target));
     await over;
   }
 
