@@ -34,7 +34,10 @@ const runtimeBytes: Readonly<Record<string, number>> = {
   'containers.remove': 16_000,
 };
 const errorTexts = { ENOSPC: 'no space left on device', EROFS: 'read-only file system' };
-/** A node looks at its disks every 3 s, and may have to register again to report the result. */
+const startRule = 'a daemon starts on a disk that takes no writes';
+/** A node looks at its disks every 3 s. */
+const noticeMsMax = 5_000;
+/** It may have to register again to report the result. */
 const reportMsMax = 12_000;
 /** The scheduler may have planned before the condition was stored. */
 const planMsMax = 1_000;
@@ -56,8 +59,8 @@ function noWrites(cluster: SimCluster, kind: DiskTrouble['kind']): Action {
     run: async (random) => {
       const host = victimOf(cluster, random);
       const over = refuseWrites(cluster, random, host, kind);
-      if (random.integer(3) === 0) {
-        await cluster.sleep(random.integer(4_000));
+      if (random.integer(2) === 0) {
+        await cluster.sleep(pick(random, [0, 1_000, 4_000]));
         if (host.disk.trouble !== undefined) {
           cluster.count('daemons started on a disk that takes no writes');
           await restartDaemon(cluster, host, pick(random, ['restart', 'kill'] as const));
@@ -107,6 +110,9 @@ class DiskRules {
     cluster.on('commit', (commit, view) => this.#onCommit(commit, view));
     cluster.on('log', (host, _level, message, fields) => {
       if (message.startsWith('this manager takes part again')) cluster.count('managers resumed');
+      if (message === 'the membership of this node was not resumed' && host.disk.trouble) {
+        cluster.fail(startRule, `${host.name}: ${JSON.stringify(fields)}`);
+      }
       const reason = message === 'session ended' && 'err' in fields ? String(fields.err) : '';
       // The leader's own disk is a good reason. Its error does not begin with the code.
       if (/^(ENOSPC|EROFS)/.test(reason)) {
@@ -181,18 +187,23 @@ class DiskRules {
     const cluster = this.#cluster;
     for (const host of cluster.hosts) {
       const kind = host.disk.trouble?.kind;
-      if (kind === undefined || host.nodeId === '') continue;
-      const { fromMs = cluster.nowMs } =
-        cluster.faultsSince(cluster.nowMs, host).find((one) => one.kind === `${kind} disk`) ?? {};
-      if (cluster.nowMs - fromMs < reportMsMax) continue;
-      const own = host.daemon?.swarm?.node?.agent.description.conditions ?? [];
-      const isQuiet = this.#isOnlyTrouble(host, cluster.nowMs - aftermathMs);
-      const isStored = diskConditionOf(cluster.view.node.get(host.nodeId)) === `disk-${kind}`;
-      // A manager whose log fails may have to hand over first, or may be the only one.
-      const isKnown = host.daemon?.manager === undefined ? isStored : own.length > 0;
-      if (isQuiet && !isKnown) {
-        cluster.fail('a node says that its disk takes no writes', `${host.name}'s is ${kind}`);
-      }
+      const agent = host.daemon?.swarm?.node?.agent;
+      if (kind === undefined || agent === undefined) continue;
+      const sinceMs = cluster.nowMs - noticeMsMax;
+      const [fault, ...others] = cluster.faultsSince(sinceMs, host);
+      if (fault === undefined || others.length > 0 || fault.fromMs > sinceMs) continue;
+      if (nodeChangesSince(cluster, sinceMs, host).length > 0) continue;
+      const facts = `${host.name}, whose disk is ${kind}`;
+      if (agent.networks === undefined)
+        cluster.fail(startRule, `${facts}, has not resumed its tasks`);
+      const isDue =
+        cluster.nowMs - fault.fromMs > reportMsMax &&
+        // A manager whose log fails may be the only one.
+        host.daemon?.manager === undefined &&
+        this.#isOnlyTrouble(host, cluster.nowMs - aftermathMs);
+      const { description } = isDue ? (cluster.view.node.get(host.nodeId) ?? agent) : agent;
+      if (description?.conditions.some(({ type }) => type === `disk-${kind}`) === true) continue;
+      cluster.fail('a node says that its disk takes no writes', `${facts}, does not`);
     }
   }
 
