@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { createNetworkTable, createTableEndpoint } from '#proto/gen/shoal';
 import { parseTables, renderTables } from './table-file.ts';
 
-const endpoints = [createTableEndpoint({ taskId: 'task1', address: '10.0.1.5' })];
+const endpoints = [createTableEndpoint({ taskId: 'task1', addresses: ['10.0.1.5'] })];
 const table = createNetworkTable({ networkId: 'net1', version: 7, endpoints });
 const tables = new Map([['net1', table]]);
 

@@ -235,11 +235,8 @@ export class LocalVolumes {
     else if (present !== undefined) await this.#refuseWrongRepair(present, options);
     // Create the data directory first, because an interrupted removal leaves only the record.
     await this.#records.makeDirectory(name);
-    if (isWhole) {
-      // An interrupted creation may have left the note.
-      await this.#removals.forget(name);
-      return present;
-    }
+    // An interrupted creation may have left the note of an earlier removal.
+    if (isWhole) return this.#removals.forget(name).then(() => present);
     const { labels, ownerTaskId } = request;
     // A repair sets no time: the managers would take the volume for a new one.
     const createdAt = present !== undefined ? '' : new Date(this.#clock.now()).toISOString();
