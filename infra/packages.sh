@@ -41,6 +41,13 @@ packages_bench() {
     etcd:etcd-server h2load:nghttp2-client
 }
 
+# Only for the lab of virtual machines.
+packages_vm() {
+  printf '%s\n' qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap \
+    mkfs.ext4:e2fsprogs ssh:openssh-client ip:iproute2 nft:nftables curl:curl \
+    busybox:busybox-static
+}
+
 # Reads entries from stdin and prints those whose command is missing. Also searches the sbin
 # folders, which may not be on the PATH of a login shell.
 packages_missing() {
@@ -67,6 +74,7 @@ ensure_node_packages() { packages_node | install_missing; }
 ensure_build_packages() { packages_build | install_missing && packages_buildah | install_missing; }
 ensure_test_packages() { packages_test | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
+ensure_vm_packages() { packages_vm | install_missing; }
 
 install_missing() {
   local missing

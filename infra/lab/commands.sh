@@ -67,8 +67,8 @@ start_host() {
 explain() {
   say ''
   say "docker -H unix://$(host_socket m1) node ls      any docker command, on any host"
-  say "$LAB_DIR/lab exec m1 -- sh                      a shell on a host"
-  say "$LAB_DIR/lab down                               remove everything"
+  say "$(lab_command) exec m1 -- sh                      a shell on a host"
+  say "$(lab_command) down                               remove everything"
 }
 
 command_exec() {
@@ -135,7 +135,7 @@ require_one_host() {
   lock_host "$1"
 }
 
-command_partition() {
+require_hosts_to_cut() {
   (($# >= 1)) || usage
   local host
   lock_lab --shared
@@ -143,6 +143,10 @@ command_partition() {
     [[ $host != switch ]] || die "the switch cannot be cut off from itself"
     require_host "$host"
   done
+}
+
+command_partition() {
+  require_hosts_to_cut "$@"
   partition "$@"
   say "cut off from all others: $*"
 }

@@ -12,10 +12,13 @@ die() {
   exit 1
 }
 
+# The script that messages tell the user to run.
+lab_command() { printf '%s' "${LAB_COMMAND:-$LAB_DIR/lab}"; }
+
 require_root() {
   [[ $EUID -eq 0 ]] && return
   die "the lab makes namespaces, cgroups and mounts, so it needs root: run it with sudo" \
-    "(sudo env \"PATH=\$PATH\" $LAB_DIR/lab ..., so that root finds the same node)"
+    "(sudo env \"PATH=\$PATH\" $(lab_command) ..., so that root finds the same node)"
 }
 
 # Root inside a container may not be allowed to create namespaces and mounts.

@@ -11,7 +11,7 @@ host_has_booted() { [[ -e $(host_dir "$1")/booted ]]; }
 host_has_booted_or_failed() { host_has_booted "$1" || ! kill -0 "$2" 2>/dev/null; }
 
 require_host_on() {
-  host_is_on "$1" || die "host $1 is off: boot it with '$LAB_DIR/lab power-on $1'"
+  host_is_on "$1" || die "host $1 is off: boot it with '$(lab_command) power-on $1'"
 }
 
 # host_create NAME ADDRESS: creates the host's disk.

@@ -95,6 +95,6 @@ hosts_all() {
 
 require_host() {
   host_exists "$1" && return
-  state_is_ours || die "there is no lab in $LAB_STATE: start one with '$LAB_DIR/lab up'"
+  state_is_ours || die "there is no lab in $LAB_STATE: start one with '$(lab_command) up'"
   die "no host named '$1' in the lab in $LAB_STATE; there are: $(hosts_all | tr '\n' ' ')"
 }

@@ -70,7 +70,7 @@ export function checkBans(source: Source): Finding[] {
   for (const ban of bans) {
     if (ban.except.test(source.path)) continue;
     // End-to-end runs live in real time; units have the fake clock.
-    if (/^test\/(e2e|bench)\//.test(source.path) && allowsInTests(ban)) continue;
+    if (/^test\/(e2e|vm|bench)\//.test(source.path) && allowsInTests(ban)) continue;
     for (const [index, line] of source.lines.entries()) {
       if (/^\s*(\/\/|\*|\/\*)/.test(line) && !/TODO|@ts-/.test(line)) continue;
       if (!ban.pattern.test(line)) continue;

@@ -1,0 +1,139 @@
+# shellcheck shell=bash
+# A guest is a qemu process inside the lab's switch, so it has no way out. HOST/init.proc records
+# that process. Commands and the API socket reach the guest through one ssh connection per boot.
+
+GUEST_MEMORY=2G
+# An emulated guest boots in a minute, and several times slower on a busy machine.
+GUEST_BOOT_SECONDS=600
+# shoald.service gives containers two minutes to stop.
+GUEST_SHUTDOWN_SECONDS=300
+QEMU_EXIT_SECONDS=20
+# With KVM, a kernel without a disk panics within two seconds.
+KVM_PROBE_SECONDS=10
+
+guest_image() { printf '%s/image/%s' "$LAB_STATE" "$1"; }
+guest_console_tail() { tail -n 5 "$(host_dir "$1")"/{boot,ssh,console}.log 2>/dev/null || true; }
+
+# Boots the kernel without a disk. Inside another virtual machine, /dev/kvm may exist and not work.
+kvm_boots() {
+  [[ -w /dev/kvm ]] || return 1
+  [[ $(timeout --signal KILL --foreground "$KVM_PROBE_SECONDS" qemu-system-x86_64 -accel kvm \
+    -cpu host -m 256M -nodefaults -display none -serial stdio -no-reboot \
+    -kernel "$(guest_image vmlinuz)" -append 'console=ttyS0 quiet panic=-1' \
+    </dev/null 2>&1) == *'Unable to mount root'* ]]
+}
+
+guests_choose_accelerator() {
+  local accelerator=${SHOAL_VM_ACCEL:-}
+  [[ -n $accelerator ]] || if kvm_boots; then accelerator=kvm; else accelerator=tcg; fi
+  printf '%s\n' "$accelerator" >"$LAB_STATE/accelerator"
+  [[ $accelerator == kvm ]] || note 'without KVM the guests are emulated: keep this machine idle'
+}
+
+# guest_create HOST: makes the guest's disk and its port in the switch.
+guest_create() {
+  qemu-img create -q -f qcow2 -F raw -b "$(guest_image disk.raw)" "$(host_dir "$1")/disk.qcow2"
+  in_switch ip tuntap add "p-$1" mode tap
+  in_switch ip link set "p-$1" master br0 up
+}
+
+# guest_network ADDRESS: prints the settings of systemd-networkd in base64. The kernel's parameter
+# `ip` would be shorter, but the initramfs would wait minutes for a card whose driver it lacks.
+guest_network() {
+  printf '[Match]\nName=eth0\n[Network]\nAddress=%s/24\nGateway=%s\n' "$1" "$SWITCH_ADDRESS" |
+    base64 --wrap 0
+}
+
+# Sets QEMU_FLAGS for guest $1. qemu exits when the guest reboots. With cache=unsafe, flushed writes
+# survive the end of qemu, though not a crash of the machine.
+guest_choose_flags() {
+  local dir address
+  dir=$(host_dir "$1")
+  address=$(host_address "$1")
+  if [[ $(<"$LAB_STATE/accelerator") == kvm ]]; then
+    QEMU_FLAGS=(-accel kvm -cpu host -smp 2)
+  else
+    # One processor without AVX is the cheapest to emulate.
+    QEMU_FLAGS=(-accel tcg -cpu Westmere -smp 1)
+  fi
+  QEMU_FLAGS+=(
+    -name "$1" -m "$GUEST_MEMORY" -nodefaults -display none -no-reboot
+    -chardev "file,id=console,path=$dir/console.log,append=on" -serial chardev:console
+    -drive "file=$dir/disk.qcow2,if=virtio,cache=unsafe" -device virtio-rng-pci
+    -netdev "tap,id=lab,ifname=p-$1,script=no,downscript=no"
+    -device "virtio-net-pci,netdev=lab,mac=$(hardware_address "$address"),romfile="
+    -kernel "$(guest_image vmlinuz)" -initrd "$(guest_image initrd.img)"
+    -append "root=/dev/vda ro console=ttyS0 quiet panic=-1 mitigations=off no_timer_check \
+      net.ifnames=0 systemd.hostname=$1 \
+      systemd.set_credential_binary=network.network.lab:$(guest_network "$address")")
+}
+
+# guest_boot HOST: returns when commands can run on the guest.
+guest_boot() {
+  local dir
+  dir=$(host_dir "$1")
+  guest_choose_flags "$1"
+  host_launch switch "$dir/init.proc" "$dir/boot.log" qemu-system-x86_64 "${QEMU_FLAGS[@]}"
+  wait_until "$GUEST_BOOT_SECONDS" guest_is_connected_or_off "$1" && host_is_on "$1" && return
+  die "host $1 did not boot:"$'\n'"$(guest_console_tail "$1")"
+}
+
+# Starts a new attempt to connect if the last one has failed.
+guest_is_connected_or_off() {
+  local dir
+  dir=$(host_dir "$1")
+  host_is_on "$1" || return 0
+  [[ -S $dir/ssh.sock && -S $(host_socket "$1") ]] && return
+  sleep_microseconds 1000000
+  process_alive "$dir/ssh.proc" ||
+    host_launch switch "$dir/ssh.proc" "$dir/ssh.log" ssh -F none -i "$(guest_image key)" -N \
+      -M -S "$dir/ssh.sock" -L "$(host_socket "$1"):/run/shoal/docker.sock" \
+      -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null \
+      -o ConnectTimeout=60 -o LogLevel=ERROR "root@$(host_address "$1")"
+  return 1
+}
+
+# guest_run HOST COMMAND...: runs a command as root in /root. If the guest's connection is gone, the
+# ProxyCommand keeps ssh from making another one from the machine's network.
+guest_run() {
+  local host=$1 terminal=-T
+  shift
+  [[ ! -t 0 || ! -t 1 ]] || terminal=-t
+  ssh -F none -S "$(host_dir "$host")/ssh.sock" -o ProxyCommand=false -o LogLevel=ERROR \
+    "$terminal" "root@$host" "${*@Q}"
+}
+
+# guest_write HOST PATH: writes the standard input to a file of the guest.
+guest_write() { guest_run "$1" dd "of=$2" bs=1M conv=fsync status=none; }
+
+# Kills qemu, so that all that the guest's kernel has not written is lost.
+guest_cut_power() {
+  local dir record
+  dir=$(host_dir "$1")
+  for record in "$dir"/{init,ssh}.proc; do
+    process_signal "$record" KILL || true
+    wait_until "$QEMU_EXIT_SECONDS" process_gone "$record" ||
+      die "the process in $record still runs $QEMU_EXIT_SECONDS s after SIGKILL"
+  done
+  rm -f "$dir"/{init.proc,ssh.proc,ssh.sock} "$(host_socket "$1")"
+}
+
+guest_reboot() {
+  # The connection may end before the command has returned.
+  guest_run "$1" systemctl reboot </dev/null || (($? == 255))
+  wait_until "$GUEST_SHUTDOWN_SECONDS" process_gone "$(host_dir "$1")/init.proc" ||
+    die "host $1 has not shut down in $GUEST_SHUTDOWN_SECONDS s:"$'\n'"$(guest_console_tail "$1")"
+  guest_cut_power "$1"
+  guest_boot "$1"
+}
+
+# guests_each FUNCTION: calls the function with each host, in parallel.
+guests_each() {
+  local host pid pids=() failed=0
+  for host in $(hosts_all); do
+    "$1" "$host" &
+    pids+=("$!")
+  done
+  for pid in "${pids[@]}"; do wait "$pid" || failed=1; done
+  ((failed == 0)) || die 'not every host is ready, see above'
+}

@@ -1,0 +1,55 @@
+/**
+ * `npm run e2e:vm [-- fresh|upgrade]`: tests on two virtual machines what namespaces cannot show.
+ * Each suite boots its own guests, and its tests build on one another. Needs root.
+ */
+import { mkdirSync, rmSync } from 'node:fs';
+import { after, before, describe } from 'node:test';
+import { removeLeftovers } from '../e2e/runner/leftovers.ts';
+import { environmentOf, logFolder } from '../e2e/support/daemon-logs.ts';
+import { containers } from './containers.ts';
+import { install } from './install.ts';
+import { VmLab } from './lab.ts';
+import { network } from './network.ts';
+import { releasedPackage } from './packages.ts';
+import { restarts } from './restarts.ts';
+import { upgrade } from './upgrade.ts';
+
+const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
+  fresh(lab: VmLab): void {
+    before(() => lab.up('--package', 'none'));
+    describe('install', () => install(lab));
+    describe('network', () => network(lab));
+    describe('containers', () => containers(lab));
+    describe('restarts', () => restarts(lab));
+  },
+  upgrade(lab: VmLab): void {
+    before(async () => lab.up('--package', await releasedPackage()));
+    upgrade(lab);
+  },
+};
+
+function fail(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(1);
+}
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(suites);
+for (const name of names) {
+  if (!Object.hasOwn(suites, name)) fail(`no suite ${name}: use ${Object.keys(suites).join(', ')}`);
+}
+if (process.getuid?.() !== 0) fail('the lab of virtual machines makes namespaces: run it as root');
+
+await removeLeftovers();
+const logs = logFolder('vm', 1);
+rmSync(logs, { recursive: true, force: true });
+mkdirSync(logs, { recursive: true });
+Object.assign(process.env, environmentOf(logs));
+process.stdout.write(`The journals of the guests will be in ${logs}\n`);
+
+for (const name of names) {
+  describe(name, () => {
+    const lab = new VmLab();
+    after(() => lab.down());
+    suites[name]?.(lab);
+  });
+}

@@ -1,0 +1,27 @@
+/** Reads commands from the manual, so that the tests run what users are told to run. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Host, root } from './lab.ts';
+
+export interface Step {
+  readonly host: Host;
+  readonly command: string;
+}
+
+/** The lines of the README that begin with the prompt `first$` or `second$`. */
+export function readmeSteps(): Step[] {
+  const text = readFileSync(join(root, 'README.md'), 'utf8');
+  return [...text.matchAll(/^(first|second)\$ +([^#\n]+)/gm)].map(([, prompt, command = '']) => ({
+    host: prompt === 'first' ? 'm1' : 'w1',
+    command: command.trim(),
+  }));
+}
+
+/** A script that turns ufw on with the rules of the install guide, and one for the lab's ssh. */
+export function enableUfw(): string {
+  const text = readFileSync(join(root, 'docs', 'guides', 'install.md'), 'utf8');
+  const rules = /^\| ufw \| `(.+)` \|$/m.exec(text)?.[1];
+  assert.ok(rules !== undefined, 'the install guide has rules for ufw');
+  return `ufw allow 22/tcp; ${rules}; ufw --force enable`;
+}
