@@ -12,8 +12,8 @@ export type Host = (typeof hosts)[number];
 export const addresses: Readonly<Record<Host, string>> = { m1: '10.77.0.11', w1: '10.77.0.21' };
 
 const script = join(root, 'infra', 'lab', 'vm');
-/** An emulated guest is 10 to 50 times slower than its machine. */
-const stepMs = 5 * 60_000;
+/** An emulated guest is 10 to 50 times slower than its machine, which may be busy. */
+const stepMs = 10 * 60_000;
 /** The first `up` also builds the image. */
 export const buildMs = 30 * 60_000;
 /** Each probe takes processor time from what it waits for. */
@@ -71,6 +71,11 @@ export class VmLab extends Lab {
     const ids = (await this.mustDocker(host, 'ps', '--quiet')).split('\n');
     const format = '{{.Name}} {{.Id}} {{.State.Pid}} {{.State.StartedAt}}';
     return (await this.mustDocker(host, 'inspect', '--format', format, ...ids)).split('\n').sort();
+  }
+
+  /** An emulated guest that starts a container can miss the default heartbeats. */
+  async lengthenHeartbeat(): Promise<void> {
+    await this.mustDocker('m1', 'swarm', 'update', '--dispatcher-heartbeat', '30s');
   }
 
   async awaitReady(): Promise<void> {

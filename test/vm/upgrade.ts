@@ -23,6 +23,7 @@ async function awaitVersions(lab: VmLab, ...expected: readonly string[]): Promis
 
 async function deploy(lab: VmLab): Promise<void> {
   await awaitVersions(lab, release.version, release.version);
+  await lab.lengthenHeartbeat();
   await lab.loadImages(hosts);
   await lab.createService('web', '--replicas', '3', '--publish', '8080:80', 'whoami:1');
   await assertWebOnBothNodes(lab);
