@@ -39,6 +39,7 @@ const queue = (await loadMutants()).filter(
 );
 if (queue.length === 0) given.refuse('no mutant fits these options');
 const total = queue.length;
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1));
 const plain = new Simulator(await bundleSimulator());
 let survivors = 0;
 
