@@ -163,7 +163,7 @@ export class ClientCall<Req, Res> {
           `cannot reach ${this.#address}: ${this.#channel.explainUnavailable(ended.details)}`,
           {
             details: {
-              ...(ended.details.startsWith(neverConnected) ? { sent: 'no' } : {}),
+              sent: ended.details.startsWith(neverConnected) ? 'no' : 'maybe',
               ...(ended.details.includes(foreignRootText) ? foreignRoot : {}),
             },
           },

@@ -180,12 +180,13 @@ describe('control route', () => {
     assert.deepEqual(world.calls, ['h2:2377', 'h3:2377']);
   });
 
-  test('leader lost during a write → no retry', async () => {
+  test('leader lost during a write → no retry, and its outcome is unknown', async () => {
     const { control, world, answers, clock } = setUp(status({ leader: led(2) }));
     answers.set('h2:2377', async () => {
-      throw new ShoalError('unavailable', 'connection lost');
+      throw new ShoalError('unavailable', 'connection lost', { details: { sent: 'maybe' } });
     });
-    const answer = assert.rejects(control.createService(create), { code: 'unavailable' });
+    const expected = { code: 'unknown', message: /connection lost; .*may or may not/ };
+    const answer = assert.rejects(control.createService(create), expected);
     await clock.advanceAsync(1_000);
     await answer;
     assert.deepEqual(world.calls, ['h2:2377']);

@@ -5,7 +5,7 @@
  * are unreachable.
  */
 import { type Clock, sleep } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { callKnownLeader } from '#lib/rpc/leader-client';
 import type { CallOptions, Client, Handlers, Peer } from '#lib/rpc/types';
 import type { RaftStatus } from '#manager/raft/types';
@@ -19,6 +19,8 @@ export const leaderWaitMs = 5_000;
 const electionPollMs = 25;
 /** The leader answers within milliseconds, or about a second for a long list of tasks. */
 const leaderDeadlineMs = 20_000;
+const doubt =
+  'the request was under way: it may or may not have been carried out; look, then try again';
 
 type ControlClient = Client<typeof ControlService>;
 type MethodName = keyof ControlClient;
@@ -80,8 +82,6 @@ function watchLeader(deps: ControlRouteDeps, raftId: number, abort: AbortControl
     const nowMs = deps.clock.monotonic();
     const isLost = isQuorumLost(status, nowMs);
     if (isLost || (leader !== undefined && leader.raftId !== raftId)) {
-      const doubt =
-        'the request was under way: it may or may not have been carried out; look, then try again';
       const message = isLost
         ? `${explainNoLeader(status, nowMs)}; ${doubt}`
         : `the leader changed while ${doubt}`;
@@ -144,6 +144,11 @@ async function callRemote(
   try {
     const call = deps.connect(leader.address)[name] as AnyCall;
     return await call(request, { deadlineMs: leaderDeadlineMs, signal, actor: options.actor });
+  } catch (error) {
+    // The leader may have stored a write before the connection broke.
+    const isBroken = isShoalError(error, 'unavailable') && error.details.sent === 'maybe';
+    if (!isBroken || ControlService.methods[name].isReadOnly === true) throw error;
+    throw new ShoalError('unknown', `${error.message}; ${doubt}`);
   } finally {
     stopWatching();
   }
