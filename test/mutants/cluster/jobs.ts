@@ -106,4 +106,11 @@ export const mutants: readonly Mutant[] = [
     replace: "new ShoalError('unavailable'",
     by: 'cluster',
   },
+  {
+    name: 'a follower refuses a write whose connection to the leader broke after it was sent',
+    path: 'services/node/control-route.ts',
+    search: "error.details.sent === 'maybe'",
+    replace: 'false',
+    by: 'cluster',
+  },
 ];

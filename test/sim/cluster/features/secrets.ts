@@ -223,6 +223,13 @@ function start(cluster: SimCluster): Behaviour {
     await users.store(random, pick(random, kinds));
     await users.use(random);
   };
+  const reboot = async (random: Random): Promise<void> => {
+    if (servicesNamed(cluster, prefix).length === 0) {
+      await users.use(random);
+      await cluster.sleep(2_000);
+    }
+    await rebootAlone(cluster, random);
+  };
   const removeData = async (random: Random): Promise<void> => {
     const kind = pick(random, kinds);
     const all = users.stored(kind);
@@ -240,7 +247,7 @@ function start(cluster: SimCluster): Behaviour {
       },
     },
     faults: {
-      'reboot without managers': { everyMs: 50_000, run: (random) => rebootAlone(cluster, random) },
+      'reboot without managers': { everyMs: 35_000, run: reboot },
     },
     check: () => watch.check(),
     unsettled: () => {

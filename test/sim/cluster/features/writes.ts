@@ -20,6 +20,8 @@ import type { Behaviour, Feature } from '../feature.ts';
 const prefix = 'note';
 /** Writers add their labels to this config, so they conflict. */
 const board = 'noteboard';
+/** Longer than an election. */
+const stopMs = 3_000;
 
 function nameOf({ spec }: Config): string {
   return spec?.annotations?.name ?? '';
@@ -170,6 +172,22 @@ async function cutAtWrite(cluster: SimCluster, writes: Writes, random: Random): 
   await writing;
 }
 
+/** Kills or pauses the leader amid two writes, which the other managers may then commit. */
+async function stopAtWrite(cluster: SimCluster, writes: Writes, random: Random): Promise<void> {
+  const writing = Promise.all([writes.create(random), writes.create(random)]);
+  await cluster.sleep(random.fraction() * 4);
+  const { leader } = cluster;
+  if (leader !== undefined && !cluster.isCalm) {
+    const isPause = random.integer(2) === 0;
+    const over = cluster.fault(isPause ? 'pause' : 'kill', [leader], stopMs, { isFixed: isPause });
+    if (isPause) leader.daemon?.process.freeze(stopMs);
+    else leader.kill();
+    await over;
+    if (!isPause) leader.start();
+  }
+  await writing;
+}
+
 function start(cluster: SimCluster): Behaviour {
   const writes = new Writes(cluster);
   const write = async (random: Random): Promise<void> => {
@@ -185,6 +203,10 @@ function start(cluster: SimCluster): Behaviour {
   return {
     operations: { 'write configs and labels': { everyMs: 4_000, run: write } },
     faults: {
+      'leader stops at a write': {
+        everyMs: 15_000,
+        run: (random) => stopAtWrite(cluster, writes, random),
+      },
       'power cut at a write': {
         everyMs: 40_000,
         run: (random) => cutAtWrite(cluster, writes, random),
