@@ -85,7 +85,7 @@ export class Heartbeats {
         return true;
       });
     const patienceMs = Math.max(answerMsMin, this.#periodMs, this.#slowestMs * slownessFactor);
-    const limitMs = Math.min(answerMsMax, patienceMs);
+    const limitMs = Math.round(Math.min(answerMsMax, patienceMs));
     for (let waitedMs = 0; waitedMs < limitMs; waitedMs += waitSliceMs) {
       if (await within(this.#deps.clock, waitSliceMs, answered)) return;
     }

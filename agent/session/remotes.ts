@@ -65,7 +65,7 @@ export class Remotes {
     this.#weights.set(address, Math.min(weightMax, this.#weightOf(address) * 2));
   }
 
-  /** Call this besides `failed` if the manager gave no answer at all. */
+  /** Call this besides `failed` if the manager gave no answer, or its port is closed. */
   wasSilent(address: string, nowMs: number): void {
     this.#silentUntilMs.set(address, nowMs + silentPauseMs);
   }

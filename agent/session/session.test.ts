@@ -389,3 +389,16 @@ test('session: a failure lasts for seconds → one warning with the reason, and 
   assert.deepEqual([warnings, session.state.isLasting], [[{ reason }], true]);
   await session.stop();
 });
+
+test('session: two managers were silent and the port of the third is closed → tries them again', async () => {
+  await withSession(['m1', 'm2', 'm3'], async ({ clock, connections, last }) => {
+    const closed = new ShoalError('unavailable', 'cannot reach m3', { details: { sent: 'no' } });
+    // The first attempt times out after 5 s, and its manager is left out until 20 s.
+    for (let ms = 0; ms < 19_000; ms += 100) {
+      if (last().address === 'm3' && !last().isClosed) last().sessions.at(-1)?.fail(closed);
+      await clock.advanceAsync(100);
+    }
+    const others = connections.filter(({ address }) => address !== 'm3');
+    assert.ok(others.length > 2, `${others.length} attempts at m1 and m2`);
+  });
+});

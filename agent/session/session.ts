@@ -221,7 +221,9 @@ export class Session {
       const isSilent = isRegistered
         ? isShoalError(error, 'deadline_exceeded')
         : nowMs - startMs >= silentAfterMs && redirectOf(error, address) === undefined;
-      if (isSilent) this.#remotes.wasSilent(address, nowMs);
+      // A closed port counts, too. It would be the only choice while the others are left out.
+      const isClosed = isShoalError(error) && error.details.sent === 'no';
+      if (isSilent || isClosed) this.#remotes.wasSilent(address, nowMs);
       return signal.aborted ? undefined : this.#afterFailure(address, error, isRegistered);
     } finally {
       this.#periodMs = registration.heartbeatPeriodMs;
