@@ -1,0 +1,80 @@
+/** Bugs that declare a node down at the wrong time, or end a healthy container without a reason. */
+import type { Mutant } from '../mutant.ts';
+
+const dispatcher = 'manager/dispatcher/dispatcher.ts';
+const awaitDaemon = 'if (isUp) this.#liveness.awaitDaemon(nodeId);';
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'a node that returns loses the tasks that nothing has replaced',
+    path: 'manager/orchestrator/restart/returned-node.ts',
+    search: 'if (service === undefined || !isWanted(view, service, task)) return [settled];',
+    replace: 'if (service === undefined || task.isLost) return [settled];',
+    by: 'cluster',
+  },
+  {
+    name: 'a crashed daemon gets no more time than a dead machine',
+    path: dispatcher,
+    search: awaitDaemon,
+    replace: '',
+    by: 'cluster',
+  },
+  {
+    name: 'the heartbeat period is stored but ignored',
+    path: 'manager/dispatcher/limits.ts',
+    search: 'if (settingMs !== defaultHeartbeatMs) return settingMs;',
+    replace: '',
+    by: 'cluster',
+  },
+  {
+    name: 'a paused daemon is down as soon as the keepalive closes its session',
+    path: dispatcher,
+    search: awaitDaemon,
+    replace: `if (this.#machines.acknowledges(session.address) === undefined) {
+      this.#liveness.awaitDaemon(nodeId);
+    }`,
+    by: 'cluster',
+  },
+  {
+    name: 'a restart waits for a time from a clock that was ahead',
+    path: 'manager/orchestrator/stored-times.ts',
+    search: "const meta = this.#translate(task.meta, 'createdAt');",
+    replace: 'const { meta } = task;',
+    by: 'cluster',
+  },
+  {
+    name: 'a leader that was paused blames its nodes for the silence',
+    path: 'manager/dispatcher/liveness.ts',
+    search: 'Math.min(nowMs - this.#tickMs, livenessTickMs + tickLateMsMax)',
+    replace: 'nowMs - this.#tickMs',
+    by: 'cluster',
+  },
+  {
+    name: 'a new leader gives nodes no more time than three heartbeats',
+    path: dispatcher,
+    search: 'this.#liveness.expectReturn(node.id, periodMs, nowMs, awayMsOf(node));',
+    replace: 'this.#liveness.beat(node.id, periodMs, nowMs);',
+    by: 'cluster',
+  },
+  {
+    name: 'a node whose session has closed is never declared down',
+    path: dispatcher,
+    search: awaitDaemon,
+    replace: 'if (isUp) this.#liveness.forget(nodeId);',
+    by: 'cluster',
+  },
+  {
+    name: 'an agent tells a new session that none of its containers runs',
+    path: 'agent/task/running-tasks.ts',
+    search: "state === 'running' || state === 'paused'",
+    replace: "state === 'paused'",
+    by: 'cluster',
+  },
+  {
+    name: 'an agent takes each change of its assignments for the whole set',
+    path: 'agent/worker/worker.ts',
+    search: 'if (isComplete) saved.push(...this.#dropUnlisted(message));',
+    replace: 'saved.push(...this.#dropUnlisted(message));',
+    by: 'cluster',
+  },
+];

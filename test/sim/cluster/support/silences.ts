@@ -1,0 +1,112 @@
+/** When a node could not reach a leader, by the faults that happened and not by any heartbeat. */
+import { epochMs } from '../../world/process.ts';
+import type { SimCluster } from '../cluster.ts';
+import type { SimHost } from '../host.ts';
+import { linkFaultsBetween } from './link-faults.ts';
+
+/** The rows of "When a node fails" in `docs/guides/services.md`. */
+export type Cause = 'machine' | 'daemon' | 'restart';
+
+export interface Silence {
+  readonly cause: Cause;
+  /** For the story. */
+  readonly what: string;
+  readonly fromMs: number;
+  /** By then the node has had the time to come back. */
+  untilMs: number;
+}
+
+/** An agent pauses up to 3 s between two attempts, and may lose 5 s at a manager that has failed. */
+const returnMs = 8_000;
+/** TCP stalls for up to twice the time of a cut. A session outlasts a stall of 2 s. */
+const blipMsMax = 900;
+const retransmitMs = 400;
+/** With less, a heartbeat and its answer arrive in time, also on a new connection. */
+const slowLinkMsMin = 300;
+
+const causes: Readonly<Record<string, Cause>> = {
+  'power cut': 'machine',
+  reboot: 'machine',
+  kill: 'daemon',
+  pause: 'daemon',
+  restart: 'restart',
+};
+
+/** Whether the certificate of `owner` is valid by the clock of `judge`. */
+function isAccepted(cluster: SimCluster, owner: SimHost, judge: SimHost): boolean {
+  const material = owner.daemon?.swarm?.node?.material;
+  const nowMs = epochMs + judge.clockError.offsetMs + cluster.nowMs;
+  return material === undefined || (material.notBeforeMs <= nowMs && nowMs <= material.notAfterMs);
+}
+
+export class Silences {
+  readonly #cluster: SimCluster;
+  /** Those that no recorded fault shows. */
+  readonly #sampled = new Map<SimHost, Silence[]>();
+  #sampledMs = 0;
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Call this in `check`. */
+  sample(): void {
+    const cluster = this.#cluster;
+    const { leader } = cluster;
+    for (const host of cluster.hosts) {
+      const isUsable =
+        leader === undefined ||
+        (isAccepted(cluster, host, leader) && isAccepted(cluster, leader, host));
+      if (!isUsable) this.#note(host, 'machine', 'a certificate that is not valid');
+      const isAgentless = host.daemon !== undefined && host.nodeId === '';
+      if (isAgentless) this.#note(host, 'restart', 'a daemon without an agent');
+    }
+    this.#sampledMs = cluster.nowMs;
+  }
+
+  /** The silences of the host that reach up to now without a break, oldest first. */
+  lasting(host: SimHost, leader: SimHost): Silence[] {
+    const all = [...this.#ofHost(host), ...this.#ofLink(host, leader)];
+    const lasting: Silence[] = [];
+    let sinceMs = this.#cluster.nowMs;
+    for (const silence of all.sort((a, b) => b.untilMs - a.untilMs || 0)) {
+      if (silence.untilMs < sinceMs) break;
+      lasting.push(silence);
+      sinceMs = Math.min(sinceMs, silence.fromMs);
+    }
+    return lasting.sort((a, b) => a.fromMs - b.fromMs);
+  }
+
+  #ofHost(host: SimHost): Silence[] {
+    const faults = this.#cluster.faultsSince(0, host).flatMap(({ kind, fromMs, untilMs }) => {
+      const cause = causes[kind];
+      return cause === undefined ? [] : { cause, what: kind, fromMs, untilMs: untilMs + returnMs };
+    });
+    return [...faults, ...(this.#sampled.get(host) ?? [])];
+  }
+
+  #ofLink(host: SimHost, leader: SimHost): Silence[] {
+    return linkFaultsBetween(this.#cluster, host, leader)
+      .filter(({ kind, delayMs }) => kind === 'reset' || delayMs >= slowLinkMsMin)
+      .map(({ kind, fromMs, untilMs }) => {
+        const isBlip = kind !== 'reset' && Math.round(untilMs - fromMs) <= blipMsMax;
+        // The leader's kernel reports a reset as it reports the crash of a daemon.
+        const cause = kind === 'reset' ? 'daemon' : 'machine';
+        return {
+          cause,
+          what: kind,
+          fromMs,
+          untilMs: untilMs + (isBlip ? untilMs - fromMs + retransmitMs : returnMs),
+        };
+      });
+  }
+
+  #note(host: SimHost, cause: Cause, what: string): void {
+    const silences = this.#sampled.get(host) ?? [];
+    this.#sampled.set(host, silences);
+    const untilMs = this.#cluster.nowMs + returnMs;
+    const last = silences.findLast((silence) => silence.what === what);
+    if (last !== undefined && last.untilMs >= this.#sampledMs) last.untilMs = untilMs;
+    else silences.push({ cause, what, fromMs: this.#sampledMs, untilMs });
+  }
+}

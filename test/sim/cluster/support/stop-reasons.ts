@@ -1,0 +1,135 @@
+/** The reasons that the manual gives for ending the healthy container of a task. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Commit, ReadTx } from '#manager/store/types';
+import { NodeSpecAvailability, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import type { SimCluster } from '../cluster.ts';
+import { taskIdOf } from './services.ts';
+
+export interface KnownTask {
+  /** Its last stored state. */
+  task: Task;
+  isDeleted: boolean;
+  /** The service as it was when the task was created. */
+  readonly service: Service | undefined;
+  /** The labels and role of its node when it was placed. */
+  place: unknown;
+  hasStarted: boolean;
+  /** A reason that held at some time since the managers gave the task up. */
+  reason: string | undefined;
+}
+
+function isWanted({ task, isDeleted }: KnownTask): boolean {
+  const state = task.status?.state ?? TaskState.NEW;
+  return !isDeleted && task.desiredState <= TaskState.COMPLETE && state <= TaskState.RUNNING;
+}
+
+function placeOf(view: ReadTx, nodeId: string): unknown {
+  const node = view.node.get(nodeId);
+  return node && [node.role, node.spec?.annotations?.labels];
+}
+
+/** The parts of a spec whose change may replace a container. */
+function containerPartsOf({ spec }: Service): unknown {
+  const container = { ...spec?.task?.container, stopGracePeriod: undefined };
+  const labels = Object.entries(spec?.annotations?.labels ?? {});
+  const settings = labels.filter(([name]) => name.startsWith('shoal.'));
+  return [{ ...spec?.task, container, restart: undefined }, spec?.endpoint, settings];
+}
+
+export class StopReasons {
+  readonly #cluster: SimCluster;
+  readonly #tasks = new Map<string, KnownTask>();
+  /** The tasks that the managers have given up, and for whose end there is no reason yet. */
+  readonly #open = new Set<KnownTask>();
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+    cluster.on('commit', (commit, view) => this.#onCommit(commit, view));
+    cluster.on('container', (_host, { kind }, request) => {
+      const known = this.#tasks.get(taskIdOf(request));
+      if (known === undefined) return;
+      if (kind === 'start') known.hasStarted = true;
+      if (kind === 'exit') this.#open.delete(known);
+    });
+  }
+
+  /** Why the task's container may end now; undefined if it may not. */
+  reasonFor(taskId: string): string | undefined {
+    const known = this.#tasks.get(taskId);
+    if (known === undefined || isWanted(known)) return undefined;
+    return known.reason ?? this.#reasonOf(known, this.#cluster.view);
+  }
+
+  #onCommit({ changes }: Commit, view: ReadTx): void {
+    for (const { table, kind, object } of changes) {
+      if (table !== 'task') continue;
+      const known = this.#tasks.get(object.id) ?? {
+        ...{ task: object, isDeleted: false, service: view.service.get(object.serviceId) },
+        ...{ place: undefined, hasStarted: false, reason: undefined },
+      };
+      this.#tasks.set(object.id, known);
+      const wasWanted = isWanted(known);
+      known.task = object;
+      known.isDeleted = kind === 'remove';
+      known.place ??= placeOf(view, object.nodeId);
+      if (wasWanted && !isWanted(known)) this.#open.add(known);
+      if (wasWanted || !isWanted(known)) continue;
+      this.#cluster.count('tasks kept by a node that returned');
+      this.#open.delete(known);
+      known.reason = undefined;
+    }
+    for (const known of this.#open) {
+      known.reason = this.#reasonOf(known, view);
+      const isOver = known.task.nodeId === '' || known.task.status?.state === TaskState.FAILED;
+      if (known.reason !== undefined || isOver) this.#open.delete(known);
+    }
+  }
+
+  #reasonOf(known: KnownTask, view: ReadTx): string | undefined {
+    return nodeReason(known, view) ?? serviceReason(known, view) ?? this.#slotReason(known, view);
+  }
+
+  #slotReason(known: KnownTask, view: ReadTx): string | undefined {
+    const { task } = known;
+    const { spec } = view.service.get(task.serviceId) ?? {};
+    const isByNode = (spec?.global ?? spec?.globalJob) !== undefined;
+    const slotOf = ({ nodeId, slot }: Task): string | number => (isByNode ? nodeId : slot);
+    const others = view.task.where('service', task.serviceId).filter(({ id }) => id !== task.id);
+    const hasTakenOver = (other: Task): boolean => {
+      const isYounger = (other.meta?.createdVersion ?? 0) > (task.meta?.createdVersion ?? 0);
+      const isKept = other.desiredState <= TaskState.COMPLETE;
+      return this.#tasks.get(other.id)?.hasStarted === true && (isYounger || isKept);
+    };
+    if (others.some((other) => slotOf(other) === slotOf(task) && hasTakenOver(other))) {
+      return 'another task of its slot has started';
+    }
+    const kept = others.filter(({ desiredState }) => desiredState < TaskState.REMOVE).map(slotOf);
+    const slots = new Set(kept.filter((slot) => slot !== slotOf(task)));
+    const replicas = spec?.replicated?.replicas ?? Number.POSITIVE_INFINITY;
+    return slots.size >= replicas ? 'its service was scaled down' : undefined;
+  }
+}
+
+function nodeReason({ task, place }: KnownTask, view: ReadTx): string | undefined {
+  const node = view.node.get(task.nodeId);
+  if (node === undefined) return 'its node was removed';
+  if (node.spec?.availability === NodeSpecAvailability.DRAIN) return 'its node was drained';
+  const placement = view.service.get(task.serviceId)?.spec?.task?.placement;
+  const hasConstraints = (placement?.constraints.length ?? 0) > 0;
+  const hasChanged = hasConstraints && !isDeepStrictEqual(place, placeOf(view, task.nodeId));
+  return hasChanged ? 'the labels or the role of its node have changed' : undefined;
+}
+
+function serviceReason({ task, service: first }: KnownTask, view: ReadTx): string | undefined {
+  const service = view.service.get(task.serviceId);
+  if (service === undefined || first === undefined || service.pendingDelete) {
+    return 'its service was removed';
+  }
+  if (!isDeepStrictEqual(containerPartsOf(first), containerPartsOf(service))) {
+    return 'its service was updated';
+  }
+  const isOtherRun = task.jobIteration?.index !== service.jobStatus?.jobIteration?.index;
+  if (isOtherRun) return 'its job has begun another run';
+  const dependencies = service.spec?.annotations?.labels['shoal.depends-on'] ?? '';
+  return dependencies.includes(':restart') ? 'it follows the updates of a service' : undefined;
+}
