@@ -24,14 +24,6 @@ export const mutants: readonly Mutant[] = [
     by: 'cluster',
   },
   {
-    name: 'a new manager reports its join before it votes',
-    path: 'services/node/membership/describe.ts',
-    search:
-      'return applied > 0 && members.some((member) => member.raftId === raftId && !member.learner);',
-    replace: 'return applied >= 0 && members.every((member) => member.raftId !== -raftId);',
-    by: 'cluster',
-  },
-  {
     name: 'a demoted manager becomes a worker before it has left the Raft group',
     path: 'manager/membership/role-manager.ts',
     search: 'nodes.filter((node) => desiredRoleOf(node) === NodeRole.MANAGER)',

@@ -11,6 +11,7 @@ import type { SimHost } from '../host.ts';
 import { Agreement } from '../support/membership/agreement.ts';
 import { Operator } from '../support/membership/operator.ts';
 import { linger } from '../support/membership/patience.ts';
+import { checkLeft } from '../support/membership/rejoin.ts';
 import { RoleWatch } from '../support/membership/role-watch.ts';
 
 const outagesMs = [200, 1_000, 2_500, 8_000];
@@ -60,6 +61,17 @@ async function interrupt(cluster: SimCluster, operator: Operator, random: Random
   host.start();
 }
 
+async function cutAfterLeave(cluster: SimCluster, operator: Operator): Promise<void> {
+  await linger(cluster, aim.waitMs, () => operator.left !== undefined);
+  const host = operator.left;
+  if (host?.daemon === undefined || cluster.isCalm) return;
+  const over = cluster.fault('power cut', [host], outagesMs[0]);
+  host.powerCut();
+  checkLeft(cluster, host);
+  await over;
+  host.start();
+}
+
 function start(cluster: SimCluster): Behaviour {
   const operator = new Operator(cluster);
   const agreement = new Agreement(cluster);
@@ -75,6 +87,11 @@ function start(cluster: SimCluster): Behaviour {
       'remove a node': { everyMs: 40_000, run: (random) => operator.takeOut(random, 'remove') },
     },
     faults: {
+      'power cut after a leave': {
+        everyMs: 25_000,
+        isAlways: true,
+        run: () => cutAfterLeave(cluster, operator),
+      },
       'crash amid a change of membership': {
         everyMs: 20_000,
         isAlways: true,

@@ -37,6 +37,8 @@ export class Operator {
   #firstToken: string | undefined;
   /** The host on which `swarm leave` or `swarm join` is due or runs. */
   commanded: SimHost | undefined;
+  /** The host that has left, until its next `swarm join`. */
+  left: SimHost | undefined;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -183,9 +185,11 @@ export class Operator {
     else if (host.daemon?.manager !== undefined) cluster.count('managers that leave');
     this.commanded = host;
     await leaveSwarm(cluster, host);
+    this.left = host;
     await linger(cluster, pick(random, staysMs));
     await removeNode(cluster, random, subject, random.integer(2) === 0);
     checkLeft(cluster, host);
+    this.left = undefined;
     const token = this.#firstToken ?? '';
     if (token !== joinTokenOf(cluster, 'worker')) {
       await joinThrough(cluster, random, host, token, 'with a former token');

@@ -24,10 +24,14 @@ export async function insist(
   }
 }
 
-/** Waits for `durationMs`, or until the faults end. */
-export async function linger(cluster: SimCluster, durationMs: number): Promise<void> {
+/** Waits for `durationMs`, until the faults end, or until `isOver`. */
+export async function linger(
+  cluster: SimCluster,
+  durationMs: number,
+  isOver = (): boolean => false,
+): Promise<void> {
   const endMs = cluster.nowMs + durationMs;
-  while (cluster.nowMs < endMs && !cluster.isCalm) await cluster.sleep(pollMs);
+  while (cluster.nowMs < endMs && !cluster.isCalm && !isOver()) await cluster.sleep(pollMs);
 }
 
 /** `docker swarm update`: reads the settings and sends them back. Returns whether it succeeded. */
