@@ -18,8 +18,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a node that leaves keeps the containers of its tasks',
-    path: 'services/node/swarm-node.ts',
-    search: '    await removeTaskContainers({ runtime, log }).catch(leaveBehind);\n',
+    path: 'services/node/membership/remove-membership.ts',
+    search: '    await runtime.containers.remove(id);\n',
     replace: '',
     by: 'cluster',
   },
@@ -42,13 +42,6 @@ export const mutants: readonly Mutant[] = [
     path: 'manager/ca/rotation/plan.ts',
     search: 'return !isHere && sinceUpdateMs(node, nowMs) >= absenceMaxMs;',
     replace: 'return !isHere && sinceUpdateMs(node, nowMs) >= 0;',
-    by: 'cluster',
-  },
-  {
-    name: 'a demoted manager keeps its private key sealed',
-    path: 'services/node/swarm-node.ts',
-    search: '    lock.disable();\n',
-    replace: '',
     by: 'cluster',
   },
 ];

@@ -20,12 +20,16 @@ function stateOf(host: SimHost): string {
 export async function leaveSwarm(cluster: SimCluster, host: SimHost): Promise<void> {
   let force = false;
   let hasLeft = false;
+  const follow = (advice: string): void => {
+    // The operator does not accept containers that stay behind.
+    if (advice.includes('--force')) force = !advice.includes('has not finished leaving');
+  };
   const problem = (): string | undefined => (hasLeft ? undefined : stateOf(host));
   await insist(cluster, 'a node can leave', problem, async () => {
-    if (infoOf(host)?.error.includes('--force') === true) force = true;
+    follow(infoOf(host)?.error ?? '');
     const what = `swarm leave ${force ? '--force ' : ''}on ${host.name}`;
     const { error } = await cluster.attempt(what, () => host.call((swarm) => swarm.leave(force)));
-    if (error?.message.includes('--force') === true) force = true;
+    follow(error?.message ?? '');
     if (error?.code === 'unknown') cluster.count('leaves interrupted');
     hasLeft = error === undefined || error.message === 'This node is not part of a swarm';
   });

@@ -29,22 +29,26 @@ export class RoleWatch {
 
   check(): void {
     const { leader, hosts } = this.#cluster;
-    const manager = leader?.daemon?.manager;
     if (leader !== this.#leader || leader?.daemon?.process.isFrozen) this.#outsiders.clear();
     this.#leader = leader;
     for (const host of hosts) this.#checkInfo(host);
-    if (manager === undefined) return;
-    const nodes = manager.store.view.node;
-    for (const { nodeId, learner } of manager.raft.status().members) {
-      if (learner || nodes.get(nodeId)?.role === NodeRole.MANAGER) continue;
-      this.#cluster.fail(beyondRule, `${this.#cluster.hostOf(nodeId)?.name} votes as a worker`);
-    }
+    this.#checkVoters();
     for (const host of hosts) {
       const standing = this.#standingOf(host);
       const known = this.#outsiders.get(host.address);
       const checks = known?.standing === standing ? known.checks + 1 : 0;
       if (standing === '') this.#outsiders.delete(host.address);
       else this.#outsiders.set(host.address, { standing, checks });
+    }
+  }
+
+  #checkVoters(): void {
+    const manager = this.#cluster.leader?.daemon?.manager;
+    if (manager === undefined) return;
+    const nodes = manager.store.view.node;
+    for (const { nodeId, learner } of manager.raft.status().members) {
+      if (learner || nodes.get(nodeId)?.role === NodeRole.MANAGER) continue;
+      this.#cluster.fail(beyondRule, `${this.#cluster.hostOf(nodeId)?.name} votes as a worker`);
     }
   }
 
@@ -82,6 +86,7 @@ export class RoleWatch {
   }
 
   #committed({ changes }: Commit, view: ReadTx): void {
+    if (changes.some(({ table }) => table === 'node')) this.#checkVoters();
     for (const change of changes) {
       if (change.table !== 'task' || change.kind === 'remove') continue;
       const { object: task, previous } = change;
