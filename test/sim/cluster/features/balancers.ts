@@ -1,0 +1,237 @@
+/**
+ * Where connections go, for the services of all features. No balancer keeps a stopped task, and
+ * after the faults the balancers, tunnels and names of each node have exactly the running tasks.
+ */
+import { seededRandom } from '#lib/random';
+import { resolve } from '#machine/network/resolver/answer';
+import type { ContainerRequest } from '#machine/runtime/types';
+import { type Node, NodeStatusState, type Service, TaskState } from '#proto/gen/swarm';
+import type { SimCluster } from '../cluster.ts';
+import type { Behaviour, Feature } from '../feature.ts';
+import type { SimHost } from '../host.ts';
+import { gatewayNamespace } from '../host-kernel.ts';
+import { isSick } from '../support/containers.ts';
+import { overlaysOn } from '../support/kernel-needs.ts';
+import { nodeChangesSince } from '../support/members.ts';
+import {
+  backendsOn,
+  balancersOn,
+  frontsOf,
+  type Guest,
+  guestOf,
+  guestsOf,
+  hasEnded,
+  isServing,
+  memberHosts,
+  overlayNamespace,
+  placesOf,
+  withoutPrefix,
+} from '../support/networks.ts';
+import { nameOf } from '../support/services.ts';
+
+/** The manual: a task stops when all nodes have dropped it, or after this time. */
+const drainMs = 10_000;
+/** For the report of an exit, its commit, the table and the write. */
+const crashedMs = 4_000;
+/** For three missed probes, the round that counts them, and the write. */
+const silentMs = 7_000;
+/** After a fault, for an election and for the longest pause before a node connects again. */
+const recoveryMs = 30_000;
+
+function differenceOf(what: string, has: readonly string[], wants: readonly string[]) {
+  const [actual, expected] = [has, wants].map((list) => list.toSorted().join(', '));
+  return actual === expected ? undefined : `${what}: [${actual}] instead of [${expected}]`;
+}
+
+/** Whether something has happened since `sinceMs` that may delay the tables. */
+function wasTroubled(cluster: SimCluster, sinceMs: number, host?: SimHost): boolean {
+  const faults = cluster.faultsSince(sinceMs, host).filter(({ kind }) => !/container/.test(kind));
+  return faults.length + nodeChangesSince(cluster, sinceMs, host).length > 0;
+}
+
+/** Returns whether a host has been a node that is not down for all the time since `sinceMs`. */
+function watchAbsences(cluster: SimCluster): (host: SimHost, sinceMs: number) => boolean {
+  const isDown = (node: Node | undefined): boolean => node?.status?.state === NodeStatusState.DOWN;
+  const downAtMs = new Map<SimHost | undefined, number>();
+  cluster.on('commit', ({ changes }) => {
+    for (const { table, object, previous } of changes) {
+      if (table === 'node' && (isDown(object) || isDown(previous)))
+        downAtMs.set(cluster.hostOf(object.id), cluster.nowMs);
+    }
+  });
+  return (host, sinceMs) =>
+    (downAtMs.get(host) ?? -1) < sinceMs &&
+    !nodeChangesSince(cluster, sinceMs, host).some(({ kind }) => /remove|leave/.test(kind)) &&
+    cluster.view.node.all().some((node) => cluster.hostOf(node.id) === host && !isDown(node));
+}
+
+/** A container that the managers want to stop gets its signal only when no node sends to it. */
+function watchPlannedStops(cluster: SimCluster): void {
+  const toldAtMs = new Map<string, number>();
+  const isWaitedFor = watchAbsences(cluster);
+  cluster.on('commit', ({ changes }) => {
+    for (const { table, object } of changes) {
+      if (table === 'task' && object.desiredState > TaskState.RUNNING && !toldAtMs.has(object.id))
+        toldAtMs.set(object.id, cluster.nowMs);
+    }
+  });
+  const onStop = (host: SimHost, request: ContainerRequest): void => {
+    const guest = guestOf(cluster, host, request);
+    const service = cluster.view.service.get(guest?.task?.serviceId ?? '');
+    const sinceMs = toldAtMs.get(guest?.task?.id ?? '');
+    if (guest === undefined || service === undefined || sinceMs === undefined) return;
+    if (nodeChangesSince(cluster, sinceMs, host).some(({ kind }) => kind === 'leave')) return;
+    const fronts = frontsOf(service).filter(({ backendOf }) => backendOf(guest) !== undefined);
+    if (fronts.length === 0) return;
+    cluster.count('planned stops of backends');
+    if (cluster.nowMs - sinceMs >= drainMs && wasTroubled(cluster, sinceMs - recoveryMs)) return;
+    for (const other of cluster.hosts.filter((each) => isWaitedFor(each, sinceMs))) {
+      const front = fronts.find((it) => backendsOn(other, it).includes(it.backendOf(guest) ?? ''));
+      if (front === undefined) continue;
+      const facts = `${host.name} stops ${request.name}, but ${other.name} sends ${front.key} to it`;
+      cluster.fail('a task stops only after the balancers have dropped it', facts);
+    }
+  };
+  cluster.on('effect', (host, what, [id]) => {
+    if (what !== 'containers.stop') return;
+    const container = host.runtime.containerFacts.find((each) => each.id === id);
+    if (container?.state === 'running' && !isSick(host, container.id))
+      onStop(host, container.request);
+  });
+}
+
+/** Returns a check that backends leave in time when their container ends or their host is lost. */
+function watchDeadBackends(cluster: SimCluster): () => void {
+  const { links } = cluster.world;
+  /** The host on which each backend last ran. */
+  const homes = new Map<string, SimHost>();
+  let before = new Map<string, number>();
+  let leaderlessAtMs = 0;
+  return () => {
+    const { nowMs } = cluster;
+    if (cluster.leader === undefined) leaderlessAtMs = nowMs;
+    const alive = new Set<string>();
+    for (const { host, places, gatewayAddress } of guestsOf(cluster)) {
+      const overlays = places.map((it) => `${it.address} in ${overlayNamespace(it.networkId)}`);
+      for (const backend of [`${gatewayAddress} in ${gatewayNamespace}`, ...overlays]) {
+        alive.add(backend);
+        homes.set(backend, host);
+      }
+    }
+    const now = new Map<string, number>();
+    const lasts = (state: string, forMs: number): boolean => {
+      now.set(state, before.get(state) ?? nowMs);
+      return nowMs - (now.get(state) ?? nowMs) > forMs;
+    };
+    const isCalm = nowMs - leaderlessAtMs > crashedMs && !wasTroubled(cluster, nowMs - recoveryMs);
+    for (const host of memberHosts(cluster)) {
+      for (const { namespace, key } of balancersOn(host)) {
+        for (const each of backendsOn(host, { namespace, key })) {
+          const backend = `${each.split(' ')[0]} in ${namespace}`;
+          const state = `${host.name} sends ${key} to ${backend}`;
+          if (!alive.has(backend) && lasts(state, crashedMs) && isCalm)
+            cluster.fail('no balancer keeps a stopped task', state);
+          const home = homes.get(backend) ?? host;
+          if (!links.dark.has(home.address) || wasTroubled(cluster, nowMs - 1_000, host)) continue;
+          cluster.count('backends on lost hosts');
+          if (lasts(`${state} on ${home.name}`, silentMs))
+            cluster.fail('no balancer keeps a task of a lost host', `${state} on ${home.name}`);
+        }
+      }
+    }
+    before = now;
+  };
+}
+
+function wrongBalancers(cluster: SimCluster, host: SimHost, guests: readonly Guest[]) {
+  const namespaces = [gatewayNamespace, ...[...overlaysOn(host, guests)].map(overlayNamespace)];
+  const fronts = cluster.view.service.all().flatMap(frontsOf);
+  const serving = guests.filter(({ task }) => isServing(task));
+  const needed = fronts.filter(({ namespace }) => namespaces.includes(namespace));
+  return [...needed, ...balancersOn(host)].map(({ namespace, key }) => {
+    const front = fronts.find((each) => each.namespace === namespace && each.key === key);
+    const wanted = serving.flatMap((guest) => front?.backendOf(guest) ?? []);
+    return differenceOf(`the backends of ${key}`, backendsOn(host, { namespace, key }), wanted);
+  });
+}
+
+/** A task has its routes from its assignment, so also while it waits to start. */
+function wrongTunnels(cluster: SimCluster, host: SimHost, guests: readonly Guest[]) {
+  const { view } = cluster;
+  const addressOf = (nodeId: string): string => cluster.hostOf(nodeId)?.address ?? nodeId;
+  const others = view.node.all().flatMap(({ id }) => (id === host.nodeId ? [] : id));
+  const remote = view.task.all().filter((task) => others.includes(task.nodeId) && !hasEnded(task));
+  const assigned = remote.filter(({ status }) => (status?.state ?? 0) >= TaskState.ASSIGNED);
+  const stateOf = (name: string) => host.kernel.namespaces.get(name)?.state;
+  const ends = (name: string, nodeIds: readonly string[]): string | undefined => {
+    const has = [...(stateOf(name)?.tunnels.values() ?? [])].map(({ address }) => address);
+    return differenceOf(`the tunnel entries in ${name}`, has, [...new Set(nodeIds)].map(addressOf));
+  };
+  const overlays = [...overlaysOn(host, guests)].flatMap((id) => {
+    const name = overlayNamespace(id);
+    const places = assigned.flatMap(placesOf).filter(({ networkId }) => networkId === id);
+    const routes = [...(stateOf(name)?.routes.values() ?? [])].filter(({ via }) => via);
+    const [has, wants] = [routes.map((it) => it.destination), places.map((it) => it.address)];
+    const nodeIds = places.map(({ task }) => task.nodeId);
+    return [ends(name, nodeIds), differenceOf(`the routes in ${name}`, has, wants)];
+  });
+  return [ends(gatewayNamespace, others), ...overlays];
+}
+
+/** Asks the host's resolver as the container would, on each of its networks. */
+function wrongNames(cluster: SimCluster, asker: Guest, guests: readonly Guest[]) {
+  const { names } = asker.host;
+  const client = names.client(asker.gatewayAddress);
+  if (client === undefined) return [`the resolver does not know ${asker.request.name}`];
+  const ask = (name: string, wanted: readonly string[]): string | undefined => {
+    const result = resolve({ name, type: 'A' }, client, names, seededRandom(1));
+    const has = result.kind === 'answer' ? result.records.map(({ data }) => `${data}`) : [];
+    const addresses = wanted.filter((address) => !address.includes(':'));
+    return differenceOf(`the addresses of ${name} for ${asker.request.name}`, has, addresses);
+  };
+  const askAll = (networkId: string, service: Service): (string | undefined)[] => {
+    const network = cluster.view.network.get(networkId)?.spec?.annotations?.name;
+    const tasks = guests
+      .flatMap(({ task, places }) =>
+        isServing(task) && task?.serviceId === service.id ? places : [],
+      )
+      .flatMap((place) => (place.networkId === networkId ? place.address : []));
+    const virtual = (service.endpoint?.virtualIps ?? [])
+      .filter((each) => each.networkId === networkId)
+      .map(({ addr }) => withoutPrefix(addr));
+    const name = `${nameOf(service)}.${network}`;
+    return [ask(`tasks.${name}`, tasks), ask(name, virtual.length > 0 ? virtual : tasks)];
+  };
+  return [...new Set(asker.places.map(({ networkId }) => networkId))].flatMap((networkId) =>
+    cluster.view.service.all().flatMap((service) => askAll(networkId, service)),
+  );
+}
+
+function unsettled(cluster: SimCluster): string | undefined {
+  const guests = guestsOf(cluster);
+  for (const host of memberHosts(cluster)) {
+    const askers = guests.filter((guest) => guest.host === host && guest.places.length > 0);
+    const problem = [
+      ...wrongBalancers(cluster, host, guests),
+      ...wrongTunnels(cluster, host, guests),
+      ...askers.flatMap((asker) => wrongNames(cluster, asker, guests)),
+    ].find((each) => each !== undefined);
+    if (problem !== undefined) return `on ${host.name}, ${problem}`;
+  }
+  return undefined;
+}
+
+function start(cluster: SimCluster): Behaviour {
+  watchPlannedStops(cluster);
+  const checkBackends = watchDeadBackends(cluster);
+  let checks = 0;
+  return {
+    check: () => void (checks++ % 4 === 0 && checkBackends()),
+    unsettled: () => unsettled(cluster),
+  };
+}
+
+export const feature: Feature = {
+  mustBeSeen: ['planned stops of backends', 'backends on lost hosts'],
+  start,
+};
