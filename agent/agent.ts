@@ -304,8 +304,22 @@ export class Agent {
   }
 
   async #orphanRound(): Promise<number> {
-    await this.#parts?.worker.removeOrphans();
+    const worker = this.#parts?.worker;
+    await worker?.removeOrphans();
+    if (worker?.isComplete === true) await this.#removeStrayFiles(worker);
     return this.#deps.clock.now() + orphanPeriodMs;
+  }
+
+  async #removeStrayFiles(worker: Worker): Promise<void> {
+    const { taskFiles, standalone } = this.#deps.machine;
+    const known = new Set(worker.tasks().map(({ containerId }) => containerId));
+    const isNeeded = (id: string): boolean =>
+      known.has(id) ||
+      (standalone.find(id) ?? standalone.damageOf(id)) !== undefined ||
+      worker.tasks().some(({ containerId }) => containerId === id);
+    await taskFiles.removeStrays(isNeeded).catch((error: unknown) => {
+      this.#deps.log.warn('the files of a former task were not removed', { err: explain(error) });
+    });
   }
 
   #makeTables(): NodeTables {

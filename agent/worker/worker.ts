@@ -118,6 +118,11 @@ export class Worker {
     if (isComplete) this.#isComplete = true;
   }
 
+  /** Whether a manager has sent all tasks of this node. */
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
   tasks(): readonly AssignedTask[] {
     return [...this.#runners.values()].map(({ task, status }) => ({
       task,

@@ -22,7 +22,7 @@ function boot(memory: MemoryDisk) {
   const input = { mounts, imageVolumes: ['/cache'], taskId: 't1', context: undefined };
   const prepare = () =>
     files.prepareMounts(input, image, new AbortController().signal, async () => image);
-  return { volumes, files, prepare };
+  return { volumes, files, prepare, runtime };
 }
 
 test('task files: written and removed on a memory disk → only the named volume stays', async () => {
@@ -37,6 +37,21 @@ test('task files: written and removed on a memory disk → only the named volume
   await files.remove('t1', 'c1');
   const kept = ['/shoal/volumes/db/_data/rows', '/shoal/volumes/db/volume.json'];
   assert.deepEqual(memory.paths(), kept);
+});
+
+test('task files: of a task that the node has forgotten → removed; all others stay', async (t) => {
+  const memory = new MemoryDisk();
+  const { files, runtime } = boot(memory);
+  t.mock.method(runtime.containers, 'inspect', async (id: string) =>
+    id === 'created' ? { id } : undefined,
+  );
+  for (const id of ['assigned', 'created', 'forgotten']) {
+    memory.place(`/shoal/containers/${id}/hostname`, 'h');
+    memory.place(`/run/shoal/secrets/${id}/0`, 'x');
+  }
+  const others = memory.paths().filter((path) => !path.includes('forgotten'));
+  await files.removeStrays((id) => id === 'assigned');
+  assert.deepEqual(memory.paths(), others);
 });
 
 test('task files: power cut at any step of filling a volume → all content or none', async () => {

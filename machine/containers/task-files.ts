@@ -72,6 +72,21 @@ export class TaskFiles {
     return this.#secrets.remove(containerId);
   }
 
+  /**
+   * Removes the files in /etc and the secrets that belong to no container and are not `isNeeded`.
+   * They stay behind if the node forgets a task, for example because the task file is damaged.
+   */
+  async removeStrays(isNeeded: (containerId: string) => boolean): Promise<void> {
+    const { disk, runtime } = this.#deps;
+    for (const id of await disk.list(this.#directory)) {
+      if (isNeeded(id) || (await runtime.containers.inspect(id)) !== undefined) continue;
+      // A task may have arrived during the call.
+      if (isNeeded(id)) continue;
+      await this.#secrets.remove(id);
+      await disk.removeTree(join(this.#directory, id));
+    }
+  }
+
   /** Removes the files and the anonymous volumes of a container that was removed. */
   async remove(taskId: string, containerId: string): Promise<void> {
     await removeAnonymousVolumes(taskId, this.#deps);
