@@ -168,13 +168,13 @@ class Databases {
     host.runtime.end(container.id, 1);
   }
 
-  /** The database crashes on its full disk: before the node has noticed, or after an update. */
+  /** The database crashes before its node has noticed the full disk, or is updated afterwards. */
   async fillDisk(random: Random, target: HostedContainer): Promise<void> {
     const over = refuseWrites(this.#cluster, random, target.host, 'full');
-    const delayMs = pick(random, [0, 0, 5_000]);
+    const delayMs = pick(random, [0, 5_000]);
     await this.#cluster.sleep(delayMs);
     if (delayMs > 0) await this.deploy(random, databaseOf(target));
-    this.#crash(target);
+    else this.#crash(target);
     await over;
   }
 
