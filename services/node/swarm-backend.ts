@@ -38,9 +38,10 @@ import { availabilityOf } from './membership/availability.ts';
 import { MembershipChanges } from './membership/changes.ts';
 import { describeMember, describeNonMember, isVoter } from './membership/describe.ts';
 import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
+import { refuseManagerLeave } from './membership/leave-refusal.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { currentHost, withAdvertiseAddress, withHost } from './membership/own-address.ts';
-import { removeMembership, removeTaskContainers } from './membership/remove-membership.ts';
+import { leaveUnfinished, removeMembership, removeSwarm } from './membership/remove-membership.ts';
 import { type NodeState, readNodeState, writeNodeState } from './node-state.ts';
 import type { Paths } from './paths.ts';
 import { backupOf } from './recovery/backup.ts';
@@ -52,8 +53,6 @@ import {
   alreadyInSwarm,
   isWorkerText,
   leaveLockedNeedsForce,
-  leaveNeedsForce,
-  leaveStoppedNeedsForce,
   lockedSwarm,
   notInSwarm,
 } from './texts.ts';
@@ -200,7 +199,7 @@ export class SwarmBackend implements Swarm {
     const { isRunning, isStarting } = this.#changes;
     if (node !== undefined) return describeMember(node, isRunning, this.#deps.clock);
     if (this.#deps.lock.isLocked) return describeNonMember('locked', lockedSwarm);
-    if (this.#problem !== '') return describeNonMember('error', this.#problem);
+    if (this.#problem !== '' && !isRunning) return describeNonMember('error', this.#problem);
     return describeNonMember(isRunning || isStarting ? 'pending' : 'inactive', '');
   }
 
@@ -465,28 +464,27 @@ export class SwarmBackend implements Swarm {
     return this.#changes.run(async () => {
       const node = this.#node;
       if (node === undefined) return this.#leaveUnresumed(force);
-      const status = node.localManager?.manager.raft.status();
-      if (status !== undefined && !force) {
-        const voters = status.members.filter((member) => !member.learner);
-        const reachable = voters.filter((m) => m.reachable || m.raftId === status.raftId).length;
-        throw new ShoalError('unavailable', leaveNeedsForce(voters.length, reachable));
-      }
-      // A manager that has stopped, for example on a full disk, still has the state of the swarm.
-      if (node.isManager && !force) throw new ShoalError('unavailable', leaveStoppedNeedsForce);
+      if (!force) refuseManagerLeave(node);
       await node.leave(force);
       this.#node = undefined;
+      await this.#finishLeave(false);
     });
   }
 
   async #leaveUnresumed(force: boolean): Promise<void> {
-    const { disk, lock, log, machine } = this.#deps;
+    const { lock, machine } = this.#deps;
     if (this.#notMemberReason() === undefined) {
       throw new ShoalError('unavailable', 'This node is not part of a swarm');
     }
     if (lock.isLocked && !force) throw new ShoalError('unavailable', leaveLockedNeedsForce);
-    await machine.standalone.leave();
-    await removeTaskContainers(this.#options.paths, { runtime: machine.runtime, disk, log });
-    await removeMembership(this.#options.paths, this.#deps);
+    const isRepeated = this.#notMemberReason() === leaveUnfinished;
+    if (!isRepeated) await machine.standalone.leave();
+    await this.#finishLeave(force && isRepeated);
+  }
+
+  async #finishLeave(mayKeepContainers: boolean): Promise<void> {
+    this.#problem = leaveUnfinished;
+    await removeSwarm(this.#options.paths, this.#deps, mayKeepContainers);
     this.#problem = '';
   }
 

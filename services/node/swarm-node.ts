@@ -49,7 +49,6 @@ import {
 import type { NodeLock } from './lock/node-lock.ts';
 import { ManagerImages } from './manager-images.ts';
 import { demote } from './membership/demote.ts';
-import { removeMembership, removeTaskContainers } from './membership/remove-membership.ts';
 import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
 import { namespacePrefix, netnsDirectory, type Paths } from './paths.ts';
@@ -282,12 +281,12 @@ export class SwarmNode {
   }
 
   /**
-   * Ends the membership: informs the other managers, removes the swarm's containers and all state.
+   * Informs the other managers and stops; the caller removes the tasks' containers and the state.
    * With `force`, containers that cannot be stopped do not keep the node in the swarm.
    */
   async leave(force = false): Promise<void> {
     const { log } = this.#deps;
-    const { runtime, standalone, networks } = this.#deps.machine;
+    const { standalone } = this.#deps.machine;
     const leaveBehind = (error: unknown): void => {
       if (!isShoalError(error)) throw error;
       log.error('containers of the swarm may still run on this node', { reason: explain(error) });
@@ -303,12 +302,6 @@ export class SwarmNode {
       throw error;
     }
     await this.stop();
-    // The node has stopped, so there is no way back.
-    const { disk } = this.#deps;
-    await removeTaskContainers(this.#options.paths, { runtime, disk, log }).catch(leaveBehind);
-    await networks.leave();
-    await removeMembership(this.#options.paths, this.#deps);
-    log.info('this node has left the swarm');
   }
 
   async #announceLeave(): Promise<void> {

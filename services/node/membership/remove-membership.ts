@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { containerIdOf } from '#agent/task/executor/container-request';
 import { savedTaskIds } from '#agent/worker/task-file';
 import type { Disk } from '#lib/disk/disk';
-import { explain } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
@@ -12,15 +12,24 @@ import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';
 
+export const leaveUnfinished =
+  'this node has not finished leaving its swarm: run "docker swarm leave" again; with --force it ' +
+  'then leaves even if containers of the swarm cannot be removed';
+
 /**
  * Removes the containers of the swarm's tasks and their files in /etc, which a task may also have
- * without a container. A failure is logged and does not stop the others.
+ * without a container. After a failure it tries the others, and then rejects with `unavailable`.
  */
 export async function removeTaskContainers(
   { dataRoot }: Paths,
-  { runtime, disk, log }: { readonly runtime: Runtime; readonly disk: Disk; readonly log: Logger },
+  { runtime, disk }: { readonly runtime: Runtime; readonly disk: Disk },
 ): Promise<void> {
-  const containers = await runtime.containers.list();
+  const failures: unknown[] = [];
+  const failed = (error: unknown): [] => {
+    failures.push(error);
+    return [];
+  };
+  const containers = await runtime.containers.list().catch(failed);
   const ours = containers.filter((container) => taskIdLabel in container.labels);
   const saved = await savedTaskIds(disk, join(dataRoot, 'worker', 'tasks'));
   const remove = async (id: string): Promise<void> => {
@@ -28,10 +37,11 @@ export async function removeTaskContainers(
     await disk.removeTree(join(dataRoot, 'containers', id));
   };
   for (const id of new Set([...ours.map(({ id }) => id), ...saved.map(containerIdOf)])) {
-    await remove(id).catch((error: unknown) => {
-      log.error('a container of the swarm was not removed', { id, reason: explain(error) });
-    });
+    await remove(id).catch(failed);
   }
+  if (failures.length === 0) return;
+  const why = `containers of the swarm may still run (${explain(failures[0])})`;
+  throw new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`);
 }
 
 /**
@@ -52,4 +62,27 @@ export async function removeMembership(
   await sync();
   await disk.removeTree(swarm);
   await sync();
+}
+
+export interface RemoveSwarmDeps {
+  readonly disk: Disk;
+  readonly lock: NodeLock;
+  readonly log: Logger;
+  readonly machine: { readonly runtime: Runtime; readonly networks: { leave(): Promise<void> } };
+}
+
+/** Removes the containers, networks and files of the swarm from a node that has stopped. */
+export async function removeSwarm(
+  paths: Paths,
+  deps: RemoveSwarmDeps,
+  mayKeepContainers: boolean,
+): Promise<void> {
+  const { disk, log, machine } = deps;
+  await removeTaskContainers(paths, { runtime: machine.runtime, disk }).catch((error: unknown) => {
+    if (!mayKeepContainers) throw error;
+    log.error('this node leaves by force', { reason: explain(error) });
+  });
+  await machine.networks.leave();
+  await removeMembership(paths, deps);
+  log.info('this node has left the swarm');
 }
