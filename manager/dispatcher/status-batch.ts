@@ -7,6 +7,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { type Deferred, deferred } from '#lib/signal';
 import type { Store, WriteTx } from '#manager/store/types';
 import { type Task, TaskStatus } from '#proto/gen/swarm';
+import { isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
 import { statusesPerTransactionMax } from './limits.ts';
 
@@ -29,7 +30,8 @@ interface Report {
 export function changesTask(task: Task, status: TaskStatus): boolean {
   const known = task.status;
   if (known === undefined) return true;
-  if (status.state !== known.state) return status.state > known.state;
+  // A node that has lost its record of a task may report another end for it.
+  if (status.state !== known.state) return status.state > known.state && !isTerminal(known.state);
   return (
     status.message !== known.message ||
     status.err !== known.err ||

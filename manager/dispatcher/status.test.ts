@@ -10,9 +10,15 @@ import {
   UpdateTaskStatusRequest,
   UpdateTaskStatusRequestTaskStatusUpdate,
 } from '#proto/gen/swarm';
+import { changesTask } from './status-batch.ts';
 import { context, first, hello, setUp } from './testing/sessions.ts';
 
 describe('dispatcher', () => {
+  test('status: a second end of a task → ignored', () => {
+    const task = Task.create({ status: TaskStatus.create({ state: TaskState.SHUTDOWN }) });
+    assert.equal(changesTask(task, TaskStatus.create({ state: TaskState.FAILED })), false);
+  });
+
   test('status: for a task of another node → the whole report is refused', async () => {
     const { store, dispatcher, session, updateTaskStatus } = setUp();
     await store.update((tx) => {
