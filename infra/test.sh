@@ -15,8 +15,9 @@ source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
 
-# The smallest batch that fails if a required situation did not occur.
-SIMULATED_SEEDS=100
+# A profile stops after the time if every required situation has occurred, and otherwise goes on up
+# to the number of seeds. Only the cluster needs that long.
+SIMULATOR_OPTIONS=(--seeds 100 --seconds 120)
 # The oldest and the newest supported release of Node.js.
 NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
@@ -32,8 +33,7 @@ check_sources() {
 checks_and_simulator() {
   local output simulator failed=0
   output=$(mktemp)
-  node --conditions=source --import tsx test/sim/main.ts --seeds "$SIMULATED_SEEDS" \
-    >"$output" 2>&1 &
+  node --conditions=source --import tsx test/sim/main.ts "${SIMULATOR_OPTIONS[@]}" >"$output" 2>&1 &
   simulator=$!
   # shellcheck disable=SC2064 # the values are known now
   trap "rm -f '$output'; kill $simulator 2>/dev/null || true" EXIT
@@ -42,7 +42,7 @@ checks_and_simulator() {
   npm test --silent -- --retry || failed=1
   step 'slow unit tests'
   npm run --silent test:slow -- --retry || failed=1
-  step "simulator: $SIMULATED_SEEDS seeds each of raft, store, core and the whole cluster"
+  step 'simulator: raft, store, core and the whole cluster under faults'
   wait "$simulator" || failed=1
   trap - EXIT
   cat "$output"

@@ -14,6 +14,8 @@ export interface Batch {
   readonly profile: ProfileName;
   readonly firstSeed: number;
   readonly seeds: number;
+  /** After this time the batch ends as soon as every required situation has occurred. */
+  readonly enoughMs?: number | undefined;
   readonly options: Request['options'];
   /** The name of the mutant in the simulators. */
   readonly mutant?: string | undefined;
@@ -33,7 +35,7 @@ class Totals {
   seeds = 0;
   readonly failed: number[] = [];
   readonly seen = new Map<string, number>();
-  readonly mustBeSeen = new Set<string>();
+  readonly #mustBeSeen = new Set<string>();
   #simulatedMs = 0;
   #processorMs = 0;
   #events = 0;
@@ -44,10 +46,15 @@ class Totals {
     this.#simulatedMs += answer.simulatedMs;
     this.#processorMs += answer.processorMs;
     this.#events += answer.eventCount;
-    for (const what of answer.mustBeSeen) this.mustBeSeen.add(what);
+    for (const what of answer.mustBeSeen) this.#mustBeSeen.add(what);
     for (const [what, times] of answer.seen) {
       this.seen.set(what, (this.seen.get(what) ?? 0) + times);
     }
+  }
+
+  /** The required situations that have not occurred. */
+  get missed(): string[] {
+    return [...this.#mustBeSeen].filter((what) => (this.seen.get(what) ?? 0) === 0);
   }
 
   get speed(): string {
@@ -87,8 +94,7 @@ function summarize(batch: Batch, totals: Totals, { print }: BatchDeps): number {
     print(`  ${what}: ${times}`);
   }
   const isWhole = without.length === 0 && (nodes ?? steps) === undefined;
-  const wanted = isWhole && totals.seeds >= seedsForCoverage ? [...totals.mustBeSeen] : [];
-  const missed = wanted.filter((what) => (totals.seen.get(what) ?? 0) === 0);
+  const missed = isWhole && totals.seeds >= seedsForCoverage ? totals.missed : [];
   for (const what of missed) print(`FAIL never seen: ${what}`);
   const failed = totals.failed.toSorted((a, b) => a - b);
   if (failed.length > 1) print(`failed seeds: ${failed.join(', ')}`);
@@ -101,8 +107,13 @@ export async function runBatch(batch: Batch, deps: BatchDeps): Promise<number> {
   const totals = new Totals();
   let begun = 0;
   let progressAtMs = deps.now() + progressPeriodMs;
+  const enoughAtMs = deps.now() + (batch.enoughMs ?? Number.POSITIVE_INFINITY);
+  const isOver = (): boolean =>
+    begun === batch.seeds ||
+    (batch.stopsAtFailure && totals.failed.length > 0) ||
+    (totals.seeds > 0 && deps.now() >= enoughAtMs && totals.missed.length === 0);
   const work = async (simulator: Pick<Simulator, 'run'>): Promise<void> => {
-    while (begun < batch.seeds && !(batch.stopsAtFailure && totals.failed.length > 0)) {
+    while (!isOver()) {
       const seed = batch.firstSeed + begun++;
       const answer = await simulator.run({ profile, seed, options, isTraced });
       totals.add(answer);
