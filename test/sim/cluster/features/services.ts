@@ -33,6 +33,7 @@ import { isPaused, isUpdating, whyUnsettled } from '../support/settled.ts';
 import { describe, isRunning, isWanted, taskLog } from '../support/task-log.ts';
 import {
   badImages,
+  crashLoop,
   describeSpec,
   goodImages,
   placement,
@@ -69,6 +70,10 @@ const edits = {
     ...withImage(spec, pick(random, random.integer(5) < 2 ? badImages : goodImages)),
     update: updateConfig(random),
   }),
+  crash: (spec, random) => {
+    const { image, restart, update } = crashLoop(random);
+    return { ...withTask(withImage(spec, image), { restart }), update };
+  },
   force: (spec) => withTask(spec, { forceUpdate: (spec.task?.forceUpdate ?? 0) + 1 }),
   settings: (spec, random) =>
     withTask(
@@ -112,6 +117,7 @@ function operationsOf(cluster: SimCluster): Record<string, Action> {
   return {
     deploy: { everyMs: 25_000, isAlways: true, run: (random) => deployAny(cluster, random) },
     'update image': { ...editing(12_000, 'image'), isAlways: true },
+    'update to a crash loop': editing(25_000, 'crash'),
     scale: editing(12_000, 'scale'),
     'force update': editing(20_000, 'force'),
     'change service settings': editing(15_000, 'settings'),

@@ -62,6 +62,15 @@ export function updateConfig(random: Random): UpdateConfig {
   });
 }
 
+/** An image that crashes, and settings with which it does so often within the monitor period. */
+export function crashLoop(random: Random) {
+  return {
+    image: pick(random, ['web-crash:1', 'web-crash:2']),
+    restart: RestartPolicy.create({ condition: ANY, delay: durationOfMs(500) }),
+    update: { ...updateConfig(random), parallelism: 0, monitor: durationOfMs(8_000) },
+  };
+}
+
 export function restartPolicy(random: Random): RestartPolicy {
   return RestartPolicy.create({
     condition: pick(random, [ANY, ANY, ANY, ANY, ON_FAILURE, NONE]),
