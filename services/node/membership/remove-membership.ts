@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { containerIdOf } from '#agent/task/executor/container-request';
 import { savedTaskIds } from '#agent/worker/task-file';
 import type { Disk } from '#lib/disk/disk';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
@@ -55,8 +55,11 @@ export async function removeMembership(
   const keys = (await disk.list(certificates)).filter((name) => name !== certificateName);
   const first = [...keys.map((name) => join(certificates, name)), raftKey, raft];
   const folders = [join(dataRoot, 'worker'), join(dataRoot, 'network'), join(execRoot, 'secrets')];
-  const sync = (): Promise<void> =>
-    disk.syncFileSystem(dataRoot, "the removal of the swarm's files");
+  const sync = async (): Promise<void> => {
+    for (const each of [certificates, swarm, dataRoot]) {
+      await unlessMissing(disk.syncDirectory(each));
+    }
+  };
   for (const path of [...first, ...folders]) await disk.removeTree(path);
   await lock.remove();
   await sync();
