@@ -50,6 +50,8 @@ const names = { secret: ['vault-key1', 'vault-key2'], config: ['vault-conf'] };
 const kinds = ['secret', 'config'] as const;
 /** After a reboot, an agent waits 20 s for a manager before it starts its containers alone. */
 const aloneMs = 24_000;
+/** Faults that do not keep a node from starting its containers alone. */
+const harmless = new Set(['blip', 'clock', 'one-way cut', 'partition', 'reset', 'slow link']);
 
 function dataNameOf({ spec }: Secret | Config): string {
   return spec?.annotations?.name ?? '';
@@ -203,8 +205,8 @@ async function rebootAlone(cluster: SimCluster, random: Random): Promise<void> {
   });
   await over;
   stop();
-  const isDisturbed =
-    cluster.faultsSince(sinceMs, host).length > 1 || nodeChangesSince(cluster, sinceMs).length > 0;
+  const faults = cluster.faultsSince(sinceMs, host).filter(({ kind }) => !harmless.has(kind));
+  const isDisturbed = faults.length > 1 || nodeChangesSince(cluster, sinceMs).length > 0;
   if (own().some((each) => each.taskId === taskId))
     cluster.count('secrets served without a manager');
   else if (isAlone && !isDisturbed) {
