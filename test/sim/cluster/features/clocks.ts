@@ -63,7 +63,7 @@ function restartCheck(cluster: SimCluster): () => void {
     // With a second task, one of them also waits for the other to stop.
     const id = task?.desiredState === TaskState.READY && other === undefined ? task.id : '';
     if (id === '' || id !== held.id) held = { id, sinceMs: cluster.nowMs };
-    const waitedMs = cluster.nowMs - Math.max(held.sinceMs, leadership.steadySinceMs);
+    const waitedMs = Math.round(cluster.nowMs - Math.max(held.sinceMs, leadership.steadySinceMs));
     if (waitedMs <= restartDelayMs + lateMsMax) return;
     const facts = `${name} has waited for ${waitedMs} ms, with a delay of ${restartDelayMs} ms`;
     cluster.fail('a restart follows its delay, whatever the clocks do', facts);

@@ -10,6 +10,8 @@ import type { Action, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
 import { outagesMs, restartWithinMs, victimOf } from '../support/victims.ts';
 
+/** Both outlast most keepalives. The node must be down only after the longer one. */
+const hangsMs = [13_000, 25_000];
 /** The default of `--shutdown-timeout`. */
 const shutdownMs = 90_000;
 /** An aimed crash waits for at most so many calls of the daemon, and for so long. */
@@ -43,6 +45,12 @@ function outage(cluster: SimCluster, kind: string, end: (host: SimHost) => void)
       host.start();
     },
   };
+}
+
+function pause(cluster: SimCluster, host: SimHost, durationMs: number): Promise<void> {
+  host.daemon?.process.freeze(durationMs);
+  // A pause cannot be cut short, so it lasts even when the other faults have ended.
+  return cluster.fault('pause', [host], durationMs, { isFixed: true });
 }
 
 /** Shuts the host down as systemd does: the daemon stops the containers, and the disk is synced. */
@@ -104,11 +112,13 @@ export const feature: Feature = {
       },
       pause: {
         everyMs: 20_000,
-        run: async (random) => {
-          const [host, durationMs] = [victimOf(cluster, random), pick(random, outagesMs)];
-          host.daemon?.process.freeze(durationMs);
-          // A pause cannot be cut short, so it lasts even when the other faults have ended.
-          await cluster.fault('pause', [host], durationMs, { isFixed: true });
+        run: (random) => pause(cluster, victimOf(cluster, random), pick(random, outagesMs)),
+      },
+      hang: {
+        everyMs: 25_000,
+        run: (random) => {
+          const followers = cluster.hosts.filter((host) => host !== cluster.leader);
+          return pause(cluster, pick(random, followers), pick(random, hangsMs));
         },
       },
       restart: plannedOutage(cluster, 'restart', (host) => host.stop(restartWithinMs)),
