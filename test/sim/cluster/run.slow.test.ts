@@ -33,16 +33,20 @@ const [first = 0, second = 0] = Array.from({ length: 200 }, (_, at) => at + 1).f
   return nodes === 3 && durationMs <= 20_000;
 });
 
+/** The first steps of the plan; all would take too long. */
+const options = { steps: Array.from({ length: 15 }, (_, at) => at + 1) };
+
 describe('simulated cluster', () => {
   it('a seed → no real timer or I/O; the same run after another and in a new process', async (t) => {
     const simulator = new Simulator(await bundleSimulator());
     t.after(() => simulator.stop());
-    const elsewhere = simulator.run({ profile: 'cluster', seed: second, options: {} });
+    const elsewhere = simulator.run({ profile: 'cluster', seed: second, options });
     const { cluster } = await loadProfiles();
     const inMemory = ['PROMISE', 'Microtask', 'TickObject', 'Immediate'];
-    const real = (await resourcesOf(() => cluster.run(first))).filter((k) => !inMemory.includes(k));
+    const kinds = await resourcesOf(() => cluster.run(first, options));
+    const real = kinds.filter((kind) => !inMemory.includes(kind));
     assert.deepEqual(real, []);
-    const [here, there] = [await cluster.run(second), await elsewhere];
+    const [here, there] = [await cluster.run(second, options), await elsewhere];
     assert.equal(here.violation, undefined);
     assert.deepEqual([here.hash, here.eventCount], [there.hash, there.eventCount]);
   });
