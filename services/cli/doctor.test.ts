@@ -83,5 +83,6 @@ test('swarm join: fails while the port of managers is closed → a warning for i
     '  ufw route allow in on up0 && ufw route allow out on up0',
     '  ufw allow 2377/tcp',
     '  ufw allow 51821/udp',
+    '  ufw allow 4790/udp',
   ]);
 });

@@ -20,7 +20,7 @@ const fixes = (tables: readonly FirewallTable[]): readonly (string | undefined)[
 
 describe('firewall: closed ports and forwarding → the commands of the program that manages it', () => {
   test('ufw', () => {
-    const [tunnel, encrypted, forward, ...others] = check(nft(ufwRules));
+    const [tunnel, encrypted, decrypted, forward, ...others] = check(nft(ufwRules));
     assert.deepEqual(others, []);
     assert.deepEqual(tunnel, {
       topic: 'Firewall',
@@ -31,6 +31,7 @@ describe('firewall: closed ports and forwarding → the commands of the program 
       fix: 'ufw allow 4789/udp',
     });
     assert.deepEqual([encrypted?.level, encrypted?.fix], ['advice', 'ufw allow 51821/udp']);
+    assert.deepEqual([decrypted?.level, decrypted?.fix], ['advice', 'ufw allow 4790/udp']);
     assert.match(forward?.message ?? '', /FORWARD drops packets from and to containers/);
     assert.equal(forward?.fix, 'ufw route allow in on up0 && ufw route allow out on up0');
   });
@@ -40,6 +41,7 @@ describe('firewall: closed ports and forwarding → the commands of the program 
     assert.deepEqual(fixes(nft(firewalldRules)), [
       `firewall-cmd --permanent --add-port=4789/udp${reload}`,
       `firewall-cmd --permanent --add-port=51821/udp${reload}`,
+      `firewall-cmd --permanent --add-port=4790/udp${reload}`,
       `firewall-cmd --permanent --zone=trusted --add-interface=up0${reload}`,
     ]);
   });
@@ -48,6 +50,7 @@ describe('firewall: closed ports and forwarding → the commands of the program 
     const chain = 'inet filter forward';
     assert.deepEqual(fixes(nft(plainRules)), [
       'nft insert rule inet filter input udp dport 4789 accept',
+      'nft insert rule inet filter input udp dport 4790 accept',
       `nft insert rule ${chain} iifname up0 accept && nft insert rule ${chain} oifname up0 accept`,
     ]);
   });
@@ -57,6 +60,7 @@ describe('firewall: closed ports and forwarding → the commands of the program 
       `${program} -I FORWARD -i up0 -j ACCEPT && ${program} -I FORWARD -o up0 -j ACCEPT`;
     assert.deepEqual(fixes(nft(iptablesRules)), [
       'iptables -I INPUT -p udp --dport 51821 -j ACCEPT',
+      'iptables -I INPUT -p udp --dport 4790 -j ACCEPT',
       forward('iptables'),
     ]);
     const rules = `-P INPUT DROP
@@ -67,6 +71,7 @@ describe('firewall: closed ports and forwarding → the commands of the program 
 -A INPUT -s 10.0.0.0/8 -p tcp -m tcp --dport 22 -j ACCEPT`;
     assert.deepEqual(fixes([parseIptables(rules, 'iptables-legacy')]), [
       'iptables-legacy -I INPUT -p udp --dport 4789 -j ACCEPT',
+      'iptables-legacy -I INPUT -p udp --dport 4790 -j ACCEPT',
       forward('iptables-legacy'),
     ]);
   });
@@ -113,16 +118,26 @@ test('firewall: a rule before a dropping policy → closed only if no packet may
   }
 });
 
+test("firewall: decrypted packets → judged at WireGuard's interface, not the swarm's", () => {
+  const isClosed = (rule: string): boolean =>
+    check(inputChain(rule)).some(({ message }) => message.includes('4790/udp'));
+  assert.equal(isClosed('udp dport { 4789, 51821 } accept'), true);
+  assert.equal(isClosed('iifname "eth0" accept'), true);
+  assert.equal(isClosed('iifname "shoal-wg" accept'), false);
+  assert.equal(isClosed('udp dport 4790 accept'), false);
+});
+
 test('firewall: members of a swarm → their own ports, and only their address family', () => {
   const Swarm = { ...idleInfo.Swarm, NodeID: 'n1', NodeAddr: '192.0.2.1' };
   const ports = (info: DaemonInfo, tables = inputChain()): readonly string[] =>
     check(tables, info).map(({ level, message }) => `${level} ${message.split(' ')[1]}`);
-  assert.deepEqual(ports({ ...idleInfo, Swarm }), ['problem 4789/udp', 'advice 51821/udp']);
+  const encrypted = ['advice 51821/udp', 'advice 4790/udp'];
+  assert.deepEqual(ports({ ...idleInfo, Swarm }), ['problem 4789/udp', ...encrypted]);
   const manager = {
     ...{ ...Swarm, ControlAvailable: true, Cluster: { DataPathPort: 7777 } },
     RemoteManagers: [{ NodeID: 'n1', Addr: '192.0.2.1:15000' }],
   };
-  const expected = ['problem 15000/tcp', 'problem 7777/udp', 'advice 51821/udp'];
+  const expected = ['problem 15000/tcp', 'problem 7777/udp', ...encrypted];
   assert.deepEqual(ports({ ...idleInfo, Swarm: manager }), expected);
   const ipv6Only = inputChain().map((table) => ({ ...table, name: 'ip6 f' }));
   assert.deepEqual(ports({ ...idleInfo, Swarm }, ipv6Only), []);

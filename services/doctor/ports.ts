@@ -1,15 +1,19 @@
 /** The ports that the node needs, and the interface at which other nodes reach it. */
-import type { NodePort } from '#machine/network/firewall/ports';
+import type { Arrival, NodePort } from '#machine/network/firewall/ports';
+import { wireguardLink } from '#machine/network/wireguard/numbers';
 import type { DaemonInfo, Link } from './types.ts';
 
 const managerPort = 2377;
 const tunnelPort = 4789;
 export const encryptedPort = 51821;
+const encryptedTunnelPort = 4790;
 
 export interface NeededPort extends NodePort {
   readonly use: string;
   /** Whether every node needs it, in every swarm. */
   readonly isRequired: boolean;
+  /** Set if its packets do not arrive at the swarm's interface. */
+  readonly arrival?: Arrival;
 }
 
 function portOf(address: string | undefined, fallback: number): number {
@@ -43,6 +47,14 @@ export function neededPorts(info: DaemonInfo | undefined): readonly NeededPort[]
       port: encryptedPort,
       use: 'encrypted networks do not work on this node',
       isRequired: false,
+    },
+    // Packets that WireGuard has decrypted pass the input chains a second time.
+    {
+      protocol: 'udp',
+      port: encryptedTunnelPort,
+      use: `encrypted networks do not work on this node (interface ${wireguardLink})`,
+      isRequired: false,
+      arrival: { family: 4, link: wireguardLink },
     },
   ];
 }

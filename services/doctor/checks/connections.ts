@@ -47,8 +47,10 @@ export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
   const isMember = (info?.Swarm.NodeID ?? '') !== '';
   const taken = isMember
     ? []
-    : neededPorts(info).filter(({ protocol, port }) =>
-        machine.listeners.some((each) => each.protocol === protocol && each.port === port),
+    : neededPorts(info).filter(
+        ({ protocol, port, arrival }) =>
+          arrival === undefined &&
+          machine.listeners.some((each) => each.protocol === protocol && each.port === port),
       );
   const findings: Finding[] = taken.map(({ protocol, port }) => ({
     topic,

@@ -94,22 +94,21 @@ export function checkFirewall({ machine, info }: EntranceFacts): Finding[] {
   const { firewallTables: tables, firewallProblems, links } = machine;
   const family = info?.Swarm.NodeAddr.includes(':') === true ? 6 : 4;
   const arrival = { family, link: swarmLink(links, info)?.name } as const;
-  const ports = neededPorts(info);
   return [
     ...firewallProblems.map((message): Finding => ({ topic, level: 'advice', message })),
-    ...closedPorts(tables, ports, arrival).map((closed): Finding => {
-      const { protocol, port, chain } = closed;
-      const needed = ports.find((each) => each.port === port && each.protocol === protocol);
-      const manager = managerOf(chain, tables);
-      return {
-        topic,
-        level: needed?.isRequired === true ? 'problem' : 'advice',
-        message:
-          `port ${port}/${protocol} is closed by the chain ${chain}: ${needed?.use}` +
-          kept(manager),
-        fix: openPort(manager, chain, closed),
-      };
-    }),
+    ...neededPorts(info).flatMap((needed) =>
+      closedPorts(tables, [needed], needed.arrival ?? arrival).map(({ chain }): Finding => {
+        const manager = managerOf(chain, tables);
+        return {
+          topic,
+          level: needed.isRequired ? 'problem' : 'advice',
+          message:
+            `port ${needed.port}/${needed.protocol} is closed by the chain ${chain}: ${needed.use}` +
+            kept(manager),
+          fix: openPort(manager, chain, needed),
+        };
+      }),
+    ),
     ...droppingChains(tables, hostLink).map(forwarding(tables)),
   ];
 }

@@ -24,7 +24,7 @@ const rules = (open: string, forwarded: string): string => `table ${table} {
   }
 }`;
 const documented = rules(
-  'tcp dport 2377 accept; udp dport { 4789, 51821 } accept',
+  'tcp dport 2377 accept; udp dport { 4789, 51821, 4790 } accept',
   'iifname up0 accept; oifname up0 accept',
 );
 
