@@ -301,6 +301,8 @@ export class SwarmNode {
       this.#roles.resume();
       throw error;
     }
+    // The leader would otherwise wait for this daemon to return before it replaces the tasks.
+    await this.#agent.announceStop(0);
     await this.stop();
   }
 
