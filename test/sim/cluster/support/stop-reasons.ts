@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Commit, ReadTx } from '#manager/store/types';
 import { NodeSpecAvailability, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import { refusalOf } from '#proto/model/node/conditions';
 import type { SimCluster } from '../cluster.ts';
 import { taskIdOf } from './services.ts';
 
@@ -86,7 +87,16 @@ export class StopReasons {
   }
 
   #reasonOf(known: KnownTask, view: ReadTx): string | undefined {
-    return nodeReason(known, view) ?? serviceReason(known, view) ?? this.#slotReason(known, view);
+    const asked = nodeReason(known, view) ?? serviceReason(known, view);
+    return asked ?? this.#slotReason(known, view) ?? this.#diskReason(known, view);
+  }
+
+  /** The managers move a task that has just arrived. Its report of the start may be on its way. */
+  #diskReason({ task }: KnownTask, view: ReadTx): string | undefined {
+    const isNew = (task.status?.state ?? TaskState.NEW) < TaskState.RUNNING;
+    const isMoved = isNew && task.desiredState === TaskState.REMOVE;
+    const isRefused = refusalOf(view.node.get(task.nodeId)) !== undefined;
+    return isMoved && isRefused ? 'it had just arrived on a node that takes no tasks' : undefined;
   }
 
   #slotReason(known: KnownTask, view: ReadTx): string | undefined {
