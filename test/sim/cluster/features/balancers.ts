@@ -37,6 +37,8 @@ const crashedMs = 4_000;
 const silentMs = 7_000;
 /** After a fault, for an election and for the longest pause before a node connects again. */
 const recoveryMs = 30_000;
+/** Faults of a container's program. They delay no table. */
+const programFaults = new Set(['crash', 'unhealthy', 'hang']);
 
 function differenceOf(what: string, has: readonly string[], wants: readonly string[]) {
   const [actual, expected] = [has, wants].map((list) => list.toSorted().join(', '));
@@ -45,7 +47,7 @@ function differenceOf(what: string, has: readonly string[], wants: readonly stri
 
 /** Whether something has happened since `sinceMs` that may delay the tables. */
 function wasTroubled(cluster: SimCluster, sinceMs: number, host?: SimHost): boolean {
-  const faults = cluster.faultsSince(sinceMs, host).filter(({ kind }) => !/container/.test(kind));
+  const faults = cluster.faultsSince(sinceMs, host).filter(({ kind }) => !programFaults.has(kind));
   return faults.length + nodeChangesSince(cluster, sinceMs, host).length > 0;
 }
 
