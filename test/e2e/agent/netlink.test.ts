@@ -14,6 +14,7 @@ import { openKernel } from '#machine/network/kernel/open';
 import { loopbackUp, type Operation } from '#machine/network/kernel/operations';
 import { commandKernel } from '#machine/network/kernel/testing/command-kernel';
 import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
+import type { KernelEvent } from '#machine/network/kernel/watch';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { balanceTarget } from '#machine/network/sandbox/balancer';
 import { difference } from '#machine/network/sandbox/difference';
@@ -25,6 +26,7 @@ import {
   planTables,
 } from '#machine/network/sandbox/nft-table';
 import { observeSandbox } from '#machine/network/sandbox/observe';
+import { waitFor } from '../support/wait.ts';
 import { must, netnsDirectory, prefix, realKernel, removeHosts } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -283,6 +285,41 @@ for (const [title, kernel] of Object.entries<Kernel>({ kernel: realKernel, model
     await kernel.apply(direct, [{ kind: 'check-flows' }]);
   });
 }
+
+test('kernel: objects are deleted → the model reports what a watch does', options, async (t) => {
+  const name = `${prefix}-watched`;
+  const [device, table] = ['v-1', { family: 'ip', name: 'watched' }];
+  const address = { device, address: '10.0.0.1/32' };
+  const route = { destination: '10.0.0.2', device };
+  const eventsOf = async (kernel: Kernel): Promise<string[]> => {
+    await kernel.apply(undefined, [{ kind: 'add-namespace', name }]);
+    t.after(() => kernel.apply(undefined, [{ kind: 'delete-namespace', name }]));
+    await kernel.apply(name, [
+      ...[veth(1, name), up(device), up('eth1')],
+      { kind: 'replace-address', ...address },
+      { kind: 'replace-route', ...route },
+      { kind: 'write-tables', text: 'table ip watched {\n  set s { type ipv4_addr; }\n}\n' },
+    ]);
+    const events: KernelEvent[] = [];
+    t.after(kernel.watch(name, (event) => events.push(event)));
+    const count = (kind: string): number => events.filter((event) => event.kind === kind).length;
+    await kernel.apply(name, [
+      { kind: 'delete-route', ...route },
+      { kind: 'delete-address', ...address },
+      { kind: 'change-tables', changes: [{ kind: 'delete-table', table }] },
+    ]);
+    // An event names its device only if that still exists when the event is read.
+    await waitFor('the entries', 10_000, async () => count('entryDeleted') > 1);
+    await kernel.apply(name, [deleteLink(device)]);
+    await waitFor('the rest', 10_000, async () => count('linkDeleted') + count('table') === 3);
+    return events.map((event) => JSON.stringify(event));
+  };
+  const [real, modelled] = [await eventsOf(realKernel), await eventsOf(model)];
+  // The kernel also reports the entries that it has made itself.
+  const invented = modelled.filter((event) => !real.includes(event));
+  assert.deepEqual(invented, []);
+  assert.equal(modelled.length, 8);
+});
 
 test('kernel: nft fails or times out → its table does not count as missing', options, async () => {
   for (const code of [1, killedCode]) {
