@@ -148,6 +148,14 @@ class UpdateJudge {
       if (task.slot === 0 && this.#log.wasClosed(task, cluster.nowMs)) continue;
       cluster.fail('a completed update runs the new spec', `${describe(task)} has an old one`);
     }
+    for (const { task, createdMs, startedMs = 0 } of this.#attemptsOf(service)) {
+      const isWatched = isWanted(task) && isRunning(task) && !this.#log.wasClosed(task, createdMs);
+      const ranMs = cluster.nowMs - startedMs;
+      if (!isWatched || ranMs + slackMs >= monitorMs) continue;
+      if (!this.#log.hasOneLeaderSince(startedMs)) continue;
+      const facts = `${labelOf(task)} has run for ${secondsOf(ranMs)} of ${secondsOf(monitorMs)}`;
+      cluster.fail('an update completes only after its monitor period', facts);
+    }
     const failed = this.#attemptsOf(service).filter(
       (it) => failedEarly(it, monitorMs) && !this.#log.wasClosed(it.task, it.createdMs),
     );
