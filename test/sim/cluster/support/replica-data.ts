@@ -36,6 +36,8 @@ interface KnownTask {
   task: Task;
   /** Whether the service had the label to move at some time while the task had no node. */
   mayMove: boolean;
+  /** Those under which it got its node. An update of the placement changes a task in place. */
+  constraints?: readonly string[] | undefined;
   /** What its container found or wrote at its last start. */
   copy?: Copy | undefined;
 }
@@ -107,7 +109,8 @@ export class ReplicaData {
   #onTask(task: Task, view: ReadTx): void {
     const replica = `${task.serviceAnnotations?.name}.${task.slot}`;
     const mayMove = hasMoveLabel(view.service.get(task.serviceId));
-    const known = this.#tasks.get(task.id) ?? { replica, task, mayMove };
+    const known: KnownTask = this.#tasks.get(task.id) ?? { replica, task, mayMove };
+    if (task.nodeId !== '') known.constraints ??= task.spec?.placement?.constraints ?? [];
     known.task = task;
     this.#tasks.set(task.id, known);
     if (known.copy !== undefined && this.#isOnlyTask(task, view)) {
@@ -164,8 +167,7 @@ export class ReplicaData {
     if (mark.isGivenUp) return 'volume removed';
     if (this.#cluster.view.node.get(nodeId) === undefined) return 'node removed';
     if (host === mark.host) return undefined;
-    const constraints = known.task.spec?.placement?.constraints ?? [];
-    if (constraints.includes(`node.hostname!=${mark.host.name}`)) return 'node excluded';
+    if (known.constraints?.includes(`node.hostname!=${mark.host.name}`)) return 'node excluded';
     return known.mayMove ? 'label' : undefined;
   }
 
