@@ -15,17 +15,23 @@ source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
 
-# A profile stops after the time if every required situation has occurred, and otherwise goes on up
-# to the number of seeds. Only the cluster needs that long.
-SIMULATOR_OPTIONS=(--seeds 100 --seconds 120)
+# The seeds are fixed, so that a faster machine runs the same ones. Those of the cluster take about
+# two minutes of CPU time.
+CONSENSUS_SEEDS=100
+CLUSTER_SEEDS=15
 # The oldest and the newest supported release of Node.js.
 NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
 check_sources() {
   step 'generated code matches the .proto files'
-  npm run --silent gen -- --check
+  npm run --silent gen -- --check || return
   step 'types, lint, format, style'
   npm run --silent check
+}
+
+simulate() {
+  npm run --silent sim -- --profile raft --profile store --profile core --seeds "$CONSENSUS_SEEDS" &&
+    npm run --silent sim -- --profile cluster --seeds "$CLUSTER_SEEDS" --no-shrink
 }
 
 # Checks and unit tests mostly use one CPU, so the simulator runs in parallel. Its output is printed
@@ -33,18 +39,15 @@ check_sources() {
 checks_and_simulator() {
   local output simulator failed=0
   output=$(mktemp)
-  node --conditions=source --import tsx test/sim/main.ts "${SIMULATOR_OPTIONS[@]}" >"$output" 2>&1 &
+  simulate >"$output" 2>&1 &
   simulator=$!
-  # shellcheck disable=SC2064 # the values are known now
-  trap "rm -f '$output'; kill $simulator 2>/dev/null || true" EXIT
-  check_sources
+  check_sources || failed=1
   step 'unit tests'
   npm test --silent -- --retry || failed=1
   step 'slow unit tests'
   npm run --silent test:slow -- --retry || failed=1
   step 'simulator: raft, store, core and the whole cluster under faults'
   wait "$simulator" || failed=1
-  trap - EXIT
   cat "$output"
   rm -f "$output"
   return "$failed"

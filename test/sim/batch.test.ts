@@ -51,17 +51,6 @@ describe('batch of seeds', () => {
     assert.equal((await run({ options: { without: ['kill'] } }, judge)).failures, 0);
   });
 
-  it('a time limit → the batch ends after it, once it has seen what it must', async () => {
-    const seenIn = (rare: number) => (seed: number) => ({
-      mustBeSeen: ['kills'],
-      seen: new Map([['kills', Number(seed === rare)]]),
-    });
-    // The second job finishes the seed that it has begun.
-    assert.equal((await run({ enoughMs: 10_000 }, seenIn(1))).seeds.length, 10);
-    assert.equal((await run({ enoughMs: 10_000 }, seenIn(30))).seeds.length, 31);
-    assert.equal((await run({ enoughMs: 10_000 }, seenIn(101))).failures, 1);
-  });
-
   it('a failure → it shrinks to the steps that break the same rule', async () => {
     const { output } = await run({ seeds: 1, shrinks: true }, (_, steps) => {
       if (!steps.includes(3)) return { violation: 'another rule: facts' };

@@ -14,8 +14,6 @@ export interface Batch {
   readonly profile: ProfileName;
   readonly firstSeed: number;
   readonly seeds: number;
-  /** After this time the batch ends as soon as every required situation has occurred. */
-  readonly enoughMs?: number | undefined;
   readonly options: Request['options'];
   /** The name of the mutant in the simulators. */
   readonly mutant?: string | undefined;
@@ -107,11 +105,8 @@ export async function runBatch(batch: Batch, deps: BatchDeps): Promise<number> {
   const totals = new Totals();
   let begun = 0;
   let progressAtMs = deps.now() + progressPeriodMs;
-  const enoughAtMs = deps.now() + (batch.enoughMs ?? Number.POSITIVE_INFINITY);
   const isOver = (): boolean =>
-    begun === batch.seeds ||
-    (batch.stopsAtFailure && totals.failed.length > 0) ||
-    (totals.seeds > 0 && deps.now() >= enoughAtMs && totals.missed.length === 0);
+    begun === batch.seeds || (batch.stopsAtFailure && totals.failed.length > 0);
   const work = async (simulator: Pick<Simulator, 'run'>): Promise<void> => {
     while (!isOver()) {
       const seed = batch.firstSeed + begun++;

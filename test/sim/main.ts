@@ -8,7 +8,6 @@ const given = new Arguments(`usage: npm run sim -- [OPTIONS]
   --profile NAME   raft, store, core or cluster; by default all
   --seed N         the first seed (1)
   --seeds K        the number of seeds (100)
-  --seconds S      stop after this time, as soon as every required situation has occurred
   --jobs J         run so many seeds side by side (1)
   --first          stop at the first failure
   --trace          print each run as it goes, with the daemons' logs
@@ -23,7 +22,6 @@ const values = given.parse({
   profile: { type: 'string', multiple: true, default: [...profileNames] },
   seed: { type: 'string', default: '1' },
   seeds: { type: 'string', default: String(seedsForCoverage) },
-  seconds: { type: 'string' },
   jobs: { type: 'string', default: '1' },
   first: { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
@@ -43,8 +41,6 @@ const mutant =
 const batch: Omit<Batch, 'profile'> = {
   firstSeed: given.number('seed', values.seed, 0),
   seeds: given.number('seeds', values.seeds, 1),
-  enoughMs:
-    values.seconds === undefined ? undefined : given.number('seconds', values.seconds, 1) * 1_000,
   options: {
     without: values.without,
     nodes: values.nodes === undefined ? undefined : given.number('nodes', values.nodes, 3, 9),
