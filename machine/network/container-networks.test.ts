@@ -161,6 +161,21 @@ test('clear: the tunnel cannot be removed → the node can leave all the same', 
   await assert.doesNotReject(networks.clear());
 });
 
+test('removeMesh: an earlier run made the tunnel → it is removed', async () => {
+  const earlier = bench([gateway]);
+  await earlier.networks.start();
+  await earlier.networks.stop();
+  const { kernel, networks } = bench([]);
+  for (const [name, namespace] of earlier.kernel.namespaces) kernel.namespaces.set(name, namespace);
+  const tunnels = (): string[] =>
+    [...kernel.namespaces.values()]
+      .flatMap(({ state }) => [...state.links.keys()])
+      .filter((name) => name.startsWith('vx'));
+  assert.equal(tunnels().length, 1);
+  await networks.removeMesh();
+  assert.deepEqual(tunnels(), []);
+});
+
 test('attach: the task had an address before a reboot → gets it again, and no other task does', async () => {
   const announced = ['10.255.1.7', '10.255.1.9'];
   const endpoints = announced.map((address, index) => ({

@@ -189,7 +189,7 @@ export class Networks {
       try {
         // Containers may still run, and the rules of ended ones must be removed.
         const names = await this.#deps.kernel.listNamespaces(namespacePrefix);
-        if (names.has(sandboxName(namespacePrefix))) await this.#require();
+        if (names.has(sandboxName(namespacePrefix))) await (await this.#require()).removeMesh();
       } catch (error) {
         // `docker info` shows the reason, and the next start of a container fails with it.
         if (!isShoalError(error)) throw error;
@@ -382,6 +382,7 @@ export class Networks {
 
   /** Removes the endpoints of containers that are gone, once, as soon as the runtime answers. */
   async #tidy(networks: ContainerNetworks, swarm: SwarmSource | undefined): Promise<number> {
+    if (swarm === undefined) await networks.removeMesh();
     const containers = await this.#deps.runtime.containers.list();
     // Ended containers do not attach again: `retain` would wait for them and keep all leftovers.
     const alive = containers.filter(({ state }) => state !== 'exited').map(({ id }) => id);

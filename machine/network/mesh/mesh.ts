@@ -112,7 +112,7 @@ export class NodeMesh {
   /** The node leaves its cluster: removes the tunnel and the published ports from the sandbox. */
   async clear(): Promise<void> {
     await this.reconciler.settled();
-    if (this.applied === undefined) return;
+    if (this.applied === undefined && !(await this.#hasTunnel())) return;
     this.reconciler.doubt();
     const families = this.#options.hasEgressHook ? ['ip', 'ip6', 'netdev'] : ['ip', 'ip6'];
     await removeOnce({ ...this.#options, name: 'mesh', ownership }, this.#deps, [
@@ -124,6 +124,12 @@ export class NodeMesh {
       },
     ]);
     this.applied = undefined;
+  }
+
+  /** An earlier run of the daemon may have made one. */
+  async #hasTunnel(): Promise<boolean> {
+    const sandbox = await this.#deps.kernel.read(sandboxName(this.#options.namespacePrefix));
+    return sandbox?.links.some(({ name }) => ownership.ownsDevice(name)) === true;
   }
 
   /** Updates the gateway network from the table first, because that creates the sandbox. */
