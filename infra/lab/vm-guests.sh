@@ -3,7 +3,7 @@
 # that process. Commands and the API socket reach the guest through one ssh connection per boot.
 
 GUEST_MEMORY=2G
-# An emulated guest boots in a minute, and several times slower on a busy machine.
+# An emulated guest boots in 90 s, and several times slower on a busy machine.
 GUEST_BOOT_SECONDS=600
 # shoald.service gives containers two minutes to stop.
 GUEST_SHUTDOWN_SECONDS=300
