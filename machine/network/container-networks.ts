@@ -339,9 +339,7 @@ export class ContainerNetworks {
   }
 
   /** Outside a swarm: removes the mesh of an earlier membership, if its leave could not. */
-  removeMesh(): Promise<void> {
-    return this.#mesh.clear();
-  }
+  readonly removeMesh = (): Promise<void> => this.#mesh.clear();
 
   async #tryEach(warning: string, steps: readonly (() => Promise<void>)[]): Promise<void> {
     for (const step of steps) {
