@@ -7,6 +7,7 @@ import { Nemesis, revive } from './group/nemesis.ts';
 import { Operator } from './group/operator.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import type { Clients, Profile } from './group/replica.ts';
+import { withBuiltins } from './world/builtins.ts';
 import { pick, type RunResult, World } from './world/world.ts';
 
 const machineNames = ['m1', 'm2', 'm3', 'm4', 'm5', 'm6', 'm7'];
@@ -156,5 +157,5 @@ export async function runSeed(
 ): Promise<RunResult> {
   const world = new World(seed);
   world.trace.onLine = options.onLine;
-  return world.judge(() => new Run(world, profile, options).run());
+  return withBuiltins(world, () => world.judge(() => new Run(world, profile, options).run()));
 }
