@@ -15,8 +15,8 @@ import { type Call, declarations, type Koffi, libraryName, native, tryCall } fro
  */
 export type Thread = 'main' | 'quick' | 'slow';
 
-/** Starting a worker takes 60 to 100 ms, so it stays for the next containers of a rollout. */
-const idleMsMax = 60_000;
+/** Starting a worker takes 60 to 100 ms, so it stays for the next batch of a rollout. */
+const idleMsMax = 15_000;
 
 interface Setup {
   readonly path: string;
