@@ -20,7 +20,7 @@ export interface Behaviour {
   readonly operations?: Readonly<Record<string, Action>>;
   /** What goes wrong. A fault that lasts is undone when `cluster.fault` resolves. */
   readonly faults?: Readonly<Record<string, Action>>;
-  /** Runs once the swarm has formed, before the first action. */
+  /** Runs once the swarm has formed, if the feature is a chosen workload or has a step to take. */
   setUp?(random: Random): Promise<void>;
   /** Runs four times a second. For what `cluster.on` does not show. */
   check?(): void;
@@ -35,6 +35,11 @@ export interface Behaviour {
 export interface Feature {
   /** Situations, counted with `cluster.count`, that a batch of seeds must contain. */
   readonly mustBeSeen: readonly string[];
+  /**
+   * For a feature that brings services of its own: how often it is chosen, relative to the others.
+   * Most runs have the `setUp` and the actions of only one or two workloads.
+   */
+  readonly workloadWeight?: number;
   /** Runs before the first daemon starts. */
   start(cluster: SimCluster): Behaviour;
 }

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { type Random, seededRandom } from '#lib/random';
 import { pick } from '../world/world.ts';
-import type { Action } from './feature.ts';
+import type { Action, Feature } from './feature.ts';
 
 /** Nodes and, among them, managers. Small swarms are cheaper and meet the same decisions. */
 const sizes = [
@@ -23,6 +23,8 @@ const sizes = [
 ] as const;
 /** The longest runs cross three due times of a schedule. */
 const durationsMs = [20, 20, 20, 20, 40, 40, 40, 40, 40, 70, 70, 150].map((s) => s * 1_000);
+/** Runs with few workloads are cheap and have short stories. The rest show how they interact. */
+const workloadCounts = [1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 2, 3, Number.POSITIVE_INFINITY];
 /** The share of runs that have a kind of action. With all at once, none would go deep. */
 const shares = { operation: 0.5, fault: 0.25 };
 /** Multiplies the frequency of a kind of action in one run. */
@@ -38,6 +40,7 @@ export interface Shape {
 export interface NamedAction extends Action {
   readonly name: string;
   readonly kind: keyof typeof shares;
+  readonly feature: string;
 }
 
 export interface Step {
@@ -61,13 +64,30 @@ export function shapeOf(seed: number, nodes?: number): Shape {
   return { nodes, managers: Math.min(managers, nodes, 3), durationMs };
 }
 
+/** The names of the features that have services in this run. */
+export function workloadsOf(seed: number, features: ReadonlyMap<string, Feature>): string[] {
+  const ranks = [...features].flatMap(([name, { workloadWeight }]) => {
+    if (workloadWeight === undefined) return [];
+    return { name, rank: exponential(streamOf(seed, `workload ${name}`), 1 / workloadWeight) };
+  });
+  const count = pick(streamOf(seed, 'workloads'), workloadCounts);
+  return ranks
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, count)
+    .map(({ name }) => name);
+}
+
+function exponential(random: Random, mean: number): number {
+  return -Math.log(1 - random.fraction()) * mean;
+}
+
 export function stepsOf(seed: number, shape: Shape, actions: readonly NamedAction[]): Step[] {
   const steps: Omit<Step, 'number'>[] = [];
   for (const action of actions) {
     const random = streamOf(seed, action.name);
     if (random.fraction() >= shares[action.kind] && action.isAlways !== true) continue;
     const meanMs = action.everyMs / pick(random, paces);
-    const gapMs = (): number => -Math.log(1 - random.fraction()) * meanMs;
+    const gapMs = (): number => exponential(random, meanMs);
     for (let atMs = gapMs(); atMs < shape.durationMs; atMs += gapMs()) {
       steps.push({ atMs, action, seed: random.integer(2 ** 32) });
     }

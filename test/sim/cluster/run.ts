@@ -10,7 +10,15 @@ import { World } from '../world/world.ts';
 import { SimCluster } from './cluster.ts';
 import type { Behaviour, Feature } from './feature.ts';
 import { formSwarm } from './form.ts';
-import { type NamedAction, type Shape, type Step, shapeOf, stepsOf, streamOf } from './plan.ts';
+import {
+  type NamedAction,
+  type Shape,
+  type Step,
+  shapeOf,
+  stepsOf,
+  streamOf,
+  workloadsOf,
+} from './plan.ts';
 
 const checkPeriodMs = 250;
 const formingMsMax = 60_000;
@@ -23,11 +31,20 @@ const unsettledPeriodMs = 1_000;
 const tearDownPeriodMs = 2_000;
 const storyLinesMax = 2_000;
 
+function actionsOf(feature: string, { operations = {}, faults = {} }: Behaviour): NamedAction[] {
+  const named = (kind: NamedAction['kind'], actions: typeof faults): NamedAction[] =>
+    Object.entries(actions).map(([name, action]) => ({ ...action, name, kind, feature }));
+  return [...named('operation', operations), ...named('fault', faults)];
+}
+
 class Run {
   readonly #world: World;
   readonly #shape: Shape;
   readonly #cluster: SimCluster;
   readonly #behaviours: ReadonlyMap<string, Behaviour>;
+  readonly #workloads: readonly string[];
+  /** All steps, also those that the options leave out. */
+  readonly #plan: readonly Step[];
   readonly #options: RunOptions;
   /** The names of the work that has begun and not ended. */
   readonly #busy = new Set<{ readonly name: string }>();
@@ -41,6 +58,12 @@ class Run {
     this.#cluster = cluster;
     const wanted = [...features].filter(([name]) => options.without?.includes(name) !== true);
     this.#behaviours = new Map(wanted.map(([name, feature]) => [name, feature.start(cluster)]));
+    this.#workloads = workloadsOf(world.seed, new Map(wanted));
+    const actions = [...this.#behaviours].flatMap(([name, behaviour]) => {
+      const isIdle = features.get(name)?.workloadWeight && !this.#workloads.includes(name);
+      return isIdle ? [] : actionsOf(name, behaviour);
+    });
+    this.#plan = stepsOf(world.seed, this.#shape, actions);
     const { onLine } = options;
     if (onLine === undefined) return;
     cluster.on('log', (host, level, message, fields) => {
@@ -55,7 +78,9 @@ class Run {
     await this.#finish('forming the swarm', () => formSwarm(this.#cluster, this.#shape.managers));
     this.#checkOften();
     for (const [name, { setUp }] of behaviours) {
-      await this.#finish(`setting up ${name}`, () => setUp?.(streamOf(world.seed, name)));
+      const hasSteps = this.#plan.some(({ action }) => action.feature === name);
+      if (setUp === undefined || !(hasSteps || this.#workloads.includes(name))) continue;
+      await this.#finish(`setting up ${name}`, () => setUp(streamOf(world.seed, name)));
     }
     for (const step of this.#steps()) world.scheduler.after(step.atMs, () => this.#take(step));
     await world.run(this.#shape.durationMs);
@@ -78,13 +103,7 @@ class Run {
 
   #steps(): Step[] {
     const { without = [], steps } = this.#options;
-    const actions = [...this.#behaviours.values()].flatMap(({ operations = {}, faults = {} }) => [
-      ...Object.entries(operations).map(
-        ([name, it]): NamedAction => ({ ...it, name, kind: 'operation' }),
-      ),
-      ...Object.entries(faults).map(([name, it]): NamedAction => ({ ...it, name, kind: 'fault' })),
-    ]);
-    return stepsOf(this.#world.seed, this.#shape, actions).filter(
+    return this.#plan.filter(
       ({ action, number }) =>
         !without.includes(action.name) &&
         !without.includes(`${action.kind}s`) &&

@@ -40,7 +40,7 @@ function start(cluster: SimCluster): Behaviour {
     await update(cluster, random, `roll back ${nameOf(job)}`, job, { rollback });
   };
   return {
-    setUp: async (random) => (random.integer(2) === 0 ? submit(random) : undefined),
+    setUp: submit,
     operations: {
       'submit a job': { everyMs: 15_000, run: submit },
       'repeat a job': { everyMs: 15_000, run: repeat },
@@ -64,6 +64,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  workloadWeight: 1,
   mustBeSeen: [
     'job tasks completed',
     'job tasks repeated after a failure',

@@ -283,6 +283,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  workloadWeight: 4,
   mustBeSeen: ['networks removed', 'services that wait for an address or a host port'],
   start,
 };

@@ -90,7 +90,8 @@ function start(cluster: SimCluster): Behaviour {
     faults: { 'cut off pinned': { everyMs: 25_000, run: (random) => cutOff(cluster, random) } },
     unsettled: () => {
       const running = runningContainers(cluster, name).length;
-      return running === 1 ? undefined : `${name} has ${running} running containers`;
+      const wanted = findService(cluster, name) === undefined ? 0 : 1;
+      return running === wanted ? undefined : `${name} has ${running} running containers`;
     },
     tearDown: () => removeAll(cluster, name),
     leftover: () => findService(cluster, name) && `the service ${name} exists`,
@@ -98,6 +99,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  workloadWeight: 1.5,
   mustBeSeen: [
     'tasks kept by a node that returned',
     'containers stopped because another task of its slot has started',

@@ -81,7 +81,7 @@ function start(cluster: SimCluster): Behaviour {
     if (job !== undefined) await forceRun(cluster, random, job);
   };
   return {
-    setUp: async (random) => (random.integer(2) === 0 ? schedule(cluster, random) : undefined),
+    setUp: (random) => schedule(cluster, random),
     operations: {
       'schedule a job': { everyMs: 30_000, run: (random) => schedule(cluster, random) },
       'run a scheduled job now': { everyMs: 40_000, run: runNow },
@@ -107,6 +107,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  workloadWeight: 1.5,
   mustBeSeen: [
     'leaders killed at a due time',
     'scheduled runs',

@@ -238,7 +238,7 @@ function start(cluster: SimCluster): Behaviour {
     if (all.length > 0) await users.remove(random, kind, pick(random, all));
   };
   return {
-    setUp: async (random) => (random.integer(2) === 0 ? users.use(random) : undefined),
+    setUp: (random) => users.use(random),
     operations: {
       'rotate a secret': { everyMs: 12_000, run: rotate },
       'inspect secrets': { everyMs: 15_000, run: (random) => users.inspect(random) },
@@ -274,6 +274,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  workloadWeight: 1.5,
   mustBeSeen: [
     'containers started with secrets',
     'removals of secrets in use refused',

@@ -198,4 +198,4 @@ function start(cluster: SimCluster): Behaviour {
   };
 }
 
-export const feature: Feature = { mustBeSeen: [], start };
+export const feature: Feature = { workloadWeight: 4, mustBeSeen: [], start };

@@ -332,6 +332,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  workloadWeight: 3,
   mustBeSeen: [
     'databases that found their data again',
     'databases without their data: label',
