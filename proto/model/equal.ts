@@ -22,8 +22,10 @@ type Fields = Readonly<Record<string, unknown>>;
 function equalRecords(a: Fields, b: Fields): boolean {
   let unmatched = 0;
   for (const key in a) {
-    if (a[key] === undefined) continue;
-    if (!Object.hasOwn(b, key) || !deepEqual(a[key], b[key])) return false;
+    const own = a[key];
+    if (own === undefined) continue;
+    const other = b[key];
+    if (own !== other && !(Object.hasOwn(b, key) && deepEqual(own, other))) return false;
     unmatched++;
   }
   for (const key in b) if (b[key] !== undefined) unmatched--;
