@@ -34,6 +34,8 @@ export interface MemoryDiskOptions {
   readonly delay?: (operation: DiskOperation, path: string) => Promise<void>;
   /** Returns the code of an error, such as `EROFS`, to refuse a change. It then has no effect. */
   readonly refusal?: (change: DiskChange) => string | undefined;
+  /** Sees the bytes of each write that was not refused. */
+  readonly onWrite?: (path: string, bytes: Uint8Array) => void;
   /** A directory that is a tmpfs: a power cut empties it. Default: `/run`. */
   readonly tmpfs?: string;
 }
@@ -49,7 +51,7 @@ function directoryOf(path: string): string {
 }
 
 function isWithin(directory: string, path: string): boolean {
-  return `${path}/`.startsWith(`${directory}/`);
+  return path.startsWith(directory) && (path[directory.length] ?? '/') === '/';
 }
 
 /** Gives the entry `from` and all entries below it their names under `to`. */
@@ -86,6 +88,7 @@ export class MemoryDisk {
   #boot = 0;
   readonly #delay: (operation: DiskOperation, path: string) => Promise<void>;
   readonly #refusal: MemoryDiskOptions['refusal'];
+  readonly #onWrite: MemoryDiskOptions['onWrite'];
   readonly #tmpfs: string;
   capacityBytes: number;
   /** `powerCut` tears writes at any byte. A test that damages files by hand may claim more. */
@@ -96,6 +99,7 @@ export class MemoryDisk {
   constructor(options: MemoryDiskOptions = {}) {
     this.capacityBytes = options.capacityBytes ?? Number.POSITIVE_INFINITY;
     this.#refusal = options.refusal;
+    this.#onWrite = options.onWrite;
     this.#tmpfs = options.tmpfs ?? '/run';
     this.#delay = options.delay ?? (() => Promise.resolve());
   }
@@ -319,7 +323,7 @@ export class MemoryDisk {
 
   #removeTree(directory: string): void {
     const isInside = (path: string): boolean => isWithin(directory, path);
-    for (const path of this.paths().filter(isInside)) this.#remove(path);
+    for (const path of [...this.#names.keys()].filter(isInside).sort()) this.#remove(path);
     for (const path of this.#directories.keys()) if (isInside(path)) this.#directories.delete(path);
   }
 
@@ -424,6 +428,7 @@ export class MemoryDisk {
           await this.#delay('write', path);
           throw error;
         }
+        this.#onWrite?.(path, bytes);
         const confirm = inode.write(offset, bytes);
         await this.#perform('write', path);
         alive();
@@ -435,7 +440,7 @@ export class MemoryDisk {
       read: async (offset, length) => {
         await this.#delay('open', path);
         alive();
-        return inode.content().slice(offset, offset + length);
+        return inode.read(offset, length);
       },
       sync: async () => {
         alive();

@@ -39,6 +39,12 @@ class Content {
     return this.#grown(this.sizeBytes).subarray(0, this.sizeBytes);
   }
 
+  read(offset: number, length: number): Uint8Array {
+    const bytes = new Uint8Array(Math.max(0, Math.min(length, this.sizeBytes - offset)));
+    bytes.set(this.#buffer.subarray(offset, offset + bytes.length));
+    return bytes;
+  }
+
   flip(offset: number, bit: number): void {
     const bytes = this.view();
     if (offset < bytes.length) bytes[offset] = (bytes[offset] ?? 0) ^ (1 << bit);
@@ -86,6 +92,10 @@ export class MemoryInode {
 
   content(): Uint8Array {
     return this.#visible.view();
+  }
+
+  read(offset: number, length: number): Uint8Array {
+    return this.#visible.read(offset, length);
   }
 
   /**

@@ -38,7 +38,8 @@ export class SimCluster {
   readonly #events = new Events();
   readonly on = this.#events.on.bind(this.#events);
   readonly #programs = new Map<string, Program>();
-  readonly #watched = new WeakSet<Manager>();
+  /** The managers that are watched, and whether each has said that it does not lead. */
+  readonly #follows = new WeakMap<Manager, boolean>();
   readonly #calm = deferred<void>();
   #isCalm = false;
   #newest: Manager['store'] | undefined;
@@ -71,8 +72,10 @@ export class SimCluster {
   get leader(): SimHost | undefined {
     let [leader, term]: [SimHost | undefined, number] = [undefined, 0];
     for (const host of this.hosts) {
-      const status = host.daemon?.manager?.raft.status();
-      if (status?.isLeader === true && status.term > term) [leader, term] = [host, status.term];
+      const manager = host.daemon?.manager;
+      if (manager === undefined || this.#follows.get(manager) === true) continue;
+      const status = manager.raft.status();
+      if (status.isLeader && status.term > term) [leader, term] = [host, status.term];
     }
     return leader;
   }
@@ -169,8 +172,8 @@ export class SimCluster {
   #watchManagers(): void {
     for (const { daemon } of this.hosts) {
       const manager = daemon?.manager;
-      if (manager === undefined || this.#watched.has(manager)) continue;
-      this.#watched.add(manager);
+      if (manager === undefined || this.#follows.has(manager)) continue;
+      manager.raft.onLeadership(({ isLeader }) => this.#follows.set(manager, !isLeader));
       const { store } = manager;
       this.#newest ??= store;
       store.watch((commit) => {

@@ -13,6 +13,8 @@ export interface ClusterEvents {
    * `images.pull` or `kernel.apply`. An error that a listener throws fails the call.
    */
   effect(host: SimHost, what: string, args: readonly unknown[]): void;
+  /** A daemon has written these bytes to a file. */
+  write(host: SimHost, path: string, bytes: Uint8Array): void;
   /** A daemon has logged a line above the level `debug`. */
   log(host: SimHost, level: string, message: string, fields: object): void;
 }
@@ -22,6 +24,7 @@ export class Events {
     commit: new Set(),
     container: new Set(),
     effect: new Set(),
+    write: new Set(),
     log: new Set(),
   };
 

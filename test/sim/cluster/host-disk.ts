@@ -16,6 +16,7 @@ export interface HostDiskDeps {
   process(): SimProcess | undefined;
   /** Called right before an operation takes effect. */
   onEffect(operation: DiskOperation, path: string): void;
+  onWrite(path: string, bytes: Uint8Array): void;
 }
 
 export interface FullDisk {
@@ -43,6 +44,7 @@ export class HostDisk {
     this.memory = new MemoryDisk({
       tmpfs: deps.tmpfs,
       delay: (kind, path) => this.#delay(kind, path),
+      onWrite: deps.onWrite,
       refusal: (change) => this.admit(change),
     });
   }

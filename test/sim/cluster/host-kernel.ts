@@ -1,5 +1,5 @@
 /** The kernel of a simulated host, and the way of a packet through the kernels. */
-import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import { type IpBlock, ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
 import type { Route } from '#machine/network/kernel/objects';
 import { ModelKernel } from '#machine/network/kernel/testing/model-kernel';
@@ -21,6 +21,14 @@ export function bootKernel(address: string, random: Random): ModelKernel {
   return kernel;
 }
 
+/** Probes look up routes each second, and all runs have the same few destinations. */
+const blocks = new Map<string, IpBlock | undefined>();
+
+function blockOf(destination: string): IpBlock | undefined {
+  if (!blocks.has(destination)) blocks.set(destination, parseIpBlock(destination));
+  return blocks.get(destination);
+}
+
 /** The route of the main table with the longest prefix that has the address. */
 export function routeTo({ routes }: SandboxState, address: string): Route | undefined {
   const exact = routes.get(address);
@@ -28,10 +36,7 @@ export function routeTo({ routes }: SandboxState, address: string): Route | unde
   if (exact !== undefined || ip === undefined) return exact;
   let best: { readonly route: Route; readonly prefix: number } | undefined;
   for (const route of routes.values()) {
-    // Probes come here each second, so skip host routes and the other family before parsing.
-    const { destination, table } = route;
-    const mayFit = destination.includes('/') && destination.includes(':') === (ip.family === 6);
-    const block = mayFit && table === undefined ? parseIpBlock(destination) : undefined;
+    const block = route.table === undefined ? blockOf(route.destination) : undefined;
     if (block === undefined || !ipBlockHas(block, ip)) continue;
     if (block.prefix > (best?.prefix ?? -1)) best = { route, prefix: block.prefix };
   }

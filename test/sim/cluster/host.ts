@@ -56,6 +56,7 @@ export class SimHost {
       tmpfs: modelPlaces.execRoot,
       process: () => this.daemon?.process,
       onEffect: (operation, path) => events.emit('effect', this, `disk.${operation}`, [path]),
+      onWrite: (path, bytes) => events.emit('write', this, path, bytes),
     });
     const { clock } = new SimProcess('containerd', world.scheduler, random, this.clockError);
     const program = (request: ContainerRequest): FakeProgram => deps.program(request, this);

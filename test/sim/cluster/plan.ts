@@ -21,12 +21,17 @@ const sizes = [
   [7, 5],
   [9, 3],
 ] as const;
-/** The longest runs cross three due times of a schedule. */
-const durationsMs = [20, 20, 20, 20, 40, 40, 40, 40, 40, 70, 70, 150].map((s) => s * 1_000);
+/** A feature that needs more time has an action that waits. */
+const durationsMs = [20, 20, 20, 20, 20, 20, 30, 30, 40, 40, 70].map((s) => s * 1_000);
 /** Runs with few workloads are cheap and have short stories. The rest show how they interact. */
 const workloadCounts = [1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 2, 3, Number.POSITIVE_INFINITY];
-/** The share of runs that have a kind of action. With all at once, none would go deep. */
-const shares = { operation: 0.5, fault: 0.25 };
+/**
+ * The share of all kinds of actions that one run has. Many invariants allow for faults, so they are
+ * strictest in the runs with few kinds.
+ */
+const shares = { operation: [0.15, 0.15, 0.3, 0.5], fault: [0.05, 0.05, 0.1, 0.1, 0.15, 0.3] };
+/** A chosen workload has more of its own kinds. */
+const workloadShares = { operation: 0.6, fault: 0.4 };
 /** Multiplies the frequency of a kind of action in one run. */
 const paces = [0.5, 1, 1, 3];
 
@@ -41,6 +46,7 @@ export interface NamedAction extends Action {
   readonly name: string;
   readonly kind: keyof typeof shares;
   readonly feature: string;
+  readonly isOfWorkload: boolean;
 }
 
 export interface Step {
@@ -85,7 +91,9 @@ export function stepsOf(seed: number, shape: Shape, actions: readonly NamedActio
   const steps: Omit<Step, 'number'>[] = [];
   for (const action of actions) {
     const random = streamOf(seed, action.name);
-    if (random.fraction() >= shares[action.kind] && action.isAlways !== true) continue;
+    const { kind, isOfWorkload, isAlways = false } = action;
+    const share = isOfWorkload ? workloadShares[kind] : pick(streamOf(seed, kind), shares[kind]);
+    if (random.fraction() >= share && !isAlways) continue;
     const meanMs = action.everyMs / pick(random, paces);
     const gapMs = (): number => exponential(random, meanMs);
     for (let atMs = gapMs(); atMs < shape.durationMs; atMs += gapMs()) {

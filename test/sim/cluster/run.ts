@@ -31,9 +31,11 @@ const unsettledPeriodMs = 1_000;
 const tearDownPeriodMs = 2_000;
 const storyLinesMax = 2_000;
 
-function actionsOf(feature: string, { operations = {}, faults = {} }: Behaviour): NamedAction[] {
-  const named = (kind: NamedAction['kind'], actions: typeof faults): NamedAction[] =>
-    Object.entries(actions).map(([name, action]) => ({ ...action, name, kind, feature }));
+type OwnAction = Omit<NamedAction, 'feature' | 'isOfWorkload'>;
+
+function actionsOf({ operations = {}, faults = {} }: Behaviour): OwnAction[] {
+  const named = (kind: OwnAction['kind'], actions: typeof faults): OwnAction[] =>
+    Object.entries(actions).map(([name, action]) => ({ ...action, name, kind }));
   return [...named('operation', operations), ...named('fault', faults)];
 }
 
@@ -60,8 +62,9 @@ class Run {
     this.#behaviours = new Map(wanted.map(([name, feature]) => [name, feature.start(cluster)]));
     this.#workloads = workloadsOf(world.seed, new Map(wanted));
     const actions = [...this.#behaviours].flatMap(([name, behaviour]) => {
-      const isIdle = features.get(name)?.workloadWeight && !this.#workloads.includes(name);
-      return isIdle ? [] : actionsOf(name, behaviour);
+      const isOfWorkload = features.get(name)?.workloadWeight !== undefined;
+      if (isOfWorkload && !this.#workloads.includes(name)) return [];
+      return actionsOf(behaviour).map((action) => ({ ...action, feature: name, isOfWorkload }));
     });
     this.#plan = stepsOf(world.seed, this.#shape, actions);
     const { onLine } = options;

@@ -251,7 +251,6 @@ function start(cluster: SimCluster): Behaviour {
     faults: {
       'reboot without managers': { everyMs: 35_000, run: reboot },
     },
-    check: () => watch.check(),
     unsettled: () => {
       for (const service of servicesNamed(cluster, prefix)) {
         const running = runningContainers(cluster, nameOf(service)).length;

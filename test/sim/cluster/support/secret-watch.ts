@@ -23,7 +23,6 @@ const valuePattern = /confidential-(secret|config)-\d+\./g;
 export const template = ' for {{.Service.Name}} with {{secret "key"}}';
 /** How long after its task has ended a value may still be on its way to the node. */
 const lateMsMax = 5_000;
-const scanPeriodMs = 2_000;
 const savedPath = `${paths.dataRoot}/worker/dependencies`;
 
 /** The values in a text, or in the bytes of a file or message. */
@@ -68,9 +67,6 @@ export class SecretWatch {
   readonly #needs = new Map<string, Need>();
   /** Hosts that were made managers, which get the whole state. */
   readonly #managers = new Set<SimHost | undefined>();
-  /** The files outside the tmpfs that were written since the last scan. */
-  readonly #written = new Map<SimHost, Set<string>>();
-  #scannedMs = 0;
   #count = 0;
 
   constructor(cluster: SimCluster) {
@@ -85,11 +81,14 @@ export class SecretWatch {
     cluster.on('container', (host, { kind }, request) => {
       if (kind === 'start') this.#checkFiles(host, request);
     });
-    cluster.on('effect', (host, what, [path]) => {
-      if (this.#count === 0 || typeof path !== 'string' || path.startsWith(paths.execRoot)) return;
-      if (what === 'disk.write') {
-        this.#written.set(host, (this.#written.get(host) ?? new Set<string>()).add(path));
-      } else if (what === 'disk.rename' || what === 'disk.remove') this.#scan(host);
+    cluster.on('write', (host, path, bytes) => {
+      if (this.#count === 0 || path.startsWith(paths.execRoot)) return;
+      const [value] = valuesIn(bytes);
+      if (value === undefined) return;
+      cluster.fail(
+        'no secret is on a disk in the clear',
+        `${host.name} writes ${value} to ${path}`,
+      );
     });
   }
 
@@ -101,12 +100,6 @@ export class SecretWatch {
   refuseIn(place: string, content: unknown): void {
     const [value] = valuesIn(textOf(content ?? '')).filter((each) => !each.includes('config'));
     if (value !== undefined) this.#cluster.fail('a secret is never shown', `${place} has ${value}`);
-  }
-
-  check(): void {
-    if (this.#cluster.nowMs - this.#scannedMs < scanPeriodMs) return;
-    this.#scannedMs = this.#cluster.nowMs;
-    for (const host of this.#written.keys()) this.#scan(host);
   }
 
   /** Says which host keeps a value that no task needs there, or has not saved one that it needs. */
@@ -198,21 +191,6 @@ export class SecretWatch {
     );
   }
 
-  #scan(host: SimHost): void {
-    const written = this.#written.get(host);
-    if (written === undefined) return;
-    this.#written.delete(host);
-    const { memory } = host.disk;
-    for (const path of memory.paths().filter((each) => written.has(each))) {
-      const [value] = valuesIn(memory.contentOf(path));
-      if (value === undefined) continue;
-      this.#cluster.fail(
-        'no secret is on a disk in the clear',
-        `${host.name} has ${value} in ${path}`,
-      );
-    }
-  }
-
   #checkFiles(host: SimHost, request: ContainerRequest): void {
     const task = this.#needs.get(taskIdOf(request))?.task;
     if (task === undefined) return;
@@ -224,9 +202,8 @@ export class SecretWatch {
       const target = `${kind === 'secret' ? '/run/secrets' : ''}/${file?.name}`;
       return `${target} ${file?.mode.toString(8)} ${this.#data.get(id)?.replace(template, expansion)}`;
     });
-    const files = memory.paths();
     const found = request.mounts.flatMap(({ source, target }) => {
-      const content = files.includes(source) ? Buffer.from(memory.contentOf(source)) : '';
+      const content = memory.has(source) ? Buffer.from(memory.contentOf(source)) : '';
       if (valuesIn(content).length === 0) return [];
       return [`${target} ${memory.permissionsOf(source).toString(8)} ${content}`];
     });

@@ -25,7 +25,7 @@ export function infoOf({ daemon }: SimHost): SwarmMembership | undefined {
 
 /** Empty if there is no such file. */
 export function fileText({ disk: { memory } }: SimHost, path: string): string {
-  return memory.paths().includes(path) ? Buffer.from(memory.contentOf(path)).toString() : '';
+  return memory.has(path) ? Buffer.from(memory.contentOf(path)).toString() : '';
 }
 
 const certificates = new WeakMap<SimHost, { pem: string; parsed: X509Certificate }>();
