@@ -9,9 +9,9 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { treeBytes } from '#lib/files/tree-bytes';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Logger, nullLogger } from '#lib/log';
+import { deepEqual } from '#proto/model/equal';
 import {
   hasFileSystem,
-  haveSameOptions,
   type VolumeOptions,
   volumeOptionsProblem,
 } from '#proto/model/validate/volume-options';
@@ -490,7 +490,7 @@ function refuseOptions({ name, options }: Pick<Volume, 'name' | 'options'>): voi
 
 /** A request without options takes the volume as it is. */
 function refuseOtherOptions({ name, options }: Volume, wanted: VolumeOptions): void {
-  if (Object.keys(wanted).length === 0 || haveSameOptions(options, wanted)) return;
+  if (Object.keys(wanted).length === 0 || deepEqual(options, wanted)) return;
   throw new ShoalError(
     'already_exists',
     `create ${name}: volume name must be unique: volume ${name} exists with other options, which ` +

@@ -1,16 +1,16 @@
 /** Derives the events of a commit. Every manager gets the same ones from the same log entry. */
 import type { Change, Commit, ReadTx } from '#manager/store/types';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
-import { stackOfLabels } from '#proto/model/events/stack';
+import { stackOf } from '#proto/model/access/roles';
 import { msOfTimestamp } from '#proto/model/time';
 import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
 
-function stackOf({ table, object }: Change): string {
-  if (table === 'task') return stackOfLabels(object.serviceAnnotations?.labels);
+function stackOfChange({ table, object }: Change): string {
+  if (table === 'task') return stackOf(object.serviceAnnotations);
   if (table === 'resource' || table === 'extension' || table === 'node' || table === 'cluster')
     return '';
-  return stackOfLabels(object.spec?.annotations?.labels);
+  return stackOf(object.spec?.annotations);
 }
 
 /** The event about a task that starts without the data of its replica, if the change has one. */
@@ -30,7 +30,7 @@ function volumeReset(change: Change, view: ReadTx): StoreRecord | undefined {
     'node.id': task.nodeId,
     'node.name': view.node.get(task.nodeId)?.description?.hostname ?? '',
   };
-  const stack = stackOfLabels(task.serviceAnnotations?.labels);
+  const stack = stackOf(task.serviceAnnotations);
   return { type: 'volume', action: 'reset', id: volume, attributes, stack };
 }
 
@@ -71,7 +71,7 @@ export function eventsOf(commit: Commit, view: ReadTx, nowMs: number): StoreEven
     const attributes = attributesOf(change, view);
     if (attributes === undefined) continue;
     const { table: type, kind: action, object } = change;
-    add({ type, action, id: object.id, attributes, stack: stackOf(change) }, index);
+    add({ type, action, id: object.id, attributes, stack: stackOfChange(change) }, index);
   }
   for (const [index, record] of records.entries()) add(record, changes.length + index);
   return events;

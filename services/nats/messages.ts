@@ -1,7 +1,7 @@
 /** What the messages of all streams have in common: subjects, tasks, times and careful parsing. */
 import { type Fields, isObject } from '#lib/objects';
 import type { Task } from '#proto/gen/swarm';
-import { stackOfLabels } from '#proto/model/events/stack';
+import { stackOf } from '#proto/model/access/roles';
 import { rfc3339 } from '#proto/model/time';
 import type { ArchivedTask, TaskSelector, TimeRange } from '#services/api/archive/types';
 import type { Message, ReadStart } from './broker.ts';
@@ -28,7 +28,7 @@ export function archivedTask(task: Task, hostname: string): ArchivedTask {
     Slot: task.slot,
     ServiceID: task.serviceId,
     Service: task.serviceAnnotations?.name ?? '',
-    Stack: stackOfLabels(task.serviceAnnotations?.labels),
+    Stack: stackOf(task.serviceAnnotations),
     NodeID: task.nodeId,
     Node: hostname,
     CreatedAt: rfc3339(task.meta?.createdAt),

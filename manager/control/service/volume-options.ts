@@ -15,9 +15,10 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { nodeMatches, parseConstraint } from '#proto/model/constraint';
+import { deepEqual } from '#proto/model/equal';
 import { observedState } from '#proto/model/task-state';
 import { expandNames, templateContextOf } from '#proto/model/template';
-import { haveSameOptions, type VolumeOptions } from '#proto/model/validate/volume-options';
+import type { VolumeOptions } from '#proto/model/validate/volume-options';
 import { changedMounts, driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
 import { optionsDigest, reportedVolume, volumeReportPeriodMs } from '#proto/model/volumes/report';
 import type { ControlDeps } from '../types.ts';
@@ -108,7 +109,7 @@ function conflictOn(
   );
   for (const { name, options } of wanted) {
     const user = used.find((other) => other.name === name);
-    if (user !== undefined && !haveSameOptions(user.options, options))
+    if (user !== undefined && !deepEqual(user.options, options))
       return { name, node, isInUse: true };
     const reported = reportedVolume(node, name);
     if (reported === undefined || reported.isDamaged) continue;

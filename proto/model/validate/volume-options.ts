@@ -34,10 +34,3 @@ export function volumeOptionsProblem(options: VolumeOptions): string | undefined
 export function hasFileSystem({ type = '', device = '' }: VolumeOptions): boolean {
   return type !== '' || device !== '';
 }
-
-export function haveSameOptions(one: VolumeOptions, other: VolumeOptions): boolean {
-  const names = Object.keys(one);
-  return (
-    names.length === Object.keys(other).length && names.every((name) => one[name] === other[name])
-  );
-}

@@ -2,7 +2,7 @@
 import { hasPrefixOf } from '#lib/text/text-lists';
 import { cursorOf } from '#manager/events/cursor';
 import type { StoreEvent } from '#proto/gen/swarm';
-import { stackOfLabels } from '#proto/model/events/stack';
+import { stackLabel } from '#proto/model/access/roles';
 import type { Filters } from '../http/filters.ts';
 
 export interface ApiEvent {
@@ -154,7 +154,7 @@ export function matchesEvent(event: ApiEvent, filters: Filters): boolean {
     filters.allowsOneOf('scope', () => [event.scope]) &&
     matchesAction(event, filters) &&
     filters.allowsOneOf('by', () => actorNames(event)) &&
-    filters.allowsOneOf('stack', () => [event.stack ?? stackOfLabels(event.Actor.Attributes)]) &&
+    filters.allowsOneOf('stack', () => [event.stack ?? event.Actor.Attributes[stackLabel] ?? '']) &&
     filters.allowsLabels(event.Actor.Attributes) &&
     filters.allowsOneOf('image', () => imageNames(event)) &&
     // Not a prefix: web.1 must not select web.10.

@@ -11,7 +11,8 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
+import { stackOf } from '#proto/model/access/roles';
+import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
 import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
 import { conditionsOf } from '#proto/model/node/conditions';
 import { isJob, isOfIteration } from '#proto/model/revision/iteration';
@@ -30,18 +31,13 @@ import type {
   StackedRow,
   TaskRow,
 } from '#services/dashboard/overview';
-import { availabilityWords, nodeStateText } from '../convert/node.ts';
+import { availabilityWords } from '../convert/node.ts';
 import { autoscaleJson } from '../convert/scaling.ts';
-import { updateStateText } from '../convert/service.ts';
 
 /** Whether the client may see the objects of a stack. The empty name stands for all others. */
 export type StackFilter = (stack: string) => boolean;
 
 type Stacked = Service | Network | Secret | Config;
-
-function stackOf({ spec }: Stacked): string {
-  return spec?.annotations?.labels[stackLabel] ?? '';
-}
 
 function keyOf(words: Readonly<Record<string, number>>, value: number): string {
   return Object.keys(words).find((word) => words[word] === value) ?? 'unknown';
@@ -72,7 +68,7 @@ function stackedRow(object: Stacked): StackedRow {
   return {
     ID: object.id,
     Name: object.spec?.annotations?.name ?? '',
-    Stack: stackOf(object),
+    Stack: stackOf(object.spec?.annotations),
     CreatedAt: msOfTimestamp(object.meta?.createdAt),
   };
 }
@@ -117,7 +113,7 @@ function isCurrent(view: ReadTx, task: Task, service: Service): boolean {
 
 function taskRow(task: Task, view: ReadTx, sees: StackFilter): TaskRow | undefined {
   const service = view.service.get(task.serviceId);
-  if (service === undefined || !sees(stackOf(service))) return undefined;
+  if (service === undefined || !sees(stackOf(service.spec?.annotations))) return undefined;
   return {
     ID: task.id,
     ServiceID: task.serviceId,
@@ -149,7 +145,8 @@ function networkRow(network: Network): NetworkRow | undefined {
 type Converter<T, R> = (object: T, view: ReadTx, sees: StackFilter) => R | undefined;
 
 function ifSeen<T extends Stacked, R>(convert: (object: T) => R | undefined): Converter<T, R> {
-  return (object, _view, sees) => (sees(stackOf(object)) ? convert(object) : undefined);
+  return (object, _view, sees) =>
+    sees(stackOf(object.spec?.annotations)) ? convert(object) : undefined;
 }
 
 const converters: { readonly [K in Kind]: Converter<Objects[K], Rows[K]> } = {
@@ -177,6 +174,6 @@ export function concernsTasks(previous: Service, service: Service): boolean {
   return (
     previous.specVersion?.index !== service.specVersion?.index ||
     previous.jobStatus?.jobIteration?.index !== service.jobStatus?.jobIteration?.index ||
-    stackOf(previous) !== stackOf(service)
+    stackOf(previous.spec?.annotations) !== stackOf(service.spec?.annotations)
   );
 }

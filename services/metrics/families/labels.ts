@@ -1,12 +1,12 @@
 /** Labels that several families share, so that queries can join them. */
 import type { Annotations } from '#proto/gen/swarm';
-import { stackLabel } from '#services/compose/specs/scope';
+import { stackOf } from '#proto/model/access/roles';
 import type { Labels } from '../family.ts';
 
 /** Docker's limit for the name of a service, which begins with the name of its stack. */
 const stackLengthMax = 63;
 
 export function serviceLabels(annotations: Annotations | undefined): Labels {
-  const stack = annotations?.labels[stackLabel] ?? '';
+  const stack = stackOf(annotations);
   return { service: annotations?.name ?? '', stack: stack.slice(0, stackLengthMax) };
 }
