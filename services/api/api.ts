@@ -13,7 +13,7 @@ import type { NetworkOptions } from './access/tls/options.ts';
 import type { Backend } from './backend.ts';
 import { EventHub } from './events/hub.ts';
 import { socketPathOf } from './http/listener.ts';
-import { type Route, Router } from './http/router.ts';
+import { Router } from './http/router.ts';
 import { HttpServer } from './http/server.ts';
 import { listeningSockets, plainSocketPath } from './http/unix-table.ts';
 import { apiVersion } from './http/versions.ts';
@@ -47,15 +47,11 @@ export interface ApiServerDeps {
   readonly log: Logger;
 }
 
-function routesOf(deps: RouteDeps): readonly Route[] {
-  return withFullDisk(deps.backend.disk, routeTable(deps));
-}
-
 export class ApiServer {
   readonly #options: ApiServerOptions;
   readonly #log: Logger;
   readonly #events: EventHub;
-  readonly #http: HttpServer;
+  readonly #http: HttpServer<RouteDeps>;
   readonly #networkDeps: NetworkApiDeps;
   #network: NetworkApi | undefined;
 
@@ -78,8 +74,9 @@ export class ApiServer {
       ostype: 'linux',
       server: `Shoal/${options.version} (linux)`,
     };
-    this.#http = new HttpServer({ ...deps, headers, router: new Router(routesOf(routeDeps)) });
-    this.#networkDeps = { ...routeDeps, headers, routesOf };
+    const router = new Router(withFullDisk(deps.backend.disk, routeTable));
+    this.#http = new HttpServer({ ...deps, headers, router, routeDeps });
+    this.#networkDeps = { ...deps, headers, router, routeDeps };
   }
 
   /** The events of this node. */
@@ -137,6 +134,6 @@ export class ApiServer {
   async stop(): Promise<void> {
     this.#events.stop();
     await Promise.all([this.#http.stop(), this.#network?.stop()]);
-    this.#networkDeps.dryRuns.stop();
+    this.#networkDeps.routeDeps.dryRuns.stop();
   }
 }

@@ -1,6 +1,5 @@
 /** The reference of the routes below `/shoal/v1`, from the API's table of routes. */
 import type { Route } from '#services/api/http/router';
-import type { RouteDeps } from '#services/api/routes/deps';
 import { routeTable } from '#services/api/routes/table';
 import { code, table } from './markdown.ts';
 
@@ -12,8 +11,7 @@ function row({ verb, pattern, role, adminParameters, description = '' }: Route):
 }
 
 export function routeBlocks(): string[] {
-  // Only the handlers use the dependencies.
-  const routes = routeTable({} as RouteDeps).filter(({ pattern }) => pattern.startsWith(prefix));
+  const routes = routeTable.filter(({ pattern }) => pattern.startsWith(prefix));
   routes.sort((a, b) => Number(a.pattern > b.pattern) - Number(a.pattern < b.pattern));
   return [table(['route', 'role', 'purpose'], routes.map(row))];
 }

@@ -5,6 +5,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Clock } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { UserSpec } from '#proto/gen/swarm';
 import { hasRole } from '#proto/model/access/roles';
@@ -14,7 +15,7 @@ import type { Backend } from '../backend.ts';
 import type { Answer } from '../http/answer.ts';
 import { HttpError } from '../http/http-error.ts';
 import type { ApiRequest } from '../http/request.ts';
-import { type Match, type Route, Router } from '../http/router.ts';
+import type { Match, Route, Router } from '../http/router.ts';
 import { callOptions } from '../routes/cluster/control.ts';
 import { requireContainer } from '../routes/container/find.ts';
 import type { RouteDeps } from '../routes/deps.ts';
@@ -26,29 +27,17 @@ import type { Identity } from './identify.ts';
 import { OpenRequests } from './open-requests.ts';
 import { refusal } from './refusal.ts';
 
-export interface GateDeps extends RouteDeps {
-  readonly routesOf: (deps: RouteDeps) => readonly Route[];
+export interface GateDeps {
+  readonly router: Router<RouteDeps>;
+  readonly clock: Clock;
   readonly identityOf: (socket: Socket) => Identity;
   /** Ports of the nodes that operators must not publish. */
   readonly nodePorts: () => readonly number[];
 }
 
-/** The API of one user. */
-interface UserApi {
-  readonly scope: Scope;
-  readonly backend: Backend;
-  readonly router: Router;
-  /** For the routes that enter the tasks of a service. */
-  readonly entering: Router;
-}
-
-/** The routes of a user take a few milliseconds to build and about 200 KB to keep. */
-const cachedUsersMax = 64;
-
 export class Gate {
   readonly #deps: GateDeps;
   readonly #open: OpenRequests;
-  readonly #apis = new Map<string, UserApi>();
 
   constructor(deps: GateDeps) {
     this.#deps = deps;
@@ -56,17 +45,15 @@ export class Gate {
   }
 
   /** Like `Router.find`. Throws `HttpError` 401 before it looks at the path. */
-  find(method: string, path: string, message: IncomingMessage): Match {
-    const { identityOf } = this.#deps;
+  find(method: string, path: string, message: IncomingMessage): Match<RouteDeps> {
+    const { identityOf, router } = this.#deps;
     const { socket, headers } = message;
     const user = identityOf(socket);
     if (typeof user === 'string') throw new HttpError(401, user, { connection: 'close' });
-    const api = this.#apiOf(user);
-    const match = api.router.find(method, path);
-    const { route } = match.route.enters === 'service' ? api.entering.find(method, path) : match;
-    const params = { ...match.params };
+    const { route, params: named } = router.find(method, path);
+    const params = { ...named };
     const action = `${method} ${path}`;
-    const handle = async (request: ApiRequest): Promise<Answer> => {
+    const handle = async (deps: RouteDeps, request: ApiRequest): Promise<Answer> => {
       request.actor = userActor(user.name);
       const isUnderWay = (): boolean => route.changesAccess === true && message.complete;
       this.#open.add(request, () => isUnderWay() || deepEqual(identityOf(socket), user));
@@ -74,58 +61,35 @@ export class Gate {
         if (isCrossSite(headers, route.isPage === true)) {
           throw refusal(user, action, 'the request comes from another web site');
         }
-        if (user.role !== 'admin') Object.assign(params, await admit(api, route, action, request));
-        return await route.handle(request);
+        if (user.role === 'admin') return await route.handle({ ...deps, user }, request);
+        const scope = this.#scopeOf(user, deps.backend);
+        const control = confinedControl(scope);
+        const entering = route.enters === 'service' ? enteringControl(scope, control) : control;
+        const backend = confinedBackend(deps.backend, scope, entering);
+        Object.assign(params, await admit(scope, backend, route, action, request));
+        const confine = (copy: Backend): Backend => this.#confine(user, copy);
+        const confinement = { whole: deps.backend, confine };
+        return await route.handle({ ...deps, backend, user, confinement }, request);
       } catch (error) {
-        if (isShoalError(error, 'permission_denied')) this.#record(request, action, error.message);
+        if (isShoalError(error, 'permission_denied')) record(deps, request, action, error.message);
         throw error;
       }
     };
     return { route: { ...route, handle }, params };
   }
 
-  #record({ actor }: ApiRequest, id: string, reason: string): void {
-    this.#deps.events.audit({
-      actor,
-      type: 'request',
-      action: 'refuse',
-      id,
-      attributes: { reason },
-    });
+  #scopeOf(user: UserSpec, { swarm }: Backend): Scope {
+    return new Scope(user, swarm, this.#deps.nodePorts());
   }
 
-  #apiOf(user: UserSpec): UserApi {
-    const key = JSON.stringify(user);
-    const api = this.#apis.get(key) ?? this.#build(user);
-    // A map keeps the order of insertion, so the first entry is the least recently used.
-    this.#apis.delete(key);
-    this.#apis.set(key, api);
-    const [oldest = ''] = this.#apis.keys();
-    if (this.#apis.size > cachedUsersMax) this.#apis.delete(oldest);
-    return api;
+  #confine(user: UserSpec, backend: Backend): Backend {
+    const scope = this.#scopeOf(user, backend);
+    return confinedBackend(backend, scope, confinedControl(scope));
   }
+}
 
-  #build(user: UserSpec): UserApi {
-    const deps = this.#deps;
-    const confine = (whole: Backend): Backend => {
-      const own = new Scope(user, whole.swarm, deps.nodePorts());
-      return confinedBackend(whole, own, confinedControl(own));
-    };
-    const confinement = { whole: deps.backend, confine };
-    const routerOn = (backend: Backend): Router =>
-      new Router(deps.routesOf({ ...deps, backend, user, confinement }));
-    const scope = new Scope(user, deps.backend.swarm, deps.nodePorts());
-    if (user.role === 'admin') {
-      const router = routerOn(deps.backend);
-      return { scope, backend: deps.backend, router, entering: router };
-    }
-    const control = confinedControl(scope);
-    const backend = confinedBackend(deps.backend, scope, control);
-    const entering = routerOn(
-      confinedBackend(deps.backend, scope, enteringControl(scope, control)),
-    );
-    return { scope, backend, router: routerOn(backend), entering };
-  }
+function record({ events }: RouteDeps, { actor }: ApiRequest, id: string, reason: string): void {
+  events.audit({ actor, type: 'request', action: 'refuse', id, attributes: { reason } });
 }
 
 /**
@@ -133,11 +97,12 @@ export class Gate {
  * path, so that a name cannot come to mean another container after the check.
  */
 async function admit(
-  { scope, backend }: UserApi,
+  scope: Scope,
+  backend: Backend,
   route: Route,
   action: string,
   request: ApiRequest,
-): Promise<Match['params']> {
+): Promise<Match<RouteDeps>['params']> {
   const { user } = scope;
   if (!hasRole(user, route.role)) throw refusal(user, action, `this needs the role ${route.role}`);
   const parameter = route.adminParameters?.find((name) => request.texts(name).some(Boolean));

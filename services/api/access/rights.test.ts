@@ -8,14 +8,12 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import type { Route } from '../http/router.ts';
-import type { RouteDeps } from '../routes/deps.ts';
-import { routeTable } from '../routes/table.ts';
+import { routeTable as routes } from '../routes/table.ts';
 import { type Result, Site, serviceOf, Visitor } from './testing/site.ts';
 
 let site: Site;
 let backend: Site['api']['backend'];
 let taskId: string;
-let routes: readonly Route[];
 let viewer: Visitor;
 
 const keyOf = ({ verb, pattern }: Route): string => `${verb} ${pattern}`;
@@ -70,7 +68,6 @@ describe('rights', () => {
     site = await Site.start();
     backend = site.api.backend;
     taskId = await site.deploy('bank');
-    routes = routeTable({ backend, clock: site.clock } as Partial<RouteDeps> as RouteDeps);
     viewer = await site.user('vic', 'viewer');
   });
   after(() => site.stop());

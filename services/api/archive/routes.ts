@@ -3,9 +3,8 @@ import { ShoalError, unlessMissing } from '#lib/errors';
 import { eventFilterKeys, matchesEvent } from '../events/event.ts';
 import { type Answer, fileStream, jsonLine, jsonType } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
-import { type Route, routeMaker } from '../http/router.ts';
 import { resolveService, resolveTask } from '../routes/cluster/resolve.ts';
-import type { RouteDeps } from '../routes/deps.ts';
+import { type RouteDeps, type Routes, route } from '../routes/deps.ts';
 import { begin, rangeOf, requireArchive, selectorsFor } from './lookup.ts';
 import type { TaskSelector } from './types.ts';
 
@@ -59,16 +58,13 @@ async function events({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   );
 }
 
-export function archiveRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/shoal/v1/archive/events', events, {
-      role: 'admin',
-      description: 'Streams the events that the NATS archive holds.',
-    }),
-    route('GET', '/shoal/v1/services/{id}/stats/history', statsHistory, {
-      role: 'viewer',
-      description: "Returns the archived resource usage of a service's tasks.",
-    }),
-  ];
-}
+export const archiveRoutes: Routes = [
+  route('GET', '/shoal/v1/archive/events', events, {
+    role: 'admin',
+    description: 'Streams the events that the NATS archive holds.',
+  }),
+  route('GET', '/shoal/v1/services/{id}/stats/history', statsHistory, {
+    role: 'viewer',
+    description: "Returns the archived resource usage of a service's tasks.",
+  }),
+];

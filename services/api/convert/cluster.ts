@@ -18,9 +18,10 @@ import {
 import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
 import { defaultTaskHistoryLimit } from '#proto/model/spec-defaults';
 import { expectedTlsInfo } from '#proto/model/tls-info';
-import { type Field, fieldsOf, inputOf, pathOf, record } from './codec.ts';
 import { metaJson } from './meta.ts';
 import { tlsInfo } from './node.ts';
+import { readerOf } from './reader.ts';
+import { type Field, fieldsOf, record } from './record.ts';
 import { annotationFields, driver } from './spec/common.ts';
 import {
   flag,
@@ -115,9 +116,7 @@ function isUnset(value: unknown): boolean {
  * absent one.
  */
 function explicitNumber(json: unknown, section: string, name: string): number | undefined {
-  const outer = inputOf(json, '').get(section.toLowerCase());
-  const value = outer === undefined ? undefined : inputOf(outer, section).get(name.toLowerCase());
-  return value === undefined ? undefined : int64.decode(value, pathOf(section, name));
+  return readerOf(json, '').object(section).get(name, optional(int64), undefined);
 }
 
 /**

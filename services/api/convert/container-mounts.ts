@@ -2,6 +2,7 @@
 
 import type { ShownContainer, StandaloneRecord } from '#machine/containers/standalone/types';
 import type { ContainerRequest, MountRequest } from '#machine/runtime/types';
+import { propagations } from './spec/mount.ts';
 
 /** Mounts without the agent's internal ones, which Docker does not show either. */
 function visibleMounts(request: ContainerRequest): readonly MountRequest[] {
@@ -31,12 +32,12 @@ export function mountsJson(request: ContainerRequest, standalone?: StandaloneRec
       Mode: bindOptionsOf(target, standalone?.shown),
       RW: isWritable(mount),
       Propagation:
-        volume === undefined ? (options.find((option) => propagations.has(option)) ?? '') : '',
+        volume === undefined
+          ? (options.find((option) => Object.hasOwn(propagations, option)) ?? '')
+          : '',
     };
   });
 }
-
-const propagations = new Set(['private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave']);
 
 /** `source:target[:ro]`, with names for volumes. Null if there are none. */
 export function bindsOf(request: ContainerRequest): readonly string[] | null {

@@ -32,6 +32,7 @@ import {
   healthcheckJson,
   type JsonObject,
 } from './run/inspect-config.ts';
+import { ulimit } from './spec/container-spec.ts';
 import { taskHostConfigJson } from './task-host-config.ts';
 
 function msOf(time: string | undefined): number {
@@ -217,11 +218,7 @@ function hostConfigJson(
     MemorySwappiness: resources.swappiness ?? null,
     NanoCpus: resources.nanoCpus,
     PidsLimit: resources.pids === 0 ? null : resources.pids,
-    Ulimits: request.ulimits.map(({ name, soft, hard }) => ({
-      Name: name,
-      Hard: hard,
-      Soft: soft,
-    })),
+    Ulimits: request.ulimits.map(ulimit.encode),
   };
 }
 

@@ -6,11 +6,11 @@ import {
   type ServiceRevision,
   type ServiceSpec,
 } from '#proto/gen/swarm';
+import { updateStateText } from '#proto/model/events/state-texts';
 import { rfc3339 } from '#proto/model/time';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type FieldChangeJson, serviceChanges } from '#services/service-spec/changes';
 import { ifSet } from './meta.ts';
-import { updateStateText } from './service.ts';
 import { serviceSpec } from './spec/service-spec.ts';
 
 const causeTexts = {

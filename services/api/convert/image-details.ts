@@ -2,27 +2,21 @@
 import type { ImageInfo } from '#machine/runtime/types';
 import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { NamedImage } from './image.ts';
-import { healthcheckJson } from './run/inspect-config.ts';
-
-const orNull = (values: readonly string[]): readonly string[] | null =>
-  values.length === 0 ? null : values;
-
-const asKeys = (names: readonly string[]): Readonly<Record<string, object>> =>
-  Object.fromEntries(names.map((name) => [name, {}]));
+import { healthcheckJson, keySet, listOrNull } from './run/inspect-config.ts';
 
 /** Leaves out the same unset fields as Docker. */
 function configJson({ config, healthcheck, labels, volumes }: ImageInfo) {
   const { exposedPorts, shell, stopSignal } = config;
   return {
     User: config.user,
-    ...(exposedPorts.length === 0 ? {} : { ExposedPorts: asKeys(exposedPorts) }),
-    Env: orNull(config.env),
-    Cmd: orNull(config.cmd),
+    ...(exposedPorts.length === 0 ? {} : { ExposedPorts: keySet(exposedPorts) }),
+    Env: listOrNull(config.env),
+    Cmd: listOrNull(config.cmd),
     ...(healthcheck === undefined ? {} : { Healthcheck: healthcheckJson(healthcheck) }),
-    Volumes: volumes.length === 0 ? null : asKeys(volumes),
+    Volumes: volumes.length === 0 ? null : keySet(volumes),
     WorkingDir: config.workingDirectory,
-    Entrypoint: orNull(config.entrypoint),
-    OnBuild: orNull(config.onBuild),
+    Entrypoint: listOrNull(config.entrypoint),
+    OnBuild: listOrNull(config.onBuild),
     Labels: Object.keys(labels).length === 0 ? null : labels,
     ...(stopSignal === '' ? {} : { StopSignal: stopSignal }),
     ...(shell.length === 0 ? {} : { Shell: shell }),
@@ -76,7 +70,7 @@ export function historyJson(image: NamedImage) {
       Id: result?.info.configDigest ?? '<missing>',
       Created: parseRfc3339(step.createdAt)?.seconds ?? 0,
       CreatedBy: step.createdBy,
-      Tags: orNull(result?.tags ?? []),
+      Tags: listOrNull(result?.tags ?? []),
       Size: step.isEmpty ? 0 : (sizes.shift() ?? 0),
       Comment: step.comment,
     };

@@ -1,6 +1,7 @@
 /** Images of this node as the API shows them: one entry per image id, with all its names. */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { groupBy } from '#lib/collections';
+import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { DamagedImage, ImageInfo } from '#machine/runtime/types';
 import {
   familiarImageText,
@@ -12,12 +13,7 @@ import { parseRfc3339 } from '#proto/model/time';
 
 /** Undefined if the text is not an image name, such as an id. */
 export function imageReferenceOf(name: string): ImageReference | undefined {
-  try {
-    return parseImageReference(name);
-  } catch (error) {
-    if (isShoalError(error, 'invalid_argument')) return undefined;
-    throw error;
-  }
+  return unlessInvalid(() => parseImageReference(name));
 }
 
 /** The short form of an image name. Other texts stay as they are. */
@@ -86,12 +82,7 @@ function distinct(values: readonly (string | undefined)[]): readonly string[] {
 
 /** Groups images by id, in the order in which the ids first appear. */
 export function groupImages(images: readonly ImageInfo[]): readonly NamedImage[] {
-  const groups = new Map<string, ImageInfo[]>();
-  for (const image of images) {
-    const group = groups.get(image.configDigest);
-    if (group === undefined) groups.set(image.configDigest, [image]);
-    else group.push(image);
-  }
+  const groups = groupBy(images, ({ configDigest }) => configDigest);
   // An id is a hash over the parent's id, so parents form no cycle.
   const named = (id: string): NamedImage | undefined => {
     const group = groups.get(id) ?? [];

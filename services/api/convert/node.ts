@@ -16,8 +16,9 @@ import {
   Resources,
 } from '#proto/gen/swarm';
 import { nodeStateText } from '#proto/model/events/state-texts';
-import { type Codec, encodeOrEmpty, fieldsOf, record } from './codec.ts';
+import { type Codec, encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
+import { fieldsOf, record } from './record.ts';
 import { annotationFields, platform, resources } from './spec/common.ts';
 import { bytes, list, optional, text, textBytes, textMap, word } from './values.ts';
 
@@ -106,10 +107,6 @@ function managerStatusJson(status: ManagerStatus) {
   };
 }
 
-function lacksText({ description }: Node): string | undefined {
-  return description?.lacks.join('; ');
-}
-
 function conditionJson({ type, summary, message, refusesTasks }: NodeCondition) {
   return { Type: type, Summary: summary, Message: message, RefusesTasks: refusesTasks };
 }
@@ -124,12 +121,10 @@ export function nodeJson(node: Node, conditions: readonly NodeCondition[] = []) 
     Status: {
       State: nodeStateText(status),
       // Docker's clients show only the message.
-      ...ifSet('Message', status?.message || lacksText(node)),
+      ...ifSet('Message', status?.message || node.description?.lacks.join('; ')),
       ...ifSet('Addr', status?.addr),
       ...(conditions.length === 0 ? {} : { Conditions: conditions.map(conditionJson) }),
     },
     ...(managerStatus === undefined ? {} : { ManagerStatus: managerStatusJson(managerStatus) }),
   };
 }
-
-export { nodeStateText };

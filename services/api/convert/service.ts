@@ -95,5 +95,3 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
   };
 }
-
-export { updateStateText };

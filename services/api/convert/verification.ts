@@ -1,4 +1,6 @@
 /** The nodes' reports on their networks, as `/shoal/v1/networks/verify` shows them. */
+
+import { groupBy } from '#lib/collections';
 import type { NodeVerification } from '#proto/gen/shoal';
 import { parseDifferences } from '#proto/model/mesh/verification';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
@@ -30,12 +32,7 @@ function nodeJson(node: NodeVerification) {
 
 /** Networks and their nodes, sorted by name. */
 export function verificationsJson(nodes: readonly NodeVerification[]) {
-  const networks = new Map<string, NodeVerification[]>();
-  for (const node of nodes) {
-    const known = networks.get(node.networkId);
-    if (known === undefined) networks.set(node.networkId, [node]);
-    else known.push(node);
-  }
+  const networks = groupBy(nodes, ({ networkId }) => networkId);
   const list = [...networks].map(([id, members]) => ({
     ID: id,
     Name: members[0]?.networkName ?? '',

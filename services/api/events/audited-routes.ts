@@ -5,7 +5,7 @@
 import type { Answer } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
 import type { Route } from '../http/router.ts';
-import type { RouteDeps } from '../routes/deps.ts';
+import type { RouteDeps, Routes } from '../routes/deps.ts';
 
 type Kind = readonly [type: string, action: string];
 
@@ -58,11 +58,11 @@ function record(deps: RouteDeps, route: Route, request: ApiRequest, answer: Answ
 }
 
 /** A request is recorded once its route has accepted it. */
-export function withAudit(deps: RouteDeps, routes: readonly Route[]): readonly Route[] {
+export function withAudit(routes: Routes): Routes {
   return routes.map((route) => {
     if (!(`${route.verb} ${route.pattern}` in auditedRoutes || changesNode(route))) return route;
-    const handle = async (request: ApiRequest): Promise<Answer> => {
-      const answer = await route.handle(request);
+    const handle = async (deps: RouteDeps, request: ApiRequest): Promise<Answer> => {
+      const answer = await route.handle(deps, request);
       record(deps, route, request, answer);
       return answer;
     };

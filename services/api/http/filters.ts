@@ -62,8 +62,13 @@ export class Filters {
     return (text) => patterns.length === 0 || patterns.some((matches) => matches(text));
   }
 
-  /** True if all `label` filters (`key` or `key=value`) match. */
-  allowsLabels(labels: Readonly<Record<string, string>>, key = 'label'): boolean {
+  /** True if all `label` filters (`key` or `key=value`) match, and not all `label!` filters do. */
+  allowsLabels(labels: Readonly<Record<string, string>>): boolean {
+    const isExcluded = this.has('label!') && this.#matchesAll('label!', labels);
+    return !isExcluded && this.#matchesAll('label', labels);
+  }
+
+  #matchesAll(key: string, labels: Readonly<Record<string, string>>): boolean {
     const wanted = this.#labels.get(key) ?? this.get(key).map(splitPair);
     this.#labels.set(key, wanted);
     return wanted.every(({ name, value }) => {

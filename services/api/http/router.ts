@@ -32,37 +32,26 @@ export interface RouteTraits {
   readonly description?: string;
 }
 
-export interface Route extends RouteTraits {
+/** Without `Deps`, the type describes any route, and its handler cannot be called. */
+export interface Route<Deps = never> extends RouteTraits {
   readonly verb: Verb;
   readonly pattern: string;
-  readonly handle: (request: ApiRequest) => Answer | Promise<Answer>;
+  readonly handle: Handler<Deps>;
 }
 
 export type Handler<Deps> = (deps: Deps, request: ApiRequest) => Answer | Promise<Answer>;
 
-/** Returns a function that declares routes whose handlers receive `deps`. */
-export function routeMaker<Deps>(
-  deps: Deps,
-): (verb: Verb, pattern: string, handler: Handler<Deps>, traits: RouteTraits) => Route {
-  return (verb, pattern, handler, traits) => ({
-    verb,
-    pattern,
-    ...traits,
-    handle: (request) => handler(deps, request),
-  });
-}
-
-export interface Match {
-  readonly route: Route;
+export interface Match<Deps> {
+  readonly route: Route<Deps>;
   readonly params: Readonly<Record<string, string>>;
 }
 
-interface Compiled {
-  readonly route: Route;
+interface Compiled<Deps> {
+  readonly route: Route<Deps>;
   readonly expression: RegExp;
 }
 
-function compile(route: Route): Compiled {
+function compile<Deps>(route: Route<Deps>): Compiled<Deps> {
   const source = route.pattern
     .replace(/[.]/g, '\\.')
     .replace(/\{(\w+)\*\}/g, '(?<$1>.+)')
@@ -88,20 +77,20 @@ function paramsOf(match: RegExpExecArray): Readonly<Record<string, string>> {
   return Object.fromEntries(groups.map(([name, value]) => [name, decodePart(value)]));
 }
 
-export class Router {
+export class Router<Deps> {
   /**
    * Keyed by the first segment of the path, so that a request is compared with only a few patterns.
    */
-  readonly #routes: ReadonlyMap<string, readonly Compiled[]>;
+  readonly #routes: ReadonlyMap<string, readonly Compiled<Deps>[]>;
 
-  constructor(routes: readonly Route[]) {
+  constructor(routes: readonly Route<Deps>[]) {
     this.#routes = groupBy(routes.map(compile), ({ route }) => firstPart(route.pattern));
   }
 
   /**
    * Throws `HttpError` 404 for an unknown path, and 405 if the path only exists with other methods.
    */
-  find(method: string, path: string): Match {
+  find(method: string, path: string): Match<Deps> {
     const verbs = method === 'HEAD' ? ['HEAD', 'GET'] : [method];
     const others = new Set<string>();
     for (const { route, expression } of this.#routes.get(firstPart(path)) ?? []) {

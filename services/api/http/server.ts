@@ -30,9 +30,10 @@ import { splitVersion } from './versions.ts';
 import { acceptWebSocket, wantsWebSocket } from './web-socket.ts';
 import { errorBody, writeAnswer, writeError } from './writer.ts';
 
-export interface HttpServerDeps {
+export interface HttpServerDeps<Deps> {
   /** A `Router` or, on the network, the gate of `services/api/access/gate.ts`. */
-  readonly router: { find(method: string, path: string, message: IncomingMessage): Match };
+  readonly router: { find(method: string, path: string, message: IncomingMessage): Match<Deps> };
+  readonly routeDeps: Deps;
   /** Headers of every answer. */
   readonly headers: Readonly<Record<string, string>>;
   readonly clock: Clock;
@@ -48,14 +49,14 @@ export const serverOptions = {
   keepAliveTimeout: keepAliveMs,
 } as const;
 
-export class HttpServer {
-  readonly #deps: HttpServerDeps;
+export class HttpServer<Deps> {
+  readonly #deps: HttpServerDeps<Deps>;
   /** One per request in flight. */
   readonly #requests = new Set<AbortController>();
   #stopping = false;
   readonly #servers: { readonly server: Server; readonly listener: UnixListener }[] = [];
 
-  constructor(deps: HttpServerDeps) {
+  constructor(deps: HttpServerDeps<Deps>) {
     this.#deps = deps;
   }
 
@@ -113,6 +114,13 @@ export class HttpServer {
     );
   }
 
+  #find(message: IncomingMessage) {
+    const url = splitUrl(message.url ?? '/');
+    const { path, version } = splitVersion(url.path);
+    const match = this.#deps.router.find(message.method ?? 'GET', path, message);
+    return { ...match, path, version, query: url.query };
+  }
+
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const aborter = this.#track(response);
     const { signal } = aborter;
@@ -121,20 +129,10 @@ export class HttpServer {
       for (const [name, value] of Object.entries(this.#deps.headers)) {
         response.setHeader(name, value);
       }
-      const url = splitUrl(message.url ?? '/');
-      const { path, version } = splitVersion(url.path);
-      const { route, params } = this.#deps.router.find(message.method ?? 'GET', path, message);
+      const { route, ...target } = this.#find(message);
       timing.route = route;
-      const request = new ApiRequest({
-        ...url,
-        path,
-        version,
-        params,
-        message,
-        signal,
-        connection: message.socket,
-      });
-      const answer = await route.handle(request);
+      const request = new ApiRequest({ ...target, message, signal, connection: message.socket });
+      const answer = await route.handle(this.#deps.routeDeps, request);
       timing.end('status' in answer ? answer.status : 200);
       for (const [name, value] of request.answerHeaders) response.setHeader(name, value);
       if (answer.kind !== 'connection') await writeAnswer(response, answer, signal);
@@ -227,28 +225,18 @@ export class HttpServer {
     if (this.#stopping) aborter.abort(stoppingError());
     socket.on('close', () => aborter.abort(new HttpError(499, 'the client went away')));
     try {
-      const url = splitUrl(message.url ?? '/');
-      const { path, version } = splitVersion(url.path);
-      const { route, params } = this.#deps.router.find(message.method ?? 'GET', path, message);
+      const { route, ...target } = this.#find(message);
       if (route.upgradable !== true && !hasBody(message)) {
         await this.#serve(message, this.#responseOn(message, socket));
         return;
       }
       // The body would arrive as the first bytes of the other protocol.
       if (route.upgradable !== true) {
-        throw new HttpError(400, `${path} cannot be upgraded to another protocol`);
+        throw new HttpError(400, `${target.path} cannot be upgraded to another protocol`);
       }
       const source = await upgradeSource(message, socket, head, signal);
-      const request = new ApiRequest({
-        ...url,
-        path,
-        version,
-        params,
-        message: source,
-        signal,
-        connection: socket,
-      });
-      const answer = await route.handle(request);
+      const request = new ApiRequest({ ...target, message: source, signal, connection: socket });
+      const answer = await route.handle(this.#deps.routeDeps, request);
       if (answer.kind !== 'connection') {
         await writeAnswer(this.#responseOn(message, socket), answer, signal);
       } else if (wantsWebSocket(message)) {

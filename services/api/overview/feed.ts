@@ -7,7 +7,6 @@ import { isShoalError } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
 import { nextTurn } from '#lib/slices';
 import {
-  ListNodesRequest,
   ListNodesRequestFilters,
   NodeRole,
   RaftMemberStatusReachability as Reachability,
@@ -36,9 +35,7 @@ async function managersStatus({ swarm, clock }: FeedDeps): Promise<ManagersStatu
   const call = new AbortController();
   const without = (Problem: string): ManagersStatus => ({ Leader: '', Unreachable: [], Problem });
   try {
-    const listing = swarm
-      .control()
-      .listNodes(ListNodesRequest.create({ filters }), { signal: call.signal });
+    const listing = swarm.control().listNodes({ filters }, { signal: call.signal });
     const { nodes } = (await within(clock, leaderDeadlineMs, listing)) ?? {};
     if (nodes === undefined)
       return without(swarm.membership().error || 'The leader does not answer.');

@@ -9,12 +9,12 @@ import { securityHeaders } from '#services/dashboard/headers';
 import { pagePath } from '#services/dashboard/protocol';
 import { type Answer, empty, fileStream, jsonLine, stream } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
-import { type Route, routeMaker } from '../http/router.ts';
 import { overviewFeed } from '../overview/feed.ts';
-import type { RouteDeps } from './deps.ts';
+import { type RouteDeps, type Routes, route } from './deps.ts';
 
-async function file(directory: string, name: string, request: ApiRequest): Promise<Answer> {
-  const { contentType, cacheControl, gzipped } = await readAsset(directory, name);
+async function file(_deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const name = request.param('file') || pageName;
+  const { contentType, cacheControl, gzipped } = await readAsset(assetsDirectory, name);
   const takesGzip = /\bgzip\b/.test(request.header('accept-encoding'));
   const headers = {
     ...securityHeaders,
@@ -29,22 +29,9 @@ async function file(directory: string, name: string, request: ApiRequest): Promi
   return fileStream(body(), contentType);
 }
 
-function redirect(request: ApiRequest): Answer {
+function redirect(_deps: RouteDeps, request: ApiRequest): Answer {
   request.answerHeaders.set('location', pagePath);
   return empty(302);
-}
-
-export function pageRoutes(directory: string): readonly Route[] {
-  const page = { verb: 'GET', role: 'viewer', isPage: true } as const;
-  return [
-    { ...page, pattern: '/dashboard', handle: redirect },
-    { ...page, pattern: pagePath, handle: (request) => file(directory, pageName, request) },
-    {
-      ...page,
-      pattern: `${pagePath}{file}`,
-      handle: (request) => file(directory, request.param('file'), request),
-    },
-  ];
 }
 
 function overview({ backend: { swarm }, clock, user }: RouteDeps, request: ApiRequest): Answer {
@@ -58,13 +45,12 @@ function overview({ backend: { swarm }, clock, user }: RouteDeps, request: ApiRe
   return stream(lines());
 }
 
-export function dashboardRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/shoal/v1/overview', overview, {
-      role: 'viewer',
-      description: "Streams the cluster's state and its changes, as the dashboard shows them.",
-    }),
-    ...pageRoutes(assetsDirectory),
-  ];
-}
+export const dashboardRoutes: Routes = [
+  route('GET', '/shoal/v1/overview', overview, {
+    role: 'viewer',
+    description: "Streams the cluster's state and its changes, as the dashboard shows them.",
+  }),
+  route('GET', '/dashboard', redirect, { role: 'viewer', isPage: true }),
+  route('GET', pagePath, file, { role: 'viewer', isPage: true }),
+  route('GET', `${pagePath}{file}`, file, { role: 'viewer', isPage: true }),
+];

@@ -1,4 +1,4 @@
-/** The dependencies of all routes. */
+/** The dependencies that all routes receive with each request, and how a route is declared. */
 
 import type { Duplex } from 'node:stream';
 import type { Clock } from '#lib/clock';
@@ -10,6 +10,7 @@ import type { UserSpec } from '#proto/gen/swarm';
 import type { Reachability } from '../access/tls/options.ts';
 import type { Backend } from '../backend.ts';
 import type { EventHub } from '../events/hub.ts';
+import type { Handler, Route, RouteTraits, Verb } from '../http/router.ts';
 import type { OpenDryRuns } from './dry-run/open-runs.ts';
 import type { PinWarnings } from './node/pin-warnings.ts';
 
@@ -44,4 +45,15 @@ export interface RouteDeps {
   };
   /** Returns undefined if the daemon does not listen on the network. */
   readonly reachability?: () => Reachability | undefined;
+}
+
+export type Routes = readonly Route<RouteDeps>[];
+
+export function route(
+  verb: Verb,
+  pattern: string,
+  handle: Handler<RouteDeps>,
+  traits: RouteTraits,
+): Route<RouteDeps> {
+  return { verb, pattern, handle, ...traits };
 }

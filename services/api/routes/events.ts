@@ -6,9 +6,8 @@ import { NodeEvents } from '../events/node-events.ts';
 import { type EventQuery, parseEventQuery } from '../events/query.ts';
 import { type Answer, stream } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
-import { type Route, routeMaker } from '../http/router.ts';
 import { resolveNode } from './cluster/resolve.ts';
-import type { RouteDeps } from './deps.ts';
+import { type RouteDeps, type Routes, route } from './deps.ts';
 
 async function followNodes(
   { backend, clock }: RouteDeps,
@@ -48,7 +47,6 @@ async function events(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return stream(answer.chunks(signal), query.format.contentType);
 }
 
-export function eventRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [route('GET', '/events', events, { role: 'viewer', adminParameters: ['audit', 'nodes'] })];
-}
+export const eventRoutes: Routes = [
+  route('GET', '/events', events, { role: 'viewer', adminParameters: ['audit', 'nodes'] }),
+];

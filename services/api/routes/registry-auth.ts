@@ -9,18 +9,13 @@ import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { credentialsOf, decodeCredentials } from '#machine/images/registry-client/credentials';
 import type { ApiRequest } from '../http/request.ts';
 
-const headerName = 'x-registry-auth';
+export const registryAuthHeader = 'x-registry-auth';
 const invalidHeaderMessage =
   'invalid X-Registry-Auth header: want URL-safe base64 of a JSON object';
 
-/** The header as it was sent, to be stored with a service. Empty if there is none. */
-export function rawRegistryAuth(request: ApiRequest): string {
-  return request.header(headerName);
-}
-
 /** Undefined if the client sent no credentials. Throws `invalid_argument` if they are malformed. */
 export function registryAuth(request: ApiRequest): RegistryAuth | undefined {
-  return decodeCredentials(request.header(headerName), invalidHeaderMessage);
+  return decodeCredentials(request.header(registryAuthHeader), invalidHeaderMessage);
 }
 
 /** The credentials and the name of the registry in the body of a login. */

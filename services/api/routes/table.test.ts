@@ -32,7 +32,7 @@ const dockerApi: Readonly<Record<string, string>> = {
 };
 
 test("routes: every path of Docker's API → an answer or a reason, never 405 or an unknown path", () => {
-  const router = new Router(routeTable({} as RouteDeps));
+  const router = new Router(routeTable);
   for (const [method, paths] of Object.entries(dockerApi)) {
     for (const path of paths.split(/\s+/)) {
       assert.doesNotThrow(() => router.find(method, path), `${method} ${path}`);
@@ -41,12 +41,12 @@ test("routes: every path of Docker's API → an answer or a reason, never 405 or
 });
 
 test('unsupported routes: → a reason; a plugin → not found, so that a search continues', async () => {
-  const router = new Router(unsupportedRoutes());
+  const router = new Router(unsupportedRoutes);
   const outcome = async (method: string, path: string): Promise<string> => {
     const { route, params } = router.find(method, path);
     try {
       const request = { param: (name: string) => params[name] ?? '' };
-      await route.handle(request as Parameters<typeof route.handle>[0]);
+      await route.handle({} as RouteDeps, request as Parameters<typeof route.handle>[1]);
     } catch (error) {
       if (isShoalError(error)) return `${error.code}: ${error.message}`;
       throw error;
@@ -61,12 +61,12 @@ test('unsupported routes: → a reason; a plugin → not found, so that a search
 });
 
 test('routes: a container with the name of an image → 404, so that `inspect` tries images', () => {
-  const router = new Router(routeTable({} as RouteDeps));
+  const router = new Router(routeTable);
   assert.throws(() => router.find('GET', '/containers/team/app:1/json'), { status: 404 });
 });
 
 test('routes: below /shoal/v1 → each has a description for the manual', () => {
-  const own = routeTable({} as RouteDeps).filter(({ pattern }) => pattern.startsWith('/shoal/v1/'));
+  const own = routeTable.filter(({ pattern }) => pattern.startsWith('/shoal/v1/'));
   assert.ok(own.length > 0);
   for (const { verb, pattern, description = '' } of own) {
     assert.match(description, /^[A-Z].*\.$/, `${verb} ${pattern}`);

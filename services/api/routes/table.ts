@@ -2,7 +2,6 @@
 
 import { archiveRoutes } from '../archive/routes.ts';
 import { withAudit } from '../events/audited-routes.ts';
-import type { Route } from '../http/router.ts';
 import { buildRoutes } from './build/build.ts';
 import { backupRoutes } from './cluster/backup.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
@@ -23,7 +22,7 @@ import { standaloneRoutes } from './container/standalone.ts';
 import { statsRoutes } from './container/stats.ts';
 import { updateRoutes } from './container/update.ts';
 import { dashboardRoutes } from './dashboard.ts';
-import type { RouteDeps } from './deps.ts';
+import type { Routes } from './deps.ts';
 import { dryRunRoutes } from './dry-run/dry-runs.ts';
 import { eventRoutes } from './events.ts';
 import { diskUsageRoutes } from './image/disk-usage.ts';
@@ -36,39 +35,37 @@ import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { unsupportedRoutes } from './unsupported.ts';
 
-export function routeTable(deps: RouteDeps): readonly Route[] {
-  return withAudit(deps, [
-    ...systemRoutes(deps),
-    ...unsupportedRoutes(),
-    ...swarmRoutes(deps),
-    ...backupRoutes(deps),
-    ...userRoutes(deps),
-    ...nodeRoutes(deps),
-    ...serviceRoutes(deps),
-    ...taskRoutes(deps),
-    ...insideTaskRoutes(deps),
-    ...logRoutes(deps),
-    ...archiveRoutes(deps),
-    ...clusterVolumeRoutes(deps),
-    ...volumeArchiveRoutes(deps),
-    ...secretAndConfigRoutes(deps),
-    ...dryRunRoutes(deps),
-    ...imageRoutes(deps),
-    ...buildRoutes(deps),
-    ...distributionRoutes(deps),
-    ...containerRoutes(deps),
-    ...containerArchiveRoutes(deps),
-    ...commitRoutes(deps),
-    ...execRoutes(deps),
-    ...attachRoutes(deps),
-    ...statsRoutes(deps),
-    ...updateRoutes(deps),
-    ...standaloneRoutes(deps),
-    ...dashboardRoutes(deps),
-    ...eventRoutes(deps),
-    ...volumeRoutes(deps),
-    ...networkRoutes(deps),
-    ...diskUsageRoutes(deps),
-    ...loginRoutes(deps),
-  ]);
-}
+export const routeTable: Routes = withAudit([
+  ...systemRoutes,
+  ...unsupportedRoutes,
+  ...swarmRoutes,
+  ...backupRoutes,
+  ...userRoutes,
+  ...nodeRoutes,
+  ...serviceRoutes,
+  ...taskRoutes,
+  ...insideTaskRoutes,
+  ...logRoutes,
+  ...archiveRoutes,
+  ...clusterVolumeRoutes,
+  ...volumeArchiveRoutes,
+  ...secretAndConfigRoutes,
+  ...dryRunRoutes,
+  ...imageRoutes,
+  ...buildRoutes,
+  ...distributionRoutes,
+  ...containerRoutes,
+  ...containerArchiveRoutes,
+  ...commitRoutes,
+  ...execRoutes,
+  ...attachRoutes,
+  ...statsRoutes,
+  ...updateRoutes,
+  ...standaloneRoutes,
+  ...dashboardRoutes,
+  ...eventRoutes,
+  ...volumeRoutes,
+  ...networkRoutes,
+  ...diskUsageRoutes,
+  ...loginRoutes,
+]);

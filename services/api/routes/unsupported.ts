@@ -4,7 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { ApiRequest } from '../http/request.ts';
-import type { Route } from '../http/router.ts';
+import { type RouteDeps, type Routes, route } from './deps.ts';
 
 const noClusterVolumes =
   'cluster volumes are not available yet: use volumes of the nodes or bind mounts';
@@ -20,26 +20,20 @@ function refusal(why: string): () => never {
  * There are no plugins. Looking for one must be a 404: `docker inspect NAME` asks for every kind of
  * object in turn, and any other error would end its search.
  */
-function missingPlugin(request: ApiRequest): never {
+function missingPlugin(_deps: RouteDeps, request: ApiRequest): never {
   throw new ShoalError('not_found', `plugin "${request.param('name')}" not found: ${noPlugins}`);
 }
 
-export function unsupportedRoutes(): readonly Route[] {
-  const plugin = '/plugins/{name*}';
-  return [
-    { verb: 'PUT', pattern: '/volumes/{name}', role: 'admin', handle: refusal(noClusterVolumes) },
-    { verb: 'GET', pattern: '/plugins/privileges', role: 'admin', handle: refusal(noPlugins) },
-    { verb: 'POST', pattern: '/plugins/pull', role: 'admin', handle: refusal(noPlugins) },
-    { verb: 'POST', pattern: '/plugins/create', role: 'admin', handle: refusal(noPlugins) },
-    { verb: 'GET', pattern: `${plugin}/json`, role: 'viewer', handle: missingPlugin },
-    { verb: 'DELETE', pattern: plugin, role: 'admin', handle: missingPlugin },
-    ...['enable', 'disable', 'upgrade', 'push', 'set'].map(
-      (action): Route => ({
-        verb: 'POST',
-        pattern: `${plugin}/${action}`,
-        role: 'admin',
-        handle: missingPlugin,
-      }),
-    ),
-  ];
-}
+const plugin = '/plugins/{name*}';
+
+export const unsupportedRoutes: Routes = [
+  route('PUT', '/volumes/{name}', refusal(noClusterVolumes), { role: 'admin' }),
+  route('GET', '/plugins/privileges', refusal(noPlugins), { role: 'admin' }),
+  route('POST', '/plugins/pull', refusal(noPlugins), { role: 'admin' }),
+  route('POST', '/plugins/create', refusal(noPlugins), { role: 'admin' }),
+  route('GET', `${plugin}/json`, missingPlugin, { role: 'viewer' }),
+  route('DELETE', plugin, missingPlugin, { role: 'admin' }),
+  ...['enable', 'disable', 'upgrade', 'push', 'set'].map((action) =>
+    route('POST', `${plugin}/${action}`, missingPlugin, { role: 'admin' }),
+  ),
+];

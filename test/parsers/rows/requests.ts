@@ -2,8 +2,8 @@
 import { parseNestedJson } from '#lib/text/nested-json';
 import { context, createFixture } from '#manager/control/testing/fixture';
 import { ListTasksRequest, ListTasksRequestFilters, Task } from '#proto/gen/swarm';
+import { Reader } from '#services/api/convert/reader';
 import { networkSettingsOf } from '#services/api/convert/run/network-settings';
-import { Reader } from '#services/api/convert/run/reader';
 import { bodyJsonLimits } from '#services/api/limits';
 import type { Parse, ParserRow } from '../row.ts';
 

@@ -5,9 +5,9 @@ import { mapInBatches } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   type Annotations,
-  GetConfigRequest,
+  type GetConfigRequest,
   GetNetworkRequest,
-  GetSecretRequest,
+  type GetSecretRequest,
   GetServiceRequest,
   type Network,
   type Service,
@@ -131,9 +131,9 @@ export class Scope {
       ),
     );
     const secret = async ({ secretId }: GetSecretRequest): Promise<Labelled | undefined> =>
-      (await control.getSecret(GetSecretRequest.create({ secretId }), options)).secret;
+      (await control.getSecret({ secretId }, options)).secret;
     const config = async ({ configId }: GetConfigRequest): Promise<Labelled | undefined> =>
-      (await control.getConfig(GetConfigRequest.create({ configId }), options)).config;
+      (await control.getConfig({ configId }, options)).config;
     return taskObjections(task, {
       user: this.user,
       service: annotations,

@@ -3,12 +3,8 @@ import { ShoalError } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import {
   type Annotations,
-  GetConfigRequest,
   GetNetworkRequest,
-  GetSecretRequest,
-  ListConfigsRequest,
   ListConfigsRequestFilters,
-  ListSecretsRequest,
   ListSecretsRequestFilters,
   type NetworkSpec,
   type Service,
@@ -99,20 +95,20 @@ async function checkData(
 
 function dataChecks(scope: Scope): WriteChecks {
   const secret = async (secretId: string, options?: CallOptions): Promise<void> => {
-    const found = await scope.control.getSecret(GetSecretRequest.create({ secretId }), options);
+    const found = await scope.control.getSecret({ secretId }, options);
     scope.requireOwn('change secret', found.secret?.spec?.annotations);
   };
   const config = async (configId: string, options?: CallOptions): Promise<void> => {
-    const found = await scope.control.getConfig(GetConfigRequest.create({ configId }), options);
+    const found = await scope.control.getConfig({ configId }, options);
     scope.requireOwn('change config', found.config?.spec?.annotations);
   };
   return {
     createSecret: async ({ spec, replace }, options) => {
       const name = spec?.annotations?.name ?? '';
       scope.refuseUse(`create secret ${name}`, spec?.driver?.name ? ['a driver'] : []);
-      const query = ListSecretsRequest.create({
+      const query = {
         filters: ListSecretsRequestFilters.create({ names: [name] }),
-      });
+      };
       const replaced = replace
         ? (await scope.control.listSecrets(query, options)).secrets
         : undefined;
@@ -120,9 +116,9 @@ function dataChecks(scope: Scope): WriteChecks {
     },
     createConfig: async ({ spec, replace }, options) => {
       const name = spec?.annotations?.name ?? '';
-      const query = ListConfigsRequest.create({
+      const query = {
         filters: ListConfigsRequestFilters.create({ names: [name] }),
-      });
+      };
       const replaced = replace
         ? (await scope.control.listConfigs(query, options)).configs
         : undefined;

@@ -12,6 +12,7 @@ import { authorityIn, type UserView } from '#proto/model/access/users';
 import { closeServer } from '../../http/listener.ts';
 import { HttpServer, type HttpServerDeps, serverOptions } from '../../http/server.ts';
 import { localView } from '../../routes/cluster/control.ts';
+import type { RouteDeps } from '../../routes/deps.ts';
 import { Gate, type GateDeps } from '../gate.ts';
 import { type ClientCertificate, type Identity, identify } from '../identify.ts';
 import {
@@ -26,8 +27,9 @@ import {
 import type { NetworkOptions, Reachability, TcpAddress } from './options.ts';
 import { Strangers } from './strangers.ts';
 
-export type NetworkApiDeps = Omit<GateDeps, 'identityOf' | 'nodePorts'> &
-  Pick<HttpServerDeps, 'headers'>;
+export type NetworkApiDeps = HttpServerDeps<RouteDeps> &
+  Pick<GateDeps, 'router'> &
+  Pick<RouteDeps, 'backend'>;
 
 /** Leaves file descriptors for the nodes and containers. */
 const connectionsMax = 4_096;
@@ -42,7 +44,7 @@ const anyAddress = ['0.0.0.0', '::'];
 export class NetworkApi {
   readonly #options: NetworkOptions;
   readonly #deps: NetworkApiDeps;
-  readonly #http: HttpServer;
+  readonly #http: HttpServer<RouteDeps>;
   readonly #strangers: Strangers;
   readonly #certificates = new WeakMap<Socket, ClientCertificate | undefined>();
   readonly #bound: TcpAddress[] = [];

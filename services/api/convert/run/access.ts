@@ -13,9 +13,9 @@ import {
   parseDeviceRule,
 } from '#proto/model/kernel/devices';
 import { invalidJson } from '../codec.ts';
-import { flag, int32, list, text } from '../values.ts';
+import type { Reader } from '../reader.ts';
+import { int32, list, text } from '../values.ts';
 import { joinedPeer, type Peers } from './peers.ts';
-import type { Reader } from './reader.ts';
 import { withoutUnset } from './unsupported.ts';
 
 const texts = list(text);
@@ -33,7 +33,7 @@ function namespacesOf(host: Reader, peers: Peers): NonNullable<NodeAccess['names
   const namespaces: Partial<Record<NamespaceKind, NamespaceMode>> = {};
   for (const [kind, field, modes] of namespaceFields) {
     const peer = joinedPeer(host, field, peers);
-    const sent = host.get(field, text, '');
+    const sent = host.text(field);
     const mode = modes.find((each) => each === sent);
     if (peer !== undefined) namespaces[kind] = `container:${peer.id}`;
     else if (mode !== undefined) namespaces[kind] = mode;
@@ -48,13 +48,13 @@ function namespacesOf(host: Reader, peers: Peers): NonNullable<NodeAccess['names
 function deviceOf(device: Reader): DeviceMapping {
   const source = device.absolutePath('PathOnHost');
   const target = device.absolutePath('PathInContainer', source);
-  const permissions = device.get('CgroupPermissions', text, '') || 'rwm';
+  const permissions = device.text('CgroupPermissions') || 'rwm';
   if (isDevicePermissions(permissions)) return { source, target, permissions };
   throw invalidJson(device.path('CgroupPermissions'), `"${permissions}": want any of r, w and m`);
 }
 
 function cdiNamesOf(request: Reader): readonly string[] {
-  const names = request.get('DeviceIDs', texts, []);
+  const names = request.texts('DeviceIDs');
   const wrong = names.find((name) => !isCdiName(name));
   if (wrong === undefined) return names;
   throw invalidJson(request.path('DeviceIDs'), `"${wrong}": want VENDOR/CLASS=NAME`);
@@ -65,9 +65,9 @@ const gpuCapabilities = new Set(['gpu', 'nvidia', 'amd', ...driverParts]);
 
 /** `Capabilities` lists alternatives; the first one that GPUs can satisfy counts. */
 function gpuOf(request: Reader): GpuRequest {
-  const driver = request.get('Driver', text, '');
+  const driver = request.text('Driver');
   const count = request.get('Count', int32, 0);
-  const ids = request.get('DeviceIDs', texts, []);
+  const ids = request.texts('DeviceIDs');
   if (count !== 0 && ids.length > 0) {
     throw invalidJson(request.path('Count'), 'give a number of devices or their ids, not both');
   }
@@ -90,8 +90,8 @@ function devicesOf(host: Reader): NodeAccess {
   const isCdi = (request: Reader): boolean => request.raw('Driver') === 'cdi';
   const devices = host.objects('Devices');
   // Clients that do not know CDI send its names as paths.
-  const nameOf = (device: Reader): string => device.get('PathOnHost', text, '');
-  const deviceRules = host.get('DeviceCgroupRules', texts, []);
+  const nameOf = (device: Reader): string => device.text('PathOnHost');
+  const deviceRules = host.texts('DeviceCgroupRules');
   for (const rule of deviceRules) parseDeviceRule(rule);
   return {
     devices: devices.filter((device) => !isCdiName(nameOf(device))).map(deviceOf),
@@ -105,7 +105,7 @@ function devicesOf(host: Reader): NodeAccess {
 }
 
 function cgroupParentOf(host: Reader): string {
-  const parent = host.get('CgroupParent', text, '');
+  const parent = host.text('CgroupParent');
   if (parent.split('/').includes('..') || /\p{Cc}/u.test(parent)) {
     const reason = `${JSON.stringify(parent)}: want a path without "..", or the name of a slice`;
     throw invalidJson(host.path('CgroupParent'), reason);
@@ -114,17 +114,16 @@ function cgroupParentOf(host: Reader): string {
 }
 
 export function accessOf(host: Reader, peers: Peers): NodeAccess {
-  const has = (field: string): boolean => host.raw(field) !== undefined;
   return {
     ...withoutUnset({
-      isPrivileged: host.get('Privileged', flag, false),
+      isPrivileged: host.flag('Privileged'),
       ...devicesOf(host),
       namespaces: namespacesOf(host, peers),
       cgroupParent: cgroupParentOf(host),
     }),
     // Here an empty list is a request: nothing is protected.
-    ...(has('MaskedPaths') ? { maskedPaths: host.get('MaskedPaths', texts, []) } : {}),
-    ...(has('ReadonlyPaths') ? { readonlyPaths: host.get('ReadonlyPaths', texts, []) } : {}),
+    ...(host.has('MaskedPaths') ? { maskedPaths: host.texts('MaskedPaths') } : {}),
+    ...(host.has('ReadonlyPaths') ? { readonlyPaths: host.texts('ReadonlyPaths') } : {}),
   };
 }
 

@@ -19,6 +19,7 @@ import {
 import { refuseUnknownLabels } from '#proto/model/settings/validate';
 import { stopContainerDefaultMs } from '../../limits.ts';
 import { type Codec, invalidJson } from '../codec.ts';
+import { Reader } from '../reader.ts';
 import { healthcheck, ulimit } from '../spec/container-spec.ts';
 import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
 import { accessOf } from './access.ts';
@@ -27,7 +28,6 @@ import { mountsOf, refuseVolumeDriver } from './mounts.ts';
 import { networkSettingsOf } from './network-settings.ts';
 import { hostConfigWithDefaults } from './node-defaults.ts';
 import { borrowedMountsOf, joinedPeer, type Peers, refuseNetworkSettings } from './peers.ts';
-import { Reader } from './reader.ts';
 import { resourcesOf } from './resources.ts';
 import { securityOf } from './security.ts';
 import { refuseUnsupported } from './unsupported.ts';
@@ -54,8 +54,8 @@ export interface CreateContext {
 
 export function restartOf(host: Reader): RestartPolicy {
   const policy = host.object('RestartPolicy');
-  const name = policy.get('Name', text, '') || 'no';
-  const retriesMax = policy.get('MaximumRetryCount', uint32, 0);
+  const name = policy.text('Name') || 'no';
+  const retriesMax = policy.number('MaximumRetryCount');
   switch (name) {
     case 'no':
     case 'always':
@@ -118,7 +118,7 @@ function terminalSizeOf(host: Reader): Pick<StandaloneRequest, 'terminalSize'> {
  */
 function logOf(host: Reader): { readonly log?: LogSettings } {
   const config = host.object('LogConfig');
-  const name = config.get('Type', text, '');
+  const name = config.text('Type');
   const options = config.get('Config', textMap, {});
   requireLogDriver(name);
   const isPlain = isFileLogDriver(name) && Object.keys(options).length === 0;
@@ -160,7 +160,7 @@ function placeOf(
 
 /** The image named in the body. Throws `invalid_argument` if there is none. */
 export function imageNameOf(body: unknown): string {
-  const image = new Reader(body, '').get('Image', text, '');
+  const image = new Reader(body, '').text('Image');
   if (image !== '') return image;
   throw new ShoalError('invalid_argument', 'Image: name the image to run');
 }
@@ -177,7 +177,7 @@ export function createRequestOf(
   refuseUnsupported(host);
   const image = imageNameOf(body);
   const restart = restartOf(host);
-  const autoRemove = host.get('AutoRemove', flag, false);
+  const autoRemove = host.flag('AutoRemove');
   if (autoRemove && restart.name !== 'no') {
     throw new ShoalError(
       'invalid_argument',
@@ -195,16 +195,16 @@ export function createRequestOf(
     image,
     labels: { ...context.image?.labels, ...labels },
     ...commandOf(config, context.image),
-    env: config.get('Env', texts, []),
-    workingDirectory: config.get('WorkingDir', text, ''),
-    user: config.get('User', text, ''),
-    groups: host.get('GroupAdd', texts, []),
-    hasTerminal: config.get('Tty', flag, false),
+    env: config.texts('Env'),
+    workingDirectory: config.text('WorkingDir'),
+    user: config.text('User'),
+    groups: host.texts('GroupAdd'),
+    hasTerminal: config.flag('Tty'),
     ...terminalSizeOf(host),
-    hasInput: config.get('OpenStdin', flag, false),
-    readOnlyRoot: host.get('ReadonlyRootfs', flag, false),
+    hasInput: config.flag('OpenStdin'),
+    readOnlyRoot: host.flag('ReadonlyRootfs'),
     init: host.get('Init', flag, defaults.init),
-    stopSignal: config.get('StopSignal', text, ''),
+    stopSignal: config.text('StopSignal'),
     stopGraceMs: stopGraceMsOf(config, defaults),
     healthcheck: check === undefined ? undefined : healthcheck.decode(check, 'Healthcheck'),
     ...mountsOf(config, host, borrowedMountsOf(host, peers)),
@@ -213,8 +213,8 @@ export function createRequestOf(
       return { name: of, soft, hard };
     }),
     sysctls: host.get('Sysctls', textMap, {}),
-    capabilityAdd: host.get('CapAdd', texts, []),
-    capabilityDrop: host.get('CapDrop', texts, []),
+    capabilityAdd: host.texts('CapAdd'),
+    capabilityDrop: host.texts('CapDrop'),
     ...confinementOf(host, peers, defaults),
     oomScoreAdj: host.get('OomScoreAdj', int32, 0),
     shmBytes: host.get('ShmSize', uint64, 0),

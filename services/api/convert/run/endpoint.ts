@@ -4,10 +4,9 @@ import { formatIp, type IpFamily, parseIp } from '#lib/ip/ip-block';
 import type { EndpointSettings, Link, WantedNetwork } from '#machine/containers/standalone/types';
 import { requestedDevice, requestedSysctls } from '#machine/network/bridge/options';
 import { invalidJson } from '../codec.ts';
-import { list, text, textMap } from '../values.ts';
-import { Reader } from './reader.ts';
+import { Reader } from '../reader.ts';
+import { textMap } from '../values.ts';
 
-const texts = list(text);
 /** The lowest bit of the first byte marks multicast addresses. */
 const unicastMacPattern = /^[0-9a-f][02468ace](:[0-9a-f]{2}){5}$/;
 /** MAC addresses that this node derives from an IP address. */
@@ -26,7 +25,7 @@ export function endpointOf(raw: unknown, path: string): RequestedEndpoint {
   const priority = body.raw('GwPriority') ?? 0;
   if (typeof priority !== 'number') throw invalidJson(body.path('GwPriority'), 'want a number');
   return {
-    aliases: body.get('Aliases', texts, []),
+    aliases: body.texts('Aliases'),
     addresses: [...addressOf(ipam, 4), ...addressOf(ipam, 6)],
     ...hardwareOf(body),
     ...linksOf(body),
@@ -46,7 +45,7 @@ export function checkPredefinedEndpoint(endpoint: RequestedEndpoint, path: strin
 
 function addressOf(ipam: Reader, family: IpFamily): string[] {
   const name = `IPv${family}Address`;
-  const address = ipam.get(name, text, '');
+  const address = ipam.text(name);
   if (address === '') return [];
   const ip = parseIp(address.replace(/\/\d+$/, ''));
   if (ip?.family === family) return [formatIp(ip)];
@@ -54,7 +53,7 @@ function addressOf(ipam: Reader, family: IpFamily): string[] {
 }
 
 function linkLocalOf(ipam: Reader): Pick<EndpointSettings, 'linkLocalAddresses'> {
-  const linkLocalAddresses = ipam.get('LinkLocalIPs', texts, []);
+  const linkLocalAddresses = ipam.texts('LinkLocalIPs');
   const wrong = linkLocalAddresses.find(
     (address) => parseIp(address) === undefined || !/^(169\.254\.|fe80:)/i.test(address),
   );
@@ -63,7 +62,7 @@ function linkLocalOf(ipam: Reader): Pick<EndpointSettings, 'linkLocalAddresses'>
 }
 
 export function hardwareOf(body: Reader): Pick<EndpointSettings, 'hardware'> {
-  const sent = body.get('MacAddress', text, '');
+  const sent = body.text('MacAddress');
   const hardware = sent.toLowerCase().replaceAll('-', ':');
   // Clients copy derived addresses from the output of inspect. That is not a request.
   if (hardware === '' || hardware.startsWith(derivedMacPrefix)) return {};
@@ -73,7 +72,7 @@ export function hardwareOf(body: Reader): Pick<EndpointSettings, 'hardware'> {
 }
 
 export function linksOf(body: Reader): Pick<EndpointSettings, 'links'> {
-  const links = body.get('Links', texts, []).map((link): Link => {
+  const links = body.texts('Links').map((link): Link => {
     const [, name, alias] = linkPattern.exec(link) ?? [];
     if (name !== undefined) return { name, alias: alias ?? name };
     throw invalidJson(body.path('Links'), `"${link}": want CONTAINER or CONTAINER:ALIAS`);

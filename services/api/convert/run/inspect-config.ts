@@ -9,9 +9,8 @@ import { maskedPaths, readonlyPaths } from '#machine/oci/spec';
 import type { ImageInfo } from '#machine/runtime/types';
 import { clearsEntrypoint } from '#proto/model/entrypoint';
 import { fileLogDriver } from '#proto/model/logging/log-driver';
-import { text } from '../values.ts';
+import type { Reader } from '../reader.ts';
 import { isolationJson } from './access.ts';
-import type { Reader } from './reader.ts';
 import { cgroupModeOf, isUnset, withoutUnset } from './unsupported.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -30,10 +29,10 @@ export interface RequestedConfig {
 }
 
 const keyOf = (entry: string): string => entry.split('=', 1)[0] ?? '';
-const listOrNull = (values: readonly string[]) => (values.length === 0 ? null : values);
+export const listOrNull = (values: readonly string[]) => (values.length === 0 ? null : values);
 
 /** A set as Go writes it: `{"80/tcp": {}}`. */
-function keySet(keys: readonly string[]): JsonObject {
+export function keySet(keys: readonly string[]): JsonObject {
   return Object.fromEntries(keys.map((key) => [key, {}]));
 }
 
@@ -167,7 +166,7 @@ function resolvedHostFields(host: Reader, { resources, restart }: StandaloneRequ
   const swappiness = host.raw('MemorySwappiness');
   return {
     LogConfig: {
-      Type: log.get('Type', text, '') || fileLogDriver,
+      Type: log.text('Type') || fileLogDriver,
       Config: log.raw('Config') ?? {},
     },
     RestartPolicy: { Name: restart.name, MaximumRetryCount: restart.retriesMax },

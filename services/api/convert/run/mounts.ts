@@ -12,19 +12,10 @@ import {
   MountBindOptionsPropagation as Propagation,
 } from '#proto/gen/swarm';
 import { invalidJson } from '../codec.ts';
-import { mount } from '../spec/mount.ts';
-import { list, text, textMap } from '../values.ts';
-import type { Reader } from './reader.ts';
+import type { Reader } from '../reader.ts';
+import { mount, propagations } from '../spec/mount.ts';
+import { list, textMap } from '../values.ts';
 import { unsupportedError } from './unsupported.ts';
-
-const propagations: Readonly<Record<string, Propagation>> = {
-  rprivate: Propagation.RPRIVATE,
-  private: Propagation.PRIVATE,
-  rshared: Propagation.RSHARED,
-  shared: Propagation.SHARED,
-  rslave: Propagation.RSLAVE,
-  slave: Propagation.SLAVE,
-};
 
 /**
  * Options without an effect: the default, SELinux labels, which Debian and Ubuntu do not use, and
@@ -83,7 +74,7 @@ export function mountsOf(
   host: Reader,
   offered: readonly MountRequest[],
 ): Pick<StandaloneRequest, 'mounts' | 'borrowedMounts'> {
-  const binds = host.get('Binds', list(text), []);
+  const binds = host.texts('Binds');
   const all = [
     ...binds.map((bind, index) => parseBind(bind, `${host.path('Binds')}[${index}]`)),
     ...host.get('Mounts', list(mount), []),
@@ -112,7 +103,7 @@ export function refuseVolumeDriver(
   mounts: readonly Mount[],
   imageVolumes: readonly string[],
 ): void {
-  const driver = host.get('VolumeDriver', text, '') || 'local';
+  const driver = host.text('VolumeDriver') || 'local';
   const hasVolumes =
     imageVolumes.length > 0 || mounts.some(({ type }) => type === MountType.VOLUME);
   if (driver !== 'local' && hasVolumes)

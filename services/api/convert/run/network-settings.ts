@@ -11,12 +11,10 @@ import type { NetworkSettings, WantedNetwork } from '#machine/containers/standal
 import { hostGateway } from '#proto/model/network';
 import { validateLine } from '#proto/model/validate/common';
 import { invalidJson } from '../codec.ts';
-import { flag, list, text } from '../values.ts';
+import { Reader } from '../reader.ts';
 import { checkPredefinedEndpoint, endpointOf, hardwareOf, linksOf } from './endpoint.ts';
-import { Reader } from './reader.ts';
 import { isUnset } from './unsupported.ts';
 
-const texts = list(text);
 const defaultNetworks = new Set(['', 'default', 'bridge']);
 const exclusiveNetworks = new Set(['host', 'none']);
 const portMax = 65_535;
@@ -75,8 +73,8 @@ function portOf(key: string, path: string) {
 
 function portBindingOf(raw: unknown, path: string, defaultIp: string) {
   const binding = new Reader(raw, path);
-  const port = binding.get('HostPort', text, '');
-  const address = binding.get('HostIp', text, '') || defaultIp;
+  const port = binding.text('HostPort');
+  const address = binding.text('HostIp') || defaultIp;
   const [publishedPort = 0, last = publishedPort] = port.split('-').map(Number);
   if (!/^(\d*|[1-9]\d*-\d+)$/.test(port) || last < publishedPort || last > portMax) {
     const want = 'want one port, a range to choose from, or nothing for any';
@@ -100,7 +98,7 @@ function exposedPortsToPublish(
   exposed: readonly string[],
   published: NetworkSettings['ports'],
 ): NetworkSettings['ports'] {
-  if (!host.get('PublishAllPorts', flag, false)) return [];
+  if (!host.flag('PublishAllPorts')) return [];
   const sent = config.raw('ExposedPorts');
   const keys = new Set([...exposed, ...(isObject(sent) ? Object.keys(sent) : [])]);
   const taken = new Set(published.map(({ targetPort, protocol }) => `${targetPort}/${protocol}`));
@@ -129,13 +127,13 @@ function portsOf(host: Reader, defaultIp: string): NetworkSettings['ports'] {
  * These texts are written to files in the container, where a line break would start another entry.
  */
 function lineOf(reader: Reader, name: string): string {
-  const value = reader.get(name, text, '');
+  const value = reader.text(name);
   validateLine(reader.path(name), 'the text', value);
   return value;
 }
 
 function linesOf(reader: Reader, name: string): readonly string[] {
-  const values = reader.get(name, texts, []);
+  const values = reader.texts(name);
   for (const value of values) validateLine(reader.path(name), 'the text', value);
   return values;
 }
@@ -147,8 +145,8 @@ export function networkSettingsOf(
   exposed: readonly string[],
   defaults = builtInDefaults,
 ): NetworkSettings {
-  const isDisabled = config.get('NetworkDisabled', flag, false);
-  const mode = isDisabled ? 'none' : host.get('NetworkMode', text, '');
+  const isDisabled = config.flag('NetworkDisabled');
+  const mode = isDisabled ? 'none' : host.text('NetworkMode');
   const kind = mode === 'host' || mode === 'none' ? mode : 'own';
   const requested = isDisabled ? [] : networksOf(config, host, mode);
   const networks = requested.filter(({ target }) => !isPredefined(target));
@@ -180,10 +178,10 @@ export function networkSettingsOf(
     hostname: lineOf(config, 'Hostname'),
     domainname: lineOf(config, 'Domainname'),
     hosts: host
-      .get('ExtraHosts', texts, [])
+      .texts('ExtraHosts')
       .map((entry, index) => hostEntry(entry, `${host.path('ExtraHosts')}[${index}]`)),
     dns: {
-      nameservers: host.get('Dns', texts, []),
+      nameservers: host.texts('Dns'),
       search: linesOf(host, 'DnsSearch'),
       options: linesOf(host, 'DnsOptions'),
     },

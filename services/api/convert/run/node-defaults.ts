@@ -4,26 +4,21 @@ import {
   type NodeDefaults,
   ulimitsWithDefaults,
 } from '#machine/containers/defaults';
-import type { Ulimit } from '#machine/runtime/types';
+import { Reader } from '../reader.ts';
 import { ulimit } from '../spec/container-spec.ts';
-import { list, text, textMap } from '../values.ts';
-import { Reader } from './reader.ts';
-
-function ulimitJson({ name, soft, hard }: Ulimit) {
-  return { Name: name, Hard: hard, Soft: soft };
-}
+import { list, textMap } from '../values.ts';
 
 /** The result is what `docker inspect` shows, so it has only the defaults that Docker shows. */
 export function hostConfigWithDefaults(host: Reader, defaults: NodeDefaults): Reader {
   const sentLog = host.object('LogConfig');
   const log = logWithDefaults(
-    { name: sentLog.get('Type', text, ''), options: sentLog.get('Config', textMap, {}) },
+    { name: sentLog.text('Type'), options: sentLog.get('Config', textMap, {}) },
     defaults,
   );
   const ulimits = ulimitsWithDefaults(host.get('Ulimits', list(ulimit), []), defaults);
   const completed = Object.entries({
     LogConfig: { Type: log.name, Config: log.options },
-    Ulimits: ulimits.map(ulimitJson),
+    Ulimits: ulimits.map(ulimit.encode),
     ShmSize: host.raw('ShmSize') || defaults.shmBytes,
     IpcMode: host.raw('IpcMode') || defaults.namespaces.ipc,
     CgroupnsMode: host.raw('CgroupnsMode') || defaults.namespaces.cgroup,

@@ -4,8 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { peerOf } from '#machine/runtime/access';
 import type { ContainerRequest, MountRequest } from '#machine/runtime/types';
 import { invalidJson } from '../codec.ts';
-import { list, text } from '../values.ts';
-import { Reader } from './reader.ts';
+import { Reader } from '../reader.ts';
 import { isUnset } from './unsupported.ts';
 
 export type Peer = Pick<ContainerRequest, 'id' | 'hostname' | 'mounts'>;
@@ -28,8 +27,8 @@ const networkFields = [
 /** The containers that the body of a creation refers to. */
 export function peerNamesOf(body: unknown): readonly string[] {
   const host = new Reader(body, '').object('HostConfig');
-  const joined = joiningFields.map((field) => peerOf(host.get(field, text, '')));
-  const lending = host.get('VolumesFrom', list(text), []).map((entry) => entry.split(':')[0]);
+  const joined = joiningFields.map((field) => peerOf(host.text(field)));
+  const lending = host.texts('VolumesFrom').map((entry) => entry.split(':')[0]);
   return [...new Set([...joined, ...lending].flatMap((name) => name || []))];
 }
 
@@ -43,7 +42,7 @@ function requirePeer(name: string, peers: Peers, path: string): Peer {
 
 /** The container of a field with the value `container:NAME`; undefined for other values. */
 export function joinedPeer(host: Reader, field: string, peers: Peers): Peer | undefined {
-  const name = peerOf(host.get(field, text, ''));
+  const name = peerOf(host.text(field));
   return name === undefined ? undefined : requirePeer(name, peers, host.path(field));
 }
 
@@ -53,7 +52,7 @@ export function refuseNetworkSettings(config: Reader, host: Reader, owner: Peer)
   const hasNetworks = names.some((name) => peerOf(name) === undefined && name !== 'default');
   const [path] = [
     ...networkFields.filter((name) => !isUnset(host.raw(name))).map((name) => host.path(name)),
-    ...(['', owner.hostname].includes(config.get('Hostname', text, '')) ? [] : ['Hostname']),
+    ...(['', owner.hostname].includes(config.text('Hostname')) ? [] : ['Hostname']),
     ...(isUnset(config.raw('MacAddress')) ? [] : ['MacAddress']),
     ...(hasNetworks ? ['NetworkingConfig'] : []),
   ];
@@ -88,7 +87,7 @@ export function borrowedMountsOf(host: Reader, peers: Peers): readonly MountRequ
   const all = [
     ...(isUnset(host.raw('ReadonlyRootfs')) ? files : files.map(readOnly)),
     ...host
-      .get('VolumesFrom', list(text), [])
+      .texts('VolumesFrom')
       .flatMap((entry) => volumesFrom(entry, peers, host.path('VolumesFrom'))),
   ];
   return [...new Map(all.map((mount) => [posix.join(mount.target, '.'), mount])).values()];

@@ -3,8 +3,8 @@
 import { ShoalError } from '#lib/errors';
 import type { DiskLimit, ResourceRequest } from '#machine/runtime/types';
 import { invalidJson } from '../codec.ts';
-import { flag, int64, text, uint64 } from '../values.ts';
-import type { Reader } from './reader.ts';
+import type { Reader } from '../reader.ts';
+import { int64, uint64 } from '../values.ts';
 import { withoutUnset } from './unsupported.ts';
 
 const cpuPeriodDefault = 100_000;
@@ -26,7 +26,7 @@ function nanoCpusOf(host: Reader): number {
 }
 
 function cpusetOf(host: Reader, field: string, what: string): string {
-  const set = host.get(field, text, '');
+  const set = host.text(field);
   if (/^(\d+(-\d+)?(,\d+(-\d+)?)*)?$/.test(set)) return set;
   throw invalidJson(host.path(field), `"${set}": want ${what} such as 0-2,4`);
 }
@@ -85,7 +85,7 @@ export function resourcesOf(host: Reader): ResourceRequest {
       cpusetCpus: cpusetOf(host, 'CpusetCpus', 'processors'),
       cpusetMems: cpusetOf(host, 'CpusetMems', 'memory nodes'),
       memoryReservationBytes: host.get('MemoryReservation', uint64, 0),
-      isOomKillDisabled: host.get('OomKillDisable', flag, false),
+      isOomKillDisabled: host.flag('OomKillDisable'),
       realtimePeriodUs,
       realtimeRuntimeUs,
       ioWeight: ioWeightOf(host, 'BlkioWeight'),

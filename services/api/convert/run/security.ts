@@ -1,8 +1,7 @@
 /** Converts `--security-opt`. */
 import type { NodeAccess } from '#machine/runtime/access';
 import { invalidJson } from '../codec.ts';
-import { list, text } from '../values.ts';
-import type { Reader } from './reader.ts';
+import type { Reader } from '../reader.ts';
 
 interface Security
   extends Pick<NodeAccess, 'maskedPaths' | 'readonlyPaths' | 'hasWritableCgroups'> {
@@ -32,7 +31,7 @@ function optionOf(option: string, path: string): Partial<Security> {
 
 /** `base` has the values of options that the container does not set. */
 export function securityOf(host: Reader, base: Security): Security {
-  const options = host.get('SecurityOpt', list(text), []);
+  const options = host.texts('SecurityOpt');
   const security = { ...base };
   for (const option of options) Object.assign(security, optionOf(option, host.path('SecurityOpt')));
   return security;
@@ -40,7 +39,7 @@ export function securityOf(host: Reader, base: Security): Security {
 
 /** A warning for each option that asks for a confinement that this node does not apply. */
 export function ignoredSecurityOptions(host: Reader, hasAppArmor: boolean): readonly string[] {
-  return host.get('SecurityOpt', list(text), []).flatMap((option) => {
+  return host.texts('SecurityOpt').flatMap((option) => {
     const ignored = `the security option ${option} is ignored`;
     if (/^label[=:](?!disable$)/.test(option))
       return `${ignored}: containers get no SELinux labels`;

@@ -3,7 +3,7 @@
  * anything but their default. They are never ignored silently.
  */
 import { ShoalError } from '#lib/errors';
-import type { Reader } from './reader.ts';
+import type { Reader } from '../reader.ts';
 
 /**
  * Docker's fields that are not supported, in lower case, with a reason or an alternative for the

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ShoalError } from '#lib/errors';
 import type { ChangeableSettings } from '#machine/containers/standalone/types';
+import { Reader } from '../reader.ts';
 import { restartOf } from './create.ts';
 import type { JsonObject } from './inspect-config.ts';
-import { Reader } from './reader.ts';
 import { diskFields, resourcesOf } from './resources.ts';
 import { isUnset, refuseUnsupported } from './unsupported.ts';
 

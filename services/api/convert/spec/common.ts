@@ -11,7 +11,7 @@ import {
   PortConfigPublishMode,
   Resources,
 } from '#proto/gen/swarm';
-import { type Field, fieldsOf, record } from '../codec.ts';
+import { type Field, fieldsOf, record } from '../record.ts';
 import { int64, list, optional, text, textMap, uint32, word } from '../values.ts';
 
 interface Annotated {
@@ -28,10 +28,10 @@ export function annotationFields<M extends Annotated>(): Field<
   { Name?: string; Labels: Annotations['labels'] }
 > {
   return {
-    decode: (input, path, into) => {
+    decode: (input, into) => {
       const init: { name?: string; labels?: Readonly<Record<string, string>> } = {};
-      name.decode(input, path, init);
-      labels.decode(input, path, init);
+      name.decode(input, init);
+      labels.decode(input, init);
       into.annotations = Annotations.create(init);
     },
     encode: (message, into) => {

@@ -11,7 +11,7 @@ import {
   ContainerSpecIsolation as Isolation,
 } from '#proto/gen/swarm';
 import { referencesMax } from '#proto/model/limits';
-import { fieldsOf, record } from '../codec.ts';
+import { fieldsOf, record } from '../record.ts';
 import {
   duration,
   flag,

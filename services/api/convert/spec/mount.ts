@@ -9,27 +9,23 @@ import {
   MountVolumeOptions,
   MountBindOptionsPropagation as Propagation,
 } from '#proto/gen/swarm';
-import { type Codec, fieldsOf, record } from '../codec.ts';
+import type { Codec } from '../codec.ts';
+import { fieldsOf, record } from '../record.ts';
 import { flag, int64, list, optional, text, textMap, uint32, word } from '../values.ts';
 import { driver } from './common.ts';
 
+export const propagations: Readonly<Record<string, Propagation>> = {
+  rprivate: Propagation.RPRIVATE,
+  private: Propagation.PRIVATE,
+  rshared: Propagation.RSHARED,
+  shared: Propagation.SHARED,
+  rslave: Propagation.RSLAVE,
+  slave: Propagation.SLAVE,
+};
+
 const ofBind = fieldsOf<MountBindOptions>();
 const bindOptions = record(MountBindOptions, [
-  ofBind.field(
-    'Propagation',
-    'propagation',
-    word(
-      {
-        rprivate: Propagation.RPRIVATE,
-        private: Propagation.PRIVATE,
-        rshared: Propagation.RSHARED,
-        shared: Propagation.SHARED,
-        rslave: Propagation.RSLAVE,
-        slave: Propagation.SLAVE,
-      },
-      { empty: Propagation.RPRIVATE },
-    ),
-  ),
+  ofBind.field('Propagation', 'propagation', word(propagations, { empty: Propagation.RPRIVATE })),
   ofBind.field('NonRecursive', 'nonrecursive', flag),
   ofBind.field('CreateMountpoint', 'createmountpoint', flag),
   ofBind.field('ReadOnlyNonRecursive', 'readonlynonrecursive', flag),

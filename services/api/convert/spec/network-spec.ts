@@ -9,7 +9,7 @@ import {
   IPAMOptions,
   NetworkSpec,
 } from '#proto/gen/swarm';
-import { type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
+import { type Field, fieldsOf, record } from '../record.ts';
 import { flag, list, optional, text, textMap } from '../values.ts';
 import { annotationFields } from './common.ts';
 
@@ -38,13 +38,10 @@ export const ipamConfig: typeof poolFields = {
 /** A driver whose name and options are fields of the surrounding object. */
 function driverFields<M>(key: keyof M): Field<M, { Driver?: string; Options?: Driver['options'] }> {
   return {
-    decode: (input, path, into) => {
-      const name = input.get('driver');
-      const options = input.get('options');
-      if (name === undefined && options === undefined) return;
+    decode: (input, into) => {
       const driver = Driver.create({
-        name: name === undefined ? '' : text.decode(name, pathOf(path, 'Driver')),
-        options: options === undefined ? {} : textMap.decode(options, pathOf(path, 'Options')),
+        name: input.text('Driver'),
+        options: input.get('Options', textMap, {}),
       });
       if (driver.name === '' && Object.keys(driver.options).length === 0) return;
       into[key] = driver as M[keyof M];
@@ -66,12 +63,8 @@ export const ipamOptions = record(IPAMOptions, [
 
 /** `ConfigFrom.Network`. An empty name means none. */
 const configFrom: Field<NetworkSpec, { ConfigFrom?: { Network: string } }> = {
-  decode: (input, path, into) => {
-    const value = input.get('configfrom');
-    if (value === undefined) return;
-    const inner = pathOf(path, 'ConfigFrom');
-    const name = inputOf(value, inner).get('network');
-    const network = name === undefined ? '' : text.decode(name, pathOf(inner, 'Network'));
+  decode: (input, into) => {
+    const network = input.object('ConfigFrom').text('Network');
     if (network !== '') into.network = network;
   },
   encode: ({ network }, into) => {

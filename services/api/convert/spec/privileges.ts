@@ -8,7 +8,8 @@ import {
   PrivilegesSeccompOpts,
   PrivilegesSeccompOptsSeccompMode as SeccompMode,
 } from '#proto/gen/swarm';
-import { type Codec, fieldsOf, record } from '../codec.ts';
+import type { Codec } from '../codec.ts';
+import { fieldsOf, record } from '../record.ts';
 import { bytes, flag, optional, text, word } from '../values.ts';
 
 /** Go clients send all three fields; those that were not chosen are empty. */

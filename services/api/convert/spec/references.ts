@@ -1,6 +1,6 @@
 /** References of a container to secrets and configs. */
 import { ConfigReference, FileTarget, RuntimeTarget, SecretReference } from '#proto/gen/swarm';
-import { fieldsOf, record } from '../codec.ts';
+import { fieldsOf, record } from '../record.ts';
 import { optional, text, uint32 } from '../values.ts';
 
 const ofFile = fieldsOf<FileTarget>();

@@ -1,7 +1,8 @@
 /** Secrets and configs. Their data is base64 in JSON; the data of a secret is never in an answer. */
 import { type Config, ConfigSpec, type Secret, SecretSpec } from '#proto/gen/swarm';
-import { encodeOrEmpty, fieldsOf, record } from '../codec.ts';
+import { encodeOrEmpty } from '../codec.ts';
 import { metaJson } from '../meta.ts';
+import { fieldsOf, record } from '../record.ts';
 import { bytes, optional } from '../values.ts';
 import { annotationFields, driver } from './common.ts';
 

@@ -15,7 +15,8 @@ import {
 import { networksMax } from '#proto/model/limits';
 import { defaultReplicas } from '#proto/model/spec-defaults';
 import { validateSize } from '#proto/model/validate/common';
-import { fieldsOf, inputOf, record } from '../codec.ts';
+import { readerOf } from '../reader.ts';
+import { fieldsOf, record } from '../record.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';
 import { annotationFields, port } from './common.ts';
 import { networkAttachment, taskTemplate } from './task-spec.ts';
@@ -67,7 +68,7 @@ const replicatedFields = record(ReplicatedService, [
 const replicated: typeof replicatedFields = {
   ...replicatedFields,
   decode: (value, path) =>
-    inputOf(value, path).has('replicas')
+    readerOf(value, path).has('replicas')
       ? replicatedFields.decode(value, path)
       : ReplicatedService.create({ replicas: defaultReplicas }),
 };
@@ -83,7 +84,7 @@ const replicatedJob: typeof replicatedJobFields = {
   ...replicatedJobFields,
   decode: (value, path) => {
     const job = replicatedJobFields.decode(value, path);
-    const input = inputOf(value, path);
+    const input = readerOf(value, path);
     const maxConcurrent = input.has('maxconcurrent') ? job.maxConcurrent : 1;
     const totalCompletions = input.has('totalcompletions') ? job.totalCompletions : maxConcurrent;
     return { maxConcurrent, totalCompletions };

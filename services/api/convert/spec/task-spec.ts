@@ -8,7 +8,6 @@ import { Int64Value } from '#proto/gen/google';
 import {
   RestartPolicyRestartCondition as Condition,
   ContainerSpec,
-  type GenericRuntimeSpec,
   NetworkAttachmentConfig,
   NetworkAttachmentSpec,
   Placement,
@@ -20,7 +19,8 @@ import {
   TaskSpec,
 } from '#proto/gen/swarm';
 import { networksMax } from '#proto/model/limits';
-import { type Field, fieldsOf, inputOf, pathOf, record } from '../codec.ts';
+import { readerOf } from '../reader.ts';
+import { type Field, fieldsOf, record } from '../record.ts';
 import {
   duration,
   int64,
@@ -55,7 +55,7 @@ const restartPolicy: typeof restartPolicyFields = {
   ...restartPolicyFields,
   decode: (value, path) => {
     const policy = restartPolicyFields.decode(value, path);
-    const named = inputOf(value, path).has('condition');
+    const named = readerOf(value, path).has('Condition');
     return named ? policy : { ...policy, condition: Condition.ANY };
   },
 };
@@ -97,14 +97,8 @@ const requirements = record(ResourceRequirements, [
 
 /** `Resources.Limits.Pids` is `pidsLimit` of the container. */
 const pidsLimit: Field<TaskSpec, { Resources?: { Limits?: { Pids?: number } } }> = {
-  decode: (input, path, into) => {
-    const inner = pathOf(path, 'Resources');
-    const given = input.get('resources');
-    const limits = given === undefined ? undefined : inputOf(given, inner).get('limits');
-    if (limits === undefined) return;
-    const pids = inputOf(limits, pathOf(inner, 'Limits')).get('pids');
-    if (pids === undefined) return;
-    const value = int64.decode(pids, pathOf(inner, 'Limits.Pids'));
+  decode: (input, into) => {
+    const value = input.object('Resources').object('Limits').get('Pids', int64, 0);
     if (value !== 0) into.container = ContainerSpec.create({ ...into.container, pidsLimit: value });
   },
   encode: (message, into) => {
@@ -121,9 +115,8 @@ const runtimeAttachment = 'attachment';
 
 /** `Runtime` names the part that is set. Plugins are not supported. */
 const runtime: Field<TaskSpec, { Runtime?: string }> = {
-  decode: (input, path) => {
-    const value = input.get('runtime');
-    const name = value === undefined ? '' : text.decode(value, pathOf(path, 'Runtime'));
+  decode: (input) => {
+    const name = input.text('Runtime');
     if (name === '' || name === runtimeContainer || name === runtimeAttachment) return;
     throw new ShoalError(
       'unimplemented',
@@ -134,13 +127,9 @@ const runtime: Field<TaskSpec, { Runtime?: string }> = {
   encode: (message, into) => {
     if (message.container !== undefined) into.Runtime = runtimeContainer;
     else if (message.attachment !== undefined) into.Runtime = runtimeAttachment;
-    else if (message.generic !== undefined) into.Runtime = runtimeOf(message.generic);
+    else if (message.generic !== undefined) into.Runtime = message.generic.kind;
   },
 };
-
-function runtimeOf(generic: GenericRuntimeSpec): string {
-  return generic.kind;
-}
 
 const ofAttachmentSpec = fieldsOf<NetworkAttachmentSpec>();
 const attachmentSpec = record(NetworkAttachmentSpec, [

@@ -11,8 +11,7 @@ import type { BuildEvent, Report } from '#machine/builds/types';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine, jsonType } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { emitBuilt } from '../image/events.ts';
 import { withUpload } from '../upload.ts';
 import { buildKitRoutes } from './buildkit.ts';
@@ -96,17 +95,14 @@ async function build(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return { kind: 'stream', contentType: jsonType, chunks: lines, ifStopped };
 }
 
-export function buildRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('POST', '/build', build, { role: 'admin' }),
-    route('POST', '/build/prune', pruneCache, { role: 'admin' }),
-    // The same, for requests that an older daemon must refuse instead of ignoring a part.
-    route('POST', '/shoal/v1/build', build, {
-      role: 'admin',
-      description: 'Builds an image like `POST /build`, with the options that only Shoal has.',
-    }),
-    ...callbackRoutes(deps),
-    ...buildKitRoutes(deps),
-  ];
-}
+export const buildRoutes: Routes = [
+  route('POST', '/build', build, { role: 'admin' }),
+  route('POST', '/build/prune', pruneCache, { role: 'admin' }),
+  // The same, for requests that an older daemon must refuse instead of ignoring a part.
+  route('POST', '/shoal/v1/build', build, {
+    role: 'admin',
+    description: 'Builds an image like `POST /build`, with the options that only Shoal has.',
+  }),
+  ...callbackRoutes,
+  ...buildKitRoutes,
+];

@@ -8,8 +8,7 @@ import type { Answer } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { emitBuilt, emitImageEvent } from '../image/events.ts';
 import { networkOf, platformOf, tagOf } from './request.ts';
 
@@ -77,10 +76,7 @@ async function session(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return upgraded(buildKit.admitSession((name) => request.header(name)));
 }
 
-export function buildKitRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('POST', '/grpc', grpc, { role: 'admin', upgradable: true }),
-    route('POST', '/session', session, { role: 'admin', upgradable: true }),
-  ];
-}
+export const buildKitRoutes: Routes = [
+  route('POST', '/grpc', grpc, { role: 'admin', upgradable: true }),
+  route('POST', '/session', session, { role: 'admin', upgradable: true }),
+];

@@ -9,8 +9,7 @@ import type { BuildClient, NamedContext } from '#machine/builds/types';
 import { type Answer, empty } from '../../http/answer.ts';
 import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { BuildCallbacks, RouteDeps } from '../deps.ts';
+import { type BuildCallbacks, type RouteDeps, type Routes, route } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 
 /** The client of one build. */
@@ -71,17 +70,14 @@ function takeAgent({ callbacks }: RouteDeps, request: ApiRequest): Answer {
   };
 }
 
-export function callbackRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('POST', '/shoal/v1/build/contexts/{ticket}', takeContext, {
-      role: 'admin',
-      description: 'Uploads a named context that a running build has asked for.',
-    }),
-    route('POST', '/shoal/v1/build/agents/{ticket}', takeAgent, {
-      role: 'admin',
-      upgradable: true,
-      description: 'Connects an ssh agent that a running build has asked for.',
-    }),
-  ];
-}
+export const callbackRoutes: Routes = [
+  route('POST', '/shoal/v1/build/contexts/{ticket}', takeContext, {
+    role: 'admin',
+    description: 'Uploads a named context that a running build has asked for.',
+  }),
+  route('POST', '/shoal/v1/build/agents/{ticket}', takeAgent, {
+    role: 'admin',
+    upgradable: true,
+    description: 'Connects an ssh agent that a running build has asked for.',
+  }),
+];

@@ -11,8 +11,8 @@ import { credentialsOf } from '#machine/images/registry-client/credentials';
 import { type Platform, parsePlatform } from '#machine/images/registry-client/platform';
 import type { Codec } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
+import { Reader } from '../../convert/reader.ts';
 import { networkSettingsOf } from '../../convert/run/network-settings.ts';
-import { Reader } from '../../convert/run/reader.ts';
 import { ulimit } from '../../convert/spec/container-spec.ts';
 import { bytes, list, optional, text, textMap } from '../../convert/values.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -194,10 +194,10 @@ export async function buildRequestOf(
     namedContexts: new Map(
       contexts.map(([name, each]) => [name, namedContextOf(name, each, asking)]),
     ),
-    uncachedStages: preamble.get('UncachedStages', list(text), []),
+    uncachedStages: preamble.texts('UncachedStages'),
     client: {
       ...fixedClient(body.secrets, logins),
-      agent: agentsOf(preamble.get('Agents', list(text), []), asking),
+      agent: agentsOf(preamble.texts('Agents'), asking),
     },
   };
 }

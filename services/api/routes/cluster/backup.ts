@@ -2,9 +2,8 @@
 import { ShoalError } from '#lib/errors';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { backupBytesMax } from '../../limits.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 
 /** Carries the passphrase in base64, because a header cannot hold every character. */
 const passphraseHeader = 'shoal-passphrase';
@@ -50,16 +49,13 @@ async function restore({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return json({ NodeID });
 }
 
-export function backupRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('POST', '/shoal/v1/cluster/backup', backup, {
-      role: 'admin',
-      description: "Returns a backup of the cluster's state.",
-    }),
-    route('POST', '/shoal/v1/cluster/restore', restore, {
-      role: 'admin',
-      description: 'Creates a swarm on this node from a backup.',
-    }),
-  ];
-}
+export const backupRoutes: Routes = [
+  route('POST', '/shoal/v1/cluster/backup', backup, {
+    role: 'admin',
+    description: "Returns a backup of the cluster's state.",
+  }),
+  route('POST', '/shoal/v1/cluster/restore', restore, {
+    role: 'admin',
+    description: 'Creates a swarm on this node from a backup.',
+  }),
+];

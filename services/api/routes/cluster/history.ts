@@ -7,8 +7,8 @@ import { requireRevision } from '#proto/model/revision/history';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
 import { json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import { type Handler, type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import type { Handler } from '../../http/router.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { dryRunBackend } from '../dry-run/backend.ts';
 import { type Control, callOptions, olderLeader } from './control.ts';
 import { resolveService } from './resolve.ts';
@@ -87,24 +87,21 @@ function onService(run: (call: Call) => Promise<object>): Handler<RouteDeps> {
   };
 }
 
-export function historyRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/shoal/v1/services/{id}/history', onService(history), {
-      role: 'viewer',
-      description: 'Lists the revisions of a service.',
-    }),
-    route('GET', '/shoal/v1/services/{id}/history/{revision}', onService(history), {
-      role: 'viewer',
-      description: 'Returns one revision of a service, with its spec.',
-    }),
-    route('POST', '/shoal/v1/services/{id}/rollback', onService(rollback), {
-      role: 'operator',
-      description: 'Restores an earlier revision of a service.',
-    }),
-    route('GET', '/shoal/v1/services/{id}/explain', onService(explain), {
-      role: 'viewer',
-      description: 'Explains why tasks of a service do not run.',
-    }),
-  ];
-}
+export const historyRoutes: Routes = [
+  route('GET', '/shoal/v1/services/{id}/history', onService(history), {
+    role: 'viewer',
+    description: 'Lists the revisions of a service.',
+  }),
+  route('GET', '/shoal/v1/services/{id}/history/{revision}', onService(history), {
+    role: 'viewer',
+    description: 'Returns one revision of a service, with its spec.',
+  }),
+  route('POST', '/shoal/v1/services/{id}/rollback', onService(rollback), {
+    role: 'operator',
+    description: 'Restores an earlier revision of a service.',
+  }),
+  route('GET', '/shoal/v1/services/{id}/explain', onService(explain), {
+    role: 'viewer',
+    description: 'Explains why tasks of a service do not run.',
+  }),
+];

@@ -9,7 +9,7 @@ import type { Task } from '#proto/gen/swarm';
 import { ifSet } from '../../convert/meta.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Handler, type Route, routeMaker } from '../../http/router.ts';
+import type { Handler } from '../../http/router.ts';
 import { chooseRunning, type PlacedTask } from '../../tasks/choose.ts';
 import { remoteFiles } from '../../tasks/remote-files.ts';
 import { startInTask } from '../../tasks/remote-process.ts';
@@ -18,7 +18,7 @@ import { type UsageReport, watchTaskUsages } from '../../tasks/usage-watcher.ts'
 import { readBody } from '../body.ts';
 import { readFiles, statFile, writeFiles } from '../container/archive.ts';
 import { execRequestOf } from '../container/exec.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, listNodes, listTasks } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
@@ -149,50 +149,48 @@ async function chosen(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json(chosenJson(first, others));
 }
 
-export function insideTaskRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const of = (action: string): string => `/shoal/v1/services/{id}/${action}`;
-  const withFiles =
-    (answer: typeof readFiles): Handler<RouteDeps> =>
-    async (_, request) => {
-      const [{ task }] = await runningTasks(deps, request);
-      const agent = deps.backend.agentOf(task.nodeId);
-      return answer(request, remoteFiles(agent, task.id, request.signal));
-    };
-  return [
-    route('GET', of('task'), chosen, {
-      role: 'viewer',
-      description: 'Chooses a running task of a service.',
-    }),
-    route('HEAD', of('archive'), withFiles(statFile), {
-      role: 'operator',
-      enters: 'service',
-      description: 'Describes a file in a task of a service.',
-    }),
-    route('GET', of('archive'), withFiles(readFiles), {
-      role: 'operator',
-      enters: 'service',
-      description: 'Returns files of a task as a tar archive.',
-    }),
-    route('PUT', of('archive'), withFiles(writeFiles), {
-      role: 'operator',
-      enters: 'service',
-      description: 'Extracts a tar archive into a task.',
-    }),
-    route('POST', of('exec'), exec, {
-      role: 'operator',
-      enters: 'service',
-      description: 'Creates an exec in a task of a service, on any node.',
-    }),
-    // The options in `ps_args` go to ps(1) on the node.
-    route('GET', of('top'), top, {
-      role: 'viewer',
-      adminParameters: ['ps_args'],
-      description: "Lists the processes of a service's tasks.",
-    }),
-    route('GET', of('stats'), stats, {
-      role: 'viewer',
-      description: "Returns the resource usage of a service's tasks.",
-    }),
-  ];
-}
+const of = (action: string): string => `/shoal/v1/services/{id}/${action}`;
+const withFiles =
+  (answer: typeof readFiles): Handler<RouteDeps> =>
+  async (deps, request) => {
+    const [{ task }] = await runningTasks(deps, request);
+    const agent = deps.backend.agentOf(task.nodeId);
+    return answer(request, remoteFiles(agent, task.id, request.signal));
+  };
+
+export const insideTaskRoutes: Routes = [
+  route('GET', of('task'), chosen, {
+    role: 'viewer',
+    description: 'Chooses a running task of a service.',
+  }),
+  route('HEAD', of('archive'), withFiles(statFile), {
+    role: 'operator',
+    enters: 'service',
+    description: 'Describes a file in a task of a service.',
+  }),
+  route('GET', of('archive'), withFiles(readFiles), {
+    role: 'operator',
+    enters: 'service',
+    description: 'Returns files of a task as a tar archive.',
+  }),
+  route('PUT', of('archive'), withFiles(writeFiles), {
+    role: 'operator',
+    enters: 'service',
+    description: 'Extracts a tar archive into a task.',
+  }),
+  route('POST', of('exec'), exec, {
+    role: 'operator',
+    enters: 'service',
+    description: 'Creates an exec in a task of a service, on any node.',
+  }),
+  // The options in `ps_args` go to ps(1) on the node.
+  route('GET', of('top'), top, {
+    role: 'viewer',
+    adminParameters: ['ps_args'],
+    description: "Lists the processes of a service's tasks.",
+  }),
+  route('GET', of('stats'), stats, {
+    role: 'viewer',
+    description: "Returns the resource usage of a service's tasks.",
+  }),
+];

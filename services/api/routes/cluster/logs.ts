@@ -8,11 +8,10 @@ import { forgottenByName, forgottenOfService } from '../../archive/forgotten-tas
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { type ClusterLogQuery, ClusterLogs, keepsLog } from '../../logs/cluster-logs.ts';
 import { renderEntries } from '../../logs/render.ts';
 import { logQueryOf } from '../container/logs.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
 import { listTasks } from './control.ts';
 import { resolveService, resolveTask } from './resolve.ts';
@@ -129,10 +128,7 @@ async function logsOfAnyService(deps: RouteDeps, request: ApiRequest): Promise<A
   }
 }
 
-export function logRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/services/{id}/logs', logsOfAnyService, { role: 'viewer' }),
-    route('GET', '/tasks/{id}/logs', taskLogs, { role: 'viewer' }),
-  ];
-}
+export const logRoutes: Routes = [
+  route('GET', '/services/{id}/logs', logsOfAnyService, { role: 'viewer' }),
+  route('GET', '/tasks/{id}/logs', taskLogs, { role: 'viewer' }),
+];

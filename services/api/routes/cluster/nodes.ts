@@ -5,8 +5,6 @@ import {
   type Node,
   type NodeRole,
   type NodeSpecMembership,
-  RemoveNodeRequest,
-  UpdateNodeRequest,
   Version,
 } from '#proto/gen/swarm';
 import { conditionsOf, type IsUsed, summarize } from '#proto/model/node/conditions';
@@ -16,9 +14,8 @@ import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/no
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { callOptions, listNodes } from './control.ts';
 import { resolveNode } from './resolve.ts';
 
@@ -100,7 +97,7 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   const node = await resolveNode(control, request, request.param('id'));
   // Clients cannot change the membership.
   const kept = { ...spec, membership: node.spec?.membership ?? spec.membership };
-  const change = UpdateNodeRequest.create({ nodeId: node.id, nodeVersion, spec: kept });
+  const change = { nodeId: node.id, nodeVersion, spec: kept };
   await control.updateNode(change, callOptions(request));
   return empty();
 }
@@ -108,17 +105,14 @@ async function update({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const node = await resolveNode(control, request, request.param('id'));
-  const change = RemoveNodeRequest.create({ nodeId: node.id, force: request.flag('force') });
+  const change = { nodeId: node.id, force: request.flag('force') };
   await control.removeNode(change, callOptions(request));
   return empty();
 }
 
-export function nodeRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/nodes', list, { role: 'viewer' }),
-    route('GET', '/nodes/{id}', inspect, { role: 'viewer' }),
-    route('POST', '/nodes/{id}/update', update, { role: 'admin' }),
-    route('DELETE', '/nodes/{id}', remove, { role: 'admin' }),
-  ];
-}
+export const nodeRoutes: Routes = [
+  route('GET', '/nodes', list, { role: 'viewer' }),
+  route('GET', '/nodes/{id}', inspect, { role: 'viewer' }),
+  route('POST', '/nodes/{id}/update', update, { role: 'admin' }),
+  route('DELETE', '/nodes/{id}', remove, { role: 'admin' }),
+];

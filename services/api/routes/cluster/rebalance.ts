@@ -2,12 +2,10 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { GetRebalancePlanRequest, RebalanceServiceRequest } from '#proto/gen/swarm';
 import { planJson, rebalanceJson } from '../../convert/scaling.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { callOptions, olderLeader } from './control.ts';
 import { resolveService } from './resolve.ts';
 
@@ -19,7 +17,7 @@ async function preview({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   const control = backend.swarm.control();
   const { id } = await resolveService(control, request, request.param('id'));
   const { moves, truncated } = await control
-    .getRebalancePlan(GetRebalancePlanRequest.create({ serviceId: id }), callOptions(request))
+    .getRebalancePlan({ serviceId: id }, callOptions(request))
     .catch(explainOlderLeader);
   return json(planJson(moves, truncated));
 }
@@ -39,27 +37,24 @@ async function change(
   const parallelism = parallelismOf(request);
   const control = backend.swarm.control();
   const { id } = await resolveService(control, request, request.param('id'));
-  const query = RebalanceServiceRequest.create({ serviceId: id, parallelism, cancel });
+  const query = { serviceId: id, parallelism, cancel };
   const { status } = await control
     .rebalanceService(query, callOptions(request))
     .catch(explainOlderLeader);
   return json(rebalanceJson(must(status, 'control returns the status')));
 }
 
-export function rebalanceRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', pattern, preview, {
-      role: 'viewer',
-      description: 'Lists the moves that a rebalancing would make.',
-    }),
-    route('POST', pattern, (_, request) => change(deps, request, false), {
-      role: 'operator',
-      description: 'Starts to rebalance the tasks of a service.',
-    }),
-    route('DELETE', pattern, (_, request) => change(deps, request, true), {
-      role: 'operator',
-      description: 'Cancels a rebalancing.',
-    }),
-  ];
-}
+export const rebalanceRoutes: Routes = [
+  route('GET', pattern, preview, {
+    role: 'viewer',
+    description: 'Lists the moves that a rebalancing would make.',
+  }),
+  route('POST', pattern, (deps, request) => change(deps, request, false), {
+    role: 'operator',
+    description: 'Starts to rebalance the tasks of a service.',
+  }),
+  route('DELETE', pattern, (deps, request) => change(deps, request, true), {
+    role: 'operator',
+    description: 'Cancels a rebalancing.',
+  }),
+];

@@ -5,16 +5,7 @@
 import { must } from '#lib/assert';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { idLength } from '#lib/ids';
-import {
-  GetNodeRequest,
-  GetServiceRequest,
-  GetTaskRequest,
-  ListServicesRequest,
-  ListServicesRequestFilters,
-  type Node,
-  type Service,
-  type Task,
-} from '#proto/gen/swarm';
+import { ListServicesRequestFilters, type Node, type Service, type Task } from '#proto/gen/swarm';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, callOptions, listNodes, listTasks } from './control.ts';
 
@@ -56,8 +47,7 @@ export function resolveNode(control: Control, request: ApiRequest, wanted: strin
   return resolve<Node>(
     {
       kind: 'node',
-      get: async (nodeId) =>
-        (await control.getNode(GetNodeRequest.create({ nodeId }), options)).node,
+      get: async (nodeId) => (await control.getNode({ nodeId }, options)).node,
       list: (filter) => listNodes(control, request, filter),
     },
     wanted,
@@ -72,7 +62,7 @@ export async function resolveService(
 ): Promise<Service> {
   const options = callOptions(request);
   const get = async (serviceId: string): Promise<Service | undefined> => {
-    const query = GetServiceRequest.create({ serviceId, insertDefaults });
+    const query = { serviceId, insertDefaults };
     return (await control.getService(query, options)).service;
   };
   const service = await resolve<Service>(
@@ -81,7 +71,7 @@ export async function resolveService(
       get,
       list: async (filter) => {
         const filters = ListServicesRequestFilters.create(filter);
-        const query = ListServicesRequest.create({ filters });
+        const query = { filters };
         return (await control.listServices(query, options)).services;
       },
     },
@@ -98,8 +88,7 @@ export function resolveTask(control: Control, request: ApiRequest, wanted: strin
   return resolve<Task>(
     {
       kind: 'task',
-      get: async (taskId) =>
-        (await control.getTask(GetTaskRequest.create({ taskId }), options)).task,
+      get: async (taskId) => (await control.getTask({ taskId }, options)).task,
       list: async (filter) => {
         const existing = await listTasks(control, request, filter);
         if (existing.length > 0) return existing;

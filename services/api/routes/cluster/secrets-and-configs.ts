@@ -5,18 +5,10 @@ import {
   type ConfigSpec,
   CreateConfigRequest,
   CreateSecretRequest,
-  GetConfigRequest,
-  GetSecretRequest,
-  ListConfigsRequest,
   ListConfigsRequestFilters,
-  ListSecretsRequest,
   ListSecretsRequestFilters,
-  RemoveConfigRequest,
-  RemoveSecretRequest,
   type Secret,
   type SecretSpec,
-  UpdateConfigRequest,
-  UpdateSecretRequest,
   Version,
 } from '#proto/gen/swarm';
 import type { ClusterCallOptions } from '../../backend.ts';
@@ -27,11 +19,11 @@ import {
   secretJson,
   secretSpec,
 } from '../../convert/spec/secret-and-config.ts';
-import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
+import { empty, json, jsonList } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
+import type { Handler } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
 import { resolve } from './resolve.ts';
 
@@ -65,17 +57,16 @@ const secrets: Kind<Secret, SecretSpec> = {
   spec: secretSpec,
   toJson: secretJson,
   calls: (control, options) => ({
-    get: async (secretId) =>
-      (await control.getSecret(GetSecretRequest.create({ secretId }), options)).secret,
+    get: async (secretId) => (await control.getSecret({ secretId }, options)).secret,
     list: async (wanted) => {
       const filters = ListSecretsRequestFilters.create(wanted);
-      return (await control.listSecrets(ListSecretsRequest.create({ filters }), options)).secrets;
+      return (await control.listSecrets({ filters }, options)).secrets;
     },
     create: async (init) =>
       (await control.createSecret(CreateSecretRequest.create(init), options)).secret,
     update: (secretId, secretVersion, spec) =>
-      control.updateSecret(UpdateSecretRequest.create({ secretId, secretVersion, spec }), options),
-    remove: (secretId) => control.removeSecret(RemoveSecretRequest.create({ secretId }), options),
+      control.updateSecret({ secretId, secretVersion, spec }, options),
+    remove: (secretId) => control.removeSecret({ secretId }, options),
   }),
 };
 
@@ -84,34 +75,35 @@ const configs: Kind<Config, ConfigSpec> = {
   spec: configSpec,
   toJson: configJson,
   calls: (control, options) => ({
-    get: async (configId) =>
-      (await control.getConfig(GetConfigRequest.create({ configId }), options)).config,
+    get: async (configId) => (await control.getConfig({ configId }, options)).config,
     list: async (wanted) => {
       const filters = ListConfigsRequestFilters.create(wanted);
-      return (await control.listConfigs(ListConfigsRequest.create({ filters }), options)).configs;
+      return (await control.listConfigs({ filters }, options)).configs;
     },
     create: async (init) =>
       (await control.createConfig(CreateConfigRequest.create(init), options)).config,
     update: (configId, configVersion, spec) =>
-      control.updateConfig(UpdateConfigRequest.create({ configId, configVersion, spec }), options),
-    remove: (configId) => control.removeConfig(RemoveConfigRequest.create({ configId }), options),
+      control.updateConfig({ configId, configVersion, spec }, options),
+    remove: (configId) => control.removeConfig({ configId }, options),
   }),
 };
 
-function routesOf<T extends { readonly id: string }, S>(
-  { backend }: RouteDeps,
-  { name, spec: codec, toJson, calls }: Kind<T, S>,
-): readonly Route[] {
+function routesOf<T extends { readonly id: string }, S>({
+  name,
+  spec: codec,
+  toJson,
+  calls,
+}: Kind<T, S>): Routes {
   /** Throws `unavailable` if this node cannot answer for the cluster. */
-  const callsFor = (request: ApiRequest): Calls<T, S> =>
+  const callsFor = ({ backend }: RouteDeps, request: ApiRequest): Calls<T, S> =>
     calls(backend.swarm.control(), callOptions(request));
-  const find = (request: ApiRequest): Promise<T> =>
-    resolve<T>({ ...callsFor(request), kind: name }, request.param('id'));
+  const find = (deps: RouteDeps, request: ApiRequest): Promise<T> =>
+    resolve<T>({ ...callsFor(deps, request), kind: name }, request.param('id'));
   const specOf = async (request: ApiRequest): Promise<S> =>
     codec.decode(await requiredJson(request), '');
-  const list = async (request: ApiRequest): Promise<Answer> => {
+  const list: Handler<RouteDeps> = async (deps, request) => {
     const wanted = request.filters(filterKeys);
-    const found = await callsFor(request).list({
+    const found = await callsFor(deps, request).list({
       names: wanted.get('names'),
       namePrefixes: wanted.get('name'),
       idPrefixes: wanted.get('id'),
@@ -119,31 +111,30 @@ function routesOf<T extends { readonly id: string }, S>(
     });
     return jsonList(found, toJson);
   };
-  const create = async (request: ApiRequest): Promise<Answer> => {
+  const create: Handler<RouteDeps> = async (deps, request) => {
     const init = { spec: await specOf(request), replace: request.flag('replace') };
-    const created = await callsFor(request).create(init);
+    const created = await callsFor(deps, request).create(init);
     return json({ ID: must(created, 'control returns the created object').id }, 201);
   };
-  const inspect = async (request: ApiRequest): Promise<Answer> => json(toJson(await find(request)));
-  const update = async (request: ApiRequest): Promise<Answer> => {
+  const inspect: Handler<RouteDeps> = async (deps, request) =>
+    json(toJson(await find(deps, request)));
+  const update: Handler<RouteDeps> = async (deps, request) => {
     const version = Version.create({ index: versionParam(request, name) });
     const spec = await specOf(request);
-    await callsFor(request).update((await find(request)).id, version, spec);
+    await callsFor(deps, request).update((await find(deps, request)).id, version, spec);
     return empty();
   };
-  const remove = async (request: ApiRequest): Promise<Answer> => {
-    await callsFor(request).remove((await find(request)).id);
+  const remove: Handler<RouteDeps> = async (deps, request) => {
+    await callsFor(deps, request).remove((await find(deps, request)).id);
     return empty(204);
   };
   return [
-    { verb: 'GET', pattern: `/${name}s`, role: 'viewer', handle: list },
-    { verb: 'POST', pattern: `/${name}s/create`, role: 'operator', handle: create },
-    { verb: 'GET', pattern: `/${name}s/{id}`, role: 'viewer', handle: inspect },
-    { verb: 'POST', pattern: `/${name}s/{id}/update`, role: 'operator', handle: update },
-    { verb: 'DELETE', pattern: `/${name}s/{id}`, role: 'operator', handle: remove },
+    route('GET', `/${name}s`, list, { role: 'viewer' }),
+    route('POST', `/${name}s/create`, create, { role: 'operator' }),
+    route('GET', `/${name}s/{id}`, inspect, { role: 'viewer' }),
+    route('POST', `/${name}s/{id}/update`, update, { role: 'operator' }),
+    route('DELETE', `/${name}s/{id}`, remove, { role: 'operator' }),
   ];
 }
 
-export function secretAndConfigRoutes(deps: RouteDeps): readonly Route[] {
-  return [...routesOf(deps, secrets), ...routesOf(deps, configs)];
-}
+export const secretAndConfigRoutes: Routes = [...routesOf(secrets), ...routesOf(configs)];

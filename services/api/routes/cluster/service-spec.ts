@@ -14,14 +14,14 @@ import {
 } from '#proto/gen/swarm';
 import { stackOf } from '#proto/model/access/roles';
 import { withPlainSchedule } from '#proto/model/schedule/schedule';
-import type { ServiceSpecJson } from '#services/api-types/specs';
 import { isSameService } from '#services/service-spec/compare';
+import { specJson } from '../../convert/history.ts';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { requiredJson } from '../body.ts';
 import type { RouteDeps } from '../deps.ts';
 import { resolveNetwork } from '../network/find.ts';
-import { rawRegistryAuth } from '../registry-auth.ts';
+import { registryAuthHeader } from '../registry-auth.ts';
 import type { Control } from './control.ts';
 
 async function networkIdOf(
@@ -113,13 +113,12 @@ export function withStoredAddresses(spec: ServiceSpec, { spec: stored }: Service
 export function withStoredNotation(spec: ServiceSpec, { spec: stored }: Service): ServiceSpec {
   if (stored === undefined || stackOf(stored.annotations) === '') return spec;
   if (!spec.task?.container?.image || !stored.task?.container?.image) return spec;
-  const jsonOf = (one: ServiceSpec): ServiceSpecJson => serviceSpec.encode(one) as ServiceSpecJson;
-  return isSameService(jsonOf(spec), jsonOf(stored)) ? stored : spec;
+  return isSameService(specJson(spec), specJson(stored)) ? stored : spec;
 }
 
 /** Adds the registry credentials of the request, if there are any. */
 export function withRequestAuth(spec: ServiceSpec, request: ApiRequest): ServiceSpec {
-  const registryAuth = rawRegistryAuth(request);
+  const registryAuth = request.header(registryAuthHeader);
   const { task } = spec;
   if (registryAuth === '' || task?.container === undefined) return spec;
   const pullOptions = ContainerSpecPullOptions.create({ registryAuth });

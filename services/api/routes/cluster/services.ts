@@ -7,10 +7,7 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import {
   CreateServiceRequest,
-  ListServiceStatusesRequest,
-  ListServicesRequest,
   ListServicesRequestFilters,
-  RemoveServiceRequest,
   UpdateServiceRequestRollback as Rollback,
   type Service,
   type ServiceSpec,
@@ -25,8 +22,7 @@ import { serviceJson } from '../../convert/service.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
 import { historyRoutes } from './history.ts';
 import { ingressOf } from './ingress.ts';
@@ -64,7 +60,7 @@ function listFilters(filters: Filters): ListServicesRequestFilters {
 }
 
 async function statusesOf(control: Control, request: ApiRequest, services: readonly Service[]) {
-  const query = ListServiceStatusesRequest.create({ services: services.map(({ id }) => id) });
+  const query = { services: services.map(({ id }) => id) };
   const { statuses } = await control.listServiceStatuses(query, callOptions(request));
   return new Map(statuses.map((status) => [status.serviceId, status]));
 }
@@ -72,7 +68,7 @@ async function statusesOf(control: Control, request: ApiRequest, services: reado
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const wanted = request.filters(filterKeys);
-  const query = ListServicesRequest.create({ filters: listFilters(wanted) });
+  const query = { filters: listFilters(wanted) };
   const response = await control.listServices(query, callOptions(request));
   const services = response.services
     .filter(({ spec }) => wanted.allows('mode', (mode) => serviceModeOf(spec) === mode))
@@ -154,20 +150,17 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
-  const query = RemoveServiceRequest.create({ serviceId: service.id });
+  const query = { serviceId: service.id };
   await control.removeService(query, callOptions(request));
   return empty();
 }
 
-export function serviceRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/services', list, { role: 'viewer' }),
-    route('POST', '/services/create', create, { role: 'operator' }),
-    route('GET', '/services/{id}', inspect, { role: 'viewer' }),
-    route('POST', '/services/{id}/update', update, { role: 'operator' }),
-    route('DELETE', '/services/{id}', remove, { role: 'operator' }),
-    ...rebalanceRoutes(deps),
-    ...historyRoutes(deps),
-  ];
-}
+export const serviceRoutes: Routes = [
+  route('GET', '/services', list, { role: 'viewer' }),
+  route('POST', '/services/create', create, { role: 'operator' }),
+  route('GET', '/services/{id}', inspect, { role: 'viewer' }),
+  route('POST', '/services/{id}/update', update, { role: 'operator' }),
+  route('DELETE', '/services/{id}', remove, { role: 'operator' }),
+  ...rebalanceRoutes,
+  ...historyRoutes,
+];

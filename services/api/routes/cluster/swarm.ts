@@ -1,27 +1,20 @@
 /** `/swarm`: creates, joins, leaves and configures the cluster. */
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import {
-  type Cluster,
-  ClusterSpec,
-  GetClusterRequest,
-  KeyRotation,
-  UpdateClusterRequest,
-  Version,
-} from '#proto/gen/swarm';
+import { type Cluster, ClusterSpec, KeyRotation, Version } from '#proto/gen/swarm';
 import { allowedBy } from '#proto/model/host-access/policy';
 import { parseUnlockKey, renderUnlockKey } from '#proto/model/unlock-key';
 import { mergeClusterSpec, swarmJson } from '../../convert/cluster.ts';
 import { availabilityWords } from '../../convert/node.ts';
+import type { Reader } from '../../convert/reader.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import { type Body, readBody, requiredJson } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { readBody, requiredJson } from '../body.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
 import { refuseOlderLeader } from './policy.ts';
 
-function availabilityOf(body: Body): string {
+function availabilityOf(body: Reader): string {
   const value = body.text('Availability').toLowerCase();
   if (value === '' || Object.hasOwn(availabilityWords, value)) return value;
   throw new ShoalError(
@@ -75,7 +68,7 @@ async function clusterOf(
   request: ApiRequest,
 ): Promise<Cluster> {
   const { clusterId } = backend.swarm.membership();
-  const query = GetClusterRequest.create({ clusterId });
+  const query = { clusterId };
   const { cluster } = await control.getCluster(query, callOptions(request));
   return must(cluster, 'control returns the cluster');
 }
@@ -97,7 +90,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const clusterVersion = Version.create({ index: versionParam(request, 'swarm') });
   const sent = await requiredJson(request);
   const cluster = await clusterOf(deps, control, request);
-  const query = UpdateClusterRequest.create({
+  const query = {
     clusterId: cluster.id,
     clusterVersion,
     spec: mergeClusterSpec(sent, cluster.spec ?? ClusterSpec.create()),
@@ -106,7 +99,7 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       managerJoinToken: request.flag('rotateManagerToken'),
       managerUnlockKey: request.flag('rotateManagerUnlockKey'),
     }),
-  });
+  };
   await control.updateCluster(query, callOptions(request));
   return empty();
 }
@@ -123,19 +116,16 @@ async function unlock({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty();
 }
 
-export function swarmRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/swarm', inspect, { role: 'viewer' }),
-    route('POST', '/swarm/init', init, { role: 'admin', changesAccess: true }),
-    route('POST', '/swarm/join', join, { role: 'admin' }),
-    route('POST', '/swarm/leave', leave, { role: 'admin', changesAccess: true }),
-    route('POST', '/swarm/update', update, { role: 'admin' }),
-    route('GET', '/swarm/unlockkey', unlockKey, { role: 'admin' }),
-    route('POST', '/swarm/unlock', unlock, { role: 'admin' }),
-    route('GET', '/shoal/v1/policy', policy, {
-      role: 'viewer',
-      description: 'Lists the privileges that services may use.',
-    }),
-  ];
-}
+export const swarmRoutes: Routes = [
+  route('GET', '/swarm', inspect, { role: 'viewer' }),
+  route('POST', '/swarm/init', init, { role: 'admin', changesAccess: true }),
+  route('POST', '/swarm/join', join, { role: 'admin' }),
+  route('POST', '/swarm/leave', leave, { role: 'admin', changesAccess: true }),
+  route('POST', '/swarm/update', update, { role: 'admin' }),
+  route('GET', '/swarm/unlockkey', unlockKey, { role: 'admin' }),
+  route('POST', '/swarm/unlock', unlock, { role: 'admin' }),
+  route('GET', '/shoal/v1/policy', policy, {
+    role: 'viewer',
+    description: 'Lists the privileges that services may use.',
+  }),
+];

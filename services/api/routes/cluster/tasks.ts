@@ -10,8 +10,7 @@ import { taskJson } from '../../convert/task.ts';
 import { type Answer, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, listTasks } from './control.ts';
 import { ingressOf } from './ingress.ts';
 import { resolveNode, resolveService, resolveTask } from './resolve.ts';
@@ -89,10 +88,7 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return json(taskJson(ingressOf(backend).task(task)));
 }
 
-export function taskRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/tasks', list, { role: 'viewer' }),
-    route('GET', '/tasks/{id}', inspect, { role: 'viewer' }),
-  ];
-}
+export const taskRoutes: Routes = [
+  route('GET', '/tasks', list, { role: 'viewer' }),
+  route('GET', '/tasks/{id}', inspect, { role: 'viewer' }),
+];

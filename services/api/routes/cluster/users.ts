@@ -5,11 +5,11 @@ import { ShoalError } from '#lib/errors';
 import { type IssuedUserResponse, type User, UserSpec } from '#proto/gen/swarm';
 import { localActor } from '#proto/model/events/actor';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
+import type { Reader } from '../../convert/reader.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { type ApiRequest, versionParam } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import { type Body, readBody } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { readBody } from '../body.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { callOptions, olderLeader } from './control.ts';
 
 /** `Stacks` is empty for the whole swarm. An item of `Shared` is like `network:proxy`. */
@@ -46,7 +46,7 @@ export function issuedJson({ backend, reachability }: RouteDeps, issued: IssuedU
   };
 }
 
-function specOf(name: string, body: Body): UserSpec {
+function specOf(name: string, body: Reader): UserSpec {
   const distinct = (field: string): string[] => [...new Set(body.texts(field))].sort();
   return { name, role: body.text('Role'), stacks: distinct('Stacks'), shared: distinct('Shared') };
 }
@@ -115,45 +115,43 @@ async function whoami({ backend, user }: RouteDeps): Promise<Answer> {
 
 const explainOlderLeader = olderLeader('without users');
 
-export function userRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const routes = [
-    route('GET', '/shoal/v1/whoami', whoami, {
-      role: 'viewer',
-      description: "Returns the caller's name, role and stacks.",
-    }),
-    route('GET', '/shoal/v1/users', list, { role: 'admin', description: 'Lists the users.' }),
-    route('POST', '/shoal/v1/users/create', create, {
-      role: 'admin',
-      description: 'Creates a user and issues a certificate.',
-    }),
-    route('POST', '/shoal/v1/users/rotate-ca', rotate, {
-      role: 'admin',
-      changesAccess: true,
-      description: "Replaces the users' authority, which revokes all their certificates.",
-    }),
-    route('GET', '/shoal/v1/users/{name}', inspect, {
-      role: 'admin',
-      description: 'Returns a user.',
-    }),
-    route('POST', '/shoal/v1/users/{name}/update', update, {
-      role: 'admin',
-      changesAccess: true,
-      description: "Changes a user's role, stacks or shared objects.",
-    }),
-    route('POST', '/shoal/v1/users/{name}/renew', renew, {
-      role: 'admin',
-      changesAccess: true,
-      description: 'Issues a new certificate for a user.',
-    }),
-    route('DELETE', '/shoal/v1/users/{name}', remove, {
-      role: 'admin',
-      changesAccess: true,
-      description: 'Removes a user, which revokes their certificates.',
-    }),
-  ];
-  return routes.map((each) => ({
-    ...each,
-    handle: (request) => Promise.resolve(each.handle(request)).catch(explainOlderLeader),
-  }));
-}
+const routes = [
+  route('GET', '/shoal/v1/whoami', whoami, {
+    role: 'viewer',
+    description: "Returns the caller's name, role and stacks.",
+  }),
+  route('GET', '/shoal/v1/users', list, { role: 'admin', description: 'Lists the users.' }),
+  route('POST', '/shoal/v1/users/create', create, {
+    role: 'admin',
+    description: 'Creates a user and issues a certificate.',
+  }),
+  route('POST', '/shoal/v1/users/rotate-ca', rotate, {
+    role: 'admin',
+    changesAccess: true,
+    description: "Replaces the users' authority, which revokes all their certificates.",
+  }),
+  route('GET', '/shoal/v1/users/{name}', inspect, {
+    role: 'admin',
+    description: 'Returns a user.',
+  }),
+  route('POST', '/shoal/v1/users/{name}/update', update, {
+    role: 'admin',
+    changesAccess: true,
+    description: "Changes a user's role, stacks or shared objects.",
+  }),
+  route('POST', '/shoal/v1/users/{name}/renew', renew, {
+    role: 'admin',
+    changesAccess: true,
+    description: 'Issues a new certificate for a user.',
+  }),
+  route('DELETE', '/shoal/v1/users/{name}', remove, {
+    role: 'admin',
+    changesAccess: true,
+    description: 'Removes a user, which revokes their certificates.',
+  }),
+];
+
+export const userRoutes: Routes = routes.map((each) => ({
+  ...each,
+  handle: (deps, request) => Promise.resolve(each.handle(deps, request)).catch(explainOlderLeader),
+}));

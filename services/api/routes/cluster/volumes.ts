@@ -1,12 +1,11 @@
 /** `GET /shoal/v1/volumes`: the named volumes of all nodes, as the nodes last reported them. */
 import { filterInTurns } from '#lib/slices';
 import type { Node, NodeVolume } from '#proto/gen/swarm';
+import { nodeStateText } from '#proto/model/events/state-texts';
 import { rfc3339 } from '#proto/model/time';
-import { nodeStateText } from '../../convert/node.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { listNodes } from './control.ts';
 
 const filterKeys = ['driver', 'name', 'node'] as const;
@@ -49,12 +48,9 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return json({ Volumes: volumes, ...(Warnings.length === 0 ? {} : { Warnings }) });
 }
 
-export function clusterVolumeRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/shoal/v1/volumes', list, {
-      role: 'viewer',
-      description: 'Lists the volumes of all nodes.',
-    }),
-  ];
-}
+export const clusterVolumeRoutes: Routes = [
+  route('GET', '/shoal/v1/volumes', list, {
+    role: 'viewer',
+    description: 'Lists the volumes of all nodes.',
+  }),
+];

@@ -9,8 +9,8 @@ import { pathBytesMax } from '#proto/model/limits';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Handler, type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import type { Handler } from '../../http/router.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { requireContainer } from './find.ts';
 
@@ -76,31 +76,29 @@ async function changes({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return json(listed.length === 0 ? null : listed);
 }
 
-export function containerArchiveRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const pattern = '/containers/{id}/archive';
-  const answerWith =
-    (answer: typeof readFiles, event?: string): Handler<RouteDeps> =>
-    async (_, request) => {
-      pathParam(request);
-      const name = request.param('id');
-      const container = await requireContainer(deps.backend, name);
-      const files = deps.backend.containers.files.of({ id: container.id, name });
-      const answered = await answer(request, files);
-      if (event !== undefined) deps.events.emitContainer(event, container);
-      return answered;
-    };
-  return [
-    route('HEAD', pattern, answerWith(statFile), { role: 'operator', enters: 'container' }),
-    route('GET', pattern, answerWith(readFiles, 'archive-path'), {
-      role: 'operator',
-      enters: 'container',
-    }),
-    route('PUT', pattern, answerWith(writeFiles, 'extract-to-dir'), {
-      role: 'operator',
-      enters: 'container',
-    }),
-    route('GET', '/containers/{id}/export', exportAll, { role: 'operator', enters: 'container' }),
-    route('GET', '/containers/{id}/changes', changes, { role: 'operator', enters: 'container' }),
-  ];
-}
+const pattern = '/containers/{id}/archive';
+const answerWith =
+  (answer: typeof readFiles, event?: string): Handler<RouteDeps> =>
+  async (deps, request) => {
+    pathParam(request);
+    const name = request.param('id');
+    const container = await requireContainer(deps.backend, name);
+    const files = deps.backend.containers.files.of({ id: container.id, name });
+    const answered = await answer(request, files);
+    if (event !== undefined) deps.events.emitContainer(event, container);
+    return answered;
+  };
+
+export const containerArchiveRoutes: Routes = [
+  route('HEAD', pattern, answerWith(statFile), { role: 'operator', enters: 'container' }),
+  route('GET', pattern, answerWith(readFiles, 'archive-path'), {
+    role: 'operator',
+    enters: 'container',
+  }),
+  route('PUT', pattern, answerWith(writeFiles, 'extract-to-dir'), {
+    role: 'operator',
+    enters: 'container',
+  }),
+  route('GET', '/containers/{id}/export', exportAll, { role: 'operator', enters: 'container' }),
+  route('GET', '/containers/{id}/changes', changes, { role: 'operator', enters: 'container' }),
+];

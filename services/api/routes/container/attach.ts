@@ -10,8 +10,7 @@ import { type Answer, empty, json } from '../../http/answer.ts';
 import { frame } from '../../http/frames.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { sizeParams } from './exec.ts';
 import { requireContainer, requireRunning } from './find.ts';
 import { connectionAnswer, connectStreams, streamType } from './streams.ts';
@@ -130,25 +129,23 @@ async function rename(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return empty(204);
 }
 
-export function attachRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const of = (action: string): string => `/containers/{id}/${action}`;
-  return [
-    route('POST', of('attach'), attach, {
-      role: 'operator',
-      enters: 'container',
-      upgradable: true,
-    }),
-    route('GET', of('attach/ws'), attachWebSocket, {
-      role: 'operator',
-      enters: 'container',
-      upgradable: true,
-    }),
-    route('POST', of('resize'), resize, { role: 'operator', enters: 'container' }),
-    // The options in `ps_args` go to ps(1) on the node.
-    route('GET', of('top'), top, { role: 'viewer', adminParameters: ['ps_args'] }),
-    route('POST', of('pause'), pause, { role: 'admin' }),
-    route('POST', of('unpause'), resume, { role: 'admin' }),
-    route('POST', of('rename'), rename, { role: 'admin' }),
-  ];
-}
+const of = (action: string): string => `/containers/{id}/${action}`;
+
+export const attachRoutes: Routes = [
+  route('POST', of('attach'), attach, {
+    role: 'operator',
+    enters: 'container',
+    upgradable: true,
+  }),
+  route('GET', of('attach/ws'), attachWebSocket, {
+    role: 'operator',
+    enters: 'container',
+    upgradable: true,
+  }),
+  route('POST', of('resize'), resize, { role: 'operator', enters: 'container' }),
+  // The options in `ps_args` go to ps(1) on the node.
+  route('GET', of('top'), top, { role: 'viewer', adminParameters: ['ps_args'] }),
+  route('POST', of('pause'), pause, { role: 'admin' }),
+  route('POST', of('unpause'), resume, { role: 'admin' }),
+  route('POST', of('rename'), rename, { role: 'admin' }),
+];

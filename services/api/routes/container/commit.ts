@@ -2,14 +2,13 @@
 
 import { isShoalError } from '#lib/errors';
 import type { ContainerInfo } from '#machine/runtime/types';
-import { inputOf } from '../../convert/codec.ts';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
+import { Reader } from '../../convert/reader.ts';
 import { type ConfigJson, changeConfig } from '../../convert/run/image-changes.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { emitImageEvent } from '../image/events.ts';
 import { inspected } from './containers.ts';
 import { requireContainer } from './find.ts';
@@ -36,9 +35,9 @@ function isEmpty(value: unknown): boolean {
 /** The container's configuration with that of the request's body, if there is one. */
 async function configOf(request: ApiRequest, config: ConfigJson): Promise<ConfigJson> {
   const body = await request.json();
-  const input = typeof body === 'object' && body !== null ? inputOf(body, '') : undefined;
+  const input = typeof body === 'object' && body !== null ? new Reader(body, '') : undefined;
   const entries = imageFields.flatMap((field) => {
-    const wanted = input?.get(field.toLowerCase());
+    const wanted = input?.raw(field);
     const value = isEmpty(wanted) ? config[field] : wanted;
     return isEmpty(value) ? [] : [[field, value] as const];
   });
@@ -90,7 +89,4 @@ async function commit(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   }
 }
 
-export function commitRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [route('POST', '/commit', commit, { role: 'admin' })];
-}
+export const commitRoutes: Routes = [route('POST', '/commit', commit, { role: 'admin' })];

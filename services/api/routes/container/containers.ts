@@ -13,9 +13,8 @@ import { containerJson, containerSummaryJson, stateOf } from '../../convert/cont
 import { type Answer, empty, json, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { stopContainerDefaultMs } from '../../limits.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { sizesJson } from '../image/disk-usage.ts';
 import { localNetworkIds } from '../network/local.ts';
 import { containerFilter, containerFilterKeys, type FilterContext } from './filters.ts';
@@ -160,15 +159,13 @@ async function stop(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return empty(hasStopped ? 204 : 304);
 }
 
-export function containerRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const of = (action: string): string => `/containers/{id}/${action}`;
-  return [
-    route('GET', '/containers/json', list, { role: 'viewer' }),
-    route('GET', of('json'), inspect, { role: 'viewer' }),
-    route('GET', of('logs'), logs, { role: 'viewer' }),
-    route('POST', of('wait'), wait, { role: 'operator', enters: 'container' }),
-    route('POST', of('kill'), kill, { role: 'operator', enters: 'container' }),
-    route('POST', of('stop'), stop, { role: 'operator', enters: 'container' }),
-  ];
-}
+const of = (action: string): string => `/containers/{id}/${action}`;
+
+export const containerRoutes: Routes = [
+  route('GET', '/containers/json', list, { role: 'viewer' }),
+  route('GET', of('json'), inspect, { role: 'viewer' }),
+  route('GET', of('logs'), logs, { role: 'viewer' }),
+  route('POST', of('wait'), wait, { role: 'operator', enters: 'container' }),
+  route('POST', of('kill'), kill, { role: 'operator', enters: 'container' }),
+  route('POST', of('stop'), stop, { role: 'operator', enters: 'container' }),
+];

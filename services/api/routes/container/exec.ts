@@ -8,23 +8,21 @@ import type { Exec, ExecRequest } from '#machine/containers/execs';
 import type { ContainerProcess, TerminalSize } from '#machine/runtime/process';
 import { argumentBytesMax, pathBytesMax } from '#proto/model/limits';
 import { taskIdLabel } from '#proto/model/task-name';
+import type { Reader } from '../../convert/reader.ts';
 import { list, uint32 } from '../../convert/values.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import { type Body, readBody } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { readBody } from '../body.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { requireRunning } from './find.ts';
 import { connectionAnswer, connectStreams, errorChunk, streamType } from './streams.ts';
 
 const sizes = list(uint32);
 
 /** `[height, width]`; undefined if it was not sent or is zero. */
-function sizeOf(body: Body): TerminalSize | undefined {
-  const value = body.raw('ConsoleSize');
-  if (value === undefined || value === null) return undefined;
-  const [rows = 0, columns = 0, ...more] = sizes.decode(value, 'ConsoleSize');
+function sizeOf(body: Reader): TerminalSize | undefined {
+  const [rows = 0, columns = 0, ...more] = body.get('ConsoleSize', sizes, []);
   if (more.length > 0) throw new HttpError(400, 'ConsoleSize: want [height, width]');
   return rows > 0 && columns > 0 ? { rows, columns } : undefined;
 }
@@ -45,7 +43,7 @@ function refuseLong(field: string, texts: readonly string[], bytesMax: number): 
   throw new HttpError(400, `${field} has a text of ${bytes} bytes, ${bytesMax} are allowed`);
 }
 
-export function execRequestOf(body: Body): ExecRequest {
+export function execRequestOf(body: Reader): ExecRequest {
   const command = body.texts('Cmd');
   if (command.length === 0) throw new HttpError(400, 'No exec command specified');
   // No such command could start, and the runtime's error would be too long for its connection.
@@ -214,22 +212,19 @@ async function resize({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
   return empty(200);
 }
 
-export function execRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('POST', '/containers/{id}/exec', create, { role: 'operator', enters: 'container' }),
-    route('POST', '/exec/{id}/start', startByPost, {
-      role: 'operator',
-      enters: 'exec',
-      upgradable: true,
-    }),
-    route('GET', '/shoal/v1/exec/{id}/ws', startByWebSocket, {
-      role: 'operator',
-      enters: 'exec',
-      upgradable: true,
-      description: 'Starts an exec and attaches to it over a WebSocket.',
-    }),
-    route('GET', '/exec/{id}/json', inspect, { role: 'operator', enters: 'exec' }),
-    route('POST', '/exec/{id}/resize', resize, { role: 'operator', enters: 'exec' }),
-  ];
-}
+export const execRoutes: Routes = [
+  route('POST', '/containers/{id}/exec', create, { role: 'operator', enters: 'container' }),
+  route('POST', '/exec/{id}/start', startByPost, {
+    role: 'operator',
+    enters: 'exec',
+    upgradable: true,
+  }),
+  route('GET', '/shoal/v1/exec/{id}/ws', startByWebSocket, {
+    role: 'operator',
+    enters: 'exec',
+    upgradable: true,
+    description: 'Starts an exec and attaches to it over a WebSocket.',
+  }),
+  route('GET', '/exec/{id}/json', inspect, { role: 'operator', enters: 'exec' }),
+  route('POST', '/exec/{id}/resize', resize, { role: 'operator', enters: 'exec' }),
+];

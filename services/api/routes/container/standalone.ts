@@ -8,18 +8,17 @@ import type { StandaloneContainers } from '#machine/containers/containers';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
 import type { Backend } from '../../backend.ts';
+import { Reader } from '../../convert/reader.ts';
 import { createRequestOf, imageNameOf } from '../../convert/run/create.ts';
 import { type Peer, type Peers, peerNamesOf } from '../../convert/run/peers.ts';
-import { Reader } from '../../convert/run/reader.ts';
 import { obsoleteLimits } from '../../convert/run/resources.ts';
 import { ignoredSecurityOptions } from '../../convert/run/security.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { containerJsonLimits } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { checkPlatform } from '../image/find-image.ts';
 import { removeLink, withLinks } from '../network/links.ts';
 import { parseUntil } from '../network/prune.ts';
@@ -119,8 +118,7 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       state !== 'running' &&
       state !== 'paused' &&
       Date.parse(createdAt) <= beforeMs &&
-      filters.allowsLabels(labels) &&
-      !(filters.has('label!') && filters.allowsLabels(labels, 'label!')),
+      filters.allowsLabels(labels),
   );
   const ids: string[] = [];
   let SpaceReclaimed = 0;
@@ -136,15 +134,13 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 
 /** False if the container was started or removed in the meantime. */
 
-export function standaloneRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const of = (action: string): string => `/containers/{id}/${action}`;
-  return [
-    route('POST', '/containers/create', create, { role: 'admin' }),
-    route('POST', '/containers/prune', prune, { role: 'admin' }),
-    route('POST', of('start'), start, { role: 'admin' }),
-    route('POST', of('restart'), restart, { role: 'admin' }),
-    // The name of a link contains a slash.
-    route('DELETE', '/containers/{id*}', remove, { role: 'admin' }),
-  ];
-}
+const of = (action: string): string => `/containers/{id}/${action}`;
+
+export const standaloneRoutes: Routes = [
+  route('POST', '/containers/create', create, { role: 'admin' }),
+  route('POST', '/containers/prune', prune, { role: 'admin' }),
+  route('POST', of('start'), start, { role: 'admin' }),
+  route('POST', of('restart'), restart, { role: 'admin' }),
+  // The name of a link contains a slash.
+  route('DELETE', '/containers/{id*}', remove, { role: 'admin' }),
+];

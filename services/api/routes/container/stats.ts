@@ -4,8 +4,7 @@ import { usageJson } from '../../convert/run/usage.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { requireContainer } from './find.ts';
 
 async function stats({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -41,7 +40,6 @@ async function stats({ backend }: RouteDeps, request: ApiRequest): Promise<Answe
   return stream(lines());
 }
 
-export function statsRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [route('GET', '/containers/{id}/stats', stats, { role: 'viewer' })];
-}
+export const statsRoutes: Routes = [
+  route('GET', '/containers/{id}/stats', stats, { role: 'viewer' }),
+];

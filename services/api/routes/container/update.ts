@@ -2,14 +2,13 @@
 
 import { ShoalError } from '#lib/errors';
 import { ignoredLimits } from '#machine/oci/limits';
-import { Reader } from '../../convert/run/reader.ts';
+import { Reader } from '../../convert/reader.ts';
 import { obsoleteLimits } from '../../convert/run/resources.ts';
 import { changeSettings } from '../../convert/run/update.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { requiredJson } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { orConflict } from './attach.ts';
 import { requireContainer } from './find.ts';
 
@@ -33,7 +32,6 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json({ Warnings: [...ignored, ...obsoleteLimits(new Reader(body, ''))] });
 }
 
-export function updateRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [route('POST', '/containers/{id}/update', update, { role: 'admin' })];
-}
+export const updateRoutes: Routes = [
+  route('POST', '/containers/{id}/update', update, { role: 'admin' }),
+];

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { named, Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
-import type { RouteDeps } from '../deps.ts';
 import { routeTable } from '../table.ts';
 import { coveredRoutes, dryRunsPath } from './dry-runs.ts';
 import { bytesPerUserMax, idleMsMax, runsPerUserMax } from './open-runs.ts';
@@ -22,9 +21,8 @@ describe('dry runs', () => {
   };
 
   test('covered routes → none needs more than the role that may open a run', () => {
-    const routes = routeTable({} as RouteDeps);
     for (const covered of coveredRoutes) {
-      const route = routes.find(
+      const route = routeTable.find(
         (one) => one.verb === covered.verb && one.pattern === covered.pattern,
       );
       const { verb, pattern, handle, role, ...more } = route ?? assert.fail(covered.pattern);

@@ -6,10 +6,10 @@
 import { must } from '#lib/assert';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
+import type { Handler, Route } from '../../http/router.ts';
 import { secretAndConfigRoutes } from '../cluster/secrets-and-configs.ts';
 import { serviceRoutes } from '../cluster/services.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { networkRoutes } from '../network/networks.ts';
 import { dryRunBackend } from './backend.ts';
 
@@ -32,10 +32,7 @@ export const coveredRoutes: readonly Pattern[] = [
 ];
 
 async function open(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const ID = await deps.dryRuns.open(deps.user, async (charge) => {
-    const own = { ...deps, backend: await dryRunBackend(deps, request, charge) };
-    return [...serviceRoutes(own), ...networkRoutes(own), ...secretAndConfigRoutes(own)];
-  });
+  const ID = await deps.dryRuns.open(deps.user, (charge) => dryRunBackend(deps, request, charge));
   return json({ ID }, 201);
 }
 
@@ -44,27 +41,22 @@ function close({ dryRuns, user }: RouteDeps, request: ApiRequest): Answer {
   return empty(204);
 }
 
-export function dryRunRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const covered = coveredRoutes.map(
-    ({ verb, pattern }): Route => ({
-      verb,
-      pattern: dryRunPath + pattern,
-      role: 'operator',
-      description: `Answers \`${verb} ${pattern}\` from the copy of a dry run.`,
-      handle: (request) => {
-        const routes = deps.dryRuns.routesOf(request.param('run'), deps.user);
-        const route = routes.find((one) => one.verb === verb && one.pattern === pattern);
-        return must(route, 'a dry run has the routes that it covers').handle(request);
-      },
-    }),
-  );
-  return [
-    route('POST', dryRunsPath, open, {
-      role: 'operator',
-      description: 'Opens a dry run on a copy of the cluster, and returns its ID.',
-    }),
-    route('DELETE', dryRunPath, close, { role: 'operator', description: 'Ends a dry run.' }),
-    ...covered,
-  ];
+const originals = [...serviceRoutes, ...networkRoutes, ...secretAndConfigRoutes];
+
+function onCopy({ verb, pattern }: Pattern): Route<RouteDeps> {
+  const original = originals.find((one) => one.verb === verb && one.pattern === pattern);
+  const { handle } = must(original, 'a dry run covers routes that exist');
+  const answer: Handler<RouteDeps> = (deps, request) =>
+    handle({ ...deps, backend: deps.dryRuns.backendOf(request.param('run'), deps.user) }, request);
+  const description = `Answers \`${verb} ${pattern}\` from the copy of a dry run.`;
+  return route(verb, dryRunPath + pattern, answer, { role: 'operator', description });
 }
+
+export const dryRunRoutes: Routes = [
+  route('POST', dryRunsPath, open, {
+    role: 'operator',
+    description: 'Opens a dry run on a copy of the cluster, and returns its ID.',
+  }),
+  route('DELETE', dryRunPath, close, { role: 'operator', description: 'Ends a dry run.' }),
+  ...coveredRoutes.map(onCopy),
+];

@@ -5,7 +5,7 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { UserSpec } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
-import type { Route } from '../../http/router.ts';
+import type { Backend } from '../../backend.ts';
 
 /** Enough for a script that deploys all its stacks at once. */
 export const runsPerUserMax = 64;
@@ -20,12 +20,13 @@ interface Run {
   /** Undefined on the unix sockets. */
   readonly user: UserSpec | undefined;
   readonly endMs: number;
-  routes: readonly Route[];
+  /** Undefined until the copy is made. */
+  backend?: Backend;
   bytes: number;
   timer?: Timer;
 }
 
-type Start = (charge: (bytes: number) => void) => Promise<readonly Route[]>;
+type Start = (charge: (bytes: number) => void) => Promise<Backend>;
 
 export class OpenDryRuns {
   readonly #clock: Clock;
@@ -37,17 +38,17 @@ export class OpenDryRuns {
     this.#random = random;
   }
 
-  /** Returns the id of a new run with the routes that `start` makes. */
+  /** Returns the id of a new run on the backend that `start` makes. */
   async open(user: UserSpec | undefined, start: Start): Promise<string> {
     if (this.#runsOf(user).length >= runsPerUserMax) {
       const reason = `${runsPerUserMax} dry runs are open already: try again in a minute`;
       throw new ShoalError('resource_exhausted', reason);
     }
     const id = newId(this.#random);
-    const run: Run = { user, endMs: this.#clock.monotonic() + lifeMsMax, routes: [], bytes: 0 };
+    const run: Run = { user, endMs: this.#clock.monotonic() + lifeMsMax, bytes: 0 };
     this.#runs.set(id, run);
     try {
-      run.routes = await start((bytes) => this.#charge(run, bytes));
+      run.backend = await start((bytes) => this.#charge(run, bytes));
     } catch (error) {
       this.#remove(id);
       throw error;
@@ -57,14 +58,14 @@ export class OpenDryRuns {
   }
 
   /** Throws `failed_precondition` unless this user opened the run, with the same rights. */
-  routesOf(id: string, user: UserSpec | undefined): readonly Route[] {
+  backendOf(id: string, user: UserSpec | undefined): Backend {
     const run = this.#runs.get(id);
-    if (run === undefined || !deepEqual(run.user, user)) {
+    if (run?.backend === undefined || !deepEqual(run.user, user)) {
       // Clients would take `not_found` for an answer about the object in the path.
       throw new ShoalError('failed_precondition', `dry run ${id} has ended: start another one`);
     }
     this.#extend(id, run);
-    return run.routes;
+    return run.backend;
   }
 
   /** Does nothing if the run has ended or belongs to another user. */

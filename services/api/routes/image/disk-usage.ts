@@ -6,16 +6,16 @@
 import { ShoalError } from '#lib/errors';
 import { chainIds } from '#machine/images/layers';
 import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
+import { containersWith } from '#machine/volumes/volume-users';
 import type { Backend } from '../../backend.ts';
 import { containerSummaryJson } from '../../convert/container.ts';
 import { groupImages, imageSummaryJson, type NamedImage } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { cacheRecords } from '../build/cache.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { localNetworkIds } from '../network/local.ts';
-import { volumeBytes, volumeJson, volumeUsers } from '../node/volumes.ts';
+import { volumeBytes, volumeJson } from '../node/volumes.ts';
 import { containersByImage, imageIdOf } from './users.ts';
 
 /** Sizes of a container. This reads all its files, so it is only for clients that ask for it. */
@@ -129,11 +129,11 @@ async function containerUsage(
 }
 
 async function volumeUsage(backend: Backend, containers: readonly ContainerInfo[]) {
-  const usersOf = volumeUsers(containers);
   const shares = (await backend.volumes()).map(async (volume) => {
-    const UsageData = { Size: await volumeBytes(backend, volume), RefCount: usersOf(volume.name) };
+    const RefCount = containersWith(containers, volume.name).length;
+    const UsageData = { Size: await volumeBytes(backend, volume), RefCount };
     const item = { ...volumeJson(volume), UsageData };
-    return { item, isActive: UsageData.RefCount > 0, bytes: Math.max(0, UsageData.Size) };
+    return { item, isActive: RefCount > 0, bytes: Math.max(0, UsageData.Size) };
   });
   return { shares: await Promise.all(shares) };
 }
@@ -203,7 +203,4 @@ async function usage(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   });
 }
 
-export function diskUsageRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [route('GET', '/system/df', usage, { role: 'admin' })];
-}
+export const diskUsageRoutes: Routes = [route('GET', '/system/df', usage, { role: 'admin' })];

@@ -84,7 +84,6 @@ export async function imageFilter(
     return (
       (dangling === undefined || dangling === (tags.length === 0)) &&
       filters.allowsLabels(info.labels) &&
-      !(filters.has('label!') && filters.allowsLabels(info.labels, 'label!')) &&
       [...before, ...until].every((limitMs) => atMs < limitMs) &&
       since.every((limitMs) => atMs > limitMs)
     );

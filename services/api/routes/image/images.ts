@@ -5,8 +5,7 @@ import { historyJson, imageJson } from '../../convert/image-details.ts';
 import { contentBytes, manifestsJson } from '../../convert/image-manifests.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { importFiles, load, save } from './archives.ts';
 import { layerUsage } from './disk-usage.ts';
 import { emitImageEvent } from './events.ts';
@@ -72,32 +71,29 @@ async function history({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   return json(historyJson(await withNames(backend, info)));
 }
 
-export function imageRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/images/json', list, { role: 'viewer' }),
-    route('POST', '/images/prune', prune, { role: 'admin' }),
-    route('POST', '/images/load', load, { role: 'admin' }),
-    route(
-      'POST',
-      '/images/create',
-      (_, request) => (request.text('fromImage') === '' ? importFiles : pull)(deps, request),
-      { role: 'admin' },
-    ),
-    route('GET', '/images/search', search, { role: 'admin' }),
-    route('GET', '/images/get', (_, request) => save(deps, request, request.texts('names')), {
-      role: 'admin',
-    }),
-    route(
-      'GET',
-      '/images/{name*}/get',
-      (_, request) => save(deps, request, [request.param('name')]),
-      { role: 'admin' },
-    ),
-    route('POST', '/images/{name*}/push', push, { role: 'admin' }),
-    route('GET', '/images/{name*}/json', inspect, { role: 'viewer' }),
-    route('GET', '/images/{name*}/history', history, { role: 'admin' }),
-    route('POST', '/images/{name*}/tag', tag, { role: 'admin' }),
-    route('DELETE', '/images/{name*}', remove, { role: 'admin' }),
-  ];
-}
+export const imageRoutes: Routes = [
+  route('GET', '/images/json', list, { role: 'viewer' }),
+  route('POST', '/images/prune', prune, { role: 'admin' }),
+  route('POST', '/images/load', load, { role: 'admin' }),
+  route(
+    'POST',
+    '/images/create',
+    (deps, request) => (request.text('fromImage') === '' ? importFiles : pull)(deps, request),
+    { role: 'admin' },
+  ),
+  route('GET', '/images/search', search, { role: 'admin' }),
+  route('GET', '/images/get', (deps, request) => save(deps, request, request.texts('names')), {
+    role: 'admin',
+  }),
+  route(
+    'GET',
+    '/images/{name*}/get',
+    (deps, request) => save(deps, request, [request.param('name')]),
+    { role: 'admin' },
+  ),
+  route('POST', '/images/{name*}/push', push, { role: 'admin' }),
+  route('GET', '/images/{name*}/json', inspect, { role: 'viewer' }),
+  route('GET', '/images/{name*}/history', history, { role: 'admin' }),
+  route('POST', '/images/{name*}/tag', tag, { role: 'admin' }),
+  route('DELETE', '/images/{name*}', remove, { role: 'admin' }),
+];

@@ -13,8 +13,8 @@ import { networkName } from '#proto/model/network';
 import { taskIdLabel } from '#proto/model/task-name';
 import { isActive } from '#proto/model/task-state';
 import type { Backend, NetworkAttachments } from '../../backend.ts';
+import { Reader } from '../../convert/reader.ts';
 import { checkPredefinedEndpoint, endpointOf, hardwareOf } from '../../convert/run/endpoint.ts';
-import { Reader } from '../../convert/run/reader.ts';
 import {
   type EventNetwork,
   networkEvent,
@@ -22,7 +22,7 @@ import {
 } from '../../events/object-events.ts';
 import { type Answer, empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Body, readBody } from '../body.ts';
+import { readBody } from '../body.ts';
 import { requireContainer } from '../container/find.ts';
 import type { RouteDeps } from '../deps.ts';
 import { isPredefinedName, localNameOf } from './local.ts';
@@ -32,7 +32,7 @@ function requireAttachments({ attachments, swarm }: Backend, network: string): N
   throw new ShoalError('not_found', `network ${network} not found: this node is not in a swarm`);
 }
 
-async function containerOf(backend: Backend, body: Body): Promise<ContainerInfo> {
+async function containerOf(backend: Backend, body: Reader): Promise<ContainerInfo> {
   const wanted = body.text('Container');
   if (wanted === '') throw new ShoalError('invalid_argument', 'Container: name a container');
   return requireContainer(backend, wanted);

@@ -4,7 +4,6 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nameTaken } from '#machine/network/bridge/new-network';
 import {
-  CreateNetworkRequest,
   Driver,
   IPAMConfigAddressFamily,
   type NetworkSpec,
@@ -13,11 +12,11 @@ import {
 import { macvlanDriver, networkName, overlayDriver } from '#proto/model/network';
 import { wantedPrefix } from '#proto/model/validate/network';
 import { networkWarnings } from '#proto/model/validate/warnings';
-import { inputOf } from '../../convert/codec.ts';
+import { type Reader, readerOf } from '../../convert/reader.ts';
 import { networkSpec } from '../../convert/spec/network-spec.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { Body, requiredJson } from '../body.ts';
+import { requiredJson } from '../body.ts';
 import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { reachableSwarmNetworks } from './find.ts';
@@ -29,7 +28,7 @@ const ipv6Option = 'com.docker.network.enable_ipv6';
 export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const sent = await requiredJson(request);
-  const body = new Body(inputOf(sent, ''));
+  const body = readerOf(sent, '');
   const spec = networkSpec.decode(sent, '');
   refuseUnsupported(body, spec);
   const driver = driverOf(body, spec);
@@ -52,7 +51,7 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
     return json({ Id: (await backend.bridges.create(wanted)).id, Warning: '' }, 201);
   }
   const control = backend.swarm.control();
-  const query = CreateNetworkRequest.create({ spec: wanted });
+  const query = { spec: wanted };
   const { network } = await control.createNetwork(query, callOptions(request));
   const { id, ipam } = must(network, 'control returns the created network');
   // A leader before version 0.3.0 takes a subnet such as 0.0.0.0/26 for real addresses.
@@ -76,7 +75,7 @@ export async function createNetwork(deps: RouteDeps, request: ApiRequest): Promi
  * stack files have no key for it.
  */
 function hasIpv6(
-  body: Body,
+  body: Reader,
   { ipv6Enabled, ipam }: NetworkSpec,
   options: Driver['options'],
 ): boolean {
@@ -117,7 +116,7 @@ function unsupportedDriver(name: string, driver: string): ShoalError {
 }
 
 /** Docker's clients send `bridge` if the user names no driver. */
-function driverOf(body: Body, spec: NetworkSpec): string {
+function driverOf(body: Reader, spec: NetworkSpec): string {
   const named = spec.driverConfig?.name ?? '';
   const isOfSwarm = body.text('Scope') === 'swarm' || spec.ingress;
   const driver = named || (isOfSwarm ? overlayDriver : bridgeDriver);
@@ -127,7 +126,7 @@ function driverOf(body: Body, spec: NetworkSpec): string {
 }
 
 /** In Docker, macvlan networks are local unless requested otherwise; here they are the swarm's. */
-function refuseScope(body: Body, driver: string): void {
+function refuseScope(body: Reader, driver: string): void {
   const scope = body.text('Scope');
   const own = driver === bridgeDriver ? 'local' : 'swarm';
   if (scope === '' || scope === own) return;
@@ -142,7 +141,7 @@ function refuseScope(body: Body, driver: string): void {
   );
 }
 
-function refuseUnsupported(body: Body, spec: NetworkSpec): void {
+function refuseUnsupported(body: Reader, spec: NetworkSpec): void {
   const name = body.text('Name');
   if (isPredefinedName(name) || (name === 'default' && driverOf(body, spec) === bridgeDriver)) {
     throw new ShoalError(

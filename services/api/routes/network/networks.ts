@@ -7,9 +7,8 @@ import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { callOptions } from '../cluster/control.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { connectNetwork, disconnectNetwork } from './connect.ts';
 import { containersOnBridge, containersOnLocalNetwork, containersOnNetwork } from './containers.ts';
 import { createNetwork } from './create.ts';
@@ -131,19 +130,16 @@ async function remove(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return empty(204);
 }
 
-export function networkRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/networks', list, { role: 'viewer' }),
-    route('POST', '/networks/create', createNetwork, { role: 'operator' }),
-    route('POST', '/networks/prune', pruneNetworks, { role: 'admin' }),
-    route('POST', '/networks/{id}/connect', connectNetwork, { role: 'admin' }),
-    route('POST', '/networks/{id}/disconnect', disconnectNetwork, { role: 'admin' }),
-    route('GET', '/networks/{id}', inspect, { role: 'viewer' }),
-    route('DELETE', '/networks/{id}', remove, { role: 'operator' }),
-    route('GET', '/shoal/v1/networks/verify', verifyNetworks, {
-      role: 'viewer',
-      description: "Compares each node's networks in the kernel with the desired state.",
-    }),
-  ];
-}
+export const networkRoutes: Routes = [
+  route('GET', '/networks', list, { role: 'viewer' }),
+  route('POST', '/networks/create', createNetwork, { role: 'operator' }),
+  route('POST', '/networks/prune', pruneNetworks, { role: 'admin' }),
+  route('POST', '/networks/{id}/connect', connectNetwork, { role: 'admin' }),
+  route('POST', '/networks/{id}/disconnect', disconnectNetwork, { role: 'admin' }),
+  route('GET', '/networks/{id}', inspect, { role: 'viewer' }),
+  route('DELETE', '/networks/{id}', remove, { role: 'operator' }),
+  route('GET', '/shoal/v1/networks/verify', verifyNetworks, {
+    role: 'viewer',
+    description: "Compares each node's networks in the kernel with the desired state.",
+  }),
+];

@@ -6,7 +6,6 @@ import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, json } from '../../http/answer.ts';
-import type { Filters } from '../../http/filters.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -34,12 +33,6 @@ export function parseUntil(text: string, nowMs: number): number {
   return nowMs - agoMs.reduce((sum, ms) => sum + ms, 0);
 }
 
-function matchesFilters(network: NetworkJson, filters: Filters, beforeMs: number): boolean {
-  const { Labels, Created, Ingress } = network;
-  const isExcluded = filters.has('label!') && filters.allowsLabels(Labels, 'label!');
-  return !Ingress && filters.allowsLabels(Labels) && !isExcluded && Date.parse(Created) <= beforeMs;
-}
-
 async function unusedSwarmNetworks(deps: RouteDeps, request: ApiRequest): Promise<NetworkJson[]> {
   // A worker knows only the networks of its tasks, which are in use.
   if (!deps.backend.swarm.membership().controlAvailable) return [];
@@ -55,7 +48,8 @@ export async function pruneNetworks(deps: RouteDeps, request: ApiRequest): Promi
   const nowMs = deps.clock.now();
   const beforeMs = until === undefined ? nowMs : parseUntil(until, nowMs);
   const { bridges, swarm } = deps.backend;
-  const matches = (network: NetworkJson): boolean => matchesFilters(network, filters, beforeMs);
+  const matches = ({ Labels, Created, Ingress }: NetworkJson): boolean =>
+    !Ingress && filters.allowsLabels(Labels) && Date.parse(Created) <= beforeMs;
   const deleted: string[] = [];
   const unused = await unusedSwarmNetworks(deps, request).catch((error: unknown) => {
     // `system prune` ends at the first error, and must free a full disk that has stopped the manager.

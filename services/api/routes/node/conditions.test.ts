@@ -16,9 +16,9 @@ import {
 } from '#proto/gen/swarm';
 import { empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import type { Route } from '../../http/router.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { workerId } from '../../testing/objects.ts';
+import type { RouteDeps, Routes } from '../deps.ts';
 import { withFullDisk } from './full-disk.ts';
 
 async function withWorker(t: TestContext, init: Partial<NodeDescription>): Promise<Harness> {
@@ -70,7 +70,7 @@ test('full disk: a removal → gets room; another request → its error names th
   Object.assign(disk, { freeBytes: 0, pieces: 2 });
   await disk.watch.check();
   const failure = Object.assign(new Error('ENOENT'), { syscall: 'mkdir', path: '/data/v' });
-  const routes: Route[] = [
+  const routes: Routes = [
     { verb: 'POST', pattern: '/images/prune', role: 'admin', handle: () => empty() },
     {
       verb: 'POST',
@@ -81,11 +81,11 @@ test('full disk: a removal → gets room; another request → its error names th
   ];
   const [prune, create] = withFullDisk(disk.watch, routes);
   const request = {} as ApiRequest;
-  await assert.rejects(async () => create?.handle(request), {
+  await assert.rejects(async () => create?.handle({} as RouteDeps, request), {
     code: 'resource_exhausted',
     message: 'disk full: /data: cannot create /data/v',
   });
   assert.equal(disk.pieces, 2);
-  await prune?.handle(request);
+  await prune?.handle({} as RouteDeps, request);
   assert.equal(disk.pieces, 1);
 });

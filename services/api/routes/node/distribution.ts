@@ -13,10 +13,9 @@ import { acceptsWorkerTag } from '#proto/model/images/tag-trust';
 import { shortImageName } from '../../convert/image.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { findImage } from '../image/find-image.ts';
 import { registryAuth } from '../registry-auth.ts';
 
@@ -149,7 +148,6 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   }
 }
 
-export function distributionRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [route('GET', '/distribution/{name*}/json', inspect, { role: 'operator' })];
-}
+export const distributionRoutes: Routes = [
+  route('GET', '/distribution/{name*}/json', inspect, { role: 'operator' }),
+];

@@ -4,6 +4,7 @@ import { diskProblemOf, isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { Route } from '../../http/router.ts';
+import type { Routes } from '../deps.ts';
 
 /** Whether the request frees space on this node, or ends what fills it. */
 function freesSpace({ verb, pattern }: Route): boolean {
@@ -17,20 +18,17 @@ function reasonOf(error: unknown): string {
   return syscall === 'mkdir' ? `cannot create ${path}` : explain(error);
 }
 
-export function withFullDisk(
-  disk: NodeDisk | undefined,
-  routes: readonly Route[],
-): readonly Route[] {
+export function withFullDisk(disk: NodeDisk | undefined, routes: Routes): Routes {
   if (disk === undefined) return routes;
-  return routes.map((route): Route => {
+  return routes.map((route) => {
     if (route.verb === 'GET' || route.verb === 'HEAD') return route;
     const needsRoom = freesSpace(route);
     return {
       ...route,
-      handle: async (request) => {
+      handle: async (deps, request) => {
         if (needsRoom) await disk.makeRoom();
         try {
-          return await route.handle(request);
+          return await route.handle(deps, request);
         } catch (error) {
           const isOfDisk = diskProblemOf(error) !== undefined;
           if (!isOfDisk && !isSystemError(error)) throw error;

@@ -1,11 +1,10 @@
 /** `/auth` checks credentials with a registry; `/shoal/v1/registry` returns those of the node's. */
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { registryLoginDeadlineMs } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
 import { withDeadline } from '../deadline.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { loginOf } from '../registry-auth.ts';
 
 const serverDefault = 'docker.io';
@@ -29,14 +28,11 @@ async function openRegistry({ backend }: RouteDeps): Promise<Answer> {
   return json({ Address: address, Username: username, Password: password });
 }
 
-export function loginRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('POST', '/auth', login, { role: 'operator' }),
-    // Not GET: proxies that give read-only access to the socket let that pass.
-    route('POST', '/shoal/v1/registry', openRegistry, {
-      role: 'admin',
-      description: "Opens the node's registry and returns its address and credentials.",
-    }),
-  ];
-}
+export const loginRoutes: Routes = [
+  route('POST', '/auth', login, { role: 'operator' }),
+  // Not GET: proxies that give read-only access to the socket let that pass.
+  route('POST', '/shoal/v1/registry', openRegistry, {
+    role: 'admin',
+    description: "Opens the node's registry and returns its address and credentials.",
+  }),
+];

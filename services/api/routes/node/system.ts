@@ -6,10 +6,9 @@ import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { infoJson, type RuntimeInfo, swarmInfoJson, versionJson } from '../../convert/info.ts';
 import { type Answer, json, plainText } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { runtimeInfoDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 
 /** The header that tells clients the role of this node in the swarm. */
 function swarmHeader({ backend }: RouteDeps): string {
@@ -108,12 +107,9 @@ async function version(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return json(versionJson(deps.backend.machine(), versions, process.version));
 }
 
-export function systemRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/_ping', ping, { role: 'viewer' }),
-    route('GET', '/info', info, { role: 'viewer' }),
-    route('GET', '/version', version, { role: 'viewer' }),
-    route('GET', '/plugins', () => json([]), { role: 'viewer' }),
-  ];
-}
+export const systemRoutes: Routes = [
+  route('GET', '/_ping', ping, { role: 'viewer' }),
+  route('GET', '/info', info, { role: 'viewer' }),
+  route('GET', '/version', version, { role: 'viewer' }),
+  route('GET', '/plugins', () => json([]), { role: 'viewer' }),
+];

@@ -10,11 +10,10 @@ import {
 } from '#proto/gen/shoal';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
 import { listNodes } from '../cluster/control.ts';
 import { resolveNode } from '../cluster/resolve.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 
 /** In the answer: lines to show to the user, percent-encoded. */
@@ -108,17 +107,15 @@ async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   );
 }
 
-export function volumeArchiveRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  const pattern = '/shoal/v1/volumes/{name}/archive';
-  return [
-    route('GET', pattern, backup, {
-      role: 'admin',
-      description: "Returns a volume's files as a tar archive.",
-    }),
-    route('PUT', pattern, restore, {
-      role: 'admin',
-      description: "Restores a volume's files from a tar archive.",
-    }),
-  ];
-}
+const pattern = '/shoal/v1/volumes/{name}/archive';
+
+export const volumeArchiveRoutes: Routes = [
+  route('GET', pattern, backup, {
+    role: 'admin',
+    description: "Returns a volume's files as a tar archive.",
+  }),
+  route('PUT', pattern, restore, {
+    role: 'admin',
+    description: "Restores a volume's files from a tar archive.",
+  }),
+];

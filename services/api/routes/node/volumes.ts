@@ -2,7 +2,6 @@
 
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { filterInTurns } from '#lib/slices';
-import type { ContainerInfo } from '#machine/runtime/types';
 import { containersWith, usersOf } from '#machine/volumes/volume-users';
 import type { Volume } from '#machine/volumes/volumes';
 import { refuseUnknownLabels } from '#proto/model/settings/validate';
@@ -13,9 +12,8 @@ import { textMap } from '../../convert/values.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { type Route, routeMaker } from '../../http/router.ts';
 import { readBody } from '../body.ts';
-import type { RouteDeps } from '../deps.ts';
+import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { isRemoved } from '../prune.ts';
 
 const filterKeys = ['dangling', 'driver', 'label', 'name'] as const;
@@ -38,11 +36,6 @@ export function volumeJson(volume: ListedVolume) {
   };
 }
 
-/** The number of containers that mount a volume, including stopped ones. */
-export function volumeUsers(containers: readonly ContainerInfo[]): (name: string) => number {
-  return (name) => containersWith(containers, name).length;
-}
-
 /** Whether the volume is known to have no options. */
 function isPlain({ options, damage }: ListedVolume): boolean {
   return Object.keys(options).length === 0 && damage === undefined;
@@ -60,14 +53,15 @@ export async function volumeBytes(
 async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(filterKeys);
   const dangling = filters.flag('dangling');
-  const users = volumeUsers(dangling === undefined ? [] : await backend.containers.list());
+  const containers = dangling === undefined ? [] : await backend.containers.list();
   const isNamed = filters.patterns('name');
   const volumes = await filterInTurns<ListedVolume>(
     await backend.volumes(),
     (volume) =>
       isNamed(volume.name) &&
       filters.allows('driver', (value) => volume.driver === value) &&
-      (dangling === undefined || dangling === (users(volume.name) === 0)) &&
+      (dangling === undefined ||
+        dangling === (containersWith(containers, volume.name).length === 0)) &&
       filters.allowsLabels(volume.labels),
   );
   const warnings = volumes.flatMap(({ damage }) => damage ?? []);
@@ -91,7 +85,7 @@ async function create({ backend, random }: RouteDeps, request: ApiRequest) {
       `create ${wanted}: error looking up volume plugin ${driver}: plugin "${driver}" not found`,
     );
   }
-  if ((body.raw('ClusterVolumeSpec') ?? null) !== null) {
+  if (body.has('ClusterVolumeSpec')) {
     const message = 'cluster volumes are not available yet: use volumes of the nodes';
     throw new ShoalError('unimplemented', message);
   }
@@ -101,9 +95,9 @@ async function create({ backend, random }: RouteDeps, request: ApiRequest) {
     const message = `create ${wanted}: volume name is too short, ${rule}`;
     throw new ShoalError('invalid_argument', message);
   }
-  const labels = textMap.decode(body.raw('Labels') ?? {}, 'Labels');
-  const options = textMap.decode(body.raw('DriverOpts') ?? {}, 'DriverOpts');
-  const name = wanted === '' ? anonymousName(random) : wanted;
+  const labels = body.get('Labels', textMap, {});
+  const options = body.get('DriverOpts', textMap, {});
+  const name = wanted === '' ? Buffer.from(random.bytes(32)).toString('hex') : wanted;
   for (const refusal of refusalOf(() => refuseUnknownLabels('volume', labels))) {
     // A script may repeat the request with which an older version created the volume.
     if (!(await backend.volumes()).some((stored) => stored.name === name)) throw refusal;
@@ -115,10 +109,6 @@ async function create({ backend, random }: RouteDeps, request: ApiRequest) {
     ownerTaskId: '',
   });
   return json(volumeJson(volume), 201);
-}
-
-function anonymousName(random: RouteDeps['random']): string {
-  return Buffer.from(random.bytes(32)).toString('hex');
 }
 
 async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -140,8 +130,7 @@ async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promi
     (volume) =>
       isPlain(volume) &&
       (withNamed || Object.hasOwn(volume.labels, anonymousLabel)) &&
-      filters.allowsLabels(volume.labels) &&
-      !(filters.has('label!') && filters.allowsLabels(volume.labels, 'label!')),
+      filters.allowsLabels(volume.labels),
   );
   const VolumesDeleted: string[] = [];
   let SpaceReclaimed = 0;
@@ -166,13 +155,10 @@ async function pruneOne(backend: Backend, name: string): Promise<boolean> {
   return isRemoved(backend.localVolumes.remove(name, users), 'already_exists');
 }
 
-export function volumeRoutes(deps: RouteDeps): readonly Route[] {
-  const route = routeMaker(deps);
-  return [
-    route('GET', '/volumes', list, { role: 'viewer' }),
-    route('POST', '/volumes/create', create, { role: 'admin' }),
-    route('POST', '/volumes/prune', prune, { role: 'admin' }),
-    route('GET', '/volumes/{name}', inspect, { role: 'viewer' }),
-    route('DELETE', '/volumes/{name}', remove, { role: 'admin' }),
-  ];
-}
+export const volumeRoutes: Routes = [
+  route('GET', '/volumes', list, { role: 'viewer' }),
+  route('POST', '/volumes/create', create, { role: 'admin' }),
+  route('POST', '/volumes/prune', prune, { role: 'admin' }),
+  route('GET', '/volumes/{name}', inspect, { role: 'viewer' }),
+  route('DELETE', '/volumes/{name}', remove, { role: 'admin' }),
+];
