@@ -38,16 +38,13 @@ export function delegate<S extends Service>(
       }
       return handler as (request: unknown, context: unknown) => unknown;
     };
-    return [name, method.responseStream ? streaming(target) : unary(target)];
+    const unary = async (request: unknown, context: unknown) => target()(request, context);
+    return [name, method.responseStream ? streaming(target) : unary];
   });
   return Object.fromEntries(entries) as Handlers<S>;
 }
 
 type Target = () => (request: unknown, context: unknown) => unknown;
-
-function unary(target: Target) {
-  return async (request: unknown, context: unknown): Promise<unknown> => target()(request, context);
-}
 
 /** Hands out the handler's own iterator: a generator around it would slow down every message. */
 function streaming(target: Target) {

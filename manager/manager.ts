@@ -7,6 +7,7 @@ import { must } from '#lib/assert';
 import { explain } from '#lib/errors';
 import type { Standing } from '#lib/rpc/authorize';
 import { createClient } from '#lib/rpc/client';
+import type { Service } from '#lib/rpc/service';
 import type { Server } from '#lib/rpc/transport';
 import type { CallOptions, Client, Handlers } from '#lib/rpc/types';
 import {
@@ -208,6 +209,8 @@ export class Manager {
   /** Registers all services of a manager on the server. */
   serve(server: Pick<Server, 'handle'>): void {
     const refuse = () => notLeader(this.#leaderAddress());
+    const offer = <S extends Service>(service: S, current: () => Handlers<S> | undefined): void =>
+      server.handle(service, delegate(service, current, refuse));
     const leading = <T>(handlers: T): T | undefined =>
       this.raft.status().isLeader ? handlers : undefined;
     // Only the leader knows for certain that the caller is still a manager.
@@ -220,26 +223,14 @@ export class Manager {
     // A manager that lags behind gets newer state from members that its own copy may not list yet.
     server.handle(RaftPeerService, this.raft.handlers, 'certificate');
     server.handle(HealthService, this.#health);
-    server.handle(
-      ControlService,
-      delegate(ControlService, () => leading(this.control), refuse),
-    );
-    server.handle(
-      RaftMembershipService,
-      delegate(RaftMembershipService, () => leading(this.#membership.handlers), refuse),
-    );
-    server.handle(
-      DispatcherService,
-      delegate(DispatcherService, () => this.#serving?.dispatcher.handlers, refuse),
-    );
+    offer(ControlService, () => leading(this.control));
+    offer(RaftMembershipService, () => leading(this.#membership.handlers));
+    offer(DispatcherService, () => this.#serving?.dispatcher.handlers);
     server.handle(
       sharedTablesService,
       delegate(NetworkTablesService, () => this.#serving?.networkTables.handlers, refuse),
     );
-    server.handle(
-      ResourceAllocatorService,
-      delegate(ResourceAllocatorService, () => this.#serving?.attachments.handlers, refuse),
-    );
+    offer(ResourceAllocatorService, () => this.#serving?.attachments.handlers);
     server.handle(ImagesService, {
       ...delegate(ImagesService, () => this.#serving && this.#images.handlers, refuse),
       fetch: (request, { peer, signal }) => this.blobs.fetch(request, peer.nodeId, signal),
@@ -257,10 +248,7 @@ export class Manager {
         return readEngineLogs(requests, deps, signal);
       },
     });
-    server.handle(
-      LogBrokerService,
-      delegate(LogBrokerService, () => this.#serving?.logBroker.handlers, refuse),
-    );
+    offer(LogBrokerService, () => this.#serving?.logBroker.handlers);
   }
 
   /** Passes the request to the leader, which may be this manager. */

@@ -1,5 +1,4 @@
 /** Adds what managers report about requests, such as an exec or a refusal, to the audit log. */
-import { RecordAuditResponse } from '#proto/gen/swarm';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 export function auditHandlers({ store }: ControlDeps): Pick<ControlHandlers, 'recordAudit'> {
@@ -8,7 +7,7 @@ export function auditHandlers({ store }: ControlDeps): Pick<ControlHandlers, 're
       await store.update((tx) => {
         for (const record of records) tx.record(record);
       });
-      return RecordAuditResponse.create();
+      return {};
     },
   };
 }

@@ -3,6 +3,7 @@
  * all match, and an empty filter matches everything.
  */
 import { hasPrefixOf, isListed } from '#lib/text/text-lists';
+import type { Annotations } from '#proto/gen/swarm';
 
 export interface CommonFilters {
   readonly names: readonly string[];
@@ -26,6 +27,16 @@ export function matchesFilters(filters: CommonFilters | undefined, object: Filte
     emptyOrHasPrefixOf(filters.idPrefixes, object.id) &&
     hasLabels(filters.labels, object.labels)
   );
+}
+
+/** Like `matchesFilters`, for an object whose name and labels are those of its annotations. */
+export function matchesAnnotations(
+  filters: CommonFilters | undefined,
+  id: string,
+  annotations: Annotations | undefined,
+): boolean {
+  const { name = '', labels = {} } = annotations ?? {};
+  return matchesFilters(filters, { id, name, labels });
 }
 
 /** Whether `list` is empty or contains `text`. */

@@ -5,20 +5,12 @@
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import {
-  CreateNetworkResponse,
-  GetNetworkResponse,
-  ListNetworksResponse,
-  Network,
-  type NetworkSpec,
-  RemoveNetworkResponse,
-  type Task,
-} from '#proto/gen/swarm';
+import { Network, type NetworkSpec, type Task } from '#proto/gen/swarm';
 import { isPredefined, networkName, normalizeOptions } from '#proto/model/network';
 import { taskName } from '#proto/model/task-name';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { validateNetworkSpec } from '#proto/model/validate/network';
-import { matchesFilters } from './filters.ts';
+import { matchesAnnotations } from './filters.ts';
 import { requireObject } from './request.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -27,23 +19,21 @@ type NetworkMethods = 'getNetwork' | 'listNetworks' | 'createNetwork' | 'removeN
 export function networkHandlers(deps: ControlDeps): Pick<ControlHandlers, NetworkMethods> {
   const { store } = deps;
   return {
-    getNetwork: async ({ networkId, name }) =>
-      GetNetworkResponse.create({ network: find(store.view, networkId, name) }),
+    getNetwork: async ({ networkId, name }) => ({ network: find(store.view, networkId, name) }),
     listNetworks: async ({ filters }) => {
-      const networks = store.view.network.all().filter(({ id, spec }) => {
-        const { name = '', labels = {} } = spec?.annotations ?? {};
-        return matchesFilters(filters, { id, name, labels });
-      });
-      return ListNetworksResponse.create({ networks });
+      const networks = store.view.network
+        .all()
+        .filter(({ id, spec }) => matchesAnnotations(filters, id, spec?.annotations));
+      return { networks };
     },
     createNetwork: async ({ spec }) => {
       validateNetworkSpec(spec);
       const network = await createNetwork(deps, normalizeOptions(spec));
-      return CreateNetworkResponse.create({ network });
+      return { network };
     },
     removeNetwork: async ({ networkId, name }) => {
       await store.update((tx) => removeNetwork(tx, find(tx, networkId, name)));
-      return RemoveNetworkResponse.create();
+      return {};
     },
   };
 }

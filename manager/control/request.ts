@@ -3,6 +3,7 @@
  * version that the caller has read.
  */
 import { ShoalError } from '#lib/errors';
+import type { Objects, ReadTx, TableName } from '#manager/store/types';
 import { Meta, type Version } from '#proto/gen/swarm';
 
 /** Returns the id. Throws `invalid_argument` if it is empty. */
@@ -15,6 +16,11 @@ export function requireId(what: string, id: string): string {
 export function requireObject<T>(what: string, id: string, object: T | undefined): T {
   if (object === undefined) throw new ShoalError('not_found', `${what} ${id} not found`);
   return object;
+}
+
+/** Returns the object that a request names by its id. */
+export function requireStored<T extends TableName>(view: ReadTx, table: T, id: string): Objects[T] {
+  return requireObject(table, id, view[table].get(requireId(table, id)));
 }
 
 /** Returns the `meta` for an update; the store compares its version with the stored one. */

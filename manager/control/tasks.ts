@@ -1,19 +1,13 @@
 /** Lists tasks, and removes single ones. */
 import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
-import {
-  GetTaskResponse,
-  type ListTasksRequestFilters,
-  ListTasksResponse,
-  RemoveTaskResponse,
-  type Task,
-} from '#proto/gen/swarm';
+import type { ListTasksRequestFilters, Task } from '#proto/gen/swarm';
 import { matchesSpec } from '#proto/model/revision/revision';
 import { taskName } from '#proto/model/task-name';
 import { emptyOrIncludes, emptyOrSome, matchesFilters } from './filters.ts';
 import { redactTask } from './redact.ts';
 import type { RemovedTasks } from './removed-tasks.ts';
-import { requireId, requireObject } from './request.ts';
+import { requireId, requireStored } from './request.ts';
 import { runtimeOf } from './service/services.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -28,9 +22,8 @@ export function taskHandlers(
 ): Pick<ControlHandlers, TaskMethods> {
   return {
     getTask: async ({ taskId }) => {
-      const id = requireId('task', taskId);
-      const task = redactTask(requireObject('task', id, store.view.task.get(id)));
-      return GetTaskResponse.create({ task });
+      const task = redactTask(requireStored(store.view, 'task', taskId));
+      return { task };
     },
     listTasks: async ({ filters }) => {
       const { view } = store;
@@ -40,12 +33,12 @@ export function taskHandlers(
       for await (const part of slices(known, tasksPerTurn)) {
         tasks.push(...part.filter((task) => matches(view, filters, task)).map(redactTask));
       }
-      return ListTasksResponse.create({ tasks });
+      return { tasks };
     },
     removeTask: async ({ taskId }) => {
       const id = requireId('task', taskId);
       await store.update((tx) => tx.remove('task', id));
-      return RemoveTaskResponse.create();
+      return {};
     },
   };
 }

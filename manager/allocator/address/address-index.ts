@@ -4,15 +4,15 @@
  * follows the commits in between.
  */
 import type { Commit, ReadTx } from '#manager/store/types';
-import {
-  type EndpointVirtualIP,
-  type Network,
-  type NetworkAttachment,
-  type PortConfig,
-  PortConfigPublishMode,
-  type Service,
-  type Task,
+import type {
+  EndpointVirtualIP,
+  Network,
+  NetworkAttachment,
+  PortConfig,
+  Service,
+  Task,
 } from '#proto/gen/swarm';
+import { isMesh } from '#proto/model/network';
 import { isTerminal, observedState } from '#proto/model/task-state';
 import { hostOf } from '../releases.ts';
 import { AddressPool } from './pool.ts';
@@ -129,10 +129,7 @@ export function hasAddresses(task: Task): boolean {
 }
 
 export function meshPorts(ports: readonly PortConfig[] | undefined): readonly PortConfig[] {
-  return (ports ?? []).filter(
-    ({ publishMode, publishedPort }) =>
-      publishMode === PortConfigPublishMode.INGRESS && publishedPort !== 0,
-  );
+  return (ports ?? []).filter((port) => isMesh(port) && port.publishedPort !== 0);
 }
 
 function isSameVip(left: EndpointVirtualIP, right: EndpointVirtualIP): boolean {

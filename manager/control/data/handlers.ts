@@ -3,20 +3,7 @@
  * that the cluster made for itself.
  */
 import { newId } from '#lib/ids';
-import {
-  Config,
-  CreateConfigResponse,
-  CreateSecretResponse,
-  GetConfigResponse,
-  GetSecretResponse,
-  ListConfigsResponse,
-  ListSecretsResponse,
-  RemoveConfigResponse,
-  RemoveSecretResponse,
-  Secret,
-  UpdateConfigResponse,
-  UpdateSecretResponse,
-} from '#proto/gen/swarm';
+import { Config, Secret } from '#proto/gen/swarm';
 import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
 import { redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
@@ -29,38 +16,35 @@ export function dataHandlers({ store, random }: ControlDeps): Pick<ControlHandle
   const secrets = new DataObjects('secret', store);
   const configs = new DataObjects('config', store);
   return {
-    getSecret: async ({ secretId }) =>
-      GetSecretResponse.create({ secret: redactSecret(secrets.get(secretId)) }),
-    getConfig: async ({ configId }) => GetConfigResponse.create({ config: configs.get(configId) }),
-    listSecrets: async ({ filters }) =>
-      ListSecretsResponse.create({ secrets: secrets.list(filters).map(redactSecret) }),
-    listConfigs: async ({ filters }) =>
-      ListConfigsResponse.create({ configs: configs.list(filters) }),
+    getSecret: async ({ secretId }) => ({ secret: redactSecret(secrets.get(secretId)) }),
+    getConfig: async ({ configId }) => ({ config: configs.get(configId) }),
+    listSecrets: async ({ filters }) => ({ secrets: secrets.list(filters).map(redactSecret) }),
+    listConfigs: async ({ filters }) => ({ configs: configs.list(filters) }),
     createSecret: async ({ spec, replace }) => {
       validateSecretSpec(spec);
       const secret = await secrets.create(Secret.create({ id: newId(random), spec }), replace);
-      return CreateSecretResponse.create({ secret: redactSecret(secret) });
+      return { secret: redactSecret(secret) };
     },
     createConfig: async ({ spec, replace }) => {
       validateConfigSpec(spec);
       const config = await configs.create(Config.create({ id: newId(random), spec }), replace);
-      return CreateConfigResponse.create({ config });
+      return { config };
     },
     updateSecret: async ({ secretId, secretVersion, spec }) => {
       const secret = await secrets.update(secretId, secretVersion, spec);
-      return UpdateSecretResponse.create({ secret: redactSecret(secret) });
+      return { secret: redactSecret(secret) };
     },
     updateConfig: async ({ configId, configVersion, spec }) => {
       const config = await configs.update(configId, configVersion, spec);
-      return UpdateConfigResponse.create({ config });
+      return { config };
     },
     removeSecret: async ({ secretId }) => {
       await secrets.remove(secretId);
-      return RemoveSecretResponse.create();
+      return {};
     },
     removeConfig: async ({ configId }) => {
       await configs.remove(configId);
-      return RemoveConfigResponse.create();
+      return {};
     },
   };
 }

@@ -1,19 +1,16 @@
 /** Nodes: lists them with the live status of managers, and updates their specs. */
 import {
-  GetNodeResponse,
   type ListNodesRequestFilters,
-  ListNodesResponse,
   ManagerStatus,
   type Node,
   NodeRole,
   RaftMemberStatusReachability,
   type UpdateNodeRequest,
-  UpdateNodeResponse,
 } from '#proto/gen/swarm';
 import { predatesPolicy, refuseOlderManager } from '#proto/model/host-access/policy';
 import { validateNodeSpec } from '#proto/model/validate/node';
 import { emptyOrSome, hasLabels, matchesFilters } from '../filters.ts';
-import { requireId, requireObject, requireVersion } from '../request.ts';
+import { requireId, requireStored, requireVersion } from '../request.ts';
 import type { ControlDeps, ControlHandlers, GroupMember, Membership } from '../types.ts';
 import { lastManager, refuseQuorumLoss } from './quorum.ts';
 import { removeNode } from './removal.ts';
@@ -23,23 +20,19 @@ type NodeMethods = 'getNode' | 'listNodes' | 'updateNode' | 'removeNode';
 export function nodeHandlers(deps: ControlDeps): Pick<ControlHandlers, NodeMethods> {
   return {
     getNode: async ({ nodeId }) => {
-      const node = requireObject(
-        'node',
-        nodeId,
-        deps.store.view.node.get(requireId('node', nodeId)),
-      );
-      return GetNodeResponse.create({ node: withManagerStatus(node, deps.membership()) });
+      const node = requireStored(deps.store.view, 'node', nodeId);
+      return { node: withManagerStatus(node, deps.membership()) };
     },
     listNodes: async ({ filters }) => {
       const membership = deps.membership();
       const nodes = deps.store.view.node.all().filter((node) => matches(filters, node));
-      return ListNodesResponse.create({
+      return {
         nodes: nodes.map((node) => withManagerStatus(node, membership)),
-      });
+      };
     },
     updateNode: async (request) => {
       const node = await updateNode(deps, request);
-      return UpdateNodeResponse.create({ node: withManagerStatus(node, deps.membership()) });
+      return { node: withManagerStatus(node, deps.membership()) };
     },
     removeNode: (request) => removeNode(deps, request),
   };
@@ -84,7 +77,7 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
   const version = requireVersion('node', request.nodeVersion);
   validateNodeSpec(spec, deps.store.view.node.get(id)?.spec);
   return deps.store.update((tx) => {
-    const node = requireObject('node', id, tx.node.get(id));
+    const node = requireStored(tx, 'node', id);
     const isDemotion =
       node.spec?.desiredRole === NodeRole.MANAGER && spec.desiredRole === NodeRole.WORKER;
     if (isDemotion) refuseDemotion(id, tx.node.all(), deps.membership());

@@ -11,7 +11,7 @@ import {
   type Node,
   NodeStatusState,
   type RemoveNodeRequest,
-  RemoveNodeResponse,
+  type RemoveNodeResponse,
   type Task,
   TaskState,
   TaskStatus,
@@ -20,7 +20,7 @@ import { clusterName, defaultCertificateExpirySeconds } from '#proto/model/clust
 import { tasksThatFit } from '#proto/model/limits';
 import { observedState } from '#proto/model/task-state';
 import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { requireId, requireObject } from '../request.ts';
+import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 
 /** Clocks differ, and managers may learn late of a removal. A week covers both amply. */
@@ -33,14 +33,14 @@ export async function removeNode(
   const id = requireId('node', request.nodeId);
   for (;;) {
     const isGone = await deps.store.update((tx) => {
-      const node = requireObject('node', id, tx.node.get(id));
+      const node = requireStored(tx, 'node', id);
       refuseUnlessRemovable(deps, node, request.force);
       if (orphanTasks(tx, id, deps.clock.now())) return false;
       blacklist(tx, node, deps.clock.now());
       tx.remove('node', id);
       return true;
     });
-    if (isGone) return RemoveNodeResponse.create();
+    if (isGone) return {};
   }
 }
 

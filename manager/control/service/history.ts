@@ -3,15 +3,14 @@ import { explainService } from '#manager/explain/explain';
 import { listRevisions } from '#manager/history/revisions';
 import { planRollback } from '#manager/history/rollback';
 import type { Service } from '#proto/gen/swarm';
-import { requireId, requireObject } from '../request.ts';
+import { requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { statusOf } from './status.ts';
 
 type Methods = 'listServiceRevisions' | 'getRollbackSpec' | 'getServiceExplanation';
 
 export function historyHandlers({ store, clock }: ControlDeps): Pick<ControlHandlers, Methods> {
-  const find = (id: string): Service =>
-    requireObject('service', id, store.view.service.get(requireId('service', id)));
+  const find = (id: string): Service => requireStored(store.view, 'service', id);
   return {
     listServiceRevisions: async ({ serviceId }) => ({
       revisions: listRevisions(store.view, find(serviceId)),

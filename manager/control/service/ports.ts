@@ -49,13 +49,8 @@ export function refuseTunnelPorts(view: ReadTx, spec: ServiceSpec): void {
 
 /** Both the requested ports and the allocated ones. */
 function portsOf({ spec, endpoint }: Service): readonly PortConfig[] {
-  const requested = (spec?.endpoint?.ports ?? []).filter(
-    ({ publishedPort }) => publishedPort !== 0,
-  );
-  return [
-    ...requested,
-    ...(endpoint?.ports ?? []).filter(({ publishedPort }) => publishedPort !== 0),
-  ];
+  const ports = [...(spec?.endpoint?.ports ?? []), ...(endpoint?.ports ?? [])];
+  return ports.filter(({ publishedPort }) => publishedPort !== 0);
 }
 
 function areInConflict(left: PortConfig, right: PortConfig): boolean {

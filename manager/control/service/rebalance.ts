@@ -1,10 +1,7 @@
 /** Starts, cancels and previews the rebalancing of a service. Its spec and revision stay as they are. */
 import { ShoalError } from '#lib/errors';
-import type { ReadTx } from '#manager/store/types';
 import {
-  GetRebalancePlanResponse,
   type RebalanceServiceRequest,
-  RebalanceServiceResponse,
   type RebalanceStatus,
   RebalanceStatusState,
   type Service,
@@ -17,7 +14,7 @@ import {
   startedRebalance,
 } from '#proto/model/scaling/rebalance';
 import { invalid } from '#proto/model/validate/common';
-import { requireId, requireObject } from '../request.ts';
+import { requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 /** Each move looks at every node, and the leader does nothing else meanwhile. */
@@ -29,24 +26,20 @@ export function rebalanceHandlers(
   const { store, clock } = deps;
   return {
     getRebalancePlan: async ({ serviceId }) => {
-      const service = findService(store.view, serviceId);
+      const service = requireStored(store.view, 'service', serviceId);
       refuseImmovable(service);
       const moves = deps.previewMoves(store.view, service, plannedMovesMax + 1);
       const truncated = moves.length > plannedMovesMax;
-      return GetRebalancePlanResponse.create({ moves: moves.slice(0, plannedMovesMax), truncated });
+      return { moves: moves.slice(0, plannedMovesMax), truncated };
     },
     rebalanceService: (request) =>
       store.update((tx) => {
-        const service = findService(tx, request.serviceId);
+        const service = requireStored(tx, 'service', request.serviceId);
         const status = statusAfter(request, service, clock.now());
         tx.update('service', { ...service, rebalance: status });
-        return RebalanceServiceResponse.create({ status });
+        return { status };
       }),
   };
-}
-
-function findService(view: ReadTx, id: string): Service {
-  return requireObject('service', id, view.service.get(requireId('service', id)));
 }
 
 function refusal({ spec }: Service, reason: string): ShoalError {

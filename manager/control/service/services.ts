@@ -10,11 +10,7 @@ import { recordCreation } from '#manager/history/revisions';
 import { removeRevisions } from '#manager/history/storage';
 import {
   Annotations,
-  CreateServiceResponse,
-  GetServiceResponse,
   type ListServicesRequestFilters,
-  ListServicesResponse,
-  RemoveServiceResponse,
   Service,
   type ServiceSpec,
   type TaskSpec,
@@ -25,10 +21,10 @@ import { newJobStatus } from '#proto/model/schedule/status';
 import { withDefaults } from '#proto/model/spec-defaults';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../store/types.ts';
-import { emptyOrIncludes, matchesFilters } from '../filters.ts';
+import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
-import { requireId, requireObject } from '../request.ts';
+import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
@@ -51,16 +47,15 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
   const { store, random } = deps;
   return {
     getService: async ({ serviceId, insertDefaults }) => {
-      const id = requireId('service', serviceId);
-      const service = redactService(requireObject('service', id, store.view.service.get(id)));
-      if (!insertDefaults) return GetServiceResponse.create({ service });
+      const service = redactService(requireStored(store.view, 'service', serviceId));
+      if (!insertDefaults) return { service };
       const spec = service.spec && withDefaults(service.spec);
-      return GetServiceResponse.create({ service: { ...service, spec } });
+      return { service: { ...service, spec } };
     },
     listServices: async ({ filters }) => {
       const candidates = serviceCandidates(store.view.service, filters);
       const services = candidates.filter((service) => matches(filters, service));
-      return ListServicesResponse.create({ services: services.map(redactService) });
+      return { services: services.map(redactService) };
     },
     createService: async (request) => {
       const spec = withName(request.spec, store.view, random);
@@ -68,7 +63,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
       refuseUnsupported(spec);
       await awaitVolumeReports(deps, spec);
       const service = await createService(deps, request.spec ?? spec, request.volumeRights);
-      return CreateServiceResponse.create({ service: redactService(service) });
+      return { service: redactService(service) };
     },
     removeService: async ({ serviceId }) => {
       const id = requireId('service', serviceId);
@@ -76,7 +71,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
         tx.remove('service', id);
         removeRevisions(tx, id);
       });
-      return RemoveServiceResponse.create();
+      return {};
     },
     listServiceStatuses: (request) => listStatusesInTurns(store.view, request),
   };
@@ -138,10 +133,9 @@ function serviceCandidates(
 
 function matches(filters: ListServicesRequestFilters | undefined, { id, spec }: Service): boolean {
   if (filters === undefined) return true;
-  const { name = '', labels = {} } = spec?.annotations ?? {};
   const runtime = runtimeOf(spec?.task);
   return (
-    matchesFilters(filters, { id, name, labels }) && emptyOrIncludes(filters.runtimes, runtime)
+    matchesAnnotations(filters, id, spec?.annotations) && emptyOrIncludes(filters.runtimes, runtime)
   );
 }
 

@@ -5,7 +5,7 @@ import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/store/types';
 import {
   type ListServiceStatusesRequest,
-  ListServiceStatusesResponse,
+  type ListServiceStatusesResponse,
   ListServiceStatusesResponseServiceStatus,
   NodeStatusState,
   type Service,
@@ -18,14 +18,6 @@ import { serviceModeOf } from '#proto/model/spec-defaults';
 import { observedState } from '#proto/model/task-state';
 
 /** A removed service counts as one without tasks. */
-export function listServiceStatuses(
-  view: ReadTx,
-  { services }: ListServiceStatusesRequest,
-): ListServiceStatusesResponse {
-  const statuses = services.map((id) => statusOf(view, id));
-  return ListServiceStatusesResponse.create({ statuses });
-}
-
 export function statusOf(
   view: ReadTx,
   serviceId: string,
@@ -84,7 +76,7 @@ export async function listStatusesInTurns(
 ): Promise<ListServiceStatusesResponse> {
   const statuses: ListServiceStatusesResponseServiceStatus[] = [];
   for await (const services of slices(request.services, servicesPerTurn)) {
-    statuses.push(...listServiceStatuses(view, { services }).statuses);
+    statuses.push(...services.map((id) => statusOf(view, id)));
   }
-  return ListServiceStatusesResponse.create({ statuses });
+  return { statuses };
 }

@@ -16,7 +16,7 @@ import {
   type UpdateServiceRequest,
   UpdateServiceRequestRegistryAuthFrom,
   UpdateServiceRequestRollback,
-  UpdateServiceResponse,
+  type UpdateServiceResponse,
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
@@ -28,7 +28,7 @@ import { timestampOfMs } from '#proto/model/time';
 import { validateServiceSpec } from '#proto/model/validate/service';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
-import { isCurrent, requireId, requireObject, requireVersion } from '../request.ts';
+import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
@@ -50,7 +50,7 @@ export async function updateService(
   const service = await (request.rollback === UpdateServiceRequestRollback.PREVIOUS
     ? rollBack(deps, id, meta, request)
     : replaceSpec(deps, id, meta, request));
-  return UpdateServiceResponse.create({ service: redactService(service) });
+  return { service: redactService(service) };
 }
 
 async function replaceSpec(
@@ -67,7 +67,7 @@ async function replaceSpec(
   validateServiceSpec(spec, stored?.spec, target?.spec);
   await awaitVolumeReports(deps, spec, stored?.spec);
   return deps.store.update((tx) => {
-    const service = requireObject('service', id, tx.service.get(id));
+    const service = requireStored(tx, 'service', id);
     refuseIdentityChange(service, spec);
     refuseUnsupported(spec, service.spec);
     refuseMissingData(tx, spec);
@@ -109,7 +109,7 @@ function rollBack(
   { volumeRights: rights }: UpdateServiceRequest,
 ): Promise<Service> {
   return deps.store.update((tx) => {
-    const service = requireObject('service', id, tx.service.get(id));
+    const service = requireStored(tx, 'service', id);
     const { previousSpec } = service;
     if (previousSpec === undefined) {
       const message = `service ${id} does not have a previous spec: it was never updated`;
