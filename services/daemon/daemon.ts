@@ -18,6 +18,7 @@ import type { Random } from '#lib/random';
 import { systemTransport } from '#lib/rpc/transport';
 import type { Handlers } from '#lib/rpc/types';
 import { parsePairs } from '#lib/text/units';
+import { readVersion } from '#lib/version';
 import { DiskWatch } from '#machine/conditions/disk-watch';
 import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
@@ -43,12 +44,11 @@ import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
 import { type Flags, inheritedSockets } from './process/flags.ts';
 import { socketGroupId } from './process/group.ts';
-import { readMachine, readVersion } from './process/machine.ts';
+import { readMachine } from './process/machine.ts';
 import { requesterOf } from './process/requester.ts';
 import { stopContainers } from './process/stop-containers.ts';
-import type { AutoPrune } from './prune/auto-prune.ts';
+import { AutoPrune, type AutoPruneDeps } from './prune/auto-prune.ts';
 import { findUnused } from './prune/find-unused.ts';
-import { startAutoPrune } from './prune/start.ts';
 import { resolverProcessOf } from './resolver-program.ts';
 
 export interface DaemonDeps extends Pick<MachineDeps, 'environment'> {
@@ -103,7 +103,7 @@ export class Daemon {
     const groupId = await socketGroupId(this.#flags.group);
     await diskWatch.start();
     const version = await readVersion();
-    const facts = await this.#readMachine(version);
+    const facts = await readMachine(this.#flags, version, this.#deps);
     const sockets = await this.#chooseSockets(groupId);
     try {
       // Otherwise the probe's `ip netns add` binds the directory onto itself, which slows runc down.
@@ -161,14 +161,7 @@ export class Daemon {
     await this.#api.start();
     this.#archive?.start();
     await swarm.resume();
-    const pruning = {
-      ...parts,
-      swarm,
-      builds: machine.builds,
-      tasks: backend.tasks,
-      events: this.#api.events,
-    };
-    this.#autoPrune = startAutoPrune(this.#flags, pruning);
+    this.#startAutoPrune(machine, swarm, this.#api);
   }
 
   async #serveMetrics(version: string, { runtime }: Machine, swarm: SwarmBackend): Promise<void> {
@@ -185,24 +178,21 @@ export class Daemon {
     },
   };
 
-  #readMachine(version: string): Promise<EngineInfo> {
-    const { clock, random } = this.#deps;
-    const { dataRoot, execRoot, registries } = this.#flags;
-    return readMachine(
-      {
-        idPath: pathsOf(dataRoot, execRoot).daemonId,
-        dataRoot,
-        version,
-        gitCommit: '',
-        labels: this.#flags.labels,
-        debug: this.#flags.logLevel === 'debug',
-        startedAtMs: clock.now(),
-        warnings: [],
-        registries,
-        defaults: this.#flags.defaults,
-      },
-      random,
-    );
+  /** Call this after the membership was resumed. */
+  #startAutoPrune(machine: Machine, swarm: SwarmBackend, { events }: ApiServer): void {
+    const { dataRoot, pruneThresholdPercent: thresholdPercent } = this.#flags;
+    if (thresholdPercent === 0) return;
+    const deps: AutoPruneDeps = {
+      ...this.#deps,
+      images: machine.runtime.imageStore,
+      containers: machine.runtime.containers,
+      builds: machine.builds,
+      events,
+      tasks: () => machine.tasks(),
+      findUnused: (images, signal) => findUnused(swarm, images, signal),
+    };
+    this.#autoPrune = new AutoPrune({ dataRoot, thresholdPercent }, deps);
+    this.#autoPrune.start();
   }
 
   #withWarnings(facts: EngineInfo, { networks }: Machine, swarm: SwarmBackend): EngineInfo {

@@ -78,7 +78,7 @@ export function flagsOf(read: OptionReader, { environment, readFile }: FlagsDeps
     pidfile: read.text('pidfile', '/run/shoal/shoald.pid'),
     hosts: areHostsGiven ? sockets : [ownSocket],
     optionalHosts: areHostsGiven ? [] : [dockerSocket],
-    network: read.check(undefined, () => networkOf(read)),
+    network: read.check(undefined, () => networkOptionsOf(read)),
     group: read.text('group'),
     restartMs: read.parse('restart-timeout', restartMsOf) ?? restartDefaultMs,
     shutdownMs: read.parse('shutdown-timeout', shutdownMsOf) ?? shutdownDefaultMs,
@@ -99,18 +99,6 @@ function hostOf(host: string): string {
   if (host === 'unix://') return dockerSocket;
   if (host.startsWith('unix:///') || host === inheritedSockets || isTcpHost(host)) return host;
   throw unusable(`${host}: only unix:///path, tcp://host:port and fd:// are supported`);
-}
-
-function networkOf(read: OptionReader): NetworkOptions | undefined {
-  const flags = {
-    hosts: read.list('host'),
-    names: read.list('tls-san'),
-    caFile: read.text('tlscacert'),
-    certFile: read.text('tlscert'),
-    keyFile: read.text('tlskey'),
-    isTurnedOff: read.flag('tls') === false || read.flag('tlsverify') === false,
-  };
-  return networkOptionsOf(flags, unusable);
 }
 
 function registriesOf(read: OptionReader, environment: Environment): RegistrySettings {

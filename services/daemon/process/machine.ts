@@ -1,12 +1,13 @@
 /** Reads the machine's properties for `docker info` and `docker version`, once at start. */
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
+import type { Clock } from '#lib/clock';
 import { writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisk } from '#lib/disk/system-disk';
 import type { Random } from '#lib/random';
-import type { NodeDefaults } from '#machine/containers/defaults';
-import type { RegistrySettings } from '#machine/images/registry-client/settings';
 import type { EngineInfo } from '#services/api/backend';
+import { pathsOf } from '#services/node/paths';
+import type { Flags } from './flags.ts';
 
 /** Node.js names for x86_64 and aarch64. */
 const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
@@ -36,25 +37,20 @@ async function cgroupVersion(): Promise<string> {
   return controllers === undefined ? '1' : '2';
 }
 
-export interface MachineOptions {
-  readonly idPath: string;
-  readonly dataRoot: string;
-  readonly version: string;
-  readonly gitCommit: string;
-  readonly labels: readonly string[];
-  readonly debug: boolean;
-  readonly startedAtMs: number;
-  readonly warnings: readonly string[];
-  readonly registries: RegistrySettings;
-  readonly defaults: NodeDefaults;
-}
-
-export async function readMachine(options: MachineOptions, random: Random): Promise<EngineInfo> {
+export async function readMachine(
+  flags: Flags,
+  version: string,
+  { clock, random }: { readonly clock: Clock; readonly random: Random },
+): Promise<EngineInfo> {
+  const { dataRoot, execRoot, labels, registries, defaults } = flags;
+  const startedAtMs = clock.now();
   const osRelease = await systemDisk.read('/etc/os-release');
-  const { idPath, ...rest } = options;
   return {
-    ...rest,
-    daemonId: await daemonIdAt(idPath, random),
+    ...{ dataRoot, labels, registries, defaults, version, startedAtMs },
+    gitCommit: '',
+    debug: flags.logLevel === 'debug',
+    warnings: [],
+    daemonId: await daemonIdAt(pathsOf(dataRoot, execRoot).daemonId, random),
     hostname: hostname(),
     cpus: cpus().length,
     memoryBytes: totalmem(),
@@ -63,14 +59,4 @@ export async function readMachine(options: MachineOptions, random: Random): Prom
     architecture: architectures[arch()] ?? arch(),
     cgroupVersion: await cgroupVersion(),
   };
-}
-
-/** The version in package.json, three directories above this one (four in dist/). */
-export async function readVersion(): Promise<string> {
-  for (const up of ['../../../package.json', '../../../../package.json']) {
-    const url = new URL(up, import.meta.url);
-    const content = await systemDisk.read(url.pathname);
-    if (content !== undefined) return String(JSON.parse(content.toString()).version);
-  }
-  return 'unknown';
 }

@@ -1,12 +1,7 @@
 /** The flags for the API on the network: `-H tcp://` and those for TLS. */
 import { isIP } from 'node:net';
 import type { NetworkOptions, TcpAddress } from '#services/api/access/tls/options';
-
-export interface NetworkFlags extends Omit<NetworkOptions, 'addresses'> {
-  readonly hosts: readonly string[];
-  /** The config file sets `tls` or `tlsverify` to false. */
-  readonly isTurnedOff: boolean;
-}
+import { type OptionReader, unusable } from '../settings/option-reader.ts';
 
 const defaultPort = 2376;
 const portMax = 65_535;
@@ -27,23 +22,27 @@ function addressOf(text: string): TcpAddress | undefined {
 }
 
 /** Undefined without `-H tcp://`. */
-export function networkOptionsOf(
-  { hosts, isTurnedOff, ...options }: NetworkFlags,
-  invalid: (message: string) => Error,
-): NetworkOptions | undefined {
-  const addresses = hosts.filter(isTcpHost).map((host) => {
-    const address = addressOf(host);
-    if (address === undefined)
-      throw invalid(`-H ${host}: want tcp://HOST:PORT, such as tcp://0.0.0.0:2376`);
-    return address;
-  });
+export function networkOptionsOf(read: OptionReader): NetworkOptions | undefined {
+  const addresses = read
+    .list('host')
+    .filter(isTcpHost)
+    .map((host) => {
+      const address = addressOf(host);
+      if (address === undefined)
+        throw unusable(`-H ${host}: want tcp://HOST:PORT, such as tcp://0.0.0.0:2376`);
+      return address;
+    });
   if (addresses.length === 0) return undefined;
-  const { caFile, certFile, keyFile, names } = options;
-  if (isTurnedOff) throw invalid('-H tcp:// always needs TLS with client certificates');
+  const names = read.list('tls-san');
+  const caFile = read.text('tlscacert');
+  const certFile = read.text('tlscert');
+  const keyFile = read.text('tlskey');
+  const isTurnedOff = read.flag('tls') === false || read.flag('tlsverify') === false;
+  if (isTurnedOff) throw unusable('-H tcp:// always needs TLS with client certificates');
   if ((caFile || certFile || keyFile) && !(certFile && keyFile)) {
-    throw invalid('your own certificates need both --tlscert and --tlskey');
+    throw unusable('your own certificates need both --tlscert and --tlskey');
   }
   const wrong = names.find((name) => !isHostName(name));
-  if (wrong !== undefined) throw invalid(`--tls-san ${wrong}: want a DNS name or an IP address`);
-  return { ...options, addresses };
+  if (wrong !== undefined) throw unusable(`--tls-san ${wrong}: want a DNS name or an IP address`);
+  return { addresses, names, caFile, certFile, keyFile };
 }

@@ -46,25 +46,16 @@ export interface AutoPruneDeps {
   findUnused(images: readonly ImageNames[], signal: AbortSignal): Promise<readonly string[]>;
 }
 
-export class AutoPrune {
+export class AutoPrune extends ReconcileLoop {
   readonly #options: AutoPruneOptions;
   readonly #deps: AutoPruneDeps;
-  readonly #loop: ReconcileLoop;
   /** The last failure of each step, so that the log has it once. */
   readonly #failures = new Map<string, string>();
 
   constructor(options: AutoPruneOptions, deps: AutoPruneDeps) {
+    super({ ...deps, round: (signal) => this.#round(signal) });
     this.#options = options;
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({ ...deps, round: (signal) => this.#round(signal) });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#loop.stop();
   }
 
   /** The images may be on another disk than the build cache, so each step looks at its own. */
