@@ -1,6 +1,7 @@
 /** `shoal info`, `shoal version` and `shoal registry`: properties of this node. */
 
 import type { Command } from 'commander';
+import { humanMemory } from '#lib/text/memory';
 import { allowedBy } from '#proto/model/host-access/policy';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/api-types/node';
@@ -8,7 +9,6 @@ import { ApiError, type Client, staleHeader } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { renderVersions } from '../output/engine-version.ts';
-import { humanMemory } from '../output/human.ts';
 import { printObject } from '../output/inspect.ts';
 import { eventsCommand } from './events/events.ts';
 

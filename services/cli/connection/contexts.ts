@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
 import { decodeLoosely, decodeText } from '#lib/text/text-file';
+import type { Lookup } from '#services/parse/env-file';
 
 /** Certificates and the key, as PEM. */
 export interface ClientTls {
@@ -41,8 +42,8 @@ export interface ContextPaths {
   readonly tlsFolder: string;
 }
 
-export function configFolder(env: Environment): string {
-  return env.DOCKER_CONFIG || join(env.HOME || '/root', '.docker');
+export function configFolder(variable: Lookup): string {
+  return variable('DOCKER_CONFIG') || join(variable('HOME') || '/root', '.docker');
 }
 
 export function contextPaths(folder: string, name: string): ContextPaths {

@@ -21,7 +21,7 @@ function tlsOf(flags: ConnectionFlags, env: Environment): ClientTls | undefined 
   const isAsked = (tlsverify ?? tlscacert ?? tlscert ?? tlskey) !== undefined;
   if (!isAsked && !env.DOCKER_TLS_VERIFY) return undefined;
   const read = (given: string | undefined, name: string): string | undefined => {
-    const file = given ?? join(env.DOCKER_CERT_PATH || configFolder(env), name);
+    const file = given ?? join(env.DOCKER_CERT_PATH || configFolder((key) => env[key]), name);
     return given !== undefined || existsSync(file) ? readPem(file) : undefined;
   };
   return {
@@ -41,7 +41,7 @@ export function endpointOf(flags: ConnectionFlags, env: Environment): Endpoint {
     throw new Error('conflicting options: give either --host or --context, not both');
   }
   const host = flags.host ?? (env.SHOAL_HOST || env.DOCKER_HOST || undefined);
-  const folder = configFolder(env);
+  const folder = configFolder((key) => env[key]);
   const context =
     flags.context ??
     (host === undefined ? env.DOCKER_CONTEXT || currentOwnContext(folder) : undefined);

@@ -3,6 +3,7 @@
  * left.
  */
 
+import { groupBy } from '#lib/collections';
 import { isDockerVersion } from '#proto/model/engine-version';
 import type { NodeJson } from '#services/api-types/cluster';
 import { compareNatural } from './natural.ts';
@@ -26,16 +27,12 @@ export function markedVersion(version: string, newest: string): string {
 /** A line for each version, newest first, with the names of its nodes. */
 export function renderVersions(nodes: readonly NodeJson[]): string {
   const newest = newestVersion(nodes);
-  const names = new Map<string, string[]>();
-  for (const node of nodes) {
-    const version = versionOf(node) || 'unknown';
-    names.set(version, [...(names.get(version) ?? []), node.Description.Hostname ?? '']);
-  }
-  return [...names]
+  return [...groupBy(nodes, (node) => versionOf(node) || 'unknown')]
     .sort(([a], [b]) => compareNatural(b, a))
     .map(([version, own]) => {
       const marked = version === 'unknown' ? version : markedVersion(version, newest);
-      return ` ${marked}: ${own.sort(compareNatural).join(', ')}\n`;
+      const names = own.map(({ Description }) => Description.Hostname ?? '');
+      return ` ${marked}: ${names.sort(compareNatural).join(', ')}\n`;
     })
     .join('');
 }

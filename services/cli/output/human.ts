@@ -35,8 +35,6 @@ export function humanSize(bytes: number): string {
   return `${Number(value.toPrecision(3))}${sizeUnits[unit]}`;
 }
 
-export { humanMemory } from '#lib/text/memory';
-
 /** The first twelve characters, which are enough to tell objects apart. */
 export function shortId(id: string, full = false): string {
   return full ? id : id.replace(/^sha256:/, '').slice(0, 12);

@@ -1,5 +1,6 @@
 /** `service inspect --pretty`, with docker's fields and headings. */
 
+import { humanMemory } from '#lib/text/memory';
 import { durationText } from '#lib/text/units';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
@@ -7,7 +8,7 @@ import { zeroTimeText } from '#proto/model/time';
 import type { JobScheduleJson, ServiceJson } from '#services/api-types/cluster';
 import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#services/api-types/specs';
 import { shmPath } from '../../parse/mount.ts';
-import { ago, humanMemory } from './human.ts';
+import { ago } from './human.ts';
 import { block, labelLines, lines, section } from './pretty.ts';
 
 const nanosPerCpu = 1e9;

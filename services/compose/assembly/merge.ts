@@ -225,7 +225,7 @@ const buildKeys = mapping({
   secrets: listBy(referenceKey('secrets')),
 });
 
-const service = mapping({
+export const mergeServices: Merge = mapping({
   build: (before, after) => buildKeys(buildMapping(before), buildMapping(after)),
   command: replaced,
   entrypoint: replaced,
@@ -258,10 +258,8 @@ const network = mapping({
   ipam: mapping({ config: pools }),
 });
 
-export const mergeServices: Merge = service;
-
 const objects: Readonly<Record<string, Merge>> = {
-  services: service,
+  services: mergeServices,
   networks: network,
   volumes: labelled,
   secrets: labelled,

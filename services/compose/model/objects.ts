@@ -30,16 +30,13 @@ function named<T extends { name?: string; external?: boolean | { name?: string }
   };
 }
 
-const ipam = shape(
-  {
-    driver: text,
-    config: list(
-      shape({ subnet: text, gateway: text, ip_range: text }, { ignored: ['aux_addresses'] }),
-    ),
-    options: table(text),
-  },
-  {},
-);
+const ipam = shape({
+  driver: text,
+  config: list(
+    shape({ subnet: text, gateway: text, ip_range: text }, { ignored: ['aux_addresses'] }),
+  ),
+  options: table(text),
+});
 
 export const readNetwork = named(
   shape(

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type Permission, permissions } from '#proto/model/settings/table';
+import { stackLabel } from '#services/service-spec/stack-labels';
 import { shmMount } from '../../parse/mount.ts';
 import type { Loaded } from '../load.ts';
 import { renderProject } from '../render.ts';
 import { loadProject } from '../testing/compose-project.ts';
 import { policyWarning } from './host-access.ts';
-import { stackLabel } from './scope.ts';
 import { stackSpecs } from './stack-specs.ts';
 
 function load(...keys: readonly string[]): Loaded {

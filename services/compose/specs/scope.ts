@@ -3,8 +3,6 @@
 import type { Permission } from '#proto/model/settings/table';
 import type { Project } from '../load.ts';
 
-export { imageLabel, stackLabel } from '#services/service-spec/stack-labels';
-
 export interface Scope {
   readonly stack: string;
   readonly project: Project;

@@ -5,6 +5,7 @@
 
 import { definedFields } from '#lib/objects';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
+import { imageLabel } from '#services/service-spec/stack-labels';
 import { mergeCapabilities } from '../../parse/capabilities.ts';
 import type { ProjectService } from '../load.ts';
 import { imageNameOf } from '../model/build.ts';
@@ -13,7 +14,7 @@ import type { Deploy, Rollout } from '../model/deploy.ts';
 import { hostAccessLabels } from './host-access.ts';
 import { mountsOf } from './mounts.ts';
 import { attachmentsOf, referencesOf } from './references.ts';
-import { imageLabel, type Scope } from './scope.ts';
+import type { Scope } from './scope.ts';
 import { dependencyLabels, restartOfAwaited } from './start-order.ts';
 
 /** The short name with a tag, as `docker service ls` shows it. */

@@ -3,10 +3,11 @@
 import { definedFields, own } from '#lib/objects';
 import type { Permission } from '#proto/model/settings/table';
 import type { DataSpecJson, NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
+import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Loaded, Project } from '../load.ts';
 import type { Network, StackData } from '../model/objects.ts';
 import { networkKeysOf } from './references.ts';
-import { type Scope, stackLabel } from './scope.ts';
+import type { Scope } from './scope.ts';
 import { serviceSpec } from './service-spec.ts';
 import { startOrder } from './start-order.ts';
 

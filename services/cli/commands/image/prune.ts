@@ -38,8 +38,12 @@ function imageStep({ all = false, filter }: PruneFlags): Step {
   return { kind: 'Images', path: '/images/prune', what, query };
 }
 
-async function prune(context: Context, steps: readonly Step[], flags: PruneFlags): Promise<void> {
-  const warning = ['This will remove:', ...steps.map(({ what }) => `  - ${what}`)].join('\n');
+async function prune(
+  context: Context,
+  steps: readonly Step[],
+  flags: PruneFlags,
+  warning = ['This will remove:', ...steps.map(({ what }) => `  - ${what}`)].join('\n'),
+): Promise<void> {
   if (flags.force !== true && !(await confirms(context, warning))) return;
   const filters = filtersParameter(flags.filter);
   let bytes = 0;
@@ -75,4 +79,12 @@ export function pruneSystem(context: Context, flags: PruneFlags): Promise<void> 
     steps.filter(({ kind }) => volumes || kind !== 'Volumes'),
     flags,
   );
+}
+
+export function pruneVolumes(context: Context, flags: PruneFlags): Promise<void> {
+  const { all = false, filter } = flags;
+  const what = `${all ? 'local' : 'anonymous local'} volumes not used by at least one container`;
+  const step = { kind: 'Volumes', path: '/volumes/prune', what } as const;
+  const chosen = { ...flags, filter: all ? [...filter, 'all=true'] : filter };
+  return prune(context, [step], chosen, `This will remove ${what}.`);
 }

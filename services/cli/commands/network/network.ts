@@ -11,6 +11,7 @@ import { type Column, type ListOptions, renderList } from '../../output/list.ts'
 import { compareNatural } from '../../output/natural.ts';
 import { confirms } from '../confirm.ts';
 import { forEachName } from '../each.ts';
+import type { PruneFlags } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addConnectCommands } from './connect.ts';
 import { type CreateFlags, networkBody } from './create.ts';
@@ -64,11 +65,6 @@ async function remove(
     }
     context.print(`${name}\n`);
   });
-}
-
-interface PruneFlags {
-  readonly force?: boolean;
-  readonly filter: readonly string[];
 }
 
 async function prune(context: Context, flags: PruneFlags): Promise<void> {

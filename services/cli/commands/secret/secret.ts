@@ -12,11 +12,11 @@ import { ago, labelsText, timeText } from '../../output/human.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { labelLines, lines, section } from '../../output/pretty.ts';
-import { waitTimeoutOption } from '../../wait/wait.ts';
+import { type WaitFlags, waitTimeoutOption } from '../../wait/wait.ts';
 import { changeEach } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { readData } from './read-data.ts';
-import { type UpdateFlags, update } from './update.ts';
+import { update } from './update.ts';
 
 interface CreateFlags {
   readonly label: readonly string[];
@@ -113,7 +113,7 @@ function createCommand(context: Context, kind: ReferenceKind): Command {
     );
 }
 
-function commandOf(context: Context, kind: ReferenceKind): Command {
+export function dataCommand(context: Context, kind: ReferenceKind): Command {
   const group = new ShoalCommand(kind).description(`Manage the ${kind}s of the swarm`);
   group.addCommand(createCommand(context, kind));
   group
@@ -149,7 +149,7 @@ function commandOf(context: Context, kind: ReferenceKind): Command {
     .option('-q, --quiet', 'Suppress progress output')
     .addOption(waitTimeoutOption())
     .examples(`shoal ${kind} update ${kind}1 new.txt`)
-    .action((name: string, file: string, flags: UpdateFlags) =>
+    .action((name: string, file: string, flags: WaitFlags) =>
       update(context, kind, name, file, flags),
     );
   group
@@ -162,12 +162,4 @@ function commandOf(context: Context, kind: ReferenceKind): Command {
       changeEach(context, names, (name) => context.client().delete(path`/${`${kind}s`}/${name}`)),
     );
   return group;
-}
-
-export function secretCommand(context: Context): Command {
-  return commandOf(context, 'secret');
-}
-
-export function configCommand(context: Context): Command {
-  return commandOf(context, 'config');
 }

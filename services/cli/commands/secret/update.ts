@@ -16,8 +16,6 @@ import { sendService, targetOf } from '../service/change.ts';
 import { readData } from './read-data.ts';
 import { type DataReference, dataReferences, withDataIds } from './references.ts';
 
-export type UpdateFlags = WaitFlags;
-
 /**
  * Returns the spec under this name. If an update of large data was interrupted, only replaced
  * versions are left, and the newest one has the labels and the template driver.
@@ -64,7 +62,7 @@ export async function update(
   kind: ReferenceKind,
   name: string,
   file: string,
-  flags: UpdateFlags,
+  flags: WaitFlags,
 ): Promise<void> {
   const client = context.client();
   const data = (await readData(context, file)).toString('base64');
@@ -94,7 +92,7 @@ export async function update(
 async function updateServices(
   context: Context,
   services: readonly ServiceJson[],
-  flags: UpdateFlags,
+  flags: WaitFlags,
   change: (spec: ServiceSpecJson) => ServiceSpecJson,
 ): Promise<void> {
   const client = context.client();

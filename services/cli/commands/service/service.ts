@@ -57,7 +57,7 @@ const columns: readonly Column<ServiceJson>[] = [
   { head: 'PORTS', name: 'Ports', cell: ({ Endpoint }) => meshPorts(Endpoint?.Ports ?? []) },
 ];
 
-type ListFlags = ListOptions & { readonly filter: readonly string[] };
+export type ListFlags = ListOptions & { readonly filter: readonly string[] };
 
 /** Returns the services that match the filters, with their numbers of tasks unless `quiet`. */
 export async function findServices(client: Client, flags: ListFlags): Promise<ServiceJson[]> {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { unlessMissing } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { jsonProblem } from '#lib/text/json-problem';
+import { configFolder } from '../../connection/contexts.ts';
 import type { Context } from '../../context.ts';
 
 interface DockerConfig {
@@ -21,9 +22,7 @@ function registryOf(image: string): string {
 }
 
 async function readConfig(context: Context): Promise<DockerConfig> {
-  const folder =
-    context.variable('DOCKER_CONFIG') || join(context.variable('HOME') || '/root', '.docker');
-  const file = join(folder, 'config.json');
+  const file = join(configFolder(context.variable), 'config.json');
   const text = await unlessMissing(readTextFile(file));
   if (text === undefined) return {};
   try {

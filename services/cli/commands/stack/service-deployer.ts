@@ -3,10 +3,10 @@
 import { normalImageName } from '#proto/model/revision/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
-import { imageLabel } from '#services/compose/specs/scope';
 import { changeText, serviceChanges } from '#services/service-spec/changes';
 import { isSameService } from '#services/service-spec/compare';
 import { withPinnedImage } from '#services/service-spec/pinned-image';
+import { imageLabel } from '#services/service-spec/stack-labels';
 import { path } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import type { WaitFlags } from '../../wait/wait.ts';
@@ -52,74 +52,57 @@ interface DeployerOptions {
   readonly ownImages: OwnImages;
 }
 
-export class ServiceDeployer {
-  readonly #context: Context;
-  readonly #flags: DeployFlags;
-  readonly #images: KnownImages;
-  readonly #ownImages: OwnImages;
-  readonly #networkIds: ReadonlyMap<string, string>;
+async function withImage(
+  context: Context,
+  { flags, images, ownImages }: DeployerOptions,
+  spec: ServiceSpecJson,
+  before: ServiceSpecJson | undefined,
+  headers: Record<string, string>,
+): Promise<ServiceSpecJson> {
+  const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
+  const name = normalImageName(spec.TaskTemplate.ContainerSpec.Image);
+  const own = ownImages.get(name);
+  if (own !== undefined) return withPinnedImage(spec, own);
+  const resolveImage = ownImages.has(name) ? 'never' : flags.resolveImage;
+  const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
+  const pinned = mayAsk ? await pinImage(context, spec, headers, images) : spec;
+  const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');
+  return before !== undefined && isKnown && !isPinned ? withImageOf(pinned, before) : pinned;
+}
 
-  constructor(
-    context: Context,
-    { flags, images, ownImages }: DeployerOptions,
-    networkIds: ReadonlyMap<string, string>,
-  ) {
-    this.#context = context;
-    this.#flags = flags;
-    this.#images = images;
-    this.#ownImages = ownImages;
-    this.#networkIds = networkIds;
+export async function deployService(
+  context: Context,
+  deployment: DeployerOptions,
+  networkIds: ReadonlyMap<string, string>,
+  spec: ServiceSpecJson,
+  before: ServiceJson | undefined,
+): Promise<Deployed> {
+  const { withRegistryAuth, dryRun } = deployment.flags;
+  const client = context.client();
+  const { Image } = spec.TaskTemplate.ContainerSpec;
+  const headers = withRegistryAuth === true ? await registryHeaders(context, Image) : {};
+  const complete = await withReferenceIds(client, withNetworkIds(spec, networkIds));
+  const body = await withImage(context, deployment, complete, before?.Spec, headers);
+  if (before === undefined) {
+    const answer = await client.post<Answer>('/services/create', { body, headers });
+    context.print(`Creating service ${spec.Name}\n`);
+    showWarnings(context, answer);
+    return { id: answer.ID ?? spec.Name, spec };
   }
-
-  async deploy(spec: ServiceSpecJson, before: ServiceJson | undefined): Promise<Deployed> {
-    const client = this.#context.client();
-    const headers = await this.#headersFor(spec);
-    const complete = await withReferenceIds(client, withNetworkIds(spec, this.#networkIds));
-    const body = await this.#withImage(complete, before?.Spec, headers);
-    if (before === undefined) {
-      const answer = await client.post<Answer>('/services/create', { body, headers });
-      this.#context.print(`Creating service ${spec.Name}\n`);
-      showWarnings(this.#context, answer);
-      return { id: answer.ID ?? spec.Name, spec };
+  const { ForceUpdate } = before.Spec.TaskTemplate;
+  if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
+  keepLiveReplicas(before, body);
+  if (isSameService(body, before.Spec)) return { id: before.ID, spec, unchanged: before };
+  const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
+  const options = { query, body: withAllAddresses(before.Spec, body), headers };
+  const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
+  context.print(`Updating service ${spec.Name} (id: ${before.ID})\n`);
+  if (dryRun === true) {
+    const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
+    for (const change of serviceChanges(before.Spec, body, networkNames)) {
+      context.print(`  ${changeText(change)}\n`);
     }
-    const { ForceUpdate } = before.Spec.TaskTemplate;
-    if (ForceUpdate) body.TaskTemplate.ForceUpdate = ForceUpdate;
-    keepLiveReplicas(before, body);
-    if (isSameService(body, before.Spec)) return { id: before.ID, spec, unchanged: before };
-    const query = { version: String(before.Version.Index), registryAuthFrom: 'spec' };
-    const options = { query, body: withAllAddresses(before.Spec, body), headers };
-    const answer = await client.post<Answer>(path`/services/${before.ID}/update`, options);
-    this.#context.print(`Updating service ${spec.Name} (id: ${before.ID})\n`);
-    if (this.#flags.dryRun === true) this.#showChanges(before.Spec, body);
-    showWarnings(this.#context, answer);
-    return { id: before.ID, spec };
   }
-
-  #showChanges(before: ServiceSpecJson, after: ServiceSpecJson): void {
-    const networkNames = new Map([...this.#networkIds].map(([name, id]) => [id, name]));
-    for (const change of serviceChanges(before, after, networkNames)) {
-      this.#context.print(`  ${changeText(change)}\n`);
-    }
-  }
-
-  async #headersFor(spec: ServiceSpecJson): Promise<Record<string, string>> {
-    if (this.#flags.withRegistryAuth !== true) return {};
-    return registryHeaders(this.#context, spec.TaskTemplate.ContainerSpec.Image);
-  }
-
-  async #withImage(
-    spec: ServiceSpecJson,
-    before: ServiceSpecJson | undefined,
-    headers: Record<string, string>,
-  ): Promise<ServiceSpecJson> {
-    const isKnown = before?.Labels?.[imageLabel] === spec.Labels?.[imageLabel];
-    const name = normalImageName(spec.TaskTemplate.ContainerSpec.Image);
-    const own = this.#ownImages.get(name);
-    if (own !== undefined) return withPinnedImage(spec, own);
-    const resolveImage = this.#ownImages.has(name) ? 'never' : this.#flags.resolveImage;
-    const mayAsk = resolveImage === 'always' || (resolveImage === 'changed' && !isKnown);
-    const pinned = mayAsk ? await pinImage(this.#context, spec, headers, this.#images) : spec;
-    const isPinned = pinned.TaskTemplate.ContainerSpec.Image.includes('@');
-    return before !== undefined && isKnown && !isPinned ? withImageOf(pinned, before) : pinned;
-  }
+  showWarnings(context, answer);
+  return { id: before.ID, spec };
 }

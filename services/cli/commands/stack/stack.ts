@@ -10,7 +10,7 @@ import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, renderList } from '../../output/list.ts';
 import { compareNatural } from '../../output/natural.ts';
 import { waitTimeoutOption } from '../../wait/wait.ts';
-import { findServices, printServices } from '../service/service.ts';
+import { findServices, type ListFlags, printServices } from '../service/service.ts';
 import { printTasks, type TaskFlags } from '../tasks.ts';
 import { type ComposeFlags, readStack } from './compose-files.ts';
 import { deployStack } from './deploy.ts';
@@ -40,8 +40,6 @@ async function ps(context: Context, stack: string, flags: TaskFlags): Promise<vo
   if (tasks.length === 0) throw new Error(`nothing found in stack: ${stack}`);
   await printTasks(context, tasks, flags);
 }
-
-type ListFlags = ListOptions & { readonly filter: readonly string[] };
 
 async function services(context: Context, stack: string, flags: ListFlags): Promise<void> {
   checkStackName(stack);

@@ -14,7 +14,7 @@ import { findStack, type StackObject } from './objects.ts';
 import type { OwnImages } from './own-images.ts';
 import { leftoversOf, pruneServices } from './prune.ts';
 import type { DeployFlags } from './service-deployer.ts';
-import { type Deployed, ServiceDeployer } from './service-deployer.ts';
+import { type Deployed, deployService } from './service-deployer.ts';
 
 export interface Deployment {
   readonly stack: string;
@@ -102,11 +102,12 @@ export async function applyStack(context: Context, deployment: Deployment): Prom
   const networks = await knownNetworks(context, specs);
   const refused = await deployObjects(context, deployment, networks);
   if (flags.dryRun === true) await planVolumes(context, specs);
-  const deployer = new ServiceDeployer(context, deployment, networks.ids);
   const deploy = (spec: ServiceSpecJson): Promise<Deployed> => {
     const before = found.services.find((service) => service.Spec.Name === spec.Name);
     const verb = before === undefined ? 'create' : 'update';
-    return attempt(`${verb} service ${spec.Name}`, () => deployer.deploy(spec, before));
+    return attempt(`${verb} service ${spec.Name}`, () =>
+      deployService(context, deployment, networks.ids, spec, before),
+    );
   };
   const possible = specs.services.filter(
     (spec) => !objectsUsedBy(spec).some((o) => refused.has(o)),

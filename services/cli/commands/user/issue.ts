@@ -76,10 +76,7 @@ async function requireWritable(file: string): Promise<void> {
 
 /** Finds problems before a certificate exists whose key would be lost. */
 async function prepare(context: Context, user: string, flags: IssueFlags): Promise<Target> {
-  const folder = configFolder({
-    DOCKER_CONFIG: context.variable('DOCKER_CONFIG'),
-    HOME: context.variable('HOME'),
-  });
+  const folder = configFolder(context.variable);
   const name = flags.contextName ?? user.replace(/[^\w.-]/g, '-');
   if (!contextNamePattern.test(name) || name === 'default') {
     throw new Error(`"${name}" cannot be the name of a context: choose one with --context-name`);

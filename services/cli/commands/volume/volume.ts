@@ -3,12 +3,11 @@
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
 import type { VolumeJson } from '#services/api-types/node';
-import { filtersParameter, path } from '../../client.ts';
+import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { humanSize } from '../../output/human.ts';
-import { confirms } from '../confirm.ts';
 import { changeEach } from '../each.ts';
+import { type PruneFlags, pruneVolumes } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
 import { addArchives } from './archive.ts';
 import { type ListFlags, listVolumes } from './list.ts';
@@ -32,27 +31,6 @@ async function create(
   };
   const volume = await context.client().post<VolumeJson>('/volumes/create', { body });
   context.print(`${volume.Name}\n`);
-}
-
-interface PruneFlags {
-  readonly all?: boolean;
-  readonly force?: boolean;
-  readonly filter: readonly string[];
-}
-
-async function prune(context: Context, { all, force, filter }: PruneFlags): Promise<void> {
-  const kind = all === true ? 'local' : 'anonymous local';
-  const warning = `This will remove ${kind} volumes not used by at least one container.`;
-  if (force !== true && !(await confirms(context, warning))) return;
-  const filters = filtersParameter(all === true ? [...filter, 'all=true'] : filter);
-  const { VolumesDeleted, SpaceReclaimed } = await context
-    .client()
-    .post<{ VolumesDeleted?: readonly string[] | null; SpaceReclaimed: number }>('/volumes/prune', {
-      query: { filters },
-    });
-  const names = VolumesDeleted ?? [];
-  if (names.length > 0) context.print(`Deleted Volumes:\n${names.join('\n')}\n\n`);
-  context.print(`Total reclaimed space: ${humanSize(SpaceReclaimed)}\n`);
 }
 
 export function volumeCommand(context: Context): Command {
@@ -108,7 +86,7 @@ export function volumeCommand(context: Context): Command {
     .option('-f, --force', 'Do not prompt for confirmation')
     .listOption('--filter <filter>', 'Select volumes (label, label!)')
     .examples('shoal volume prune --all')
-    .action((flags: PruneFlags) => prune(context, flags));
+    .action((flags: PruneFlags) => pruneVolumes(context, flags));
   addArchives(volume, context);
   return volume;
 }
