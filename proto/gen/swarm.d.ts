@@ -2788,6 +2788,8 @@ export interface Task {
   readonly localVolumes: TaskVolumes | undefined;
   /** Shoal only. Set if an update monitors the task: its node reports once more when the task has run for this long. */
   readonly monitor: Duration | undefined;
+  /** Shoal only. Why the task must leave its node, which no longer meets its constraints or reservations. The API shows such a task as rejected once it has been shut down. */
+  readonly eviction: string;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -2848,6 +2850,8 @@ export interface Cluster {
   readonly subnetSize: number;
   /** 0 = the default. */
   readonly vxlanudpport: number;
+  /** Shoal only. The longer heartbeat period of an earlier setting, while nodes may still use it. */
+  readonly formerHeartbeatPeriod: Duration | undefined;
 }
 export declare const Cluster: MessageType<Cluster>;
 export declare function createCluster(init?: Partial<Cluster>): Cluster;

@@ -7602,7 +7602,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7626,6 +7626,7 @@ export function writeTask(m, w) {
   if (m.isLost !== false) w.uint32(8088).bool(m.isLost);
   if (m.localVolumes !== undefined) writeTaskVolumes(m.localVolumes, w.uint32(8162).fork()).ldelim();
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
+  if (m.eviction !== '') w.uint32(8722).string(m.eviction);
   return w;
 }
 export function readTask(r, end) {
@@ -7715,6 +7716,10 @@ export function readTask(r, end) {
       }
       case 1080: {
         m.monitor = readDuration(r, readEnd(r));
+        break;
+      }
+      case 1090: {
+        m.eviction = r.string();
         break;
       }
       default:
@@ -7832,7 +7837,7 @@ export function readNetwork(r, end) {
 export const Network = messageType('docker.swarmkit.v1.Network', createNetwork, writeNetwork, readNetwork);
 
 export function createCluster(init) {
-  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: [], encryptionKeyLamportClock: 0, blacklistedCertificates: {}, unlockKeys: [], fips: false, defaultAddressPool: [], subnetSize: 0, vxlanudpport: 0, ...init };
+  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: [], encryptionKeyLamportClock: 0, blacklistedCertificates: {}, unlockKeys: [], fips: false, defaultAddressPool: [], subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, ...init };
 }
 export function writeCluster(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7851,6 +7856,7 @@ export function writeCluster(m, w) {
   for (const v of m.defaultAddressPool) w.uint32(90).string(v);
   if (m.subnetSize !== 0) w.uint32(96).uint32(m.subnetSize);
   if (m.vxlanudpport !== 0) w.uint32(104).uint32(m.vxlanudpport);
+  if (m.formerHeartbeatPeriod !== undefined) writeDuration(m.formerHeartbeatPeriod, w.uint32(8722).fork()).ldelim();
   return w;
 }
 export function readCluster(r, end) {
@@ -7913,6 +7919,10 @@ export function readCluster(r, end) {
       }
       case 13: {
         m.vxlanudpport = r.uint32();
+        break;
+      }
+      case 1090: {
+        m.formerHeartbeatPeriod = readDuration(r, readEnd(r));
         break;
       }
       default:
