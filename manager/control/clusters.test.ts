@@ -14,6 +14,7 @@ import {
   RootCA,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
+import { dispatcherConfigOf, formerHeartbeatMs } from '#proto/model/heartbeat';
 import { managerSubsystem } from '#proto/model/unlock-key';
 import { newCluster } from './cluster-object.ts';
 import { addCluster, context, createFixture, errorWith, type Fixture } from './testing/fixture.ts';
@@ -52,6 +53,17 @@ describe('control: clusters', () => {
     assert.equal(await addCluster(fixture.store), first);
     assert.equal(first?.spec?.annotations?.name, 'default');
     assert.equal(first?.subnetSize, 24);
+  });
+
+  it('heartbeat period shortened → the longest former period is stored', async () => {
+    const fixture = await withCluster();
+    const formerMs: number[] = [];
+    for (const periodMs of [30_000, 5_000, 1_000, 60_000]) {
+      const cluster = await get(fixture);
+      const spec = cluster.spec && { ...cluster.spec, dispatcher: dispatcherConfigOf(periodMs) };
+      formerMs.push(formerHeartbeatMs(await update(fixture, cluster, { spec })));
+    }
+    assert.deepEqual(formerMs, [0, 30_000, 30_000, 0]);
   });
 
   it('data path port → stored; an invalid one → refused', () => {

@@ -13,6 +13,7 @@ import {
 import { deepEqual } from '#proto/model/equal';
 import {
   dispatcherConfigOf,
+  formerHeartbeatAfter,
   heartbeatSettingMs,
   requestedDispatcherConfig,
 } from '#proto/model/heartbeat';
@@ -68,14 +69,13 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const requested = spec.caConfig ?? stored;
     refuseExternalCaChange(stored, requested);
     const authority = cluster.rootCa && deps.updateRootCa(cluster.rootCa, stored, requested);
+    const caConfig = withoutReplacedRoot(requested, authority !== cluster.rootCa);
+    const newSpec = storedSpec(spec, cluster.spec, caConfig);
     return tx.update('cluster', {
       ...cluster,
       meta,
-      spec: storedSpec(
-        spec,
-        cluster.spec,
-        withoutReplacedRoot(requested, authority !== cluster.rootCa),
-      ),
+      spec: newSpec,
+      formerHeartbeatPeriod: formerHeartbeatAfter(cluster, newSpec),
       rootCa: rotatedTokens(deps, authority, rotation),
       unlockKeys: unlockKeys(deps, cluster, spec, rotation?.managerUnlockKey ?? false),
     });

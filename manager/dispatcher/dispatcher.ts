@@ -15,6 +15,7 @@ import type { Commit, Store, WriteTx } from '#manager/store/types';
 import {
   type AssignmentsMessage,
   type AssignmentsRequest,
+  type Cluster,
   type DispatcherService,
   type HeartbeatRequest,
   HeartbeatResponse,
@@ -27,7 +28,7 @@ import {
   UpdateTaskStatusResponse,
   type WeightedPeer,
 } from '#proto/gen/swarm';
-import { heartbeatSettingMs } from '#proto/model/heartbeat';
+import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
 import { durationOfMs, msOfDuration } from '#proto/model/time';
 import {
@@ -43,6 +44,7 @@ import { Machines, type MachinesDeps } from './machines.ts';
 import {
   announcesStops,
   awayMsOf,
+  forgetFormerPeriod,
   mustGetNode,
   orphanTasks,
   registerNode,
@@ -92,7 +94,7 @@ export class Dispatcher {
   readonly #machines: Machines;
   /** By node: the number of its registrations that wait for their commit. */
   readonly #registering = new Map<string, number>();
-  #settingMs: number | undefined;
+  #cluster: Cluster | undefined;
   #unwatch: () => void = () => {};
   #tick: Timer | undefined;
   #stopped = false;
@@ -116,7 +118,7 @@ export class Dispatcher {
 
   start(): void {
     const { store } = this.#deps;
-    this.#settingMs = heartbeatSettingMs(store.view.cluster.all()[0]?.spec);
+    this.#cluster = store.view.cluster.all()[0];
     this.#expectNodes();
     void this.#awaitManagers();
     this.#unwatch = store.watch((commit) => this.#onCommit(commit));
@@ -137,7 +139,7 @@ export class Dispatcher {
     const { store, clock } = this.#deps;
     const nodes = store.view.node.all();
     const nowMs = clock.monotonic();
-    const periodMs = heartbeatPeriodMs(nodes.length, this.#settingMs);
+    const periodMs = Math.max(this.#periodMs(nodes.length), formerHeartbeatMs(this.#cluster));
     for (const node of nodes) {
       if (node.status?.state === NodeStatusState.DOWN) {
         this.#downSince.set(node.id, nowMs);
@@ -205,7 +207,7 @@ export class Dispatcher {
         this.#sessions.get(object.id)?.messageStream.wake();
         if (object.managerStatus !== undefined) concernsAll = true;
       } else if (table === 'cluster') {
-        this.#settingMs = heartbeatSettingMs(object.spec);
+        this.#cluster = object;
         concernsAll = true;
       }
     }
@@ -243,6 +245,10 @@ export class Dispatcher {
     else this.#machines.forget();
     for (const [nodeId, since] of this.#downSince) {
       if (nowMs - since >= orphanDelayMs) this.#orphanTasks(nodeId, since);
+    }
+    const cluster = this.#cluster;
+    if (cluster?.formerHeartbeatPeriod && !this.#liveness.hasPeriodAbove(this.#periodMs())) {
+      this.#write('all nodes have the new period', (tx) => forgetFormerPeriod(tx, cluster));
     }
   }
 
@@ -310,8 +316,10 @@ export class Dispatcher {
     mustGetNode(store.view, nodeId);
     this.#registrations.admit(nodeId, clock.monotonic());
     // Count this as a heartbeat, so the node is not declared down while its registration is being
-    // committed.
-    this.#liveness.beat(nodeId, this.#periodMs(), clock.monotonic());
+    // committed. A node that only sends a new description does not learn a shorter period.
+    const isOpen = this.#sessions.get(nodeId)?.id === request.sessionId;
+    const keptMs = isOpen ? this.#liveness.periodMsOf(nodeId) : 0;
+    this.#liveness.beat(nodeId, Math.max(keptMs, this.#periodMs()), clock.monotonic());
     await this.#commitRegistration(request, nodeId, this.#addressOf(peer));
     this.#checkLeading();
     const before = this.#sessions.get(nodeId);
@@ -390,8 +398,8 @@ export class Dispatcher {
     session.end(new ShoalError('not_found', `session of node ${nodeId} was closed`));
   }
 
-  #periodMs(): number {
-    return heartbeatPeriodMs(Math.max(this.#sessions.size, this.#liveness.size), this.#settingMs);
+  #periodMs(nodes = Math.max(this.#sessions.size, this.#liveness.size)): number {
+    return heartbeatPeriodMs(nodes, heartbeatSettingMs(this.#cluster?.spec));
   }
 
   /** Returns the caller's live session. Throws if it has none, or another id. */

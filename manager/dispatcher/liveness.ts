@@ -67,6 +67,15 @@ export class Liveness {
     return this.#nodes.size;
   }
 
+  /** The period that the node is expected to keep; 0 for an unknown node. */
+  periodMsOf(nodeId: string): number {
+    return this.#nodes.get(nodeId)?.periodMs ?? 0;
+  }
+
+  hasPeriodAbove(periodMs: number): boolean {
+    return [...this.#nodes.values()].some((entry) => entry.periodMs > periodMs);
+  }
+
   /** Records a heartbeat. The next one is due within `periodMs`. */
   beat(nodeId: string, periodMs: number, nowMs: number): void {
     const heardMs = this.#runningMs(nowMs);

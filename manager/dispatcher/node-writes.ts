@@ -1,7 +1,8 @@
-/** Changes that the dispatcher makes to node and task objects, as functions on a transaction. */
+/** Changes that the dispatcher makes to stored objects, as functions on a transaction. */
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/store/types';
 import {
+  type Cluster,
   type Node,
   type NodeDescription,
   NodeRole,
@@ -78,6 +79,12 @@ export function awayMsOf(node: Node): number {
   const isEngine = node.description !== undefined && !node.description.networkTables;
   const workerMs = node.role === NodeRole.WORKER ? workerReturnMs : 0;
   return Math.max(ownMs, isEngine ? engineReturnMs : workerMs);
+}
+
+/** Does nothing if the cluster has changed, because the period may have been shortened again. */
+export function forgetFormerPeriod(tx: WriteTx, cluster: Cluster): void {
+  if (tx.cluster.get(cluster.id)?.meta?.version?.index !== cluster.meta?.version?.index) return;
+  tx.update('cluster', { ...cluster, formerHeartbeatPeriod: undefined });
 }
 
 /** Marks the node as down, and says whether it was the daemon or the machine that stayed away. */

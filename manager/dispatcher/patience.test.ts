@@ -48,6 +48,45 @@ describe('dispatcher: the heartbeat setting', () => {
   }
 });
 
+describe('dispatcher: the period is shortened from 60 s to 1 s', () => {
+  const settings = (periodMs: number) => ({
+    spec: ClusterSpec.create({ dispatcher: dispatcherConfigOf(periodMs) }),
+  });
+  const shortened = { ...settings(1_000), formerHeartbeatPeriod: durationOfMs(60_000) };
+
+  test('the leader changes → it waits for the former period until all nodes have reported', async (t) => {
+    const { clock, store, dispatcher, session } = setUp();
+    await store.update((tx) => {
+      tx.create('node', Node.create({ id: 'w1', description }));
+      tx.create('cluster', Cluster.create({ id: 'c', ...shortened }));
+    });
+    dispatcher.start();
+    t.after(() => dispatcher.stop());
+    await clock.advanceAsync(70_000);
+    assert.notEqual(store.view.node.get('w1')?.status?.state, DOWN);
+    assert.ok(store.view.cluster.get('c')?.formerHeartbeatPeriod);
+    await first(session(hello, context('w1')));
+    await clock.advanceAsync(3_400);
+    assert.equal(store.view.cluster.get('c')?.formerHeartbeatPeriod, undefined);
+    assert.equal(store.view.node.get('w1')?.status?.state, DOWN);
+  });
+
+  test('a node sends a new description before its next heartbeat → it keeps its time', async (t) => {
+    const { clock, store, dispatcher, session } = setUp();
+    dispatcher.start();
+    t.after(() => dispatcher.stop());
+    const cluster = await store.update((tx) => {
+      tx.create('node', Node.create({ id: 'w1' }));
+      return tx.create('cluster', Cluster.create({ id: 'c', ...settings(60_000) }));
+    });
+    const { value } = await first(session(hello, context('w1')));
+    await store.update((tx) => tx.update('cluster', { ...cluster, ...shortened }));
+    await first(session({ ...hello, sessionId: value.sessionId }, context('w1')));
+    await clock.advanceAsync(60_000);
+    assert.equal(store.view.node.get('w1')?.status?.state, READY);
+  });
+});
+
 describe('dispatcher: a new leader', () => {
   /** The seconds until the node, which never registers, is down. */
   async function secondsUntilDown(node: Node, deps: Partial<DispatcherDeps> = {}): Promise<number> {

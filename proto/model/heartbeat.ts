@@ -1,5 +1,6 @@
 /** The heartbeat period in the settings of a cluster. */
-import { type ClusterSpec, DispatcherConfig } from '#proto/gen/swarm';
+import type { Duration } from '#proto/gen/google';
+import { type Cluster, type ClusterSpec, DispatcherConfig } from '#proto/gen/swarm';
 import { durationOfMs, msOfDuration } from './time.ts';
 
 /** With this setting the leader chooses the period, and lengthens it as the cluster grows. */
@@ -11,6 +12,18 @@ export function heartbeatSettingMs(spec: ClusterSpec | undefined): number {
   const { heartbeatPeriod, isObeyed = false } = spec?.dispatcher ?? {};
   const ms = heartbeatPeriod === undefined ? 0 : msOfDuration(heartbeatPeriod);
   return ms === 0 || (ms === formerDefaultMs && !isObeyed) ? defaultHeartbeatMs : ms;
+}
+
+/** The longer period of an earlier setting that nodes may still use; 0 if there is none. */
+export function formerHeartbeatMs(cluster: Cluster | undefined): number {
+  const period = cluster?.formerHeartbeatPeriod;
+  return period === undefined ? 0 : msOfDuration(period);
+}
+
+/** The cluster's `formerHeartbeatPeriod` after it gets this spec. */
+export function formerHeartbeatAfter(cluster: Cluster, spec: ClusterSpec): Duration | undefined {
+  const longestMs = Math.max(formerHeartbeatMs(cluster), heartbeatSettingMs(cluster.spec));
+  return longestMs > heartbeatSettingMs(spec) ? durationOfMs(longestMs) : undefined;
 }
 
 export function dispatcherConfigOf(periodMs: number): DispatcherConfig {

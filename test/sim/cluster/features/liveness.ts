@@ -4,6 +4,7 @@
  */
 import type { Commit } from '#manager/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
+import { formerHeartbeatMs } from '#proto/model/heartbeat';
 import { msOfDuration } from '#proto/model/time';
 import type { SimCluster } from '../cluster.ts';
 import type { Feature } from '../feature.ts';
@@ -104,16 +105,6 @@ class LivenessJudge {
       .map(({ periodMs }) => periodMs);
   }
 
-  /** The manual's limit: the leader has changed before the node has learnt of a shorter period. */
-  #mayHaveLongPeriod(nodeId: string): boolean {
-    const readyMs = this.#readyMs.get(nodeId) ?? 0;
-    const { sinceMs } = this.#leadership;
-    const presentMs = this.#settings.at(-1)?.periodMs ?? 0;
-    const isMissed = ({ periodMs, untilMs }: Setting): boolean =>
-      periodMs > 2 * presentMs && untilMs >= readyMs && untilMs + periodMs + quietMs >= sinceMs;
-    return readyMs <= sinceMs && this.#settings.some(isMissed);
-  }
-
   #objectionTo(nodeId: string, leader: SimHost): string | undefined {
     const cluster = this.#cluster;
     const host = cluster.hostOf(nodeId);
@@ -121,7 +112,6 @@ class LivenessJudge {
     this.#leadership.sample();
     const silences = this.#silences.lasting(host, leader);
     const [first] = silences;
-    if (this.#mayHaveLongPeriod(nodeId)) return undefined;
     if (first === undefined) return `nothing keeps it from the leader ${leader.name}`;
     const periodMs = Math.min(...this.#periodsSince(first.fromMs));
     const { sinceMs } = this.#leadership;
@@ -176,7 +166,9 @@ class LivenessJudge {
 
   #lostMsMax(host: SimHost, sinceMs: number, isCut: boolean): number {
     const cluster = this.#cluster;
-    const periodMs = Math.max(...this.#periodsSince(sinceMs - quietMs));
+    // A new leader expects the former period from each node that has not told it otherwise.
+    const formerMs = formerHeartbeatMs(cluster.view.cluster.all()[0]);
+    const periodMs = Math.max(formerMs, ...this.#periodsSince(sinceMs - quietMs));
     const missedMs = promised.misses * periodMs;
     const faults = cluster.faultsSince(sinceMs - quietMs);
     const readyMs = Math.max(
