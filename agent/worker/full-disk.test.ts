@@ -45,6 +45,22 @@ test('worker: a step fails in any words before the watch has seen the full disk 
     });
   }));
 
+test('worker: a start reports an error on a full disk, but the container runs → never says that it waits', (t) =>
+  onNode(async (node) => {
+    const { containers } = node.runtime.fake;
+    const start = containers.start.bind(containers);
+    t.mock.method(containers, 'start', async (id: string) => {
+      await start(id);
+      node.disk.freeBytes = 0;
+      throw new ShoalError('unavailable', 'the answer was lost');
+    });
+    // The next agent gets the changed runtime.
+    await node.crash();
+    await node.complete([taskOf('a')]);
+    await runs(node, 'a');
+    assert.ok(node.reports.every(({ status }) => status.err !== waiting));
+  }));
+
 test('worker: the task file cannot be written → starts, takes assignments, and saves them later', () =>
   onNode(async (node) => {
     await node.complete([taskOf('a')]);

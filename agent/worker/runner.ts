@@ -19,6 +19,7 @@ import {
   RestartPolicyRestartCondition,
   TaskState,
 } from '#proto/gen/swarm';
+import { waitingForNode } from '#proto/model/node/conditions';
 import { restartPolicyOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal } from '#proto/model/task-state';
 import { timestampOfMs } from '#proto/model/time';
@@ -246,7 +247,7 @@ export class Runner {
   #waitForDisk({ summary }: NodeCondition): void {
     this.#failing = undefined;
     this.#retryAtMs = this.#deps.clock.monotonic() + diskWaitMs;
-    this.#explainDelay(`waiting for the node: ${summary}`);
+    this.#explainDelay(`${waitingForNode}${summary}`);
   }
 
   /** Users can read the reason in the status while the task waits. Empty ends the wait. */
@@ -263,6 +264,7 @@ export class Runner {
   async #operate(kind: OperationKind): Promise<void> {
     const operation = { kind, abort: new AbortController() };
     this.#operation = operation;
+    const isNewWork = this.#isNewWork(kind);
     try {
       await this.#execute(kind, operation.abort.signal);
       this.#retryAtMs = undefined;
@@ -278,8 +280,9 @@ export class Runner {
       const problem = await this.#deps.diskWatch?.check();
       if (problem !== undefined && kind === 'remove') await this.#deps.diskWatch?.makeRoom();
       if (operation.abort.signal.aborted) return;
-      if (problem !== undefined && isSetup(kind)) this.#waitForDisk(problem);
-      else this.#handleFailure(kind, error);
+      if (problem === undefined || !isSetup(kind)) this.#handleFailure(kind, error);
+      // New work waits only after the next `inspect`, because the container may have started.
+      else if (!isNewWork) this.#waitForDisk(problem);
     } finally {
       this.#operation = undefined;
     }

@@ -5,6 +5,7 @@
 import type { Change, Commit } from '#manager/store/types';
 import { type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
+import { waitsForNode } from '#proto/model/node/conditions';
 import { isTerminal, observedState } from '#proto/model/task-state';
 
 /** Returns the ids of services with a relevant change of the service or its tasks. */
@@ -33,6 +34,9 @@ function taskMatters(change: Change & { table: 'task' }, isUpdating: () => boole
   if (change.kind !== 'update' || change.previous === undefined) return true;
   const { object: task, previous } = change;
   if (task.desiredState !== previous.desiredState) return true;
+  // A task that cannot start may have to leave its node.
+  if (waitsForNode(task)) return true;
+  if (task.eviction !== previous.eviction) return true;
   const state = observedState(task);
   // A prepared task that is held back must say what it waits for.
   const isHeld = task.desiredState === TaskState.READY && state === TaskState.READY;
@@ -41,8 +45,7 @@ function taskMatters(change: Change & { table: 'task' }, isUpdating: () => boole
     if (isTerminal(state)) return true;
     return state === TaskState.RUNNING && isUpdating();
   }
-  // A task that cannot start may have to leave its node.
-  if (errOf(task) !== errOf(previous)) return state === TaskState.STARTING || isUpdating();
+  if (errOf(task) !== errOf(previous)) return isUpdating();
   return !deepEqual(task.status?.ranFor, previous.status?.ranFor) && isUpdating();
 }
 

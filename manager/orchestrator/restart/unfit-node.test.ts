@@ -9,6 +9,7 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
+import { waitingForNode } from '#proto/model/node/conditions';
 import { observedState } from '#proto/model/task-state';
 import { TestCluster } from '../testing/test-cluster.ts';
 
@@ -28,7 +29,19 @@ async function setFull(cluster: TestCluster, id: string, isFull: boolean): Promi
   });
 }
 
-test('full node: a task has just arrived → replaced, even if it must never restart', async (t) => {
+test('full node: the report of a start is still on its way → the task stays', async (t) => {
+  const cluster = await clusterOf(t, 'n1');
+  await cluster.createService('web', { replicas: 1 });
+  await cluster.runUntil(() => cluster.tasks('web')[0]?.status?.state === TaskState.PREPARING);
+  const tasks = cluster.tasks('web');
+  cluster.silent.add('n1');
+  await cluster.addNodes('n2');
+  await setFull(cluster, 'n1', true);
+  await cluster.run(1_000);
+  assert.deepEqual(cluster.tasks('web'), tasks);
+});
+
+test('full node: it reports that a task waits → replaced, even if it must never restart', async (t) => {
   const cluster = await clusterOf(t, 'n1');
   const restart = RestartPolicy.create({ condition: RestartPolicyRestartCondition.NONE });
   await cluster.createService('web', { replicas: 1, task: { restart } });
@@ -40,6 +53,12 @@ test('full node: a task has just arrived → replaced, even if it must never res
   const [old, stranded] = [cluster.running('web')[0], arrived()];
   await cluster.addNodes('n2');
   await setFull(cluster, 'n1', true);
+  await cluster.clock.advanceAsync(0);
+  await cluster.store.update((tx) => {
+    const task = must(arrived(), 'the task is still preparing');
+    const status = task.status && { ...task.status, err: `${waitingForNode}disk full: /data` };
+    tx.update('task', { ...task, status });
+  });
   await cluster.runUntil(() => cluster.running('web').length === 2, 2_000);
   assert.deepEqual(
     cluster

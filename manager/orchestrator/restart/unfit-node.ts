@@ -1,6 +1,12 @@
 /** What a node that takes no new tasks, for example because its disk is full, means for a plan. */
-import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
-import { refusalOf } from '#proto/model/node/conditions';
+import {
+  type Node,
+  NodeSpecAvailability,
+  NodeStatusState,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { refusalOf, waitsForNode } from '#proto/model/node/conditions';
 import { observedState } from '#proto/model/task-state';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Draft } from '../draft.ts';
@@ -8,14 +14,18 @@ import { placementCheck } from '../placement.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { mustDrain } from '../task.ts';
 
-/** Whether the task has reached a node that refuses to start it. */
+/**
+ * Whether the task has reached a node that refuses to start it. Its state does not tell, because the
+ * report of a start may be on its way. So the task must be held, or its node must say that it waits.
+ */
 function isStranded(draft: Draft, task: Task): boolean {
   const state = observedState(task);
-  // Without an error, a STARTING task has a running container that is not healthy yet.
-  const isWaiting =
-    state === TaskState.STARTING ? task.status?.err !== '' : state < TaskState.STARTING;
+  if (state < TaskState.ASSIGNED || state >= TaskState.RUNNING) return false;
   const node = draft.info.nodeOf(task.nodeId);
-  return state >= TaskState.ASSIGNED && isWaiting && refusalOf(node) !== undefined;
+  if (refusalOf(node) === undefined) return false;
+  // The last report of a node without a session may be outdated.
+  const isWaiting = waitsForNode(task) && node?.status?.state === NodeStatusState.READY;
+  return isWaiting || task.desiredState === TaskState.READY;
 }
 
 /**

@@ -2,7 +2,7 @@
  * The conditions of a node: the problems that an operator should see. A node reports them in its
  * description. Conditions of its network are derived from `lacks`, which all versions send.
  */
-import { createNodeCondition, type Node, type NodeCondition } from '#proto/gen/swarm';
+import { createNodeCondition, type Node, type NodeCondition, type Task } from '#proto/gen/swarm';
 import type { Feature } from './features.ts';
 
 interface LackKind {
@@ -56,6 +56,13 @@ export function conditionsOf({ description }: Node, isUsed: IsUsed): readonly No
 /** The condition because of which the node takes no new tasks; undefined if there is none. */
 export function refusalOf(node: Node | undefined): NodeCondition | undefined {
   return node?.description?.conditions.find(({ refusesTasks }) => refusesTasks);
+}
+
+/** Begins the error of a task that its node does not start because of such a condition. */
+export const waitingForNode = 'waiting for the node: ';
+
+export function waitsForNode({ status }: Task): boolean {
+  return status?.err.startsWith(waitingForNode) === true;
 }
 
 /** The summaries in one line, each once. */

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Commit, ReadTx } from '#manager/store/types';
 import { NodeSpecAvailability, type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { refusalOf } from '#proto/model/node/conditions';
 import type { SimCluster } from '../cluster.ts';
 import { taskIdOf } from './services.ts';
 
@@ -73,7 +72,9 @@ export class StopReasons {
       known.task = object;
       known.isDeleted = kind === 'remove';
       known.place ??= placeOf(view, object.nodeId);
-      if (wasWanted && !isWanted(known)) this.#open.add(known);
+      // The labels of the node may change back before an evicted task is retired.
+      if (object.eviction !== '') known.reason ??= nodeReason(known, view);
+      if (wasWanted && !isWanted(known) && known.reason === undefined) this.#open.add(known);
       if (wasWanted || !isWanted(known)) continue;
       this.#cluster.count('tasks kept by a node that returned');
       this.#open.delete(known);
@@ -88,15 +89,7 @@ export class StopReasons {
 
   #reasonOf(known: KnownTask, view: ReadTx): string | undefined {
     const asked = nodeReason(known, view) ?? serviceReason(known, view);
-    return asked ?? this.#slotReason(known, view) ?? this.#diskReason(known, view);
-  }
-
-  /** The managers move a task that has just arrived. Its report of the start may be on its way. */
-  #diskReason({ task }: KnownTask, view: ReadTx): string | undefined {
-    const isNew = (task.status?.state ?? TaskState.NEW) < TaskState.RUNNING;
-    const isMoved = isNew && task.desiredState === TaskState.REMOVE;
-    const isRefused = refusalOf(view.node.get(task.nodeId)) !== undefined;
-    return isMoved && isRefused ? 'it had just arrived on a node that takes no tasks' : undefined;
+    return asked ?? this.#slotReason(known, view);
   }
 
   #slotReason(known: KnownTask, view: ReadTx): string | undefined {
