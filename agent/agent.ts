@@ -315,7 +315,7 @@ export class Agent {
     const known = new Set(worker.tasks().map(({ containerId }) => containerId));
     const isNeeded = (id: string): boolean =>
       known.has(id) ||
-      (standalone.find(id) ?? standalone.damageOf(id)) !== undefined ||
+      standalone.has(id) ||
       worker.tasks().some(({ containerId }) => containerId === id);
     await taskFiles.removeStrays(isNeeded).catch((error: unknown) => {
       this.#deps.log.warn('the files of a former task were not removed', { err: explain(error) });

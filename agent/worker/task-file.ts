@@ -142,14 +142,6 @@ export class TaskFile {
   }
 }
 
-/** The ids of the tasks in a file that is not open; none if it is missing or damaged. */
-export async function savedTaskIds(disk: Disk, path: string): Promise<string[]> {
-  const decoded = await read(disk, path);
-  const tasks = new Map<string, StoredTask>();
-  if (decoded !== undefined && decoded.kind !== 'damaged') applyChanges(tasks, decoded.changes);
-  return [...tasks.keys()];
-}
-
 async function read(disk: Disk, path: string): Promise<Decoded | undefined> {
   try {
     const bytes = await disk.read(path);

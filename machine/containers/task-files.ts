@@ -74,7 +74,7 @@ export class TaskFiles {
 
   /**
    * Removes the files in /etc and the secrets that belong to no container and are not `isNeeded`.
-   * They stay behind if the node forgets a task, for example because the task file is damaged.
+   * They stay behind if the task file is damaged, and a power cut may undo their removal.
    */
   async removeStrays(isNeeded: (containerId: string) => boolean): Promise<void> {
     const { disk, runtime } = this.#deps;

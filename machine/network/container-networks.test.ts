@@ -149,7 +149,7 @@ test('start: reading the listeners takes long → the first rules contain the pu
   await stopped;
 });
 
-test('clear: the tunnel cannot be removed → the node can leave all the same', async () => {
+test('clear: the tunnel cannot be removed → says so instead of rejecting', async () => {
   const { kernel, networks } = bench([gateway]);
   await networks.start();
   await networks.stop();
@@ -158,7 +158,7 @@ test('clear: the tunnel cannot be removed → the node can leave all the same', 
     namespace === undefined
       ? read(namespace)
       : Promise.reject(new ShoalError('unavailable', 'no memory'));
-  await assert.doesNotReject(networks.clear());
+  assert.equal(await networks.clear(), false);
 });
 
 test('removeMesh: an earlier run made the tunnel → it is removed', async () => {

@@ -3,7 +3,7 @@
  * LANs. Applies the managers' tables, repairs what breaks and reports the result.
  */
 
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
@@ -28,6 +28,7 @@ import type { ResolverNetworks } from './resolver/node-resolver.ts';
 import { IsolatedNamespaces } from './sandbox/isolated.ts';
 import { describeVerification } from './sandbox/reconciler.ts';
 import type { ContainerLink, NetworkReport } from './table-source.ts';
+import { tryEach } from './try-each.ts';
 import type { AddressPair, PublishedPort, Reach } from './types.ts';
 import { ChangeMonitor, checkPeriodMs } from './verify/change-monitor.ts';
 import { type Findings, Verifier } from './verify/verifier.ts';
@@ -126,7 +127,7 @@ export class ContainerNetworks {
     await this.#isolated.start();
     this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
     // The mesh goes first, or the node's rules would omit the published ports for a moment.
-    await this.#tryEach('networks of an earlier run could not be updated yet', [
+    await tryEach(this.#deps.log, 'networks of an earlier run could not be updated yet', [
       () => this.#mesh.reconciler.change(),
       () => this.#wireguard.change(),
       () => this.#overlays.start(),
@@ -320,14 +321,14 @@ export class ContainerNetworks {
 
   /**
    * The node leaves its cluster: removes all networks, but keeps `kept` on the gateway network. A
-   * step that fails is logged, so that a broken network cannot keep the node in the cluster.
+   * step that fails is logged, and the others go on. Resolves to whether all have succeeded.
    */
-  async clear(kept: ReadonlySet<string> = new Set()): Promise<void> {
+  async clear(kept: ReadonlySet<string> = new Set()): Promise<boolean> {
     const staying = new Set([...kept].map(shortId));
     const attached = this.#gateway.attachments().map(({ containerId }) => shortId(containerId));
     const leaving = [...new Set([...this.#networking.keys(), ...attached])];
     this.#connections.clear();
-    await this.#tryEach('a network of the swarm could not be removed', [
+    return tryEach(this.#deps.log, 'a network of the swarm could not be removed', [
       () => this.#overlays.clear(),
       ...leaving.filter((id) => !staying.has(id)).map((id) => () => this.detach(id)),
       () => this.#lans.retain([]),
@@ -341,15 +342,9 @@ export class ContainerNetworks {
   /** Outside a swarm: removes the mesh of an earlier membership, if its leave could not. */
   readonly removeMesh = (): Promise<void> => this.#mesh.clear();
 
-  async #tryEach(warning: string, steps: readonly (() => Promise<void>)[]): Promise<void> {
-    for (const step of steps) {
-      try {
-        await step();
-      } catch (error) {
-        if (!isShoalError(error)) throw error;
-        this.#deps.log.warn(warning, { err: explain(error) });
-      }
-    }
+  /** Outside a swarm: removes all that leads to other nodes. Rejects if something stays. */
+  async removeTunnels(): Promise<void> {
+    for (const part of [this.#overlays, this.#wireguard, this.#mesh]) await part.clear();
   }
 
   /** Resolves when no node sends new connections to the task any more, or after a time limit. */

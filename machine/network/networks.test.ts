@@ -128,6 +128,18 @@ describe('networks of a machine', () => {
       assert.ok(world.commands > 0);
     }));
 
+  test('the kernel fails during a leave → removing the tunnels fails until they are gone', () =>
+    inWorld(async (world) => {
+      await world.leaveBehind('shoal-n-overlay');
+      const { read } = world.kernel;
+      world.kernel.read = () => Promise.reject(new ShoalError('unavailable', 'no memory'));
+      await world.networks.leave();
+      await assert.rejects(world.networks.removeTunnels(), /no memory/);
+      world.kernel.read = read;
+      await world.networks.removeTunnels();
+      assert.deepEqual([...(await world.kernel.listNamespaces('shoal-n-'))], []);
+    }));
+
   test('a container waits for the next swarm → its published ports are free for others', () =>
     inWorld(async (world) => {
       const waiting = plainRecord({

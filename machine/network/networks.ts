@@ -31,7 +31,7 @@ import type { TaskAttachment } from './attachment/task-attachment.ts';
 import type { Bridges } from './bridge/bridges.ts';
 import { openBridges } from './bridge/open-bridges.ts';
 import { ContainerNetworks } from './container-networks.ts';
-import { hostAddress, sandboxName } from './names.ts';
+import { hostAddress, overlayNamespace, sandboxName } from './names.ts';
 import { readUnderlayMtu } from './overlay/underlay.ts';
 import { NodeProbe } from './probe/node-probe.ts';
 import type { ProbeReport } from './probe/probe.ts';
@@ -82,6 +82,8 @@ export class Networks {
   #suspended: ContainerNetworks | undefined;
   /** The networks that ran before the last `suspend`. They only answer `status`. */
   #earlier: ContainerNetworks | undefined;
+  /** Whether `leave` has failed to remove a part of the swarm's networks. */
+  #hasRemnants = false;
   #isClosed = false;
   #listener: (state: NetworksState) => Promise<void> = async () => undefined;
   #blockSaved: Promise<void> = Promise.resolve();
@@ -181,7 +183,8 @@ export class Networks {
       await this.suspend();
       await this.#turns.run(async () => {
         if (this.#isClosed) return;
-        await this.#suspended?.clear(new Set(this.#deps.presence()?.idsOutsideSwarm()));
+        const kept = new Set(this.#deps.presence()?.idsOutsideSwarm());
+        this.#hasRemnants = (await this.#suspended?.clear(kept)) === false;
         this.#suspended = undefined;
         this.#source = 'none';
       });
@@ -196,6 +199,20 @@ export class Networks {
       }
     }
     await this.settle();
+  }
+
+  /**
+   * After `leave`: removes the tunnels and published ports that it could not remove, or that an
+   * earlier run of the daemon made. Rejects if one of them may stay.
+   */
+  async removeTunnels(): Promise<void> {
+    const { namespacePrefix } = this.#options;
+    const names = await this.#deps.kernel.listNamespaces(namespacePrefix);
+    const mayHaveTunnel = (name: string): boolean =>
+      name === sandboxName(namespacePrefix) ||
+      name.startsWith(overlayNamespace(namespacePrefix, ''));
+    if (!this.#hasRemnants && ![...names].some(mayHaveTunnel)) return;
+    await (await this.#require()).removeTunnels();
   }
 
   /** Says that the source stays as it is for now, so that no request waits for another one. */

@@ -482,9 +482,9 @@ export class SwarmBackend implements Swarm {
     await this.#finishLeave(force && isRepeated);
   }
 
-  async #finishLeave(mayKeepContainers: boolean): Promise<void> {
+  async #finishLeave(mayKeepRemnants: boolean): Promise<void> {
     this.#problem = leaveUnfinished;
-    await removeSwarm(this.#options.paths, this.#deps, mayKeepContainers);
+    await removeSwarm(this.#options.paths, this.#deps, mayKeepRemnants);
     this.#problem = '';
   }
 

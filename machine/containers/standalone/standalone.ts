@@ -164,6 +164,11 @@ export class Standalone {
     return this.#reconciler.records.get(id);
   }
 
+  /** Whether the container has a record, even a damaged one. */
+  has(id: string): boolean {
+    return (this.find(id) ?? this.damageOf(id)) !== undefined;
+  }
+
   /** Says that the container's record cannot be read; undefined if that is not so. */
   damageOf(id: string): string | undefined {
     const damage = this.#reconciler.records.damaged.get(id);

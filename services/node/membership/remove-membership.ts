@@ -1,11 +1,10 @@
 /** Removes what a swarm leaves on a node. */
 
 import { join } from 'node:path';
-import { containerIdOf } from '#agent/task/executor/container-request';
-import { savedTaskIds } from '#agent/worker/task-file';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { TaskFiles } from '#machine/containers/task-files';
 import type { Runtime } from '#machine/runtime/types';
 import { taskIdLabel } from '#proto/model/task-name';
 import { certificateName } from '../identity/files.ts';
@@ -14,16 +13,14 @@ import type { Paths } from '../paths.ts';
 
 export const leaveUnfinished =
   'this node has not finished leaving its swarm: run "docker swarm leave" again; with --force it ' +
-  'then leaves even if containers of the swarm cannot be removed';
+  'then leaves even if containers or networks of the swarm cannot be removed';
 
 /**
  * Removes the containers of the swarm's tasks and their files in /etc, which a task may also have
  * without a container. After a failure it tries the others, and then rejects with `unavailable`.
  */
-export async function removeTaskContainers(
-  { dataRoot }: Paths,
-  { runtime, disk }: { readonly runtime: Runtime; readonly disk: Disk },
-): Promise<void> {
+async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promise<void> {
+  const { runtime, taskFiles, standalone } = machine;
   const failures: unknown[] = [];
   const failed = (error: unknown): [] => {
     failures.push(error);
@@ -31,14 +28,8 @@ export async function removeTaskContainers(
   };
   const containers = await runtime.containers.list().catch(failed);
   const ours = containers.filter((container) => taskIdLabel in container.labels);
-  const saved = await savedTaskIds(disk, join(dataRoot, 'worker', 'tasks'));
-  const remove = async (id: string): Promise<void> => {
-    await runtime.containers.remove(id);
-    await disk.removeTree(join(dataRoot, 'containers', id));
-  };
-  for (const id of new Set([...ours.map(({ id }) => id), ...saved.map(containerIdOf)])) {
-    await remove(id).catch(failed);
-  }
+  for (const { id } of ours) await runtime.containers.remove(id).catch(failed);
+  await taskFiles.removeStrays((id) => standalone.has(id)).catch(failed);
   if (failures.length === 0) return;
   const why = `containers of the swarm may still run (${explain(failures[0])})`;
   throw new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`);
@@ -56,7 +47,7 @@ export async function removeMembership(
   const first = [...keys.map((name) => join(certificates, name)), raftKey, raft];
   const folders = [join(dataRoot, 'worker'), join(dataRoot, 'network'), join(execRoot, 'secrets')];
   const sync = async (): Promise<void> => {
-    for (const each of [certificates, swarm, dataRoot]) {
+    for (const each of [certificates, swarm, dataRoot, join(dataRoot, 'containers')]) {
       await unlessMissing(disk.syncDirectory(each));
     }
   };
@@ -71,21 +62,31 @@ export interface RemoveSwarmDeps {
   readonly disk: Disk;
   readonly lock: NodeLock;
   readonly log: Logger;
-  readonly machine: { readonly runtime: Runtime; readonly networks: { leave(): Promise<void> } };
+  readonly machine: {
+    readonly runtime: Runtime;
+    readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
+    readonly standalone: { has(id: string): boolean };
+    readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
+  };
 }
 
 /** Removes the containers, networks and files of the swarm from a node that has stopped. */
 export async function removeSwarm(
   paths: Paths,
   deps: RemoveSwarmDeps,
-  mayKeepContainers: boolean,
+  mayKeepRemnants: boolean,
 ): Promise<void> {
-  const { disk, log, machine } = deps;
-  await removeTaskContainers(paths, { runtime: machine.runtime, disk }).catch((error: unknown) => {
-    if (!mayKeepContainers) throw error;
+  const { log, machine } = deps;
+  const failed = (error: unknown): void => {
+    if (!mayKeepRemnants) throw error;
     log.error('this node leaves by force', { reason: explain(error) });
-  });
+  };
+  await removeTaskContainers(machine).catch(failed);
   await machine.networks.leave();
+  await machine.networks.removeTunnels().catch((error: unknown) => {
+    const why = `networks of the swarm may still be open (${explain(error)})`;
+    failed(new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`));
+  });
   await removeMembership(paths, deps);
   log.info('this node has left the swarm');
 }

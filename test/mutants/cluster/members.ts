@@ -19,7 +19,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a node that leaves keeps the containers of its tasks',
     path: 'services/node/membership/remove-membership.ts',
-    search: '    await runtime.containers.remove(id);\n',
+    search: '  for (const { id } of ours) await runtime.containers.remove(id).catch(failed);\n',
     replace: '',
     by: 'cluster',
   },
