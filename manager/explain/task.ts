@@ -32,7 +32,7 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Finding | und
   return { kind: 'starting', needsAction: false, reason: err === '' ? step : `${step}: ${err}` };
 }
 
-/** The constraint enforcer rejects such a task, which says nothing about its successor. */
+/** Leaders up to version 0.2.0 reject such a task, which says nothing about its successor. */
 function wasEvicted({ status }: Task): boolean {
   return status?.err.startsWith('assigned node no longer meets constraints') === true;
 }

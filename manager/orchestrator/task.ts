@@ -64,6 +64,11 @@ export function mustDrain(node: Node | undefined): boolean {
   return isLost(node) || node?.spec?.availability === NodeSpecAvailability.DRAIN;
 }
 
+/** Whether the task must leave its node, with all others or because the node no longer suits it. */
+export function mustLeave(task: Task, nodeOf: NodeLookup): boolean {
+  return task.eviction !== '' || (task.nodeId !== '' && mustDrain(nodeOf(task.nodeId)));
+}
+
 /**
  * Whether the task may have a running container: an agent has the task and has not reported its
  * end, or its machine is shutting down and still waits for the container.

@@ -131,7 +131,7 @@ test('constraint enforcer: a node that has not reported its resources → keeps 
   );
 });
 
-test('constraint enforcer: a node loses its label → its tasks are replaced', async () => {
+test('constraint enforcer: a node loses its label → its tasks stop before their replacements start', async () => {
   const cluster = new TestCluster();
   await cluster.addNodes('n1', 'n2');
   const label = async (id: string, labels: Record<string, string>): Promise<void> => {
@@ -146,16 +146,18 @@ test('constraint enforcer: a node loses its label → its tasks are replaced', a
   const placement = Placement.create({ constraints: ['node.labels.disk==ssd'] });
   await cluster.createService('web', { replicas: 4, task: { placement } });
   await cluster.run(500);
+  cluster.stopMs = 8_000;
   await label('n1', {});
-  await cluster.clock.advanceAsync(0);
-  const rejected = cluster.tasks('web').filter((t) => observedState(t) === TaskState.REJECTED);
-  assert.equal(rejected.length, 2);
-  for (const task of rejected) {
-    assert.equal(task.nodeId, 'n1');
+  await cluster.run(7_000);
+  const evicted = cluster.tasks('web').filter(({ nodeId }) => nodeId === 'n1');
+  assert.equal(evicted.length, 2);
+  for (const task of evicted) {
+    assert.equal(observedState(task), TaskState.RUNNING);
     assert.equal(task.desiredState, TaskState.SHUTDOWN);
-    assert.match(task.status?.err ?? '', /no longer meets constraints: .*node\.labels\.disk==ssd/);
+    assert.match(task.eviction, /node\.labels\.disk==ssd/);
   }
   assert.equal(cluster.tasks('web').filter((t) => t.desiredState === TaskState.READY).length, 2);
+  await cluster.runUntil(() => cluster.running('web').length === 4, 2_000);
   await cluster.stop();
 });
 
@@ -178,7 +180,7 @@ test('constraint enforcer: an update changes the constraints → the update move
   await cluster.stop();
 });
 
-test('constraint enforcer: more tasks with long specs than fit into a log entry → all leave', async () => {
+test('constraint enforcer: more tasks with long specs than fit into a log entry → all are evicted', async () => {
   const cluster = new TestCluster();
   await cluster.addNodes('n1');
   const container = ContainerSpec.create({ env: [`CONFIG=${'x'.repeat(20_000)}`] });
@@ -197,7 +199,7 @@ test('constraint enforcer: more tasks with long specs than fit into a log entry 
     tx.update('node', { ...node, role: NodeRole.MANAGER });
   });
   await cluster.clock.advanceAsync(5_000);
-  const left = cluster.store.view.task.where('state', String(TaskState.RUNNING));
+  const left = cluster.store.view.task.all().filter(({ eviction }) => eviction === '');
   assert.equal(left.length, 0);
   await cluster.stop();
 });

@@ -1,20 +1,12 @@
 /**
- * When a node changes, rejects its tasks that may no longer run there. The orchestrators replace
- * them, and the scheduler places the new ones elsewhere.
+ * When a node changes, marks its tasks that may no longer run there. The orchestrators stop and
+ * replace them as on a drained node, and the scheduler places the new ones elsewhere.
  */
 
 import type { Planner } from '#manager/loop/leader-loop';
 import { checkCost } from '#manager/loop/leader-loop';
 import type { Commit, WriteTx } from '#manager/store/types';
-import {
-  NodeSpecAvailability,
-  type Placement,
-  type Service,
-  type Task,
-  TaskState,
-  TaskStatus,
-} from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
+import { NodeSpecAvailability, type Placement, type Service, type Task } from '#proto/gen/swarm';
 import { changedNodes } from '../relevance.ts';
 import type { OrchestratorDeps } from '../service-loop.ts';
 import { isLost, specVersionOf } from '../task.ts';
@@ -49,7 +41,7 @@ export class ConstraintEnforcer implements Planner {
       if (room <= 0) return;
       const tasks = tx.task.where('node', nodeId);
       const violations = this.#violations(tx, nodeId, tasks);
-      for (const violation of violations.slice(0, room)) this.#reject(tx, violation);
+      for (const violation of violations.slice(0, room)) this.#evict(tx, violation);
       room -= violations.length;
       if (room >= 0) this.#nodes.delete(nodeId);
       room -= checkCost + tasks.length;
@@ -69,20 +61,9 @@ export class ConstraintEnforcer implements Planner {
     return planEviction(node, tasks, placementOf);
   }
 
-  #reject(tx: WriteTx, { task, reason }: Violation): void {
-    const now = timestampOfMs(this.#deps.clock.now());
-    this.#deps.log.info('task rejected', { taskId: task.id, nodeId: task.nodeId, reason });
-    tx.update('task', {
-      ...task,
-      status: {
-        ...(task.status ?? TaskStatus.create()),
-        state: TaskState.REJECTED,
-        timestamp: now,
-        appliedAt: now,
-        message: 'task rejected by constraint enforcer',
-        err: `assigned node no longer meets constraints: ${reason}`,
-      },
-    });
+  #evict(tx: WriteTx, { task, reason }: Violation): void {
+    this.#deps.log.info('task evicted', { taskId: task.id, nodeId: task.nodeId, reason });
+    tx.update('task', { ...task, eviction: reason });
   }
 }
 

@@ -32,7 +32,7 @@ export function planEviction(
   const free = new FreeResources(node);
   const violations: Violation[] = [];
   for (const task of [...tasks].sort(compareAge)) {
-    if (!isActive(task) || isTerminal(observedState(task))) continue;
+    if (!isActive(task) || isTerminal(observedState(task)) || task.eviction !== '') continue;
     // The scheduler decides whether a task that is not assigned yet can run here.
     if (observedState(task) < TaskState.ASSIGNED) continue;
     const reason = unmetConstraint(placementOf(task), node) ?? free.take(task);

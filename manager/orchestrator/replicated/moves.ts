@@ -14,7 +14,7 @@ import type { Draft } from '../draft.ts';
 import { updateProgressDeadlineMs } from '../limits.ts';
 import { firstDesiredState } from '../restart/delay.ts';
 import { activeTasks, type Slot } from '../slot.ts';
-import { hasEnded, mustDrain } from '../task.ts';
+import { hasEnded, mustDrain, mustLeave } from '../task.ts';
 import { isDirty } from '../update/dirty.ts';
 import { progressDeadlineMs } from '../update/progress.ts';
 
@@ -58,7 +58,7 @@ function advanceMove(draft: Draft, move: TaskMove, isWanted: boolean): Outcome {
   const old = active.find(({ id }) => id === move.taskId);
   if (old === undefined) return 'dropped';
   const next = active.find((task) => task !== old);
-  const isOldLost = hasEnded(old) || mustDrain(draft.info.nodeOf(old.nodeId));
+  const isOldLost = hasEnded(old) || mustLeave(old, draft.info.nodeOf);
   const isCalledOff = !isWanted || isOldLost || active.some((task) => isDirty(draft, task));
   if (next === undefined) {
     if (isCalledOff) return 'dropped';
@@ -81,6 +81,7 @@ function judge(
   const err = next.status?.err ?? '';
   const isPlaced = observedState(next) >= TaskState.ASSIGNED;
   if (mustDrain(nodeOf(next.nodeId))) return { failure: 'the node is down or drained' };
+  if (next.eviction !== '') return { failure: `the node no longer suits: ${next.eviction}` };
   if (hasEnded(next) || (!isPlaced && err !== '')) return { failure: err || 'its new task ended' };
   if (isOldLost && isPlaced) return 'moved';
   if (isCalledOff) return 'dropped';

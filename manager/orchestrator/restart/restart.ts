@@ -6,7 +6,7 @@ import { type Task, TaskState } from '#proto/gen/swarm';
 import { explainHeldTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, type SlotKey } from '../slot.ts';
-import { hasEnded, mustDrain, runState } from '../task.ts';
+import { hasEnded, mustLeave, runState } from '../task.ts';
 import {
   delayAfter,
   delayEndMs,
@@ -22,7 +22,7 @@ export function restartTasks(draft: Draft, key: SlotKey, mayReplace: boolean): v
   if (mayReplace) moveStrandedTasks(draft, key);
   const { nodeOf } = draft.info;
   for (const task of activeTasks(draft.slotAt(key))) {
-    const leaves = task.nodeId !== '' && mustDrain(nodeOf(task.nodeId));
+    const leaves = mustLeave(task, nodeOf);
     if (!leaves && !hasEnded(task)) continue;
     if (!leaves && isHeldBack(draft, key, task)) continue;
     retire(draft, key, task, mayReplace);

@@ -229,6 +229,15 @@ describe('task', () => {
       Volumes: [],
     });
   });
+
+  test('json: evicted → running until it has stopped, then rejected as in Swarm', () => {
+    const statusAt = (state: TaskState) =>
+      taskJson(Task.create({ eviction: 'why', status: TaskStatus.create({ state }) })).Status;
+    assert.equal(statusAt(TaskState.RUNNING).State, 'running');
+    const { State, Message, Err } = statusAt(TaskState.SHUTDOWN);
+    assert.deepEqual([State, Message], ['rejected', 'task rejected by constraint enforcer']);
+    assert.equal(Err, 'assigned node no longer meets constraints: why');
+  });
 });
 
 describe('cluster', () => {

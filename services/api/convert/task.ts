@@ -1,5 +1,5 @@
 /** Tasks as the API shows them. */
-import { type Task, TaskSpec, type TaskStatus } from '#proto/gen/swarm';
+import { type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { observedState, taskStateText } from '#proto/model/task-state';
 import { rfc3339 } from '#proto/model/time';
 import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
@@ -9,7 +9,16 @@ import { networkAttachmentJson } from './network.ts';
 import { genericResource, port } from './spec/common.ts';
 import { taskSpec } from './spec/task-spec.ts';
 
-function statusJson(task: Task, status: TaskStatus | undefined) {
+/** Shows an evicted task that has stopped as Swarm does. */
+function withEviction(task: Task): Task {
+  if (task.eviction === '' || task.status?.state !== TaskState.SHUTDOWN) return task;
+  const message = 'task rejected by constraint enforcer';
+  const err = `assigned node no longer meets constraints: ${task.eviction}`;
+  return { ...task, status: { ...task.status, state: TaskState.REJECTED, message, err } };
+}
+
+function statusJson(task: Task) {
+  const { status } = task;
   const container = status?.container;
   const ports = status?.portStatus?.ports ?? [];
   return {
@@ -44,7 +53,7 @@ export function taskJson(task: Task) {
     ...ifSet('ServiceID', task.serviceId),
     ...ifSet('Slot', task.slot),
     ...ifSet('NodeID', task.nodeId),
-    Status: statusJson(task, task.status),
+    Status: statusJson(withEviction(task)),
     DesiredState: taskStateText(task.desiredState),
     ...listed('NetworksAttachments', task.networks.map(networkAttachmentJson)),
     ...listed(

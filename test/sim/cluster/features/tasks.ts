@@ -1,5 +1,5 @@
 /** What holds for the tasks of all features: their states, slots and nodes, and their end. */
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { applyChanges, decodeFile, type StoredTask } from '#agent/worker/task-record';
 import type { ReadTx } from '#manager/store/types';
 import { NodeSpecAvailability, NodeStatusState, TaskState } from '#proto/gen/swarm';
@@ -65,11 +65,7 @@ function checkRelease(cluster: SimCluster, { record, before }: TaskChange): void
   if (!wasHeld || releasedMs === undefined || task.jobIteration !== undefined) return;
   const log = taskLog(cluster);
   const isBlocking = (old: TaskRecord): boolean =>
-    old.runs &&
-    !isWanted(old.task) &&
-    !log.wasLost(old.task, createdMs) &&
-    // The leader itself ends a task whose node no longer meets its constraints, as Swarm does.
-    old.task.status?.message !== 'task rejected by constraint enforcer';
+    old.runs && !isWanted(old.task) && !log.wasLost(old.task, createdMs);
   const old = slot.find(isBlocking);
   // The task may have waited to be committed, and a new leader's clock may be ahead.
   const hasWaited = releasedMs - createdMs > stopWaitMs / 2;
@@ -128,28 +124,13 @@ function unsettled(cluster: SimCluster): string | undefined {
   return undefined;
 }
 
-/**
- * Returns a test for files that a power cut has brought back. The agent does not sync their removal:
- * it relies on a journal that keeps the order of changes, which the simulated disk does not have.
- */
-function watchRemovals(cluster: SimCluster): (host: SimHost, path: string) => boolean {
-  const removedMs = new Map<unknown, number>();
-  cluster.on('effect', (_, what, [path]) => {
-    if (what === 'disk.remove') removedMs.set(path, cluster.nowMs);
-  });
-  return (host, path) =>
-    cluster
-      .faultsSince(removedMs.get(dirname(path)) ?? Number.POSITIVE_INFINITY, host)
-      .some(({ kind }) => kind === 'power cut' || kind === 'reboot');
-}
-
-function leftoverOn(host: SimHost, isBack: ReturnType<typeof watchRemovals>): string | undefined {
+function leftoverOn(host: SimHost): string | undefined {
   const { name, runtime, disk } = host;
   const container = runtime.containerFacts.find((it) => taskIdOf(it) !== '');
   if (container !== undefined) return `${name} has the container ${container.name}`;
   const files = disk.memory.paths();
   const folder = join(paths.dataRoot, 'containers/');
-  const file = files.find((path) => path.startsWith(folder) && !isBack(host, path));
+  const file = files.find((path) => path.startsWith(folder));
   if (file !== undefined) return `${name} has the file ${file}`;
   const taskFile = files.find((path) => path.endsWith('/worker/tasks'));
   if (taskFile === undefined) return undefined;
@@ -179,16 +160,13 @@ function start(cluster: SimCluster): Behaviour {
     if (event.kind !== 'start' || record.releasedMs !== undefined) return;
     cluster.fail('a held task does not start', describe(record.task));
   });
-  const isBack = watchRemovals(cluster);
   return {
     check: watchSlots(cluster),
     unsettled: () => unsettled(cluster),
     leftover: () => {
       const [task] = cluster.view.task.all();
       if (task !== undefined) return `${describe(task)} is stored`;
-      return cluster.hosts
-        .map((host) => leftoverOn(host, isBack))
-        .find((problem) => problem !== undefined);
+      return cluster.hosts.map(leftoverOn).find((problem) => problem !== undefined);
     },
   };
 }
