@@ -248,6 +248,30 @@ test('update: no node can run the new task → the status says so, and the updat
   });
 });
 
+for (const [state, err] of [
+  [TaskState.NEW, 'network tiny (10.90.0.0/29) has no free address'],
+  [TaskState.PENDING, 'no suitable node (host-mode port already in use on 3 nodes)'],
+] as const) {
+  test(`update: ${err} → paused at the deadline, and the old task runs on`, async () => {
+    const update = config({ order: UpdateConfigUpdateOrder.START_FIRST });
+    await withService({ replicas: 1, update }, async (cluster) => {
+      await cluster.updateService('web', { image: 'new' });
+      await cluster.clock.advanceAsync(0);
+      await cluster.store.update((tx) => {
+        for (const task of cluster.tasks('web').filter((each) => imageOf(each) === 'new')) {
+          tx.update('task', { ...task, status: task.status && { ...task.status, state, err } });
+        }
+      });
+      await cluster.clock.advanceAsync(updateProgressDeadlineMs - 1_000);
+      assert.equal(stateOf(cluster), updateState.UPDATING);
+      await cluster.clock.advanceAsync(2_000);
+      assert.equal(stateOf(cluster), updateState.PAUSED);
+      assert.ok(messageOf(cluster).endsWith(`not running after 10 minutes: ${err}`));
+      assert.equal(running(cluster, 'old'), 1);
+    });
+  });
+}
+
 test('update: a waiting task gets its node → the reason disappears and the update continues', async () => {
   await withService({ replicas: 2, update: config({}) }, async (cluster) => {
     cluster.behave = (task) => (imageOf(task) === 'new' ? 'stuck' : 'healthy');
@@ -401,7 +425,7 @@ test('update: a new task ran long enough and must leave its node → the update 
     });
     await cluster.run(1_000);
     const { status } = cluster.tasks('web').find(({ id }) => id === task?.id) ?? {};
-    assert.equal(status?.state, TaskState.REJECTED);
+    assert.equal(status?.state, TaskState.SHUTDOWN);
     assert.equal(stateOf(cluster), updateState.UPDATING);
   });
 });

@@ -32,7 +32,6 @@ import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import { hasEnded, isServing, placesOf, portKey, portsOf } from '../support/networks.ts';
 import * as services from '../support/services.ts';
-import { isUpdating } from '../support/settled.ts';
 
 const prefix = 'net';
 const networkNames = ['net1', 'net2', 'net3'];
@@ -40,8 +39,6 @@ const serviceNames = ['net-a', 'net-b', 'net-c'];
 /** Networks compete for them. Without its first, last and gateway address, each has five. */
 const tinySubnets = ['10.90.0.0/29', '10.90.0.8/29'];
 const tinyAddresses = 5;
-/** How long a user watches an update that waits. */
-const patienceMs = 10_000;
 
 const { INGRESS, HOST } = PortConfigPublishMode;
 const { TCP, UDP } = PortConfigProtocol;
@@ -220,25 +217,6 @@ function problemOf(cluster: SimCluster, service: Service): string | undefined {
   return `${name} publishes [${portsText(endpoint?.ports)}] instead of [${portsText(asked)}]`;
 }
 
-/**
- * An update waits for ever if its new task needs an address or a host port that only its old tasks
- * could free. After the faults, the user removes such a service, as the task's error advises.
- */
-async function removeBlocked(cluster: SimCluster, random: Random): Promise<void> {
-  const isBlocked = (service: Service): boolean =>
-    isUpdating(service) && (lacksAddresses(cluster, service) || lacksHostPorts(cluster, service));
-  const blocked = (): string[] =>
-    services.servicesNamed(cluster, prefix).filter(isBlocked).map(services.nameOf);
-  for (;;) {
-    const before = cluster.isCalm ? blocked() : [];
-    await cluster.sleep(patienceMs);
-    for (const name of blocked().filter((each) => before.includes(each))) {
-      cluster.count('updates that lack an address or a host port');
-      await services.remove(cluster, random, name);
-    }
-  }
-}
-
 function start(cluster: SimCluster): Behaviour {
   cluster.publish(prefix);
   const choices = new Map<string, Choice>();
@@ -257,7 +235,6 @@ function start(cluster: SimCluster): Behaviour {
     setUp: async (random) => {
       await createNetwork(cluster, random);
       await change(random, 'net-a');
-      removeBlocked(cluster, random).catch((error) => cluster.fail('removal works', `${error}`));
     },
     operations: {
       'create network': { everyMs: 12_000, run: (random) => createNetwork(cluster, random) },

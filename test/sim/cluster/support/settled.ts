@@ -84,6 +84,17 @@ function slotProblem(
 }
 
 /**
+ * Whether the update tells its user that a new task lacks an address or a host port. It fails ten
+ * minutes later, which is longer than a run. The feature `networks` checks that the lack is real.
+ */
+function awaitsDeadline(cluster: SimCluster, { id, updateStatus }: Service): boolean {
+  const isAwaited = ({ id: taskId, status }: Task): boolean =>
+    /has no free address|host-mode port/.test(status?.err ?? '') &&
+    updateStatus?.message.includes(`waiting for task ${taskId}`) === true;
+  return cluster.view.task.where('service', id).filter(isWanted).some(isAwaited);
+}
+
+/**
  * Why the service's update, or its number or kind of tasks, is not yet right; undefined if all is.
  * `mayWait` tells whether a task has a reason not to run. Jobs have a feature of their own.
  */
@@ -94,7 +105,10 @@ export function whyUnsettled(
 ): string | undefined {
   const { global, replicated, task } = service.spec ?? {};
   if (global === undefined && replicated === undefined) return undefined;
-  if (isUpdating(service)) return `${nameOf(service)}: ${service.updateStatus?.message}`;
+  if (isUpdating(service)) {
+    if (awaitsDeadline(cluster, service)) return undefined;
+    return `${nameOf(service)}: ${service.updateStatus?.message}`;
+  }
   const fits = (node: Node): boolean =>
     node.spec?.availability === NodeSpecAvailability.ACTIVE && !unmetConstraint(task, node);
   const nodeIds = cluster.view.node.all().flatMap((node) => (fits(node) ? [node.id] : []));
