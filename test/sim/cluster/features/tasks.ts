@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { applyChanges, decodeFile, type StoredTask } from '#agent/worker/task-record';
 import type { ReadTx } from '#manager/store/types';
-import { NodeSpecAvailability, NodeStatusState, TaskState } from '#proto/gen/swarm';
+import { NodeSpecAvailability, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
@@ -44,15 +44,17 @@ function checkStates(cluster: SimCluster, { record, before }: TaskChange): void 
   }
 }
 
-function checkPlacement(cluster: SimCluster, { record, before }: TaskChange, view: ReadTx): void {
-  const { task } = record;
+function isAssignment({ record: { task }, before }: TaskChange): boolean {
   const wasPending = before !== undefined && observedState(before) < TaskState.ASSIGNED;
-  if (!wasPending || observedState(task) !== TaskState.ASSIGNED || task.serviceId === '') return;
+  return wasPending && observedState(task) === TaskState.ASSIGNED && task.serviceId !== '';
+}
+
+function checkPlacement(cluster: SimCluster, task: Task, together: Task[], view: ReadTx): void {
   const node = view.node.get(task.nodeId);
   const isOpen =
     node?.status?.state === NodeStatusState.READY &&
     node.spec?.availability === NodeSpecAvailability.ACTIVE;
-  const objection = isOpen ? objectionTo(view, task, node) : 'it takes no tasks';
+  const objection = isOpen ? objectionTo(view, task, node, together) : 'it takes no tasks';
   if (objection === undefined) return;
   const facts = `${labelOf(task)} was assigned to ${node?.description?.hostname}, but ${objection}`;
   cluster.fail('placement honours constraints and limits', facts);
@@ -148,9 +150,10 @@ function start(cluster: SimCluster): Behaviour {
   log.onCommit((changes, view) => {
     for (const change of changes) {
       checkStates(cluster, change);
-      checkPlacement(cluster, change, view);
       checkRelease(cluster, change);
     }
+    const assigned = changes.filter(isAssignment).map(({ record }) => record.task);
+    for (const task of assigned) checkPlacement(cluster, task, assigned, view);
   });
   cluster.on('container', (host, event, request) => {
     const record = log.get(taskIdOf(request));

@@ -20,15 +20,29 @@ export function unmetConstraint(spec: TaskSpec | undefined, node: Node): string 
   });
 }
 
-/** Why the task does not fit on the node beside the others there; undefined if it does. */
-export function objectionTo(view: ReadTx, task: Task, node: Node): string | undefined {
+const replicasMaxOf = ({ spec }: Task): number => spec?.placement?.maxReplicas || Infinity;
+
+/**
+ * Why the task does not fit on the node beside the others there; undefined if it does. `together`
+ * are the tasks that the same commit has assigned. Those with a higher limit of replicas do not
+ * count against this task's limit, because the scheduler may have placed them after it.
+ */
+export function objectionTo(
+  view: ReadTx,
+  task: Task,
+  node: Node,
+  together: readonly Task[] = [],
+): string | undefined {
   const unmet = unmetConstraint(task.spec, node);
   if (unmet !== undefined) return `it does not meet ${unmet}`;
   const others = view.task
     .where('node', node.id)
     .filter((it) => it.id !== task.id && observedState(it) >= TaskState.ASSIGNED && !hasEnded(it));
-  const replicasMax = task.spec?.placement?.maxReplicas || Infinity;
-  const replicas = others.filter((it) => it.serviceId === task.serviceId && isWanted(it)).length;
+  const replicasMax = replicasMaxOf(task);
+  const later = together.filter((it) => replicasMaxOf(it) > replicasMax).map(({ id }) => id);
+  const replicas = others.filter(
+    (it) => it.serviceId === task.serviceId && isWanted(it) && !later.includes(it.id),
+  ).length;
   if (replicas >= replicasMax) return `it has ${replicas} replicas, and ${replicasMax} are allowed`;
   for (const kind of ['nanoCpus', 'memoryBytes'] as const) {
     const amountOf = ({ spec }: Task): number => spec?.resources?.reservations?.[kind] ?? 0;
