@@ -27,6 +27,8 @@ const endingCalls = new Set(['containers.stop', 'containers.kill', 'containers.r
 /** Returns the ids of the containers whose last health check has succeeded. */
 function followHealth(cluster: SimCluster): ReadonlySet<string> {
   const passing = new Set<string>();
+  // A container that starts again after a reboot must become healthy again.
+  cluster.on('container', (_host, event) => event.kind === 'start' && passing.delete(event.id));
   for (const { runtime } of cluster.hosts) {
     const { exec } = runtime.containers;
     runtime.containers.exec = async (id, command, timeoutMs) => {

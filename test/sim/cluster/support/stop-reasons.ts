@@ -5,6 +5,9 @@ import { NodeSpecAvailability, type Service, type Task, TaskState } from '#proto
 import type { SimCluster } from '../cluster.ts';
 import { taskIdOf } from './services.ts';
 
+/** The deadlines for listing a node's containers and for registering with that list. */
+const registrationMsMax = 6_000;
+
 export interface KnownTask {
   /** Its last stored state. */
   task: Task;
@@ -13,7 +16,10 @@ export interface KnownTask {
   readonly service: Service | undefined;
   /** The labels and role of its node when it was placed. */
   place: unknown;
-  hasStarted: boolean;
+  /** The latest start of its container. */
+  startedMs: number | undefined;
+  /** When its node last returned after the task was given up as lost. */
+  returnedMs: number | undefined;
   /** A reason that held at some time since the managers gave the task up. */
   reason: string | undefined;
 }
@@ -48,7 +54,7 @@ export class StopReasons {
     cluster.on('container', (_host, { kind }, request) => {
       const known = this.#tasks.get(taskIdOf(request));
       if (known === undefined) return;
-      if (kind === 'start') known.hasStarted = true;
+      if (kind === 'start') known.startedMs = cluster.nowMs;
       if (kind === 'exit') this.#open.delete(known);
     });
   }
@@ -65,10 +71,11 @@ export class StopReasons {
       if (table !== 'task') continue;
       const known = this.#tasks.get(object.id) ?? {
         ...{ task: object, isDeleted: false, service: view.service.get(object.serviceId) },
-        ...{ place: undefined, hasStarted: false, reason: undefined },
+        ...{ place: undefined, startedMs: undefined, returnedMs: undefined, reason: undefined },
       };
       this.#tasks.set(object.id, known);
       const wasWanted = isWanted(known);
+      if (known.task.isLost && !object.isLost) known.returnedMs = this.#cluster.nowMs;
       known.task = object;
       known.isDeleted = kind === 'remove';
       known.place ??= placeOf(view, object.nodeId);
@@ -79,6 +86,7 @@ export class StopReasons {
       this.#cluster.count('tasks kept by a node that returned');
       this.#open.delete(known);
       known.reason = undefined;
+      known.returnedMs = undefined;
     }
     for (const known of this.#open) {
       known.reason = this.#reasonOf(known, view);
@@ -89,7 +97,7 @@ export class StopReasons {
 
   #reasonOf(known: KnownTask, view: ReadTx): string | undefined {
     const asked = nodeReason(known, view) ?? serviceReason(known, view);
-    return asked ?? this.#slotReason(known, view);
+    return asked ?? this.#slotReason(known, view) ?? returnReason(known);
   }
 
   #slotReason(known: KnownTask, view: ReadTx): string | undefined {
@@ -101,7 +109,7 @@ export class StopReasons {
     const hasTakenOver = (other: Task): boolean => {
       const isYounger = (other.meta?.createdVersion ?? 0) > (task.meta?.createdVersion ?? 0);
       const isKept = other.desiredState <= TaskState.COMPLETE;
-      return this.#tasks.get(other.id)?.hasStarted === true && (isYounger || isKept);
+      return this.#tasks.get(other.id)?.startedMs !== undefined && (isYounger || isKept);
     };
     if (others.some((other) => slotOf(other) === slotOf(task) && hasTakenOver(other))) {
       return 'another task of its slot has started';
@@ -111,6 +119,16 @@ export class StopReasons {
     const replicas = spec?.replicated?.replicas ?? Number.POSITIVE_INFINITY;
     return slots.size >= replicas ? 'its service was scaled down' : undefined;
   }
+}
+
+/**
+ * A node that returns keeps only the tasks that ran when it listed its containers. A start that was
+ * under way at that moment still takes effect, and is undone.
+ */
+function returnReason({ startedMs, returnedMs }: KnownTask): string | undefined {
+  if (startedMs === undefined || returnedMs === undefined) return undefined;
+  const isLate = startedMs > returnedMs - registrationMsMax;
+  return isLate ? 'it started only as its node returned' : undefined;
 }
 
 function nodeReason({ task, place }: KnownTask, view: ReadTx): string | undefined {
