@@ -1,4 +1,5 @@
 /** The simulated hosts of a run, as features see them. */
+import { diskProblemOf } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { Client } from '#lib/rpc/types';
@@ -149,7 +150,11 @@ export class SimCluster {
     this.tell(`user: ${what}`);
     try {
       return { value: await request() };
-    } catch (error) {
+    } catch (thrown) {
+      // The API answers so for a disk that is full or read-only.
+      const isRaw = !isShoalError(thrown) || thrown.code === 'internal';
+      const isOfDisk = isRaw && diskProblemOf(thrown) !== undefined;
+      const error = isOfDisk ? new ShoalError('resource_exhausted', explain(thrown)) : thrown;
       if (!isShoalError(error) || error.code === 'internal') throw error;
       this.tell(`  ${what} failed: ${explain(error).slice(0, 160)}`);
       return { error };

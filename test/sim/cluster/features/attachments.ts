@@ -1,6 +1,5 @@
 /** Users run standalone containers on attachable overlays, connect them to more, and remove them. */
-import { diskProblemOf } from '#lib/disk/problem';
-import { explain, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { Standalone } from '#machine/containers/standalone/standalone';
 import { onNetworks, plainRequest } from '#machine/containers/standalone/testing/records';
@@ -20,11 +19,7 @@ function start(cluster: SimCluster): Behaviour {
       host.call(() => {
         const standalone = host.daemon?.machine?.standalone;
         if (standalone === undefined) throw new ShoalError('unavailable', 'the daemon has ended');
-        return request(standalone).catch((error: unknown) => {
-          // The API answers so for a disk that is full or read-only.
-          if (diskProblemOf(error) === undefined) throw error;
-          throw new ShoalError('resource_exhausted', explain(error));
-        });
+        return request(standalone);
       }),
     );
   const boxesOn = ({ runtime }: SimHost) =>

@@ -1,6 +1,5 @@
 /** What users do with the volumes of a node, and what the node has promised them. */
-import { diskProblemOf } from '#lib/disk/problem';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import type { MachineCore } from '#machine/core';
 import { usersOf } from '#machine/volumes/volume-users';
 import type { Outcome, SimCluster } from '../cluster.ts';
@@ -115,7 +114,6 @@ export class VolumeUser {
     }
   }
 
-  /** Like the API, it turns the errors of a disk into refusals. */
   async #ask<T>(
     verb: string,
     volume: HostedVolume,
@@ -125,10 +123,7 @@ export class VolumeUser {
     const send = async (): Promise<T> => {
       const machine = host.daemon?.machine;
       if (machine === undefined) throw new ShoalError('unavailable', 'the daemon starts');
-      return request(machine).catch((error: unknown) => {
-        if (diskProblemOf(error) === undefined) throw error;
-        throw new ShoalError('resource_exhausted', explain(error));
-      });
+      return request(machine);
     };
     this.#busy.add(keyOf(volume));
     const outcome = await this.#cluster.attempt(`${verb} ${keyOf(volume)}`, () => host.call(send));
