@@ -299,11 +299,26 @@ test('agent: the networks cannot be created → the start fails, and the node ge
     const agent = await bench.agent(['m1']);
     bench.kernel.read = () => Promise.reject(new ShoalError('internal', 'no such luck'));
     await assert.rejects(agent.start(), /no such luck/);
+    assert.match(agent.problem ?? '', /runs no tasks: no such luck/);
     assert.equal(agent.session.manager, undefined);
     const tries = bench.connections.length;
     bench.clock.advance(60_000);
     await settle();
     assert.equal(bench.connections.length, tries, 'it does not register again');
+    await stop(bench, agent);
+  }));
+
+test('agent: the kernel fails for a moment of a patient start → the start succeeds', () =>
+  withBench(async (bench) => {
+    const agent = await bench.agent(['m1']);
+    const { kernel, clock } = bench;
+    const read = kernel.read.bind(kernel);
+    const endMs = clock.monotonic() + 2_500;
+    const noMemory = new ShoalError('internal', 'no memory');
+    kernel.read = (...args) =>
+      clock.monotonic() < endMs ? Promise.reject(noMemory) : read(...args);
+    await bench.finish(agent.start(30_000));
+    assert.equal(agent.problem, undefined);
     await stop(bench, agent);
   }));
 

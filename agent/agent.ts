@@ -4,7 +4,8 @@
  */
 
 import { join } from 'node:path';
-import { explain, ShoalError } from '#lib/errors';
+import { sleep } from '#lib/clock';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable, deferred } from '#lib/signal';
 import type { ContainerNetworks } from '#machine/network/container-networks';
@@ -43,6 +44,7 @@ import { Worker } from './worker/worker.ts';
 
 /** Containers without a task only appear after failures, and those wake the loop anyway. */
 const orphanPeriodMs = 60_000;
+const startRetryMs = 1_000;
 
 const nothingToReport = {
   applied: new Map(),
@@ -78,6 +80,8 @@ export class Agent {
   #node: Node | undefined;
   #reporting: Promise<void> | undefined;
   #stopWatching: () => void = () => undefined;
+  /** Why the start has failed. */
+  problem: string | undefined;
 
   constructor(options: AgentOptions, given: AgentDeps) {
     const deps = { ...given, runtime: given.machine.runtime, volumes: given.machine.volumes };
@@ -101,17 +105,37 @@ export class Agent {
 
   /**
    * Starts looking for a manager, and resumes the tasks of an earlier run. Resolves once they are
-   * resumed; throws if the node's disk or kernel prevents the agent from working.
+   * resumed; throws if the node's disk or kernel prevents the agent from working for `patienceMs`.
    */
-  start(): Promise<void> {
-    this.#starting = this.#start().finally(() => this.#started.resolve());
+  start(patienceMs = 0): Promise<void> {
+    this.#starting = this.#start(patienceMs)
+      .catch((error: unknown) => {
+        this.problem = `this node runs no tasks: ${explain(error)}; restart shoald when that is fixed`;
+        throw error;
+      })
+      .finally(() => this.#started.resolve());
     return this.#starting;
   }
 
-  async #start(): Promise<void> {
+  /** Repeats `step` until `endMs`, unless the machine lacks something or the agent stops. */
+  async #insist<T>(endMs: number, step: () => Promise<T>): Promise<T> {
+    const { clock, log } = this.#deps;
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        if (clock.monotonic() >= endMs || isShoalError(error, 'failed_precondition')) throw error;
+        log.warn('the agent cannot start yet', { reason: explain(error) });
+        await sleep(clock, startRetryMs, this.#stop.signal);
+      }
+    }
+  }
+
+  async #start(patienceMs: number): Promise<void> {
     const { networks } = this.#deps.machine;
+    const endMs = this.#deps.clock.monotonic() + patienceMs;
     const [abilities] = await Promise.all([
-      networks.probe(this.#options.dataPathAddress),
+      this.#insist(endMs, () => networks.probe(this.#options.dataPathAddress)),
       this.#tables.start(),
       this.#describer.readVolumes(),
     ]);
@@ -122,7 +146,9 @@ export class Agent {
     this.#session.start(this.#describer.refresh());
     this.#relay.start();
     try {
-      await networks.join(this.#source(), abilities, (joined) => this.#resume(joined));
+      await this.#insist(endMs, () =>
+        networks.join(this.#source(), abilities, (joined) => this.#resume(joined)),
+      );
       if (this.#node !== undefined) networks.setBlock(this.#node.gatewaySubnet);
     } catch (error) {
       // A node that cannot run tasks must not be registered as ready.

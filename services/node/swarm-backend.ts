@@ -42,6 +42,7 @@ import { refuseManagerLeave } from './membership/leave-refusal.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { currentHost, withAdvertiseAddress, withHost } from './membership/own-address.ts';
 import { leaveUnfinished, removeMembership, removeSwarm } from './membership/remove-membership.ts';
+import { readMembership } from './membership/saved-membership.ts';
 import { type NodeState, readNodeState, writeNodeState } from './node-state.ts';
 import type { Paths } from './paths.ts';
 import { backupOf } from './recovery/backup.ts';
@@ -60,6 +61,8 @@ import { waitUntil } from './wait-until.ts';
 
 /** The docker client waits this long for a join, which then continues in the background. */
 const activeDeadlineMs = 20_000;
+/** No user repeats a start after a boot, so the agent does for this long. */
+const resumePatienceMs = 30_000;
 
 export interface SwarmBackendOptions extends SwarmNodeOptions {
   readonly paths: Paths;
@@ -135,19 +138,13 @@ export class SwarmBackend implements Swarm {
   }
 
   async #resumeMember(): Promise<void> {
-    const { paths } = this.#options;
-    const state = await readNodeState(this.#deps.disk, paths.nodeState);
-    const material = await this.#deps.files.load();
-    if (state === undefined && material === undefined) return;
-    if (state === undefined || material === undefined) {
-      const what = state === undefined ? paths.nodeState : paths.certificates;
-      const message = `${what} is missing: this node's membership is incomplete; run "swarm leave --force", then join again`;
-      throw new ShoalError('data_loss', message);
-    }
+    const saved = await readMembership(this.#options.paths, this.#deps);
+    if (saved === undefined) return;
+    const { state, material } = saved;
     const now = this.#withNewAddress(state, material.nodeId);
     if (now.advertiseAddr !== state.advertiseAddr) await this.#saveNewAddress(now);
     this.#node = new SwarmNode(this.#options, now, material, this.#deps);
-    await this.#node.start();
+    await this.#node.start(resumePatienceMs);
   }
 
   /** Resumes the start of a locked node. */

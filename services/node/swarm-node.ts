@@ -200,7 +200,7 @@ export class SwarmNode {
     if (isRefused === true) {
       return `the managers refuse this node (${reason}): let it leave the swarm, then join again`;
     }
-    return this.#renewer.problem ?? this.#roles.problem;
+    return this.#agent.problem ?? this.#renewer.problem ?? this.#roles.problem;
   }
 
   /** Warnings for the operator of a node that works. */
@@ -250,7 +250,7 @@ export class SwarmNode {
   }
 
   /** Starts the manager, if the node is one, and the agent. Neither waits for the other. */
-  async start(): Promise<void> {
+  async start(agentPatienceMs = 0): Promise<void> {
     this.#renewer.start();
     // A full disk may have refused the list of managers.
     this.#unwatch = this.#deps.conditions?.watch(({ hasEnded }) => {
@@ -260,7 +260,7 @@ export class SwarmNode {
       });
     });
     this.#roles.follow();
-    await this.#agent.start();
+    await this.#agent.start(agentPatienceMs);
   }
 
   /** Stops all parts of the node; containers keep running. */
