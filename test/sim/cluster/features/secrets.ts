@@ -200,8 +200,10 @@ async function rebootAlone(cluster: SimCluster, random: Random): Promise<void> {
   await cut;
   host.start();
   let isAlone = true;
+  // Other faults may end and start a manager, also one that was down already.
   const stop = cluster.on('effect', (at) => {
-    if (away.includes(at)) isAlone = false;
+    const isOtherManager = at !== host && at.daemon?.manager !== undefined;
+    if (isOtherManager || cluster.leader === host) isAlone = false;
   });
   await over;
   stop();
