@@ -20,7 +20,7 @@ import {
 } from '#machine/network/resolver/process/files';
 import type { ResolverProgram } from '#machine/network/resolver/process/messages';
 import { lingerMs, resolverOnHost } from '#machine/network/resolver/process/placement';
-import { openHere } from '#machine/network/resolver/sockets/open';
+import { openHere } from '#machine/network/resolver/testing/listening-resolver';
 import { makeTable, webTask } from '#machine/network/resolver/testing/tables';
 import { noTables } from '#machine/network/table-source';
 import { resolverProcessOf } from './resolver-program.ts';

@@ -17,7 +17,7 @@ if (execRoot === undefined || process.send === undefined) {
   process.exit(2);
 }
 process.title = 'shoal-resolver';
-const resolver = new ResolverProcess({}, resolverFiles(execRoot), {
+const resolver = new ResolverProcess(resolverFiles(execRoot), {
   clock: systemClock,
   random: systemRandom,
   readResolvConf,

@@ -3,6 +3,7 @@
  * one after the other until one answers. Silent servers are asked last for a while.
  */
 import type { Clock } from '#lib/clock';
+import { addCount } from '#lib/collections';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
@@ -53,14 +54,12 @@ export class Forwarder {
     const running = this.#running.get(taskId) ?? 0;
     if (this.#total >= forwardsMax || running >= forwardsPerContainerMax) return undefined;
     this.#total++;
-    this.#running.set(taskId, running + 1);
+    addCount(this.#running, taskId, 1);
     try {
       return await this.#askInTurn(query, transport, upstreams, signal);
     } finally {
       this.#total--;
-      const left = (this.#running.get(taskId) ?? 1) - 1;
-      if (left === 0) this.#running.delete(taskId);
-      else this.#running.set(taskId, left);
+      addCount(this.#running, taskId, -1);
     }
   }
 

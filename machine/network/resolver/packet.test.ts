@@ -7,7 +7,6 @@ import { runs } from '#test/support/runs';
 import {
   codeOf,
   isAnswerTo,
-  isTruncated,
   type Query,
   readQuery,
   renderAnswer,
@@ -181,7 +180,7 @@ describe('renderAnswer', () => {
         const bytes = renderAnswer(query, 0, addresses(count));
         assert.ok(bytes.length <= query.answerBytesMax);
         const included = decode(bytes).answers?.length ?? 0;
-        assert.equal(isTruncated(bytes), included < count);
+        assert.equal(decode(bytes).flag_tc, included < count);
         assert.ok(count === 0 || included > 0);
       }),
       { numRuns: runs(50) },
@@ -191,7 +190,7 @@ describe('renderAnswer', () => {
   test('TCP → a thousand records', () => {
     const bytes = renderAnswer(read(queryBytes('tasks.web'), 'tcp'), 0, addresses(1000));
     assert.equal(decode(bytes).answers?.length, 1000);
-    assert.equal(isTruncated(bytes), false);
+    assert.equal(decode(bytes).flag_tc, false);
   });
 
   test('SRV records → addresses added while they fit, omitted before records are', () => {
@@ -208,7 +207,7 @@ describe('renderAnswer', () => {
     assert.equal(few.additionals?.length, 2);
     const bytes = renderAnswer(read(queryBytes()), 0, records);
     assert.deepEqual([decode(bytes).answers?.length, decode(bytes).additionals?.length], [9, 0]);
-    assert.equal(isTruncated(bytes), false);
+    assert.equal(decode(bytes).flag_tc, false);
   });
 });
 
@@ -229,7 +228,7 @@ describe('answers of upstreams', () => {
     const query = read(sent);
     const large = renderAnswer(read(sent, 'tcp'), 0, addresses(100));
     const cut = renderForwarded(query, large);
-    assert.equal(isTruncated(cut), true);
+    assert.equal(decode(cut).flag_tc, true);
     assert.equal(decode(cut).answers?.length, 0);
     const small = renderAnswer(query, 0, addresses(3));
     assert.deepEqual(renderForwarded(query, withId(small, 9)), small);

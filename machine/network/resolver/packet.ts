@@ -60,7 +60,6 @@ const ednsType = 41;
 const opcodeMask = 0x7800;
 const responseBit = 0x8000;
 const recursionDesiredBit = 0x0100;
-const truncatedBit = 0x0200;
 const codeMask = 0x000f;
 
 export function readQuery(bytes: Buffer, transport: Transport): Incoming {
@@ -255,10 +254,6 @@ function questionText(message: Buffer): string | undefined {
 
 export function codeOf(answer: Buffer): number {
   return answer.readUInt16BE(2) & codeMask;
-}
-
-export function isTruncated(answer: Buffer): boolean {
-  return (answer.readUInt16BE(2) & truncatedBit) !== 0;
 }
 
 /** The upstream's answer with the client's id, truncated when it is too large for the client. */

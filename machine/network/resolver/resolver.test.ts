@@ -10,7 +10,7 @@ import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { frame, readFrames } from './frames.ts';
-import { Resolver } from './resolver.ts';
+import { ListeningResolver } from './testing/listening-resolver.ts';
 import { makeClient, makeTable, makeTables, webTask } from './testing/tables.ts';
 
 const address = '127.0.0.1';
@@ -19,7 +19,7 @@ const tasks = Array.from({ length: 200 }, (_, slot) => webTask(slot));
 const deps = { clock: systemClock, random: systemRandom, log: nullLogger };
 
 /** An upstream server that knows one name. */
-const outside = new Resolver(
+const outside = new ListeningResolver(
   { address, port: 0 },
   {
     ...deps,
@@ -30,7 +30,7 @@ const outside = new Resolver(
 const client = makeClient({ upstreams: ['127.0.0.1'] });
 const table = makeTable({ endpoints: tasks, services: makeTable().services.slice(0, 1) });
 let currentTable = table;
-let resolver: Resolver;
+let resolver: ListeningResolver;
 
 function questionBytes(name: string, type: RecordType = 'A'): Buffer {
   return encode({ type: 'query', id: 99, flags: 0x100, questions: [{ name, type }] });
@@ -64,7 +64,7 @@ function dataOf({ answers = [] }: DecodedPacket): unknown[] {
 
 before(async () => {
   await outside.start();
-  resolver = new Resolver(
+  resolver = new ListeningResolver(
     { address, port: 0, upstreamPort: outside.port },
     {
       ...deps,
@@ -149,7 +149,7 @@ describe('Resolver', { timeout: 20_000 }, () => {
   test('unreachable upstream → failure for the client', async () => {
     // The kernel refuses broadcasts from sockets that did not enable them.
     const upstreams = ['255.255.255.255', 'fe80::1%nothing'];
-    const isolated = new Resolver(
+    const isolated = new ListeningResolver(
       { address, port: 0 },
       {
         ...deps,
@@ -174,7 +174,7 @@ describe('Resolver', { timeout: 20_000 }, () => {
         return bind.apply(this, args);
       },
     );
-    const asked = new Resolver(
+    const asked = new ListeningResolver(
       { address, port: 0 },
       { ...deps, lookupContainer: () => makeClient(), tables: makeTables(makeTable()) },
     );
@@ -190,7 +190,7 @@ describe('Resolver', { timeout: 20_000 }, () => {
     const upstream = createSocket('udp4');
     await new Promise<void>((resolve) => upstream.bind({ address }, resolve));
     t.after(() => upstream.close());
-    const old = new Resolver(
+    const old = new ListeningResolver(
       { address, port: 0, upstreamPort: upstream.address().port },
       {
         ...deps,
@@ -212,7 +212,7 @@ describe('Resolver', { timeout: 20_000 }, () => {
   });
 
   test('start on a missing address → unavailable, can be repeated', async () => {
-    const early = new Resolver(
+    const early = new ListeningResolver(
       { address: '192.0.2.1', port: 0 },
       { ...deps, lookupContainer: () => undefined, tables: makeTables() },
     );

@@ -9,22 +9,17 @@ import { type Clock, within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { resolverPort } from '../names.ts';
 import { resolve as resolveName } from './answer.ts';
 import { AnswerCache } from './answer-cache.ts';
 import { makeExchange } from './exchange.ts';
 import { Forwarder } from './forwarder.ts';
 import { idleConnectionMs, receiveBufferBytes } from './limits.ts';
 import { type Query, readQuery, renderAnswer, responseCodes, type Transport } from './packet.ts';
-import { resolverAddress } from './render-dns.ts';
-import { openHere, type ResolverSockets } from './sockets/open.ts';
+import type { ResolverSockets } from './sockets/open.ts';
 import { TcpListener } from './tcp-listener.ts';
 import { type DnsClient, newCounters, type ResolverCounters, type TablesView } from './types.ts';
 
 export interface ResolverOptions {
-  /** The address to listen on; by default where containers send their queries. */
-  readonly address?: string;
-  readonly port?: number;
   /** The port of upstream servers. */
   readonly upstreamPort?: number;
 }
@@ -49,21 +44,12 @@ export interface LateAnswer {
 
 const dnsPort = 53;
 
-/** Every forwarded query listens to the signal. */
-function newStopping(): AbortController {
-  const stopping = new AbortController();
-  setMaxListeners(0, stopping.signal);
-  return stopping;
-}
-
 export class Resolver {
-  readonly #address: string;
-  readonly #port: number;
   readonly #deps: ResolverDeps;
   readonly #forwarder: Forwarder;
   readonly #cache: AnswerCache;
   readonly #counters = newCounters();
-  #stopping = newStopping();
+  readonly #stopping = new AbortController();
   #udp: Socket | undefined;
   #tcp: TcpListener | undefined;
   /** The datagrams whose answers are not sent yet. */
@@ -71,8 +57,8 @@ export class Resolver {
   #passOn: ((answer: LateAnswer) => Promise<void>) | undefined;
 
   constructor(options: ResolverOptions, deps: ResolverDeps) {
-    this.#address = options.address ?? resolverAddress;
-    this.#port = options.port ?? resolverPort;
+    // Every forwarded query listens to the signal.
+    setMaxListeners(0, this.#stopping.signal);
     this.#deps = deps;
     this.#cache = new AnswerCache(deps.tables);
     const exchange = makeExchange(deps.clock);
@@ -81,18 +67,6 @@ export class Resolver {
 
   get counters(): Readonly<ResolverCounters> {
     return this.#counters;
-  }
-
-  /**
-   * Listens in the namespace of this process. Throws `unavailable` when the address does not exist
-   * or the port is taken. Can be called again after that, and after `stop`.
-   */
-  async start(): Promise<void> {
-    if (this.#udp !== undefined) return;
-    this.#stopping = newStopping();
-    const { udp, tcp } = await openHere(this.#address, this.#port);
-    this.serveUdp(udp);
-    this.serveTcp(tcp);
   }
 
   /** Answers on a socket that is bound already. */
@@ -136,11 +110,6 @@ export class Resolver {
   /** Sends an answer of the server that had the sockets before. */
   sendLate(answer: LateAnswer): void {
     this.#send(Buffer.from(answer.base64, 'base64'), answer);
-  }
-
-  /** The port that it listens on, once started. */
-  get port(): number {
-    return this.#udp?.address().port ?? this.#port;
   }
 
   /** Stops listening. Running queries get no answer. Idempotent. */

@@ -3,7 +3,7 @@
 import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
-import { Resolver } from '#machine/network/resolver/resolver';
+import { ListeningResolver } from '#machine/network/resolver/testing/listening-resolver';
 import {
   makeClient,
   makeTable,
@@ -15,7 +15,7 @@ const [, , containerAddress = '', taskCount = '0'] = process.argv;
 const tasks = Array.from({ length: Number(taskCount) }, (_, slot) => webTask(slot));
 const [web] = makeTable().services;
 const table = makeTable({ endpoints: tasks, services: web === undefined ? [] : [web] });
-const resolver = new Resolver(
+const resolver = new ListeningResolver(
   {},
   {
     clock: systemClock,

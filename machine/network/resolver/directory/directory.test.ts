@@ -88,10 +88,12 @@ test('name server: resolv.conf of the node changes or is missing → new or last
   const clock = new FakeClock();
   let text: string | undefined;
   const readResolvConf = (): string => text ?? assert.fail('no such file');
-  const server = new NameServer(
-    {},
-    { clock, random: seededRandom(1), log: nullLogger, readResolvConf },
-  );
+  const server = new NameServer({
+    clock,
+    random: seededRandom(1),
+    log: nullLogger,
+    readResolvConf,
+  });
   const seen = [undefined, 'nameserver 127.0.0.53', undefined, 'nameserver 10.0.0.1'].map((now) => {
     text = now;
     clock.advance(1_001);

@@ -4,7 +4,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { parseResolvConf } from '../resolv-conf.ts';
-import { Resolver, type ResolverOptions } from '../resolver.ts';
+import { Resolver } from '../resolver.ts';
 import { Directory } from './directory.ts';
 
 /** The node's resolv.conf is read again for a query that comes this long after the last reading. */
@@ -26,14 +26,17 @@ export class NameServer {
   #readAtMs = Number.NEGATIVE_INFINITY;
   #isResolvConfMissing = false;
 
-  constructor(options: ResolverOptions, deps: NameServerDeps) {
+  constructor(deps: NameServerDeps) {
     this.#deps = deps;
-    this.resolver = new Resolver(options, {
-      ...deps,
-      tables: this.directory,
-      lookupContainer: (address) => this.directory.client(address),
-      nodeServers: () => this.nodeServers(),
-    });
+    this.resolver = new Resolver(
+      {},
+      {
+        ...deps,
+        tables: this.directory,
+        lookupContainer: (address) => this.directory.client(address),
+        nodeServers: () => this.nodeServers(),
+      },
+    );
   }
 
   /** The node's DNS servers. While its resolv.conf is missing, these are the last known ones. */

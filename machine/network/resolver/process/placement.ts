@@ -218,7 +218,7 @@ class ResolverPlacement {
 
   async #listen(namespaceId: number): Promise<Server> {
     const { udp, tcp } = await this.#deps.sockets.open(gatewayAddress, resolverPort);
-    const server = new NameServer({}, this.#deps);
+    const server = new NameServer(this.#deps);
     server.resolver.continueFrom(this.#counters);
     server.resolver.serveUdp(udp);
     server.resolver.serveTcp(tcp);

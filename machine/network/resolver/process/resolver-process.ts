@@ -11,7 +11,6 @@ import { explain } from '#lib/errors';
 import type { LogFields, Logger, LogLevel } from '#lib/log';
 import { identify, writeIdentity } from '#lib/process-identity';
 import { NameServer, type NameServerDeps } from '../directory/name-server.ts';
-import type { ResolverOptions } from '../resolver.ts';
 import { isOlderDaemonRunning, makeFolder, type ResolverFiles } from './files.ts';
 import {
   type FromDaemon,
@@ -47,7 +46,7 @@ export class ResolverProcess {
   #socketId: number | undefined;
   #orphanCheck: Timer | undefined;
 
-  constructor(options: ResolverOptions, files: ResolverFiles, deps: ResolverProcessDeps) {
+  constructor(files: ResolverFiles, deps: ResolverProcessDeps) {
     this.#files = files;
     this.#deps = deps;
     const writer =
@@ -60,7 +59,7 @@ export class ResolverProcess {
     const nothing = (): void => undefined;
     const levels = { error: writer('error'), warn: writer('warn'), info: nothing, debug: nothing };
     this.log = { ...levels, child: () => this.log };
-    this.#server = new NameServer(options, { ...deps, log: this.log });
+    this.#server = new NameServer({ ...deps, log: this.log });
   }
 
   async start(): Promise<void> {

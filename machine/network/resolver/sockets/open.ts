@@ -3,7 +3,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { ShoalError } from '#lib/errors';
-import { openSocket, type SocketAddress } from '#lib/linux/sockets';
+import type { SocketAddress } from '#lib/linux/sockets';
 
 /** Both are bound to the same address and port; nothing reads from them yet. */
 export interface ResolverSockets {
@@ -31,9 +31,6 @@ export function socketsBy(open: (address: SocketAddress) => number): OpenSockets
     return { udp, tcp };
   };
 }
-
-/** Opens them in the namespace of this process. */
-export const openHere: OpenSockets = socketsBy((address) => openSocket(undefined, address));
 
 /** The message of the error whose stack Node.js has printed. */
 export function errorLine(text: string): string {
