@@ -2,9 +2,9 @@
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
-import { abortable, deferred } from '#lib/signal';
+import { abortable } from '#lib/signal';
 import type { ContainerNetworks } from '#machine/network/container-networks';
-import type { NetworkTablesView } from '#machine/network/table-source';
+import { type NetworkTablesView, waitForTables } from '#machine/network/table-source';
 import type { AgentService } from '#proto/gen/shoal';
 
 /** After this time the node checks the tables that it has, and is shown as behind. */
@@ -22,7 +22,12 @@ type VerifyCalls = Required<Pick<Handlers<typeof AgentService>, 'verifyNetworks'
 export function verifyCalls(deps: VerifyCallsDeps): VerifyCalls {
   return {
     verifyNetworks: async ({ tableVersions }, { signal }) => {
-      await awaitTables(deps, tableVersions, signal);
+      const wanted = Object.entries(tableVersions);
+      const hasTables = (): boolean =>
+        wanted.every(([id, version]) => (deps.tables.table(id)?.version ?? 0) >= version);
+      // Tables travel on another stream, so the call may overtake them.
+      await waitForTables(deps, tablesDeadlineMs, hasTables, signal);
+      signal.throwIfAborted();
       const networks = deps.networks();
       if (networks === undefined) {
         throw new ShoalError('unavailable', 'the node is starting: try again in a few seconds');
@@ -32,27 +37,4 @@ export function verifyCalls(deps: VerifyCallsDeps): VerifyCalls {
       return { differences, applied: Object.fromEntries(applied), silentNodes };
     },
   };
-}
-
-/** Tables travel on another stream, so the call may overtake them. */
-async function awaitTables(
-  { clock, tables }: VerifyCallsDeps,
-  versions: Readonly<Record<string, number>>,
-  signal: AbortSignal,
-): Promise<void> {
-  const done = deferred<void>();
-  const wanted = Object.entries(versions);
-  const check = (): void => {
-    if (wanted.every(([id, version]) => (tables.table(id)?.version ?? 0) >= version))
-      done.resolve();
-  };
-  const stopListening = tables.onChange(check);
-  const timer = clock.schedule(tablesDeadlineMs, () => done.resolve());
-  try {
-    check();
-    await abortable(done.promise, signal);
-  } finally {
-    stopListening();
-    timer.cancel();
-  }
 }

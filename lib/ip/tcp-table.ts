@@ -3,7 +3,7 @@
  * that even if its processes are stuck, so this tells a busy node from a dead one.
  */
 import { endianness } from 'node:os';
-import { parseIp } from './ip-block.ts';
+import { type Ip, parseIp } from './ip-block.ts';
 
 /** Returns the text of `/proc/net/tcp` or `/proc/net/tcp6`; undefined if the kernel lacks it. */
 export type ReadTcpTable = (name: 'tcp' | 'tcp6') => Promise<string | undefined>;
@@ -15,20 +15,20 @@ const wordPattern = /[0-9A-F]{8}/g;
 /** A canonical form of the address; undefined if the text is not an address. */
 function canonicalAddress(address: string): string | undefined {
   const ip = parseIp(address);
-  return ip && canonical(ip.value);
+  return ip && canonical(ip);
 }
 
-function canonical(value: bigint): string {
+function canonical({ value }: Ip): string {
   return (value >> 32n === mappedPrefix ? value & 0xffffffffn : value).toString(16);
 }
 
-/** Parses an address of the table. The kernel prints 32-bit words in the CPU's byte order. */
-function parseTableAddress(hex: string): string {
+/** Parses an address in /proc/net. The kernel prints 32-bit words in the CPU's byte order. */
+export function parseTableAddress(hex: string): Ip {
   const words = hex.match(wordPattern) ?? [];
   const bytes = words.map((word) =>
     endianness() === 'LE' ? Buffer.from(word, 'hex').reverse().toString('hex') : word,
   );
-  return canonical(BigInt(`0x${bytes.join('')}`));
+  return { family: words.length === 1 ? 4 : 6, value: BigInt(`0x${bytes.join('')}`) };
 }
 
 /**
@@ -47,7 +47,9 @@ function readPeers(table = ''): Map<string, boolean> {
     const isSilent = Number.parseInt(unacknowledged, 16) > 0 && Number.parseInt(resent, 16) > 0;
     if (isSilent || !peers.has(address)) peers.set(address, !isSilent);
   }
-  return new Map([...peers].map(([address, answers]) => [parseTableAddress(address), answers]));
+  return new Map(
+    [...peers].map(([address, answers]) => [canonical(parseTableAddress(address)), answers]),
+  );
 }
 
 async function readAllPeers(read: ReadTcpTable): Promise<Map<string, boolean>> {

@@ -12,15 +12,24 @@ const attributeHeaderBytes = 4;
 
 export const aligned = (length: number): number => (length + 3) & ~3;
 
-export function message(type: number, flags: number, ...parts: readonly Uint8Array[]): Buffer {
-  const bytes = Buffer.concat([Buffer.alloc(headerBytes), ...parts]);
+/** Optional attributes are passed as `undefined` or `false`. */
+export type Bytes = Uint8Array | undefined | false;
+
+export function concat(parts: readonly Bytes[]): Buffer {
+  return Buffer.concat(parts.filter((part) => typeof part === 'object'));
+}
+
+/** The socket sets the sequence number. */
+export function message(type: number, flags: number, ...parts: readonly Bytes[]): Buffer {
+  const bytes = concat([Buffer.alloc(headerBytes), ...parts]);
   bytes.writeUInt32LE(bytes.length);
   bytes.writeUInt16LE(type, 4);
   bytes.writeUInt16LE(flags | requestFlag, 6);
   return bytes;
 }
 
-export function attribute(type: number, data: Uint8Array): Buffer {
+export function attribute(type: number, ...parts: readonly Bytes[]): Buffer {
+  const data = concat(parts);
   const length = attributeHeaderBytes + data.length;
   const bytes = Buffer.alloc(aligned(length));
   bytes.writeUInt16LE(length);
@@ -29,8 +38,8 @@ export function attribute(type: number, data: Uint8Array): Buffer {
   return bytes;
 }
 
-export function nested(type: number, ...attributes: readonly Uint8Array[]): Buffer {
-  return attribute(type | nestedFlag, Buffer.concat(attributes));
+export function nested(type: number, ...attributes: readonly Bytes[]): Buffer {
+  return attribute(type | nestedFlag, ...attributes);
 }
 
 /** The 4 or 16 bytes of an IP address; undefined for other text. */

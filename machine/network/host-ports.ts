@@ -3,9 +3,9 @@
  * port is refused with the owner's name, also if a process of the node listens on it.
  */
 import { ShoalError } from '#lib/errors';
-import { formatIp, parseIp } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
 import type { HostListener } from './listeners.ts';
+import { canonicalIp } from './sandbox/state.ts';
 import type { PublishedPort, TransportProtocol } from './types.ts';
 
 /** The kernel's range for outgoing connections. Swarm chooses host ports from it, too. */
@@ -48,7 +48,7 @@ export class HostPorts {
     const newClaims: Claim[] = [];
     const ports = requests.map((request) => {
       const busy = listenersOn(listeners, request.hostIp);
-      const host = canonical(request.hostIp);
+      const host = request.hostIp && canonicalIp(request.hostIp);
       const isFree = (key: string): boolean =>
         !busy.has(key) && !isClaimed(newClaims, key, host) && !isClaimed(this.#claims, key, host);
       const isFixed = request.publishedPort !== 0 && request.publishedPortMax === undefined;
@@ -105,11 +105,6 @@ function isClaimed(claims: readonly Claim[], key: string, host: string | undefin
     (claim) =>
       claim.key === key && (claim.host === undefined || host === undefined || claim.host === host),
   );
-}
-
-function canonical(hostIp: string | undefined): string | undefined {
-  const ip = hostIp === undefined ? undefined : parseIp(hostIp);
-  return ip === undefined ? hostIp : formatIp(ip);
 }
 
 /** The listeners that conflict with ports on this address, by port and protocol. */

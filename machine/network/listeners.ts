@@ -3,10 +3,10 @@
  * namespace of the reader; the agent runs in the node's own.
  */
 import { isIPv6 } from 'node:net';
-import { must } from '#lib/assert';
 import { explain, ShoalError } from '#lib/errors';
-import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { formatIp } from '#lib/ip/ip-block';
 import { ownLoopback } from '#lib/ip/own-loopback';
+import { parseTableAddress } from '#lib/ip/tcp-table';
 import type { TransportProtocol } from './types.ts';
 
 export interface HostListener {
@@ -62,24 +62,8 @@ export function parseListeners(text: string, protocol: 'tcp' | 'udp'): HostListe
       const [addressHex = '', portHex = ''] = local.split(':');
       if (state !== openStates[protocol] || portHex === '') return [];
       const port = Number.parseInt(portHex, 16);
-      const host = hostText(addressHex);
+      const host = formatIp(parseTableAddress(addressHex));
       const address = isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
       return [{ protocol, port, host, address }];
     });
-}
-
-/** The kernel prints addresses as 32-bit words in little-endian byte order. */
-function hostText(hex: string): string {
-  if (hex.length === 8) {
-    return (hex.match(/../g) ?? [])
-      .reverse()
-      .map((byte) => Number.parseInt(byte, 16))
-      .join('.');
-  }
-  const groups = (hex.match(/.{8}/g) ?? []).flatMap((word) => {
-    const bytes = (word.match(/../g) ?? []).reverse().join('');
-    return [bytes.slice(0, 4), bytes.slice(4)];
-  });
-  const ip = must(parseIp(groups.join(':')), 'eight groups are an address');
-  return formatIp(ip);
 }

@@ -4,6 +4,7 @@
  */
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import { ingressAddress } from '#proto/model/mesh/ingress-address';
+import { hardwareAddress } from '#proto/model/network';
 import type { AddressPair } from './types.ts';
 
 /** The node's end of the link between node and sandbox. */
@@ -51,6 +52,11 @@ const shortIdLength = 12;
 /** An interface name has at most 15 characters. */
 const connectedIdLength = 11;
 const linkPrefix = 'v-';
+
+export interface NamespaceOptions {
+  /** The names of all our network namespaces begin with this. */
+  readonly namespacePrefix: string;
+}
 
 export function shortId(containerId: string): string {
   return containerId.slice(0, shortIdLength);
@@ -115,4 +121,16 @@ export function shortIdOfLink(name: string): string | undefined {
 /** The IPv4 address and, with IPv6, the address that is derived from it. */
 export function addressPair(v4: string, hasIpv6: boolean): AddressPair {
   return hasIpv6 ? { v4, v6: gatewayAddress6Of(v4) } : { v4 };
+}
+
+/**
+ * The MAC address of a container on an overlay or a LAN. It is derived from the IPv4 address, so
+ * that neighbours need not learn a new one when the address moves to another node. Without IPv4, it
+ * is derived from the container's id.
+ */
+export function containerHardware(containerId: string, addresses: readonly string[]): string {
+  const v4 = addresses.find((address) => !address.includes(':'));
+  if (v4 !== undefined) return hardwareAddress(v4.replace(/\/\d+$/, ''));
+  const bytes = containerId.slice(0, 8).match(/../g) ?? [];
+  return ['02', '67', ...bytes].join(':');
 }

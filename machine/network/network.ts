@@ -338,7 +338,7 @@ export class NodeNetwork {
     const hostIps = requests.flatMap(({ hostIp }) => hostIp ?? []);
     if (hostIps.length === 0) return;
     const observed = await observeNode(this.#deps.kernel);
-    const own = new Set([...observed.addresses].map(ipOf));
+    const own = new Set(observed.addresses.map(({ address }) => address.split('/')[0]));
     const missing = hostIps.find((hostIp) => !own.has(hostIp));
     if (missing === undefined) return;
     throw new ShoalError(
@@ -397,9 +397,4 @@ export class NodeNetwork {
 /** Whether the endpoint's address belongs into a set of the sandbox's rules. */
 function isInSandboxSet({ isInternal, isBridged }: Reach): boolean {
   return isInternal || isBridged;
-}
-
-/** From `DEVICE ADDRESS/LENGTH`. */
-function ipOf(text: string): string {
-  return text.split(' ')[1]?.split('/')[0] ?? '';
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { observeNode } from './observe.ts';
 
-test('observe: the node → links, addresses, and routes of the main table', async () => {
+test('observe: the node → only the routes of the main table', async () => {
   const kernel = new ModelKernel();
   await kernel.apply(undefined, [
     { kind: 'replace-address', device: 'lo', address: '127.0.0.1/8' },
@@ -11,12 +11,8 @@ test('observe: the node → links, addresses, and routes of the main table', asy
     { kind: 'replace-route', destination: '10.240.4.0/23', type: 'unreachable' },
     { kind: 'replace-route', destination: '10.240.4.2', device: 'lo', table: 7 },
   ]);
-  assert.deepEqual(await observeNode(kernel), {
-    links: new Map([['lo', { isUp: false }]]),
-    addresses: new Set(['lo 127.0.0.1/8']),
-    routes: [
-      { destination: 'default', device: 'lo', via: 'fe80::1', isAutomatic: false },
-      { destination: '10.240.4.0/23', type: 'unreachable', isAutomatic: false },
-    ],
-  });
+  assert.deepEqual((await observeNode(kernel)).routes, [
+    { destination: 'default', device: 'lo', via: 'fe80::1', isAutomatic: false },
+    { destination: '10.240.4.0/23', type: 'unreachable', isAutomatic: false },
+  ]);
 });

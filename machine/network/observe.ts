@@ -5,20 +5,15 @@
 import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
 import type { Kernel } from './kernel/kernel.ts';
-import type { ObservedNamespace } from './types.ts';
+import type { Snapshot } from './kernel/objects.ts';
 
-/** The node's links, addresses and main routing table. Throws `unavailable`. */
-export async function observeNode(kernel: Kernel): Promise<ObservedNamespace> {
-  const { links, addresses, routes } = must(await kernel.read(undefined), 'the node has one');
-  return {
-    links: new Map(links.map(({ name, isUp }) => [name, { isUp }])),
-    addresses: new Set(addresses.map(({ device, address }) => `${device} ${address}`)),
-    routes: routes
-      .filter(({ table }) => table === undefined)
-      .map((route) =>
-        route.destination === '::/0' ? { ...route, destination: 'default' } : route,
-      ),
-  };
+/** The node's own namespace, with only its main routing table. Throws `unavailable`. */
+export async function observeNode(kernel: Kernel): Promise<Snapshot> {
+  const node = must(await kernel.read(undefined), 'the node has one');
+  const routes = node.routes
+    .filter(({ table }) => table === undefined)
+    .map((route) => (route.destination === '::/0' ? { ...route, destination: 'default' } : route));
+  return { ...node, routes };
 }
 
 /** Attempts of a reading that the daemon needs in order to start. */

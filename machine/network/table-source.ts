@@ -1,4 +1,6 @@
 /** What a swarm gives to the networks of a machine: its tables, which are immutable, and its tasks. */
+
+import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task, TaskStatus } from '#proto/gen/swarm';
 import type { HealthReport } from '../containers/health.ts';
@@ -86,4 +88,30 @@ export interface SwarmSource {
   inUse(): { readonly containerIds: readonly string[]; readonly links: readonly ContainerLink[] };
   /** The health of a task's container; undefined if it has no health check. */
   health(containerId: string): HealthReport | undefined;
+}
+
+/** Resolves when `isDone` holds, now or after a change of the tables; at the limit; or on abort. */
+export function waitForTables(
+  {
+    tables,
+    clock,
+  }: { readonly tables: Pick<NetworkTablesView, 'onChange'>; readonly clock: Clock },
+  limitMs: number,
+  isDone: () => boolean,
+  signal?: AbortSignal,
+): Promise<void> {
+  if (signal?.aborted || isDone()) return Promise.resolve();
+  return new Promise((resolve) => {
+    const done = (): void => {
+      timer.cancel();
+      endWatch();
+      signal?.removeEventListener('abort', done);
+      resolve();
+    };
+    const timer = clock.schedule(limitMs, done);
+    const endWatch = tables.onChange(() => {
+      if (isDone()) done();
+    });
+    signal?.addEventListener('abort', done, { once: true });
+  });
 }

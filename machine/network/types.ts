@@ -2,7 +2,7 @@
  * Types of the network plans: the desired state of a node, the observed state, and the steps
  * between them. Planners only produce steps; the executor runs them.
  */
-import type { NamespaceName, Route } from './kernel/objects.ts';
+import type { NamespaceName } from './kernel/objects.ts';
 import type { Operation } from './kernel/operations.ts';
 
 export type TransportProtocol = 'tcp' | 'udp' | 'sctp';
@@ -96,15 +96,6 @@ export type { NamespaceName };
 export interface NetworkStep {
   readonly namespace: NamespaceName;
   readonly operations: readonly Operation[];
-}
-
-/** The links, addresses and main routing table of the node. */
-export interface ObservedNamespace {
-  /** Links by name. */
-  readonly links: ReadonlyMap<string, { readonly isUp: boolean }>;
-  /** `DEVICE ADDRESS/LENGTH`. */
-  readonly addresses: ReadonlySet<string>;
-  readonly routes: readonly Route[];
 }
 
 /** Plans further steps for a container's namespace and the interface in it. */

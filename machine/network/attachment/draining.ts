@@ -3,7 +3,7 @@
 import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
-import type { TableSource } from '../table-source.ts';
+import { type TableSource, waitForTables } from '../table-source.ts';
 
 /**
  * Other nodes apply a change within tenths of a second; a change of the leader takes a second or
@@ -22,26 +22,10 @@ export interface DrainDeps {
  * `drainMs` in any case. During a change of the leader it keeps waiting, because other nodes may
  * not know yet.
  */
-export function waitForDrain(
-  { tables, clock }: DrainDeps,
-  taskId: string,
-  signal: AbortSignal,
-): Promise<void> {
-  const isOver = (): boolean => signal.aborted || tables.isDrained(taskId);
-  if (isOver() || !isServing(tables.tables(), taskId)) return Promise.resolve();
-  return new Promise((resolve) => {
-    const done = (): void => {
-      timer.cancel();
-      endWatch();
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = clock.schedule(drainMs, done);
-    const endWatch = tables.onChange(() => {
-      if (isOver()) done();
-    });
-    signal.addEventListener('abort', done, { once: true });
-  });
+export function waitForDrain(deps: DrainDeps, taskId: string, signal: AbortSignal): Promise<void> {
+  const { tables } = deps;
+  if (!isServing(tables.tables(), taskId)) return Promise.resolve();
+  return waitForTables(deps, drainMs, () => tables.isDrained(taskId), signal);
 }
 
 /** Whether nodes may send connections to the task, as a backend of an address or a port. */

@@ -106,7 +106,7 @@ test('create: the operator’s pools → subnets of both families come from them
     { base: '10.9.0.0/23', size: 24 },
     { base: 'fd09::/48', size: 64 },
   ];
-  const host = { links: new Map(), addresses: new Set<string>(), routes: [] };
+  const host = { links: [], routes: [] };
   const addressing = { pools, reserved: [], bridge: undefined };
   const readNode = async () => ({ host, localBlock: '10.9.0.0/24', needed: [], addressing });
   const bridges = fakeBridges({ readNode });

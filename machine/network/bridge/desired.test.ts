@@ -12,7 +12,7 @@ import {
   planNodeRepair,
 } from './desired.ts';
 import { assignEndpoint } from './endpoints.ts';
-import { bridgeSpec, fakeBridges, requestOf } from './testing/fake-bridges.ts';
+import { bridgeSpec, fakeBridges, requestOf, upLink } from './testing/fake-bridges.ts';
 import type { BridgeEndpoint, BridgeNetwork } from './types.ts';
 
 async function networkOfTwo(icc: string): Promise<BridgeNetwork> {
@@ -31,11 +31,11 @@ test('bridge: the node has lost the route → restored; nothing is missing → n
   const route = {
     destination: '172.18.0.0/16',
     device: 'br-f00',
-    via: undefined,
+    isAutomatic: true,
   };
   const node = {
-    links: new Map([['br-f00', { isUp: true }]]),
-    addresses: new Set(['br-f00 172.18.0.1/16']),
+    links: [upLink('br-f00')],
+    addresses: [{ device: 'br-f00', address: '172.18.0.1/16' }],
     routes: [route],
   };
   assert.deepEqual(planNodeRepair(network, node), { faults: [], steps: [] });

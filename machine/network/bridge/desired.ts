@@ -3,14 +3,14 @@
  * lead to the containers and to the node, and the other ends of these links. Pure.
  */
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
-import { localTable } from '../kernel/objects.ts';
+import { localTable, type Snapshot } from '../kernel/objects.ts';
 import { loopbackUp, type Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';
 import type { Part } from '../sandbox/desired.ts';
 import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts';
 import { setSysctls } from '../sandbox/plan.ts';
 import { canonicalIp, type LinkState } from '../sandbox/state.ts';
-import type { NetworkStep, ObservedNamespace } from '../types.ts';
+import type { NetworkStep } from '../types.ts';
 import { withPrefixes } from './endpoints.ts';
 import { requestedSysctls, settingsOf } from './options.ts';
 import type { BridgeEndpoint, BridgeNetwork, InterfaceSettings } from './types.ts';
@@ -59,10 +59,13 @@ export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
 /** What the node's end of the network lacks, and the steps that restore it. */
 export function planNodeRepair(
   network: BridgeNetwork,
-  node: ObservedNamespace,
+  node: Pick<Snapshot, 'links' | 'addresses' | 'routes'>,
 ): { readonly faults: string[]; readonly steps: NetworkStep[] } {
   const { nodeDevice } = settingsOf(network);
-  const addresses = [...node.addresses].map((text) => text.split('/')[0]);
+  const addresses = node.addresses.map(
+    ({ device, address }) => `${device} ${address.split('/')[0]}`,
+  );
+  const isUp = node.links.some((link) => link.name === nodeDevice && link.isUp);
   const unrouted = network.pools.filter(({ subnet }) => {
     const [start = '', length] = subnet.split('/');
     return !node.routes.some(
@@ -70,7 +73,7 @@ export function planNodeRepair(
     );
   });
   const faults = [
-    ...(node.links.get(nodeDevice)?.isUp === true ? [] : [`link ${nodeDevice} is down`]),
+    ...(isUp ? [] : [`link ${nodeDevice} is down`]),
     ...network.pools
       .map(({ gateway }) => `${nodeDevice} ${canonicalIp(gateway)}`)
       .flatMap((text) => (addresses.includes(text) ? [] : `missing address ${text}`)),

@@ -1,5 +1,4 @@
 /** Checks the spec of a new bridge network against the node, and chooses its subnets. Pure. */
-import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import {
   formatIp,
@@ -8,14 +7,15 @@ import {
   type IpFamily,
   ipBlockCovers,
   ipBlocksOverlap,
-  parseIp,
 } from '#lib/ip/ip-block';
 import { IPAMConfig, type NetworkSpec } from '#proto/gen/swarm';
 import { refuseUnknownLabels } from '#proto/model/settings/validate';
 import { invalid, validateLabels } from '#proto/model/validate/common';
 import { isEmpty, validateIpam, wantedPrefix } from '#proto/model/validate/network';
 import { blockOf, specialBlocks, takenBlocks } from '../addresses/local-block.ts';
+import type { Snapshot } from '../kernel/objects.ts';
 import { hostLink } from '../names.ts';
+import { canonicalIp } from '../sandbox/state.ts';
 import {
   type Addressing,
   dockerAddressing,
@@ -25,7 +25,6 @@ import {
   type SubnetPool,
   withSize,
 } from '../subnet-pools.ts';
-import type { ObservedNamespace } from '../types.ts';
 import { requireBlock } from './endpoints.ts';
 import { settingsOf, validateOptions } from './options.ts';
 import type { BridgeNetwork, BridgePool } from './types.ts';
@@ -36,7 +35,7 @@ const nameLengthMax = 255;
 
 export interface NodeFacts {
   readonly networks: readonly BridgeNetwork[];
-  readonly host: ObservedNamespace;
+  readonly host: Pick<Snapshot, 'links' | 'routes'>;
   /** The subnet of the predefined network `bridge`. */
   readonly localBlock: string;
   /** Addresses that the node must reach, which a chosen subnet must not hide. */
@@ -75,7 +74,8 @@ export function newNetwork(
     endpoints: [],
   };
   const { nodeDevice } = settingsOf(network);
-  if (nodeDevice !== hostLink && !node.host.links.has(nodeDevice)) return network;
+  const isTaken = node.host.links.some((link) => link.name === nodeDevice);
+  if (nodeDevice !== hostLink && !isTaken) return network;
   const message = `network ${name}: the interface name ${nodeDevice} is taken: choose another`;
   throw new ShoalError('already_exists', message);
 }
@@ -168,13 +168,12 @@ function uniqueLocalPool(id: string): SubnetPool {
 
 function poolOf({ subnet, range, gateway, reserved }: IPAMConfig): BridgePool {
   const block = requireBlock(subnet);
-  const canonical = (text: string): string => formatIp(must(parseIp(text), 'the spec is valid'));
   return {
     subnet: formatIpBlock(block),
     range: range && formatIpBlock(requireBlock(range)),
-    gateway: gateway ? canonical(gateway) : formatIp({ ...block, value: block.first + 1n }),
+    gateway: gateway ? canonicalIp(gateway) : formatIp({ ...block, value: block.first + 1n }),
     reserved: Object.fromEntries(
-      Object.entries(reserved).map(([name, address]) => [name, canonical(address)]),
+      Object.entries(reserved).map(([name, address]) => [name, canonicalIp(address)]),
     ),
   };
 }

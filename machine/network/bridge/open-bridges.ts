@@ -12,9 +12,10 @@ import {
   savedLocalBlock,
 } from '../addresses/saved-block.ts';
 import { NetworkExecutor } from '../executor.ts';
+import type { NamespaceOptions } from '../names.ts';
 import { observeNode } from '../observe.ts';
 import { Bridges, type BridgesDeps } from './bridges.ts';
-import { BridgeSandboxes, type SandboxesOptions } from './sandboxes.ts';
+import { BridgeSandboxes } from './sandboxes.ts';
 import type { BridgeNetwork } from './types.ts';
 
 const format: RecordFormat<BridgeNetwork> = {
@@ -32,7 +33,7 @@ const damagedAdvice =
 
 /** Loads the networks of an earlier run. */
 export async function openBridges(
-  options: SandboxesOptions & { readonly dataRoot: string },
+  options: NamespaceOptions & { readonly dataRoot: string },
   deps: SavedBlockDeps &
     Pick<BridgesDeps, 'clock' | 'random' | 'isUp'> & {
       readonly conditions?: Pick<NodeConditions, 'set'>;

@@ -4,6 +4,7 @@ import {
   containerInterface,
   containerNamespace,
   linkName,
+  type NamespaceOptions,
   sandboxName,
 } from '../names.ts';
 import { observeNode } from '../observe.ts';
@@ -30,10 +31,6 @@ import {
 } from './desired.ts';
 import type { BridgeNetwork, InterfaceSettings, Sandboxes } from './types.ts';
 
-export interface SandboxesOptions {
-  readonly namespacePrefix: string;
-}
-
 export interface SandboxesDeps extends KernelDeps {
   /** Read again for every change. */
   networks(): readonly BridgeNetwork[];
@@ -50,13 +47,13 @@ interface Sandbox {
 }
 
 export class BridgeSandboxes implements Sandboxes {
-  readonly #options: SandboxesOptions;
+  readonly #options: NamespaceOptions;
   readonly #deps: SandboxesDeps;
   /** By network id. */
   readonly #sandboxes = new Map<string, Sandbox>();
   readonly #neighbours = new MergedWork(() => this.#writeNeighbours());
 
-  constructor(options: SandboxesOptions, deps: SandboxesDeps) {
+  constructor(options: NamespaceOptions, deps: SandboxesDeps) {
     this.#options = options;
     this.#deps = deps;
   }

@@ -4,6 +4,21 @@ import { isErrno } from '#lib/linux/native';
 import { type NetlinkSocket, withNetlink } from '#lib/linux/netlink';
 import { Attributes, dumpFlag, inet, inet6, message } from '#lib/linux/netlink-format';
 import type { Address, Link, Neighbour, ObservedRoute, Rule, Snapshot } from './objects.ts';
+import {
+  bridgeFamily,
+  fra,
+  ifa,
+  ifla,
+  linkData,
+  linkInfo,
+  macvlanModes,
+  mainTable,
+  nda,
+  neighbourState,
+  routeType,
+  rta,
+  vxlan,
+} from './routing-messages.ts';
 
 /** For each kind of object: its RTM_GET* request, and the size of its fixed header. */
 const tables = {
@@ -14,34 +29,15 @@ const tables = {
   rules: { request: 34, headerBytes: 12 },
 } as const;
 
-const bridgeFamily = 7;
-const ifla = { address: 1, name: 3, mtu: 4, master: 10, info: 18, families: 26 } as const;
-const info = { kind: 1, data: 2 } as const;
-const vxlan = { id: 1, local: 4, port: 15, local6: 17 } as const;
-const macvlan = { mode: 1 } as const;
-const macvlanModes: Readonly<Record<number, string>> = {
-  1: 'private',
-  2: 'vepa',
-  4: 'bridge',
-  8: 'passthru',
-  16: 'source',
-};
-const ifa = { address: 1, local: 2 } as const;
-const rta = { destination: 1, device: 4, via: 5, metric: 6, source: 7, table: 15 } as const;
 const routeTypes: Readonly<Record<number, ObservedRoute['type']>> = {
   2: 'local',
   5: 'multicast',
   7: 'unreachable',
 };
-const routeType = { unicast: 1, broadcast: 3, anycast: 4 } as const;
 const routeFlag = { onlink: 0x4, cloned: 0x200 } as const;
 /** RTPROT_KERNEL and RTPROT_RA. */
 const automaticProtocols: readonly number[] = [2, 9];
-const mainTable = 254;
 const defaultMetric6 = 1024;
-const nda = { address: 1, hardware: 2 } as const;
-const permanent = 0x80;
-const fra = { source: 2, priority: 6, mark: 10, table: 15, mask: 16 } as const;
 const allBits = 0xffff_ffff;
 
 /** The name of the device with an index. */
@@ -76,7 +72,9 @@ async function readSnapshot(socket: NetlinkSocket): Promise<Snapshot> {
   const names = new Map(links.map((body) => [body.readInt32LE(4), linkOf(body).name]));
   const nameOf: NameOf = (index) => names.get(index ?? 0);
   const decoded = links.map((body) => linkOf(body, nameOf));
-  const neighbours = (await dump('neighbours')).filter((body) => body.readUInt16LE(8) & permanent);
+  const neighbours = (await dump('neighbours')).filter(
+    (body) => body.readUInt16LE(8) & neighbourState.permanent,
+  );
   const hasTunnel = decoded.some((link) => link.vxlan !== undefined);
   const forwarding = hasTunnel ? await dump('neighbours', bridgeFamily) : [];
   return {
@@ -96,8 +94,8 @@ function attributesOf(table: keyof typeof tables, body: Buffer): Attributes {
 
 export function linkOf(body: Buffer, nameOf?: NameOf): Link {
   const attributes = attributesOf('links', body);
-  const kind = attributes.nested(ifla.info).text(info.kind);
-  const data = attributes.nested(ifla.info).nested(info.data);
+  const kind = attributes.nested(ifla.info).text(linkInfo.kind);
+  const data = attributes.nested(ifla.info).nested(linkInfo.data);
   return {
     name: attributes.text(ifla.name) ?? '',
     isUp: (body.readUInt32LE(8) & 1) !== 0,
@@ -112,9 +110,12 @@ export function linkOf(body: Buffer, nameOf?: NameOf): Link {
             local: data.address(vxlan.local) ?? data.address(vxlan.local6) ?? '',
           }
         : undefined,
-    macvlanMode:
-      kind === 'macvlan' ? (macvlanModes[data.number(macvlan.mode) ?? 0] ?? '') : undefined,
+    macvlanMode: kind === 'macvlan' ? macvlanModeOf(data.number(linkData.macvlanMode)) : undefined,
   };
+}
+
+function macvlanModeOf(number: number | undefined): string {
+  return Object.keys(macvlanModes).find((mode) => macvlanModes[mode] === number) ?? '';
 }
 
 export function addressOf(body: Buffer, nameOf: NameOf): Address | undefined {
@@ -146,7 +147,7 @@ export function routeOf(body: Buffer, nameOf: NameOf): ObservedRoute | undefined
   return {
     destination: address === undefined ? defaultRoute : prefixOf(body, address, body.readUInt8(1)),
     type,
-    via: attributes.address(rta.via),
+    via: attributes.address(rta.gateway),
     device: hasDevice ? nameOf(attributes.number(rta.device)) : undefined,
     isOnlink: (flags & routeFlag.onlink) !== 0,
     source: attributes.address(rta.source),
@@ -159,7 +160,10 @@ export function routeOf(body: Buffer, nameOf: NameOf): ObservedRoute | undefined
 function neighbourOf(body: Buffer, nameOf: NameOf): Neighbour | undefined {
   const attributes = attributesOf('neighbours', body);
   const device = nameOf(body.readInt32LE(4));
-  const [address, hardware] = [attributes.address(nda.address), attributes.hardware(nda.hardware)];
+  const [address, hardware] = [
+    attributes.address(nda.destination),
+    attributes.hardware(nda.hardware),
+  ];
   if (device === undefined || address === undefined || hardware === undefined) return undefined;
   return { device, address, hardware };
 }

@@ -3,21 +3,23 @@
  * linux/rtnetlink.h, if_link.h, if_addr.h, neighbour.h and fib_rules.h. Pure.
  */
 import { must } from '#lib/assert';
+import {
+  attribute,
+  type Bytes,
+  concat,
+  inet,
+  inet6,
+  message,
+  nested,
+} from '#lib/linux/netlink-format';
 import type { Neighbour, Route, Rule } from './objects.ts';
 import type { LinkChange, LinkType, NewAddress, NewLink, RoutingOperation } from './operations.ts';
 import {
   addressOf,
-  attribute,
-  type Bytes,
   bigEndian,
-  concat,
   flag,
   hardwareOf,
-  inet,
-  inet6,
   littleEndian,
-  message,
-  nested,
   octets,
   optional,
   prefixOf,
@@ -26,34 +28,50 @@ import {
 
 /** The message that creates an object. The next number deletes it. */
 const rtm = { link: 16, address: 20, route: 24, neighbour: 28, rule: 32 } as const;
-const ifla = {
+export const ifla = {
   address: 1,
   name: 3,
   mtu: 4,
   parent: 5,
   master: 10,
   info: 18,
+  families: 26,
   group: 27,
   netns: 28,
 } as const;
-const linkInfo = { kind: 1, data: 2, portData: 5 } as const;
-const linkData = { vethPeer: 1, macvlanMode: 1, portIsolated: 33 } as const;
-const vxlan = { id: 1, local: 4, learning: 7, port: 15, local6: 17 } as const;
-const macvlanModes: Readonly<Record<string, number>> = {
+export const linkInfo = { kind: 1, data: 2, portData: 5 } as const;
+export const linkData = { vethPeer: 1, macvlanMode: 1, portIsolated: 33 } as const;
+export const vxlan = { id: 1, local: 4, learning: 7, port: 15, local6: 17 } as const;
+export const macvlanModes: Readonly<Record<string, number>> = {
   private: 1,
   vepa: 2,
   bridge: 4,
   passthru: 8,
+  source: 16,
 };
-const ifa = { address: 1, local: 2, broadcast: 4 } as const;
-const rta = { destination: 1, device: 4, gateway: 5, metric: 6, source: 7, table: 15 } as const;
-const nda = { destination: 1, hardware: 2 } as const;
-const fra = { source: 2, priority: 6, mark: 10, table: 15, mask: 16 } as const;
+export const ifa = { address: 1, local: 2, broadcast: 4 } as const;
+export const rta = {
+  destination: 1,
+  device: 4,
+  gateway: 5,
+  metric: 6,
+  source: 7,
+  table: 15,
+} as const;
+export const nda = { destination: 1, hardware: 2 } as const;
+export const fra = { source: 2, priority: 6, mark: 10, table: 15, mask: 16 } as const;
 const scope = { universe: 0, link: 253, host: 254, any: 255 } as const;
-const routeType = { unicast: 1, local: 2, multicast: 5, unreachable: 7 } as const;
-const neighbourState = { noArp: 0x40, permanent: 0x80 } as const;
-const bridgeFamily = 7;
-const mainTable = 254;
+export const routeType = {
+  unicast: 1,
+  local: 2,
+  broadcast: 3,
+  anycast: 4,
+  multicast: 5,
+  unreachable: 7,
+} as const;
+export const neighbourState = { noArp: 0x40, permanent: 0x80 } as const;
+export const bridgeFamily = 7;
+export const mainTable = 254;
 const bootProtocol = 3;
 const lookUpAction = 1;
 const upFlag = 1;

@@ -3,6 +3,7 @@
  * read the namespace's chains and sets first, so the cost does not grow with them. Pure.
  */
 import { must } from '#lib/assert';
+import { attribute, concat, inet, inet6, message, nested } from '#lib/linux/netlink-format';
 import type { DnsRedirect, Element, TableChange, TableName } from './operations.ts';
 import {
   type AddSet,
@@ -13,19 +14,7 @@ import {
   encodeData,
   fields,
 } from './table-rules.ts';
-import {
-  attribute,
-  bigEndian,
-  concat,
-  flag,
-  inet,
-  inet6,
-  littleEndian,
-  message,
-  nested,
-  octets,
-  terminated,
-} from './wire.ts';
+import { bigEndian, flag, littleEndian, octets, terminated } from './wire.ts';
 
 const subsystem = 10;
 const batch = { begin: 16, end: 17 } as const;

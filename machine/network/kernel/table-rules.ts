@@ -4,17 +4,13 @@
  * numbers are those of linux/netfilter/nf_tables.h. Pure.
  */
 import { must } from '#lib/assert';
+import { attribute, concat, inet, inet6, nested } from '#lib/linux/netlink-format';
 import type { Balancer, Datum, DnsRedirect } from './operations.ts';
 import {
   addressOf,
-  attribute,
   bigEndian,
-  concat,
   hardwareOf,
-  inet,
-  inet6,
   littleEndian,
-  nested,
   octets,
   padded,
   terminated,

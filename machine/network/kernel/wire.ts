@@ -1,8 +1,13 @@
-/** Encodes the values in netlink messages, and leaves out absent attributes. Pure. */
+/** Encodes the values in netlink messages. Pure. */
 import { ShoalError } from '#lib/errors';
-import * as format from '#lib/linux/netlink-format';
-
-export { inet, inet6 } from '#lib/linux/netlink-format';
+import {
+  addressBytes,
+  aligned,
+  attribute,
+  type Bytes,
+  inet,
+  inet6,
+} from '#lib/linux/netlink-format';
 
 /** NLM_F_* of linux/netlink.h. */
 export const flag = {
@@ -11,13 +16,6 @@ export const flag = {
   create: 0x400,
   append: 0x800,
 } as const;
-
-/** Optional attributes are passed as `undefined` or `false`. */
-export type Bytes = Buffer | undefined | false;
-
-export function concat(parts: readonly Bytes[]): Buffer {
-  return Buffer.concat(parts.filter((part) => typeof part === 'object'));
-}
 
 export function bigEndian(value: number, bytes = 4): Buffer {
   const buffer = Buffer.allocUnsafe(bytes);
@@ -39,7 +37,7 @@ export function terminated(text: string): Buffer {
 
 /** Fills up to a multiple of four bytes. */
 export function padded(data: Buffer): Buffer {
-  return data.length % 4 === 0 ? data : Buffer.concat([data], format.aligned(data.length));
+  return data.length % 4 === 0 ? data : Buffer.concat([data], aligned(data.length));
 }
 
 export function hardwareOf(text: string): Buffer {
@@ -57,20 +55,16 @@ export interface Prefix {
 /** From `ADDRESS` or `ADDRESS/LENGTH`. */
 export function prefixOf(text: string): Prefix {
   const [start = '', lengthText] = text.split('/');
-  const address = format.addressBytes(start);
+  const address = addressBytes(start);
   const bits = 8 * (address?.length ?? 0);
   const length = Number.parseInt(lengthText ?? `${bits}`, 10);
   if (address === undefined || !(length >= 0 && length <= bits))
     throw new ShoalError('internal', `${text} is not an IP address or subnet`);
-  return { family: bits === 32 ? format.inet : format.inet6, address, length };
+  return { family: bits === 32 ? inet : inet6, address, length };
 }
 
 export function addressOf(text: string): Buffer {
   return prefixOf(text).address;
-}
-
-export function attribute(type: number, ...parts: readonly Bytes[]): Buffer {
-  return format.attribute(type, concat(parts));
 }
 
 /** An attribute, if there is a value. */
@@ -80,13 +74,4 @@ export function optional<T>(
   encode: (value: T) => Buffer,
 ): Bytes {
   return value !== undefined && attribute(type, encode(value));
-}
-
-export function nested(type: number, ...attributes: readonly Bytes[]): Buffer {
-  return format.nested(type, concat(attributes));
-}
-
-/** The socket sets the sequence number. */
-export function message(type: number, flags: number, ...parts: readonly Bytes[]): Buffer {
-  return format.message(type, flags, concat(parts));
 }

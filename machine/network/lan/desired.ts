@@ -4,15 +4,14 @@
  * to what arrives elsewhere. Pure.
  */
 import { isIPv6 } from 'node:net';
-import { hardwareAddress } from '#proto/model/network';
 import type { LanAttachment } from '../attachment/container-networking.ts';
 import type { Route, Rule } from '../kernel/objects.ts';
 import {
+  containerHardware,
   containerInterface,
   gatewayAddress,
   gatewayAddress6,
   hostAddress,
-  shortId,
 } from '../names.ts';
 import type { Part, Removal } from '../sandbox/desired.ts';
 import {
@@ -68,7 +67,7 @@ function partFor(container: LanContainer, link: LanLink, hasIpv6: boolean): Part
   const state: LinkState = {
     isUp: true,
     mtu: link.mtuBytes,
-    hardware: lanHardware(containerId, link),
+    hardware: containerHardware(containerId, link.addresses),
     macvlan: { parent, mode },
     sysctls: sysctlsOf(link, hasIpv6),
   };
@@ -123,15 +122,4 @@ function sysctlsOf({ device, addresses }: LanLink, hasIpv6: boolean): Record<str
     ? { [`${ipv6}.accept_ra`]: '0', [`${ipv6}.ndisc_notify`]: '1' }
     : { [`${ipv6}.disable_ipv6`]: '1' };
   return { [`net.ipv4.conf.${device}.arp_notify`]: '1', ...(hasIpv6 ? settings6 : {}) };
-}
-
-/**
- * Derived from the IP address, so that neighbours need not learn a new one when the address moves
- * to another node. Without IPv4, it is derived from the container's id.
- */
-function lanHardware(containerId: string, { addresses }: LanLink): string {
-  const v4 = addresses.find((address) => !address.includes(':'));
-  if (v4 !== undefined) return hardwareAddress(v4.replace(/\/\d+$/, ''));
-  const bytes = shortId(containerId).slice(0, 8).match(/../g) ?? [];
-  return ['02', '67', ...bytes].join(':');
 }

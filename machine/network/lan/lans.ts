@@ -3,19 +3,21 @@ import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { asRepaired } from '#proto/model/mesh/verification';
-import { containerNamespace, shortId, shortIdOfNamespace } from '../names.ts';
+import {
+  containerNamespace,
+  type NamespaceOptions,
+  shortId,
+  shortIdOfNamespace,
+} from '../names.ts';
+import { observeNode } from '../observe.ts';
 import type { Part } from '../sandbox/desired.ts';
 import { missingNamespace } from '../sandbox/kernel-reader.ts';
 import type { Ownership } from '../sandbox/observe.ts';
 import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
 import { type LanContainer, lanPart, lanRemoval } from './desired.ts';
-import { checkLink, describeParentProblem, readParents } from './parents.ts';
+import { checkLink, describeParentProblem } from './parents.ts';
 
 const ownership: Ownership = { ownsDevice: () => true, ownsLoopback: false, rules: 'sources' };
-
-export interface ContainerLansOptions {
-  readonly namespacePrefix: string;
-}
 
 export interface ContainerLansDeps extends KernelDeps {
   readonly log: Logger;
@@ -29,14 +31,14 @@ interface Attached {
 }
 
 export class ContainerLans {
-  readonly #options: ContainerLansOptions;
+  readonly #options: NamespaceOptions;
   readonly #deps: ContainerLansDeps;
   /** By short container id. */
   readonly #containers = new Map<string, Attached>();
   /** Operations on one container run one after the other. */
   readonly #mutex = new KeyedMutex();
 
-  constructor(options: ContainerLansOptions, deps: ContainerLansDeps) {
+  constructor(options: NamespaceOptions, deps: ContainerLansDeps) {
     this.#options = options;
     this.#deps = deps;
   }
@@ -81,14 +83,14 @@ export class ContainerLans {
   async verify(): Promise<ReadonlyMap<string, string>> {
     const attached = [...this.#containers];
     if (attached.length === 0) return new Map();
-    const parents = await readParents(this.#deps.kernel);
+    const node = await observeNode(this.#deps.kernel);
     const faults = new Map<string, Set<string>>();
     const add = (networkId: string, text: string): void => {
       const known = faults.get(networkId) ?? new Set();
       faults.set(networkId, text === '' ? known : known.add(text));
     };
     for (const [id, { container }] of attached) {
-      for (const link of container.links) add(link.networkId, describeParentProblem(link, parents));
+      for (const link of container.links) add(link.networkId, describeParentProblem(link, node));
       for (const fault of await this.#mutex.run(id, () => this.#verify(id))) add(...fault);
     }
     return new Map([...faults].map(([networkId, texts]) => [networkId, [...texts].join('\n')]));
@@ -120,7 +122,7 @@ export class ContainerLans {
     const { kernel, nodeName } = this.#deps;
     return container.links.map((link) => ({
       ...lanPart(container, link),
-      checkNewLinks: async () => checkLink(link, await readParents(kernel), nodeName()),
+      checkNewLinks: async () => checkLink(link, await observeNode(kernel), nodeName()),
     }));
   }
 }

@@ -4,26 +4,13 @@
  */
 import { ShoalError } from '#lib/errors';
 import { isInterfaceName, macvlanModes } from '#proto/model/network';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { Snapshot } from '../kernel/objects.ts';
 import type { LanLink } from './desired.ts';
 
-export interface Parent {
-  readonly mtu: number;
-  readonly isUp: boolean;
-}
-
-export type Parents = ReadonlyMap<string, Parent>;
-
-/** The node's interfaces, by name. */
-export async function readParents(kernel: Kernel): Promise<Parents> {
-  const links = (await kernel.read(undefined))?.links ?? [];
-  return new Map(links.map(({ name, mtu, isUp }) => [name, { mtu, isUp }]));
-}
-
 /** Throws `failed_precondition` when the link cannot be created on this node. */
-export function checkLink(link: LanLink, parents: Parents, node: string): void {
+export function checkLink(link: LanLink, node: Snapshot, nodeName: string): void {
   const { parent, mode, mtuBytes, networkName } = link;
-  const start = `network ${networkName} cannot be used on node ${node}`;
+  const start = `network ${networkName} cannot be used on node ${nodeName}`;
   // Validate again: a network that was imported from a Swarm may contain anything.
   if (!isInterfaceName(parent) || !macvlanModes.includes(mode)) {
     const what = `parent ${JSON.stringify(parent)} and mode ${JSON.stringify(mode)}`;
@@ -31,7 +18,7 @@ export function checkLink(link: LanLink, parents: Parents, node: string): void {
       `${start}: ${what} are not valid for a macvlan link; create the network again with --opt parent=…`,
     );
   }
-  const found = parents.get(parent);
+  const found = node.links.find(({ name }) => name === parent);
   if (found === undefined) {
     const instead = 'create it, or keep the service away from this node with a constraint';
     throw refusal(`${start}: its parent, the interface ${parent}, does not exist; ${instead}`);
@@ -46,7 +33,7 @@ function refusal(message: string): ShoalError {
 }
 
 /** Reports a parent that is down; empty otherwise. A parent that is gone took its links with it. */
-export function describeParentProblem({ parent }: LanLink, parents: Parents): string {
-  const isDown = parents.get(parent)?.isUp === false;
+export function describeParentProblem({ parent }: LanLink, node: Snapshot): string {
+  const isDown = node.links.find(({ name }) => name === parent)?.isUp === false;
   return isDown ? `the parent, the interface ${parent} of this node, is down` : '';
 }

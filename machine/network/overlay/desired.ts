@@ -4,14 +4,14 @@
  */
 
 import { isIPv6 } from 'node:net';
+import { groupBy } from '#lib/collections';
 import { formatIp, parseIpBlock, requireIpv4Block } from '#lib/ip/ip-block';
 import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
 import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
-import { hardwareAddress } from '#proto/model/network';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Neighbour, TunnelEntry } from '../kernel/objects.ts';
-import { gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
+import { containerHardware, gatewayAddress, gatewayAddress6, linkName } from '../names.ts';
 import { balanceTarget, chainOf } from '../sandbox/balancer.ts';
 import type { DesiredSandbox } from '../sandbox/desired.ts';
 import { isSameList, type NftMap, type NftTable, type Target } from '../sandbox/nft-table.ts';
@@ -143,7 +143,7 @@ function stateOf(
 
 function addEndpoint(endpoint: OverlayEndpoint, mtu: number, state: Entries): void {
   const link = linkName(endpoint.containerId);
-  const hardware = endpointHardware(endpoint);
+  const hardware = containerHardware(endpoint.containerId, endpoint.addresses);
   const veth = { namespace: endpoint.namespace, device: endpoint.device, hardware };
   state.links.set(link, { mtu, isUp: true, veth });
   for (const address of endpoint.addresses) {
@@ -152,14 +152,6 @@ function addEndpoint(endpoint: OverlayEndpoint, mtu: number, state: Entries): vo
     state.routes.push({ destination: address, device: link });
     state.neighbours.push({ address, device: link, hardware });
   }
-}
-
-/** Derived from the IPv4 address, or from the container's id on networks without IPv4. */
-export function endpointHardware({ addresses, containerId }: OverlayEndpoint): string {
-  const v4 = addresses.find((address) => !isIPv6(address));
-  if (v4 !== undefined) return hardwareAddress(v4);
-  const bytes = containerId.slice(0, 8).match(/../g) ?? [];
-  return ['02', '67', ...bytes].join(':');
 }
 
 /**
@@ -294,14 +286,8 @@ export function readyByService(
   table: NetworkTable,
   silentNodes: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly TableEndpoint[]> {
-  const ready = new Map<string, TableEndpoint[]>();
-  for (const endpoint of table.endpoints) {
-    if (!isServing(endpoint) || silentNodes.has(endpoint.nodeId)) continue;
-    const others = ready.get(endpoint.serviceId);
-    if (others === undefined) ready.set(endpoint.serviceId, [endpoint]);
-    else others.push(endpoint);
-  }
-  return ready;
+  const ready = table.endpoints.filter((each) => isServing(each) && !silentNodes.has(each.nodeId));
+  return groupBy(ready, ({ serviceId }) => serviceId);
 }
 
 function isServing({ state, serviceId }: TableEndpoint): boolean {

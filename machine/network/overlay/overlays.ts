@@ -6,7 +6,7 @@ import type { NetworkTable } from '#proto/gen/shoal';
 import { overlayNamespace, shortId, shortIdOfLink } from '../names.ts';
 import { wholeRemoval } from '../sandbox/desired.ts';
 import { type KernelDeps, removeOnce } from '../sandbox/reconciler.ts';
-import type { ContainerLink, NetworkTablesView } from '../table-source.ts';
+import { type ContainerLink, type NetworkTablesView, waitForTables } from '../table-source.ts';
 import type { NodeWireguard } from '../wireguard/wireguard.ts';
 import type { OverlayEndpoint, OverlayOptions } from './desired.ts';
 import { ownNode } from './desired.ts';
@@ -266,33 +266,20 @@ export class Overlays {
   }
 
   async #waitForTable({ networkId, networkName }: OverlayRequest): Promise<NetworkTable> {
-    const { tables, clock } = this.#deps;
+    const { tables } = this.#deps;
     const usable = (): NetworkTable | undefined => {
       const table = tables.table(networkId);
       return table !== undefined && ownNode(table, this.#options.nodeId) !== undefined
         ? table
         : undefined;
     };
-    return new Promise((resolve, reject) => {
-      const check = (): boolean => {
-        const table = usable();
-        if (table !== undefined) resolve(table);
-        return table !== undefined;
-      };
-      if (check()) return;
-      const end = tables.onChange(() => {
-        if (!check()) return;
-        timer.cancel();
-        end();
-      });
-      const timer = clock.schedule(tableWaitMs, () => {
-        end();
-        const message =
-          `network ${networkName} is not known on this node yet: ` +
-          `no manager has sent its table with this node in it for ${tableWaitMs / 1000} s`;
-        reject(new ShoalError('unavailable', message));
-      });
-    });
+    await waitForTables(this.#deps, tableWaitMs, () => usable() !== undefined);
+    const table = usable();
+    if (table !== undefined) return table;
+    const message =
+      `network ${networkName} is not known on this node yet: ` +
+      `no manager has sent its table with this node in it for ${tableWaitMs / 1000} s`;
+    throw new ShoalError('unavailable', message);
   }
 }
 

@@ -7,10 +7,10 @@ test('boot cache: same boot → kept; next boot or damaged file → empty', asyn
   const files = new MemoryDisk();
   const open = (stamp: string): Promise<BootCache> => BootCache.open(files.mount(), '/run', stamp);
   const first = await open('boot 1');
-  first.passed('vxlan');
+  first.passed.add('vxlan');
   await first.save();
-  assert.equal((await open('boot 1')).hasPassed('vxlan'), true);
-  assert.equal((await open('boot 2')).hasPassed('vxlan'), false);
+  assert.equal((await open('boot 1')).passed.has('vxlan'), true);
+  assert.equal((await open('boot 2')).passed.has('vxlan'), false);
   files.place('/run/network-probe.json', '{"stamp":"boot 1","passed":7}');
-  assert.equal((await open('boot 1')).hasPassed('vxlan'), false);
+  assert.equal((await open('boot 1')).passed.has('vxlan'), false);
 });

@@ -7,23 +7,20 @@ import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
 
-export interface ProbeCache {
-  hasPassed(probe: string): boolean;
-  passed(probe: string): void;
-}
-
-export class BootCache implements ProbeCache {
+export class BootCache {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #stamp: string;
-  readonly #passed: Set<string>;
-  #isSaved = true;
+  /** Probes are only added. */
+  readonly passed: Set<string>;
+  #savedCount: number;
 
   private constructor(disk: Disk, path: string, stamp: string, passed: readonly string[]) {
     this.#disk = disk;
     this.#path = path;
     this.#stamp = stamp;
-    this.#passed = new Set(passed);
+    this.passed = new Set(passed);
+    this.#savedCount = this.passed.size;
   }
 
   /** Reads the cache. `stamp` identifies boot and programs; a cache with another one is ignored. */
@@ -33,22 +30,14 @@ export class BootCache implements ProbeCache {
     return new BootCache(disk, path, stamp, parsePassed(content?.toString() ?? '', stamp));
   }
 
-  hasPassed(probe: string): boolean {
-    return this.#passed.has(probe);
-  }
-
-  passed(probe: string): void {
-    this.#passed.add(probe);
-    this.#isSaved = false;
-  }
-
   /** Never rejects: without the file, the next start repeats the probes. */
   async save(): Promise<void> {
-    if (this.#isSaved) return;
-    const content = JSON.stringify({ stamp: this.#stamp, passed: [...this.#passed] });
-    this.#isSaved = await writeDurable(this.#disk, this.#path, content).then(
-      () => true,
-      () => false,
+    const passed = [...this.passed];
+    if (passed.length === this.#savedCount) return;
+    const content = JSON.stringify({ stamp: this.#stamp, passed });
+    this.#savedCount = await writeDurable(this.#disk, this.#path, content).then(
+      () => passed.length,
+      () => this.#savedCount,
     );
   }
 }

@@ -5,14 +5,9 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { NamespaceOptions } from '../names.ts';
 import { BootCache } from './boot-cache.ts';
-import {
-  type ProbeDeps,
-  type ProbeOptions,
-  type ProbeReport,
-  probeNetwork,
-  stampOf,
-} from './probe.ts';
+import { type ProbeDeps, type ProbeReport, probeNetwork, stampOf } from './probe.ts';
 
 /** Attempts before the networks start with what is known. */
 export const attemptsMax = 3;
@@ -25,14 +20,14 @@ export interface NodeProbeDeps extends ProbeDeps {
 }
 
 export class NodeProbe {
-  readonly #options: ProbeOptions & { readonly execRoot: string };
+  readonly #options: NamespaceOptions & { readonly execRoot: string };
   readonly #deps: NodeProbeDeps;
   #repeats: ReconcileLoop | undefined;
   #isStopped = false;
   /** For `docker info`: what is missing or could not be checked yet, and firewalls. */
   warnings: readonly string[] = [];
 
-  constructor(options: ProbeOptions & { readonly execRoot: string }, deps: NodeProbeDeps) {
+  constructor(options: NamespaceOptions & { readonly execRoot: string }, deps: NodeProbeDeps) {
     this.#options = options;
     this.#deps = deps;
   }
@@ -55,7 +50,7 @@ export class NodeProbe {
   }
 
   async #attempt(cache: BootCache): Promise<ProbeReport> {
-    const report = await probeNetwork(this.#options, this.#deps, cache);
+    const report = await probeNetwork(this.#options, this.#deps, cache.passed);
     await cache.save();
     this.warnings = report.warnings;
     const { unanswered: features } = report;

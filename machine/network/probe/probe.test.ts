@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
-import type { ProbeCache } from './boot-cache.ts';
 import { type ProbeReport, probeNetwork } from './probe.ts';
 import { ProbedNode } from './testing/probed-node.ts';
 
-function probe(node: ProbedNode, cache?: ProbeCache): Promise<ProbeReport> {
-  return probeNetwork({ namespacePrefix: 't-' }, node, cache);
+function probe(node: ProbedNode, passed?: Set<string>): Promise<ProbeReport> {
+  return probeNetwork({ namespacePrefix: 't-' }, node, passed);
 }
 
 test('probe: everything works → no warnings, and no namespace is left', async () => {
@@ -57,11 +56,10 @@ test('probe: no namespace can be created → one warning', async () => {
 
 test('probe: second start → repeats only failed probes and what can change', async () => {
   const passed = new Set<string>();
-  const cache = { hasPassed: passed.has.bind(passed), passed: passed.add.bind(passed) };
   const start = async (isMissing: boolean): Promise<string[]> => {
     const node = new ProbedNode();
     if (isMissing) node.refuse(/type macvlan/);
-    assert.equal((await probe(node, cache)).hasMacvlan, !isMissing);
+    assert.equal((await probe(node, passed)).hasMacvlan, !isMissing);
     return node.steps.sort();
   };
   const always = [

@@ -12,9 +12,9 @@ import { describeOperation } from '../kernel/describe.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Operation } from '../kernel/operations.ts';
 import type { ReadProcNet } from '../listeners.ts';
+import type { NamespaceOptions } from '../names.ts';
 import { probeWireguard, type WireguardMode } from '../wireguard/probe.ts';
 import { type Answer, answerOf } from './answer.ts';
-import type { ProbeCache } from './boot-cache.ts';
 import {
   checks,
   egressHook,
@@ -47,10 +47,6 @@ export interface ProbeReport {
   readonly wireguard: WireguardMode;
 }
 
-export interface ProbeOptions {
-  readonly namespacePrefix: string;
-}
-
 export interface ProbeDeps {
   readonly kernel: Kernel;
   readonly disk: Disk;
@@ -62,26 +58,23 @@ export interface ProbeDeps {
 /** More checks at once would slow each other down on a busy machine, until they time out. */
 const checksMax = 4;
 
-/** Repeats every probe. */
-const noCache: ProbeCache = { hasPassed: () => false, passed: () => undefined };
-
 /** Identifies the kernel and the version of `nft`, on which the cached probes depend. */
 export async function stampOf({ kernel, runCommand }: ProbeDeps): Promise<string> {
   const { stdout } = await neverRejecting(runCommand)('nft', ['--version'], '');
   return `${await kernel.readSysctl(undefined, 'kernel.random.boot_id')} ${stdout.trim()}`;
 }
 
-/** Takes some milliseconds for each check that is not cached. Leaves nothing behind. */
+/** Takes some milliseconds for each check that has not `passed`, and adds it. Leaves nothing behind. */
 export async function probeNetwork(
-  options: ProbeOptions,
+  options: NamespaceOptions,
   deps: ProbeDeps,
-  cache: ProbeCache = noCache,
+  passed = new Set<string>(),
 ): Promise<ProbeReport> {
   const scratch = new ScratchNamespace(`${options.namespacePrefix}probe`, deps.kernel);
   const cached = async (key: string, probe: () => Promise<Answer>): Promise<Answer> => {
-    if (cache.hasPassed(key)) return { kind: 'present' };
+    if (passed.has(key)) return { kind: 'present' };
     const answer = await probe();
-    if (answer.kind === 'present') cache.passed(key);
+    if (answer.kind === 'present') passed.add(key);
     return answer;
   };
   const attempt = (operations: readonly Operation[]): Promise<Answer> =>

@@ -3,6 +3,7 @@
  * names. The index is built once per table and lives as long as the table.
  */
 import { isIPv6 } from 'node:net';
+import { groupBy } from '#lib/collections';
 import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
 import { labelBytesMax, serviceTtlSeconds, taskTtlSeconds } from './limits.ts';
 
@@ -83,20 +84,6 @@ function fitsMessage(name: string): boolean {
     .every((label) => label !== '' && Buffer.byteLength(label) <= labelBytesMax);
 }
 
-function tasksByService(
-  table: NetworkTable,
-  isWanted: (endpoint: TableEndpoint) => boolean,
-): Map<string, TableEndpoint[]> {
-  const tasks = new Map<string, TableEndpoint[]>();
-  for (const endpoint of table.endpoints) {
-    if (!isWanted(endpoint)) continue;
-    const known = tasks.get(endpoint.serviceId);
-    if (known === undefined) tasks.set(endpoint.serviceId, [endpoint]);
-    else known.push(endpoint);
-  }
-  return tasks;
-}
-
 function addressesOf(tasks: readonly TableEndpoint[]): readonly string[] {
   return tasks.flatMap(({ addresses }) => addresses);
 }
@@ -121,8 +108,8 @@ function makeNames(table: NetworkTable): NetworkNames {
   const containers = new EntriesByName();
   const reverse = new Map<string, string>();
   const byTask = new Map<string, TableEndpoint>();
-  const ready = tasksByService(table, isReady);
-  const starting = tasksByService(table, isStarting);
+  const ready = groupBy(table.endpoints.filter(isReady), ({ serviceId }) => serviceId);
+  const starting = groupBy(table.endpoints.filter(isStarting), ({ serviceId }) => serviceId);
   for (const service of table.services) {
     for (const name of new Set([service.name.toLowerCase(), ...service.aliases])) {
       const entry = services.at(name);

@@ -5,8 +5,9 @@
  */
 import type { Timer } from '#lib/clock';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { NamespaceOptions } from '../names.ts';
 import type { Change } from './changes.ts';
-import { KernelWatch, type KernelWatchDeps, type KernelWatchOptions } from './kernel-watch.ts';
+import { KernelWatch, type KernelWatchDeps } from './kernel-watch.ts';
 
 /** How often to compare without notifications, and at most for changes that look harmless. */
 export const checkPeriodMs = 30_000;
@@ -28,7 +29,7 @@ export interface ChangeMonitorDeps extends Omit<KernelWatchDeps, 'watch' | 'onCh
 }
 
 export class ChangeMonitor {
-  readonly #options: KernelWatchOptions;
+  readonly #options: NamespaceOptions;
   readonly #deps: ChangeMonitorDeps;
   #watch: KernelWatch | undefined;
   #timer: Timer | undefined;
@@ -41,7 +42,7 @@ export class ChangeMonitor {
   #writtenAtMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
-  constructor(options: KernelWatchOptions, deps: ChangeMonitorDeps) {
+  constructor(options: NamespaceOptions, deps: ChangeMonitorDeps) {
     this.#options = options;
     this.#deps = deps;
   }

@@ -5,17 +5,13 @@ import { isErrno } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
 import type { NamespaceName } from '../kernel/objects.ts';
 import type { KernelEvent, Watch } from '../kernel/watch.ts';
-import { bridgeNamespace, overlayNamespace, sandboxName } from '../names.ts';
+import { bridgeNamespace, type NamespaceOptions, overlayNamespace, sandboxName } from '../names.ts';
 import { type Change, ChangeGroup } from './changes.ts';
 
 /** Changes come in groups: wait for the rest of them. */
 export const groupMs = 200;
 /** A watch that has failed is started again after this time. */
 export const retryMs = 2_000;
-
-export interface KernelWatchOptions {
-  readonly namespacePrefix: string;
-}
 
 export interface KernelWatchDeps {
   readonly watch: Watch;
@@ -41,7 +37,7 @@ export class KernelWatch {
   #hasWarned = false;
 
   /** Starts to watch. */
-  constructor({ namespacePrefix }: KernelWatchOptions, deps: KernelWatchDeps) {
+  constructor({ namespacePrefix }: NamespaceOptions, deps: KernelWatchDeps) {
     this.#prefix = namespacePrefix;
     this.#deps = deps;
     this.#unwatched.add(undefined);

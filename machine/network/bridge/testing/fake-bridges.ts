@@ -3,6 +3,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Annotations, IPAMConfig, IPAMOptions, NetworkSpec } from '#proto/gen/swarm';
+import type { Link } from '../../kernel/objects.ts';
 import { Bridges, type BridgesDeps } from '../bridges.ts';
 import type { BridgeNetwork, EndpointRequest } from '../types.ts';
 
@@ -18,14 +19,19 @@ export const idleSandboxes: BridgesDeps['sandboxes'] = {
   setPortTarget: succeed,
 };
 
+export function upLink(name: string): Link {
+  const absent = { hardware: undefined, master: undefined, vxlan: undefined };
+  return { name, isUp: true, mtu: 1_500, macvlanMode: undefined, ...absent };
+}
+
 /** The node is on the LAN 172.19.0.0/24 and has a route to 10.0.0.0/8. */
 export function fakeBridges(changes: Partial<BridgesDeps> = {}): Bridges {
   const saved = new Map<string, BridgeNetwork>();
   const routes = [
-    { destination: '172.19.0.0/24', device: 'eth0', via: undefined },
-    { destination: '10.0.0.0/8', device: 'eth0', via: '172.19.0.1' },
+    { destination: '172.19.0.0/24', device: 'eth0', isAutomatic: true },
+    { destination: '10.0.0.0/8', device: 'eth0', via: '172.19.0.1', isAutomatic: false },
   ];
-  const host = { links: new Map([['eth0', { isUp: true }]]), addresses: new Set<string>(), routes };
+  const host = { links: [upLink('eth0')], routes };
   return new Bridges({
     clock: new FakeClock(),
     random: seededRandom(7),
