@@ -9,7 +9,7 @@
 
 import { constants, type Stats } from 'node:fs';
 import { chmod, type FileHandle, lstat, mkdir, open, readlink } from 'node:fs/promises';
-import { unlessMissing } from '../errors.ts';
+import { hasCode, unlessMissing } from '../errors.ts';
 
 /** O_PATH: opens a name without its content, so that devices and pipes do nothing. */
 const pathOnly = 0o10000000;
@@ -176,10 +176,34 @@ export async function makeDirectories(
       // The mode of `mkdir` depends on this process.
       await chmod(entryPath(created, '.'), mode).finally(() => created.close());
     } catch (error) {
-      if (codeOf(error) !== 'EEXIST') throw error;
+      if (!hasCode(error, 'EEXIST')) throw error;
     } finally {
       await place.close();
     }
   }
   throw new FileError('ELOOP', path);
+}
+
+/**
+ * Runs `work` on what `path` leads to from the directory `root`. Returns undefined if the path does
+ * not exist, leads through a file, or has too many links.
+ */
+export async function atPath<T>(
+  root: string,
+  path: string,
+  followsLast: boolean,
+  work: (place: Place, stats: Stats) => Promise<T> | T,
+): Promise<T | undefined> {
+  const directory = await open(root);
+  let place: Place | undefined;
+  try {
+    place = await walk(directory, path, followsLast).catch((error: unknown) => {
+      if (error instanceof FileError) return undefined;
+      throw error;
+    });
+    return place?.stats === undefined ? undefined : await work(place, place.stats);
+  } finally {
+    await place?.close();
+    await directory.close();
+  }
 }

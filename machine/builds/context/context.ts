@@ -4,7 +4,7 @@ import { basename, dirname, join, normalize } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { type IgnoreRules, ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
 import { treeDigest } from '#lib/files/tree-digest';
-import { entryPath, FileError, fromBytes, type Place, toBytes, walk } from '#lib/files/walk';
+import { atPath, entryPath, fromBytes, toBytes } from '#lib/files/walk';
 import { decodeText } from '#lib/text/text-file';
 import { unpack } from '../../containers/archive/unpack.ts';
 import { instructionsBytesMax } from '../dockerfile/parse.ts';
@@ -55,7 +55,9 @@ export class BuildContext {
       if (text === undefined) continue;
       const rules = await this.ignoreRules();
       for (const path of [normalize(name), ignoreFileName].filter(rules.ignores)) {
-        await this.#at(path, false, (place) => rm(entryPath(place.directory, place.name)));
+        await atPath(this.path, toBytes(path), false, (place) =>
+          rm(entryPath(place.directory, place.name)),
+        );
       }
       return text;
     }
@@ -68,30 +70,30 @@ export class BuildContext {
 
   /** A directory of this context as a context; undefined if there is none. */
   below(path: string): Promise<BuildContext | undefined> {
-    return this.#at(`${path}/`, true, async (place) => {
+    return atPath(this.path, toBytes(`${path}/`), true, async (place) => {
       return new BuildContext(join(this.path, fromBytes(place.path)));
     });
   }
 
   /** The path from the root of the context without links; undefined if it does not exist. */
   resolve(path: string): Promise<string | undefined> {
-    return this.#at(path, true, async (place) => fromBytes(place.path));
+    return atPath(this.path, toBytes(path), true, async (place) => fromBytes(place.path));
   }
 
   /** Whether a relative path, as a byte string, leads to a regular file without any link. */
-  isPlainFile(path: string): Promise<boolean> {
-    return this.withRoot(async (root) => {
-      const place = await walk(root, path, false).catch((error: unknown) => {
-        if (!(error instanceof FileError)) throw error;
-      });
-      await place?.close();
-      return place?.stats?.isFile() === true && place.path === `/${path}`;
-    });
+  async isPlainFile(path: string): Promise<boolean> {
+    const found = await atPath(
+      this.path,
+      path,
+      false,
+      (place, stats) => stats.isFile() && place.path,
+    );
+    return found === `/${path}`;
   }
 
   /** A digest of the names, modes and contents at a path; undefined if it does not exist. */
   digest(path: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#at(path, true, async (place) => {
+    return atPath(this.path, toBytes(path), true, async (place) => {
       const digest =
         this.#digests?.get(place.path) ??
         (await treeDigest(join(toBytes(this.path), place.path), signal));
@@ -111,32 +113,12 @@ export class BuildContext {
 
   /** A Dockerfile or a list of patterns; undefined if it does not exist. */
   readText(path: string): Promise<string | undefined> {
-    return this.#at(path, true, async ({ directory, name, stats }) => {
+    return atPath(this.path, toBytes(path), true, async ({ directory, name, stats }) => {
       if (stats?.isFile() !== true || stats.size > instructionsBytesMax) {
         const message = `${path} must be a file of at most ${instructionsBytesMax} bytes`;
         throw new ShoalError('invalid_argument', message);
       }
       return decodeText(await readFile(entryPath(directory, name)), path);
-    });
-  }
-
-  /** Undefined if the path does not exist. */
-  #at<T>(
-    path: string,
-    followsLast: boolean,
-    work: (place: Place) => Promise<T>,
-  ): Promise<T | undefined> {
-    return this.withRoot(async (root) => {
-      let place: Place | undefined;
-      try {
-        place = await walk(root, toBytes(path), followsLast);
-        return place.stats === undefined ? undefined : await work(place);
-      } catch (error) {
-        if (error instanceof FileError) return undefined;
-        throw error;
-      } finally {
-        await place?.close();
-      }
     });
   }
 }

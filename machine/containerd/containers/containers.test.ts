@@ -148,6 +148,14 @@ describe('files of an image', () => {
       assert.equal(await readInside(root, '/etc/passwd'), '');
     }));
 
+  it('link to a name that is not UTF-8 → not taken for the name that it decodes to', () =>
+    inImage(async (root) => {
+      await mkdir(Buffer.concat([Buffer.from(`${root}/`), Buffer.of(0xff)]));
+      await symlink(Buffer.of(0xff), join(root, 'data'));
+      await symlink('/', join(root, '\ufffd'));
+      assert.equal(await resolveInside(root, '/data'), undefined);
+    }));
+
   it('linked directory → followed inside the image', () =>
     inImage(async (root) => {
       await symlink('/usr/etc', join(root, 'conf'));

@@ -1,7 +1,7 @@
 /** Turns a COPY, ADD or WORKDIR step into lines for buildah. */
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { toBytes } from '#lib/files/walk';
+import { atPath, toBytes } from '#lib/files/walk';
 import { type Chain, type StepDeps, scratch } from '../chain.ts';
 import { refusal } from '../errors.ts';
 import { type CopyLine, copyText } from '../literal.ts';
@@ -9,7 +9,6 @@ import type { NewDirectory } from '../plan.ts';
 import { shelfName } from '../shelf.ts';
 import type { Copy } from './options.ts';
 import { type Piece, piecesOf } from './pieces.ts';
-import { atPath } from './select.ts';
 
 /** Old versions of buildah read lines of at most 64 KiB, and escapes make a path longer. */
 const lineCharsMax = 8 * 1024;
@@ -22,7 +21,7 @@ async function existingPart(path: string, { chain, host }: StepDeps): Promise<st
   if (image === scratch) return '/';
   return host.withFiles(image, async (files) => {
     let part = posix.resolve(path);
-    while (!(await atPath(files, toBytes(`${part}/`), true, () => true)))
+    while (!(await atPath(files.path, toBytes(`${part}/`), true, () => true)))
       part = posix.dirname(part);
     return part;
   });
@@ -51,7 +50,7 @@ async function addParents(first: Piece, copy: Copy, deps: StepDeps): Promise<voi
     first.kind === 'directory' ||
     (first.kind === 'unknown' &&
       (await deps.host.withFiles(first.from, (files) =>
-        atPath(files, toBytes(`${first.path}/`), true, () => true),
+        atPath(files.path, toBytes(`${first.path}/`), true, () => true),
       )));
   const directory = isDirectory ? posix.resolve(destination) : posix.dirname(destination);
   const existing = directory === '/' ? directory : await existingPart(directory, deps);

@@ -7,10 +7,9 @@
 import type { Dirent } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { FileError, fromBytes, toBytes, walk } from '#lib/files/walk';
+import { atPath, FileError, fromBytes, toBytes, walk } from '#lib/files/walk';
 import type { BuildContext } from '../../context/context.ts';
 import { refusal } from '../errors.ts';
-import { atPath } from './select.ts';
 
 export interface FinishedCopy {
   /** The directories of the layers, the top one first. That one is the copy's own. */
@@ -73,7 +72,8 @@ async function hasLinkIn(path: string, layers: readonly string[]): Promise<boole
 
 /** Undefined unless `path` is a link that leads to a file or to nothing. */
 async function targetOfLink(files: BuildContext, path: string): Promise<string | undefined> {
-  if (!(await atPath(files, path, false, (_, stats) => stats.isSymbolicLink()))) return undefined;
+  if (!(await atPath(files.path, path, false, (_, stats) => stats.isSymbolicLink())))
+    return undefined;
   return files.withRoot(async (root) => {
     const place = await walk(root, path, true).catch((error: unknown) => {
       if (!(error instanceof FileError)) throw error;
@@ -103,7 +103,7 @@ export async function reviewCopy(copy: FinishedCopy): Promise<string | undefined
   if (suspects.length === 0) return undefined;
   const problem = await withEarlier(async (files) => {
     for (const [path, isDirectory] of suspects) {
-      const old = await atPath(files, path, false, (_, stats) => stats);
+      const old = await atPath(files.path, path, false, (_, stats) => stats);
       if (old === undefined || old.isDirectory() === isDirectory) continue;
       if (!isDirectory) return `a file cannot replace the directory ${fromBytes(path)}`;
       const kind = old.isSymbolicLink() ? 'link' : 'file';

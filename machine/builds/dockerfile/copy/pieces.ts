@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { explain, isShoalError } from '#lib/errors';
-import { fromBytes, toBytes } from '#lib/files/walk';
+import { atPath, fromBytes, toBytes } from '#lib/files/walk';
 import { maskPassword } from '../../../images/registry-client/transport/proxy.ts';
 import { BuildContext } from '../../context/context.ts';
 import type { StepDeps } from '../chain.ts';
@@ -13,15 +13,7 @@ import { applyMode } from './modes.ts';
 import type { Copy, CopySource } from './options.ts';
 import { copyFile, copyTree, isArchive } from './prepare.ts';
 import { download, type RemoteSource } from './remote.ts';
-import {
-  atPath,
-  findMatches,
-  findPath,
-  hasWildcard,
-  type Match,
-  notFound,
-  selectionOf,
-} from './select.ts';
+import { findMatches, findPath, hasWildcard, type Match, notFound, selectionOf } from './select.ts';
 
 export interface Piece {
   /** An image or the shelf. For an archive, the directory on the node that has it. */
@@ -108,7 +100,7 @@ async function piecesIn(
 ): Promise<readonly Piece[]> {
   const whole = posix.join(path, kept);
   if (kept !== '' && !hasWildcard(whole)) {
-    const exists = await atPath(view.files, toBytes(whole), false, () => true);
+    const exists = await atPath(view.files.path, toBytes(whole), false, () => true);
     if (exists === undefined) throw notFound(whole, copy.from);
   }
   const pieces: Piece[] = [];

@@ -8,10 +8,10 @@ import { compressionOf, decompress, tarHeaderBytes } from '#lib/files/decompress
 import { type IgnoreRules, keptPaths } from '#lib/files/dockerignore';
 import { pack, packPaths } from '#lib/files/pack';
 import { feedTar, runTar } from '#lib/files/run-tar';
-import { fromBytes, toBytes } from '#lib/files/walk';
+import { atPath, fromBytes, toBytes } from '#lib/files/walk';
 import type { BuildContext } from '../../context/context.ts';
 import { applyMode, type ModeChange } from './modes.ts';
-import { atPath, type Match } from './select.ts';
+import type { Match } from './select.ts';
 
 const extractOptions = [
   ...['--extract', '--file=-', '--numeric-owner', '--same-owner', '--same-permissions'],
@@ -45,7 +45,7 @@ export async function copyFile(
   directory: string,
   signal: AbortSignal,
 ): Promise<void> {
-  await atPath(files, match.path, false, (place) =>
+  await atPath(files.path, match.path, false, (place) =>
     extract(pack(place, name, signal), directory, signal),
   );
 }
@@ -66,7 +66,7 @@ export async function copyTree(
 ): Promise<void> {
   const paths = await keptPaths(join(files.path, fromBytes(match.path)), rules);
   if (paths.length === 0) return;
-  await atPath(files, match.path, false, (place) =>
+  await atPath(files.path, match.path, false, (place) =>
     extract(packPaths(place.directory, paths, signal), directory, signal),
   );
   if (mode === undefined) return;

@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import { Budget, type BudgetLimits } from '#lib/budget';
 import { type IgnoreRules, parseIgnoreFile } from '#lib/files/dockerignore';
 import { Glob } from '#lib/files/glob';
-import { entryPath, FileError, fromBytes, type Place, toBytes, walk } from '#lib/files/walk';
+import { atPath, entryPath, fromBytes, toBytes } from '#lib/files/walk';
 import { filterInTurns } from '#lib/slices';
 import type { BuildContext } from '../../context/context.ts';
 import { refusal } from '../errors.ts';
@@ -31,26 +31,6 @@ export function hasWildcard(path: string): boolean {
   return /[*?[]/.test(path.replaceAll(/\\./g, ''));
 }
 
-/** Undefined if the path does not exist. */
-export function atPath<T>(
-  files: BuildContext,
-  path: string,
-  followsLast: boolean,
-  work: (place: Place, stats: Stats) => Promise<T> | T,
-): Promise<T | undefined> {
-  return files.withRoot(async (root) => {
-    const place = await walk(root, path, followsLast).catch((error) => {
-      if (error instanceof FileError) return undefined;
-      throw error;
-    });
-    try {
-      return place?.stats === undefined ? undefined : await work(place, place.stats);
-    } finally {
-      await place?.close();
-    }
-  });
-}
-
 /** The entries of the directory that match one part of a pattern, in order. */
 async function entriesIn(
   files: BuildContext,
@@ -58,7 +38,7 @@ async function entriesIn(
   glob: Glob,
   isLast: boolean,
 ): Promise<readonly string[]> {
-  const entries = await atPath(files, `${directory}/`, true, (place) =>
+  const entries = await atPath(files.path, `${directory}/`, true, (place) =>
     readdir(entryPath(place.directory, '.'), { withFileTypes: true, encoding: 'latin1' }),
   );
   const found = await filterInTurns(
@@ -91,7 +71,7 @@ export function notFound(path: string, where: string): Error {
 /** `where` names the files in errors. Errors: invalid_argument. */
 export async function findPath(files: BuildContext, given: string, where: string): Promise<Match> {
   const name = posix.basename(given);
-  const match = await atPath(files, given, true, ({ path }, stats) => ({ path, name, stats }));
+  const match = await atPath(files.path, given, true, ({ path }, stats) => ({ path, name, stats }));
   if (match === undefined) throw notFound(fromBytes(given), where);
   return match;
 }
