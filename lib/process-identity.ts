@@ -3,12 +3,12 @@
  * the start time and the boot id.
  */
 
-import { readFileSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
 import type { Disk } from './disk/disk.ts';
 import { writeDurable } from './disk/durable.ts';
 import { systemDisk } from './disk/system-disk.ts';
 import { hasCode } from './errors.ts';
+import { readKernelFile } from './linux/kernel-files.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -37,20 +37,11 @@ async function readBootId(): Promise<string> {
 
 /** Returns undefined if the process has ended. */
 export async function identify(pid: number): Promise<ProcessIdentity | undefined> {
-  const stat = readProc(`/proc/${pid}/stat`);
+  // The file is in memory: reading it in the thread pool would take ten times as long.
+  const stat = readKernelFile(`/proc/${pid}/stat`);
   const startTicks = parseStartTicks(stat);
   if (startTicks === 0) return undefined;
   return { pid, startTicks, bootId: await readBootId() };
-}
-
-/** The file is in memory: reading it in the thread pool would take ten times as long. */
-function readProc(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if (hasCode(error, 'ENOENT', 'ESRCH')) return '';
-    throw error;
-  }
 }
 
 /**

@@ -3,11 +3,8 @@
  * follows no links, so nothing outside of the directory gets into the archive.
  */
 import type { FileHandle } from 'node:fs/promises';
-import { ShoalError } from '../errors.ts';
-import { givenDirectory, renameOption, runTar } from './run-tar.ts';
+import { drainTar, givenDirectory, renameOption, runTar } from './run-tar.ts';
 
-/** tar(1) exits with 1 if a file changed while it was read. */
-const changedFiles = 1;
 /** 64 KiB at a time, in blocks of 512 bytes. */
 const blocks = 128;
 
@@ -68,16 +65,5 @@ async function* packWith(
   tar.stdin.on('error', () => undefined);
   const members = paths.map((each) => `${each}\0`);
   tar.stdin.end(Buffer.from(members.join(''), 'latin1'));
-  try {
-    for await (const chunk of tar.stdout) yield chunk as Uint8Array;
-    const code = await tar.ended;
-    signal.throwIfAborted();
-    if (code === 0 || code === changedFiles) return;
-    const reason = tar.notes.join('; ');
-    throw new ShoalError('data_loss', `the files cannot be read completely: ${reason}`);
-  } finally {
-    tar.kill();
-    // Its own failure was thrown above.
-    await tar.ended.catch(() => undefined);
-  }
+  yield* drainTar(tar, 'the files', signal);
 }

@@ -9,6 +9,8 @@ import { ignoreRejection } from '../signal.ts';
 /** The rest is cut off. */
 const notesMax = 10;
 const noteLengthMax = 200;
+/** tar(1) exits with 1 if a file changed while it was read. */
+const changedFiles = 1;
 
 export interface TarProcess {
   /** The first lines of its standard error. */
@@ -87,4 +89,23 @@ export async function feedTar(
   }
   tar.stdin.end();
   return tar.ended;
+}
+
+/** Yields the archive that tar(1) writes. `what` names its content in the error: data_loss. */
+export async function* drainTar(
+  tar: TarProcess,
+  what: string,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  try {
+    for await (const chunk of tar.stdout) yield chunk as Uint8Array;
+    const code = await tar.ended;
+    signal.throwIfAborted();
+    if (code === 0 || code === changedFiles) return;
+    throw new ShoalError('data_loss', `${what} cannot be read completely: ${tar.notes.join('; ')}`);
+  } finally {
+    tar.kill();
+    // Its own failure was thrown above.
+    await tar.ended.catch(() => undefined);
+  }
 }

@@ -3,7 +3,7 @@
  * request does not see it running.
  */
 import { type Clock, within } from '#lib/clock';
-import { isShoalError } from '#lib/errors';
+import { unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { signalNumber } from '#proto/model/kernel/signals';
 import type { Runtime } from '../runtime/types.ts';
@@ -26,10 +26,9 @@ export async function killContainer(deps: KillDeps, id: string, signal: string):
   if (!isKill(signal)) return;
   const over = new AbortController();
   try {
-    await within(deps.clock, killWaitMs, ignoreRejection(containers.wait(id, over.signal)));
-  } catch (error) {
-    // The container has `autoRemove` and is already gone.
-    if (!isShoalError(error, 'not_found')) throw error;
+    // The container may have `autoRemove` and be gone already.
+    const ended = unlessMissing(containers.wait(id, over.signal));
+    await within(deps.clock, killWaitMs, ignoreRejection(ended));
   } finally {
     over.abort();
   }

@@ -7,6 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { removeTrees } from '#lib/disk/remove-trees';
 import { systemDisk } from '#lib/disk/system-disk';
+import { pathOf } from './archive/replacement.ts';
 
 const stagingPrefix = '.shoal-new-';
 
@@ -60,10 +61,6 @@ export async function syncFilling(disk: Disk, staging: string): Promise<void> {
   if (await disk.hasEntries(staging))
     await disk.syncFileSystem(staging, "the volume's first content");
   else await disk.syncDirectory(staging);
-}
-
-function pathOf(directory: string, name: Buffer): Buffer {
-  return Buffer.concat([Buffer.from(`${directory}/`), name]);
 }
 
 async function removeUnfinished({ mountpoint, notes }: Places): Promise<void> {

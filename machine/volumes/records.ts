@@ -8,6 +8,7 @@ import type { Disk } from '#lib/disk/disk';
 import { damagedPath, writeDurable } from '#lib/disk/durable';
 import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { isObject } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { createNodeCondition, type NodeCondition } from '#proto/gen/swarm';
 import { anonymousLabel } from '#proto/model/volumes/report';
@@ -179,10 +180,6 @@ function parseRecord(text: string): VolumeRecord | string {
     return 'has a field of the wrong type';
   }
   return { ...blank, ...(times as Texts), labels, options };
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isTexts(value: unknown): value is Texts {

@@ -1,7 +1,8 @@
 /** What Node.js cannot do with files itself, through programs that follow no links. */
-import { spawn } from 'node:child_process';
 import type { FileHandle } from 'node:fs/promises';
-import { ShoalError } from '#lib/errors';
+import { isSystemError } from '#lib/disk/problem';
+import { messageOf, ShoalError } from '#lib/errors';
+import { runProgram } from '#lib/run-program';
 
 export type NodeType = 'fifo' | 'character-device' | 'block-device';
 
@@ -15,26 +16,20 @@ const letters: Readonly<Record<NodeType, string>> = {
  * Runs a program in an open directory. xargs(1) gives it the arguments, because those of Node.js are
  * always valid UTF-8. Errors: internal.
  */
-function runIn(directory: FileHandle, program: string, args: readonly string[]): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn('env', ['LC_ALL=C', 'xargs', '--null', program], {
-      cwd: `/proc/${process.pid}/fd/${directory.fd}`,
-      stdio: ['pipe', 'ignore', 'pipe'],
-    });
-    let output = '';
-    child.stderr.on('data', (chunk: Buffer) => {
-      output += chunk.toString();
-    });
-    child.stdin.on('error', () => undefined);
-    child.stdin.end(Buffer.from(args.map((arg) => `${arg}\0`).join(''), 'latin1'));
-    const fail = (reason: string, cause?: Error): void =>
-      reject(new ShoalError('internal', reason, { cause }));
-    child.on('error', (cause) => fail(`${program} cannot be run`, cause));
-    child.on('close', (code) => {
-      if (code === 0) resolve();
-      else fail(output.split('\n')[0] || `${program} failed`);
-    });
-  });
+async function runIn(
+  directory: FileHandle,
+  program: string,
+  args: readonly string[],
+): Promise<void> {
+  const cwd = `/proc/${process.pid}/fd/${directory.fd}`;
+  const input = Buffer.from(args.map((arg) => `${arg}\0`).join(''), 'latin1');
+  try {
+    await runProgram(['env', 'LC_ALL=C', 'xargs', '--null', program], { cwd, input });
+  } catch (cause) {
+    if (isSystemError(cause))
+      throw new ShoalError('internal', `${program} cannot be run`, { cause });
+    throw new ShoalError('internal', messageOf(cause).split('\n')[0] || `${program} failed`);
+  }
 }
 
 /** `numbers` are major and minor of a device. */

@@ -1,4 +1,5 @@
 /** Requests that wait for the end or the removal of a standalone container. */
+import { SetMap } from '#lib/collections';
 import { abortable, type Deferred, deferred, ignoreRejection } from '#lib/signal';
 
 export type WaitCondition = 'not-running' | 'next-exit' | 'removed';
@@ -9,16 +10,15 @@ interface Waiting {
 }
 
 export class Waits {
-  readonly #waiting = new Map<string, Set<Waiting>>();
+  readonly #waiting = new SetMap<string, Waiting>();
 
   /** Waits for what happens from now on. Resolves to the exit code. */
   add(id: string, condition: WaitCondition, signal: AbortSignal): Promise<number> {
     const waiting = { condition, done: deferred<number>() };
-    const all = this.#waiting.get(id) ?? new Set();
-    this.#waiting.set(id, all.add(waiting));
+    this.#waiting.add(id, waiting);
     // A client that has left does not handle the rejection.
     ignoreRejection(waiting.done.promise);
-    return abortable(waiting.done.promise, signal).finally(() => this.#forget(id, waiting));
+    return abortable(waiting.done.promise, signal).finally(() => this.#waiting.delete(id, waiting));
   }
 
   /**
@@ -39,14 +39,8 @@ export class Waits {
   }
 
   #settle(id: string, code: number, isMeant: (waiting: Waiting) => boolean): void {
-    for (const waiting of [...(this.#waiting.get(id) ?? [])]) {
+    for (const waiting of this.#waiting.get(id)) {
       if (isMeant(waiting)) waiting.done.resolve(code);
     }
-  }
-
-  #forget(id: string, waiting: Waiting): void {
-    const all = this.#waiting.get(id);
-    all?.delete(waiting);
-    if (all?.size === 0) this.#waiting.delete(id);
   }
 }

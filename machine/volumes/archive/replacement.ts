@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { removeTrees } from '#lib/disk/remove-trees';
 import { systemDisk } from '#lib/disk/system-disk';
-import { explain, ShoalError } from '#lib/errors';
+import { explain, hasCode, ShoalError } from '#lib/errors';
 
 /** Entries of a volume with this prefix are never part of its content. */
 export const workspacePrefix = '.shoal-restore-';
@@ -143,25 +143,18 @@ async function moveOut(mountpoint: string, workspace: string): Promise<void> {
   }
 }
 
-const inTheWay: ReadonlySet<string | undefined> = new Set([
-  'EEXIST',
-  'EISDIR',
-  'ENOTDIR',
-  'ENOTEMPTY',
-]);
-
 /** A container that uses the volume may have created the target meanwhile: it moves to `aside`. */
 async function moveOver(source: Buffer, target: Buffer, aside: Buffer): Promise<void> {
   try {
     await rename(source, target);
   } catch (error) {
-    if (!inTheWay.has((error as NodeJS.ErrnoException).code)) throw error;
+    if (!hasCode(error, 'EEXIST', 'EISDIR', 'ENOTDIR', 'ENOTEMPTY')) throw error;
     await rename(target, aside);
     await rename(source, target);
   }
 }
 
 /** Names need not be valid UTF-8. */
-function pathOf(directory: string, name: Buffer): Buffer {
+export function pathOf(directory: string, name: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`${directory}/`), name]);
 }

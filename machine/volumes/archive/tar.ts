@@ -4,7 +4,8 @@
  * directory, whatever names and links the archive has.
  */
 import { ShoalError } from '#lib/errors';
-import { feedTar, runTar } from '#lib/files/run-tar';
+import { compressionOf } from '#lib/files/decompress';
+import { drainTar, feedTar, runTar } from '#lib/files/run-tar';
 
 const attributeOptions = [
   '--numeric-owner',
@@ -17,10 +18,6 @@ const attributeOptions = [
 /** Access times are not worth their space. */
 const packOptions = ['--format=posix', '--pax-option=delete=atime,delete=ctime', '--sparse'];
 
-/** tar(1) exits with 1 if a file changed while it was read. */
-const changedFiles = 1;
-
-const gzipMagic = [0x1f, 0x8b];
 /** Two empty blocks end an archive. Without them, a part is missing. */
 const endBytes = 1024;
 
@@ -51,17 +48,8 @@ export async function* pack(
   );
   tar.stdin.on('error', () => undefined);
   tar.stdin.end();
-  try {
-    for await (const chunk of tar.stdout) yield chunk as Uint8Array;
-    const code = await tar.ended;
-    signal.throwIfAborted();
-    if (code === 0 || code === changedFiles) return tar.notes;
-    const reason = tar.notes.join('; ');
-    throw new ShoalError('data_loss', `the volume cannot be read completely: ${reason}`);
-  } finally {
-    tar.kill();
-    await tar.ended.catch(() => undefined);
-  }
+  yield* drainTar(tar, 'the volume', signal);
+  return tar.notes;
 }
 
 /**
@@ -76,7 +64,7 @@ export async function unpack(
   const chunks = archive[Symbol.asyncIterator]();
   const first = await chunks.next();
   const start = first.done === true ? new Uint8Array(0) : first.value;
-  const isGzip = gzipMagic.every((byte, index) => start[index] === byte);
+  const isGzip = compressionOf(start) === 'gzip';
   const tar = runTar(
     [
       '--extract',
