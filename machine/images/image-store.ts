@@ -272,13 +272,8 @@ export class ImageStore {
   }
 
   async #get(name: string): Promise<LocalImage | undefined> {
-    try {
-      const response = await this.#connection.clients.images.get({ name }, callOptions);
-      return response.image === undefined ? undefined : await this.#info(response.image);
-    } catch (error) {
-      if (isShoalError(error, 'not_found')) return undefined;
-      throw error;
-    }
+    const found = await unlessMissing(this.#connection.clients.images.get({ name }, callOptions));
+    return found?.image && unlessMissing(this.#info(found.image));
   }
 
   /** Returns undefined if the image is damaged, or not for this platform. */

@@ -4,7 +4,7 @@ import type { ArchivedImage } from './archive-plan.ts';
 import { planForPlatforms } from './archive-platforms.ts';
 import { ContentStore } from './content-store.ts';
 import { type ImageStore, targetOf } from './image-store.ts';
-import { configLabels, manifestLabels } from './layers.ts';
+import { manifestLabels } from './layers.ts';
 import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
 import { parseImageConfig } from './registry-client/image-config.ts';
 import {
@@ -36,12 +36,8 @@ export async function loadImage(
   const content = new ContentStore(clients);
   const { config, layers, manifestBytes, manifestDigest: digest, manifestType } = image;
   const { diffIds } = parseImageConfig(image.configBytes, `configuration ${config.digest}`);
-  const whenStored = (): Promise<void> => Promise.resolve();
-  const input = { layers, diffIds, whenStored, checksFiles: true, signal };
-  const chainId = await unpackLayers(clients, deps, input);
-  if (chainId !== '') {
-    await content.addLabels(config.digest, configLabels(deps.snapshotter, chainId));
-  }
+  const input = { layers, diffIds, configDigest: config.digest, checksFiles: true, signal };
+  await unpackLayers(clients, deps, input);
   const labels = manifestLabels(config, layers);
   const size = manifestBytes.length;
   await content.writeBytes(manifestBytes, { ref: `shoal-${digest}`, size, digest, labels }, signal);

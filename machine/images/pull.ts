@@ -12,18 +12,19 @@ import type { PullProgress } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
 import type { ImageOrigin, ImageStore } from './image-store.ts';
 import { targetOf } from './image-store.ts';
-import { configLabels, indexLabels, manifestLabels } from './layers.ts';
+import { indexLabels, manifestLabels } from './layers.ts';
 import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
 import { parseImageConfig } from './registry-client/image-config.ts';
 import {
   type BlobDescriptor,
+  describeBlob,
   type ManifestDocument,
   parseManifest,
 } from './registry-client/manifest.ts';
 import { choosePlatform, type Platform, platformText, runsOn } from './registry-client/platform.ts';
 import { familiarName, type ImageReference, referenceName } from './registry-client/reference.ts';
 import type { FetchedManifest, ImageSource } from './registry-client/registry.ts';
-import { type UnpackDeps, unpackLayers } from './unpack.ts';
+import { type UnpackDeps, type UnpackInput, unpackLayers } from './unpack.ts';
 
 /** Docker's default. More downloads would only share the same bandwidth. */
 const downloadsMax = 3;
@@ -127,15 +128,11 @@ class Pull {
       `configuration ${config.digest}`,
     );
     this.#checkPlatform(info.platform);
-    const chainId = await this.#pullLayers(layers, info.diffIds);
-    if (chainId !== '') {
-      await this.#content.addLabels(config.digest, configLabels(this.#deps.snapshotter, chainId));
-    }
+    await this.#pullLayers({ layers, diffIds: info.diffIds, configDigest: config.digest });
     await this.#writeDocument(manifest, manifestLabels(config, layers), signal);
     if (root.digest !== manifest.digest) {
       const { mediaType, digest, bytes } = manifest;
-      const size = bytes.length;
-      const chosen = { mediaType, digest, size, annotations: {}, platform: undefined };
+      const chosen = describeBlob(mediaType, { digest, size: bytes.length });
       await this.#writeDocument(root, indexLabels(chosen), signal);
     }
   }
@@ -150,13 +147,10 @@ class Pull {
   }
 
   /** Downloads and unpacks the layers concurrently. The first failure ends both. */
-  async #pullLayers(
-    layers: readonly BlobDescriptor[],
-    diffIds: readonly string[],
-  ): Promise<string> {
+  async #pullLayers(image: UnpackInput): Promise<void> {
     const { signal } = this.#input;
     const stored = new Map<string, Promise<void>>();
-    const waiting = [...new Map(layers.map((layer) => [layer.digest, layer])).values()];
+    const waiting = [...new Map(image.layers.map((layer) => [layer.digest, layer])).values()];
     const lanes: Promise<void>[] = Array.from({ length: downloadsMax }, () => Promise.resolve());
     waiting.forEach((layer, index) => {
       const lane = index % downloadsMax;
@@ -169,12 +163,8 @@ class Pull {
     const onLayer = (layer: BlobDescriptor): void =>
       this.#input.onProgress({ id: shortId(layer.digest), status: 'Pull complete' });
     const whenStored = async (layer: BlobDescriptor): Promise<void> => stored.get(layer.digest);
-    const input = { layers, diffIds, whenStored, onLayer, checksFiles: this.#checksFiles, signal };
-    const [chainId] = await Promise.all([
-      unpackLayers(this.#clients, this.#deps, input),
-      ...stored.values(),
-    ]);
-    return chainId;
+    const input = { ...image, whenStored, onLayer, checksFiles: this.#checksFiles, signal };
+    await Promise.all([unpackLayers(this.#clients, this.#deps, input), ...stored.values()]);
   }
 
   async #writeDocument(

@@ -32,7 +32,7 @@ test('unpack: a layer that takes hours → no deadline, but ends when the caller
   const unpacking = unpackLayers(
     clients,
     { random: seededRandom(1), snapshotter: 'overlayfs' } as UnpackDeps,
-    { layers: [layer], diffIds: [digest], whenStored: async () => {}, signal: giveUp.signal },
+    { layers: [layer], diffIds: [digest], configDigest: digest, signal: giveUp.signal },
   );
   assert.equal((await asked.promise).deadlineMs, undefined);
   const reason = new Error('enough');

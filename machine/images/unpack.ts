@@ -10,8 +10,9 @@ import { createInfo } from '#proto/gen/containerd/snapshots';
 import { createDescriptor } from '#proto/gen/containerd/types';
 import { createFieldMask } from '#proto/gen/google';
 import { callOptions } from '../containerd/connection.ts';
+import { ContentStore } from './content-store.ts';
 import { type LayerFiles, syncedBytesLabel, topDirectory } from './layer-files.ts';
-import { chainIds } from './layers.ts';
+import { chainIds, configLabels } from './layers.ts';
 import type { LeasedClients } from './lease.ts';
 import type { BlobDescriptor } from './registry-client/manifest.ts';
 
@@ -24,8 +25,9 @@ export interface UnpackDeps {
 export interface UnpackInput {
   readonly layers: readonly BlobDescriptor[];
   readonly diffIds: readonly string[];
-  /** Resolves once the layer's blob is in the content store. */
-  readonly whenStored: (layer: BlobDescriptor) => Promise<void>;
+  readonly configDigest: string;
+  /** Resolves once the layer's blob is in the content store. Absent if all are. */
+  readonly whenStored?: (layer: BlobDescriptor) => Promise<void>;
   /** Called for each layer that had to be unpacked. */
   readonly onLayer?: (layer: BlobDescriptor) => void;
   /** Whether to measure the files of layers that were synced. The others are always checked. */
@@ -118,7 +120,7 @@ class Unpacker {
   async #extract(step: Step): Promise<{ readonly key: string; readonly directory: string }> {
     const { layer, parent, chainId, diffId } = step;
     const { signal, whenStored } = this.#input;
-    await whenStored(layer);
+    await whenStored?.(layer);
     const key = this.#newKey('extract', chainId);
     const request = { snapshotter: this.#deps.snapshotter, key, parent, labels: {} };
     const { mounts } = await this.#clients.snapshots.prepare(request, callOptions);
@@ -165,13 +167,16 @@ class Unpacker {
   }
 }
 
-/** Returns the top chain id. Errors: data_loss if a layer does not match the configuration. */
+/**
+ * Unpacks the layers, and labels the configuration so that it protects them. Errors: data_loss if a
+ * layer does not match the configuration.
+ */
 export async function unpackLayers(
   clients: LeasedClients,
   deps: UnpackDeps,
   input: UnpackInput,
-): Promise<string> {
-  const { layers, diffIds } = input;
+): Promise<void> {
+  const { layers, diffIds, configDigest } = input;
   if (layers.length !== diffIds.length) {
     throw new ShoalError(
       'data_loss',
@@ -186,5 +191,6 @@ export async function unpackLayers(
     if (await unpacker.provide(step)) input.onLayer?.(layer);
     parent = step.chainId;
   }
-  return parent;
+  if (parent === '') return;
+  await new ContentStore(clients).addLabels(configDigest, configLabels(deps.snapshotter, parent));
 }

@@ -40,12 +40,25 @@ export function shortenLowerdirs(options: readonly string[]): {
   };
 }
 
-async function mountView(mount: Mount, target: string, more: readonly string[]): Promise<void> {
+/** Mounts a view at the new directory `target` during `work`. `more` are further options. */
+async function withMount<T>(
+  mount: Mount,
+  target: string,
+  more: readonly string[],
+  work: () => Promise<T>,
+): Promise<T> {
   const { folder, options } = shortenLowerdirs(mount.options);
   const limits = { cwd: folder, timeout: mountWaitMsMax };
   const type = mount.type === 'bind' ? 'none' : mount.type;
   const text = [...new Set([...options, ...more])].join(',');
+  await mkdir(target, { recursive: true, mode: 0o700 });
   await run('mount', ['-t', type, '-o', text, mount.source, target], limits);
+  try {
+    return await work();
+  } finally {
+    await run('umount', [target], { timeout: mountWaitMsMax });
+    await rmdir(target);
+  }
 }
 
 export interface ImageViewsOptions {
@@ -80,7 +93,10 @@ export class ImageViews {
       try {
         const folder = plainFolder(mounts);
         if (folder !== undefined) return await read(folder);
-        return await this.#withMounted(mounts, suffix, read);
+        const [mount] = mounts;
+        const point = this.pointOf(suffix);
+        const options = ['ro', 'nosuid', 'nodev', 'noexec'];
+        return mount && (await withMount(mount, point, options, () => read(point)));
       } finally {
         await snapshots.remove({ snapshotter, key }, callOptions);
       }
@@ -101,14 +117,7 @@ export class ImageViews {
     const [mount] = mounts;
     assert(mount !== undefined, 'a view has a mount');
     await this.unmountLeftover(point);
-    await mkdir(point, { recursive: true, mode: 0o700 });
-    await mountView(mount, point, ['ro']);
-    try {
-      return await work();
-    } finally {
-      await run('umount', [point], { timeout: mountWaitMsMax });
-      await rmdir(point);
-    }
+    return withMount(mount, point, ['ro'], work);
   }
 
   /** Unmounts what a crash during `whileMounted` has left. */
@@ -119,23 +128,5 @@ export class ImageViews {
     );
     if (isMounted) await run('umount', [point], { timeout: mountWaitMsMax });
     await rmdir(point).catch(() => {});
-  }
-
-  async #withMounted<T>(
-    mounts: readonly Mount[],
-    suffix: string,
-    read: (root: string) => Promise<T>,
-  ): Promise<T | undefined> {
-    const [mount] = mounts;
-    if (mount === undefined) return undefined;
-    const target = join(this.#options.mountFolder, suffix);
-    await mkdir(target, { recursive: true, mode: 0o700 });
-    await mountView(mount, target, ['ro', 'nosuid', 'nodev', 'noexec']);
-    try {
-      return await read(target);
-    } finally {
-      await run('umount', [target], { timeout: mountWaitMsMax });
-      await rmdir(target);
-    }
   }
 }

@@ -9,9 +9,7 @@ import { Options } from '#proto/gen/containerd/runc';
 import type { Mount } from '#proto/gen/containerd/types';
 import { createAny } from '#proto/gen/google';
 import { signalNumber } from '#proto/model/kernel/signals';
-import { ContentStore } from '../../images/content-store.ts';
 import type { ImageDetails } from '../../images/image-store.ts';
-import { configLabels } from '../../images/layers.ts';
 import { withLease } from '../../images/lease.ts';
 import { unpackLayers } from '../../images/unpack.ts';
 import { mergeStopSignal } from '../../oci/command.ts';
@@ -155,14 +153,10 @@ export class Creator {
       if (!isShoalError(error, 'not_found')) throw error;
     }
     const { snapshotter } = this.#options;
-    await withLease(this.#deps, async (clients) => {
-      const whenStored = (): Promise<void> => Promise.resolve();
-      const { layers, config } = image;
-      const input = { layers, diffIds: config.diffIds, whenStored };
-      await unpackLayers(clients, { ...this.#deps, snapshotter }, input);
-      const labels = configLabels(snapshotter, image.chainId);
-      await new ContentStore(clients).addLabels(image.configDigest, labels);
-    });
+    const input = { ...image, diffIds: image.config.diffIds };
+    await withLease(this.#deps, (clients) =>
+      unpackLayers(clients, { ...this.#deps, snapshotter }, input),
+    );
     return this.#prepare(id, image.chainId);
   }
 

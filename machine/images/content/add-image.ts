@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { ContentStore } from '../content-store.ts';
 import { type ImageStore, targetOf } from '../image-store.ts';
-import { configLabels, manifestLabels } from '../layers.ts';
+import { manifestLabels } from '../layers.ts';
 import type { LeasedClients } from '../lease.ts';
 import { parseImageConfig } from '../registry-client/image-config.ts';
 import { type ManifestDocument, parseManifest } from '../registry-client/manifest.ts';
@@ -38,9 +38,7 @@ export async function addImage(
   const { config, layers } = manifest;
   const what = `configuration ${config.digest}`;
   const { diffIds } = parseImageConfig(await content.readDocument(config.digest), what);
-  const whenStored = (): Promise<void> => Promise.resolve();
-  const top = await unpackLayers(clients, deps, { layers, diffIds, whenStored, signal });
-  if (top !== '') await content.addLabels(config.digest, configLabels(deps.snapshotter, top));
+  await unpackLayers(clients, deps, { layers, diffIds, configDigest: config.digest, signal });
   const target = targetOf(mediaTypeOf(bytes), digest, bytes.length);
   await deps.store.put(name || config.digest, target, 'import');
   const parts = [root, ...manifests.values()].flatMap(partsOf);

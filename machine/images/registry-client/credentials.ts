@@ -1,5 +1,6 @@
 /** Parses registry credentials in the forms that clients send and that services store. */
 import { ShoalError } from '#lib/errors';
+import { type Fields, isObject } from '#lib/objects';
 
 export interface RegistryAuth {
   readonly username: string;
@@ -8,8 +9,6 @@ export interface RegistryAuth {
   /** A bearer token for the registry. It replaces all other credentials. */
   readonly registryToken?: string;
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Ignores the case of keys, because clients differ in it. */
 function field(fields: Fields, name: string): string {
@@ -48,9 +47,7 @@ export function decodeCredentials(encoded: string, advice: string): RegistryAuth
   if (encoded === '') return undefined;
   try {
     const value: unknown = JSON.parse(Buffer.from(encoded, 'base64url').toString());
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-      return credentialsOf(value as Fields);
-    }
+    if (isObject(value)) return credentialsOf(value);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }

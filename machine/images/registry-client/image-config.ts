@@ -2,7 +2,16 @@
  * Parses the configuration of an image: the JSON document with the defaults for its containers, its
  * layers and its history. Malformed fields count as absent.
  */
-import { asCount, asList, asObject, asText, asTextMap, asTexts, parseJson } from './manifest.ts';
+import {
+  asCount,
+  asList,
+  asObject,
+  asText,
+  asTextMap,
+  asTexts,
+  parseJson,
+  platformOf,
+} from './manifest.ts';
 import type { Platform } from './platform.ts';
 
 /** The defaults for containers in an image's configuration. */
@@ -64,11 +73,7 @@ export function parseImageConfig(bytes: Uint8Array, what: string): ImageConfig {
   const json = parseJson(bytes, what);
   const config = asObject(json.config);
   return {
-    platform: {
-      os: asText(json.os),
-      architecture: asText(json.architecture),
-      variant: asText(json.variant),
-    },
+    platform: platformOf(json),
     createdAt: asText(json.created) || createdAtDefault,
     parent: asText(json.parent),
     author: asText(json.author),
@@ -89,9 +94,6 @@ export function parseImageConfig(bytes: Uint8Array, what: string): ImageConfig {
     history: asList(json.history).map(parseStep),
   };
 }
-
-/** The configuration of an image without any settings. */
-export const emptyImageConfig: ImageConfig = parseImageConfig(Buffer.from('{}'), 'configuration');
 
 function parseStep(value: unknown): ImageStep {
   const json = asObject(value);

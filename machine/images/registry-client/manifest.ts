@@ -3,6 +3,7 @@
  * schema 2. They are untrusted input.
  */
 import { ShoalError } from '#lib/errors';
+import { type Fields, isObject } from '#lib/objects';
 import type { Platform } from './platform.ts';
 
 export const mediaTypes = {
@@ -40,16 +41,12 @@ export type ManifestDocument =
       readonly layers: readonly BlobDescriptor[];
     };
 
-type Json = Readonly<Record<string, unknown>>;
-
 function refuse(what: string, why: string): never {
   throw new ShoalError('data_loss', `${what} is not usable: ${why}`);
 }
 
-export function asObject(value: unknown): Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Json)
-    : {};
+export function asObject(value: unknown): Fields {
+  return isObject(value) ? value : {};
 }
 
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : '');
@@ -64,7 +61,7 @@ export function asTextMap(value: unknown): Record<string, string> {
 }
 
 /** Errors: data_loss if it is not JSON or too large. `what` names the document in the message. */
-export function parseJson(bytes: Uint8Array, what: string): Json {
+export function parseJson(bytes: Uint8Array, what: string): Fields {
   if (bytes.length > documentBytesMax) refuse(what, `it is larger than ${documentBytesMax} bytes`);
   try {
     return asObject(JSON.parse(Buffer.from(bytes).toString('utf8')));

@@ -1,7 +1,7 @@
 /** Compresses the plain layers of loaded and imported images for a push. */
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { isShoalError } from '#lib/errors';
+import { unlessMissing } from '#lib/errors';
 import { type Clients, callOptions } from '../../containerd/connection.ts';
 import { BlobReader } from '../content/blobs.ts';
 import { ContentStore } from '../content-store.ts';
@@ -27,14 +27,9 @@ async function findCompressed(
     gzipLabel
   ];
   if (digest === undefined) return undefined;
-  try {
-    await hold(digest);
-    const { info } = await clients.content.info({ digest }, callOptions);
-    return info && describeBlob(mediaTypes.ociLayerGzip, info);
-  } catch (error) {
-    if (isShoalError(error, 'not_found')) return undefined;
-    throw error;
-  }
+  const holding = hold(digest).then(() => clients.content.info({ digest }, callOptions));
+  const info = (await unlessMissing(holding))?.info;
+  return info && describeBlob(mediaTypes.ociLayerGzip, info);
 }
 
 /** Returns `layer` itself if it is compressed. `ref` is a unique name for the write. */

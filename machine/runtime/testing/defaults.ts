@@ -1,9 +1,12 @@
 /** A clock and an image configuration for tests. */
 import type { Clock } from '#lib/clock';
-import { emptyImageConfig, type ImageConfig } from '../../images/registry-client/image-config.ts';
+import { type ImageConfig, parseImageConfig } from '../../images/registry-client/image-config.ts';
 
 /** Like the configuration of busybox, which has only a command. */
-export const plainImageConfig: ImageConfig = { ...emptyImageConfig, cmd: ['sh'] };
+export const plainImageConfig: ImageConfig = {
+  ...parseImageConfig(Buffer.from('{}'), 'configuration'),
+  cmd: ['sh'],
+};
 
 /** Its time never changes, and timers fire in the next turn of the event loop. */
 export const instantClock: Clock = {
