@@ -19,7 +19,7 @@ import type { ImageContent } from '../images/content/types.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import { ContainerdImages } from '../images/images.ts';
 import { LayerFiles } from '../images/layer-files.ts';
-import { nodePlatform } from '../images/registry-client/platform.ts';
+import { nodePlatform, type Platform } from '../images/registry-client/platform.ts';
 import { RegistryQueries } from '../images/registry-client/queries.ts';
 import { type RegistrySettings, registrySettings } from '../images/registry-client/settings.ts';
 import { RegistryCircuitBreaker } from '../images/registry-client/transport/circuit-breaker.ts';
@@ -48,9 +48,9 @@ import { Connection, callOptions } from './connection.ts';
 import { ContainerdContainers } from './containers/containers.ts';
 import { ImageMounts } from './containers/image-mounts.ts';
 import { ImageUsers } from './containers/users.ts';
-import { PrivateContainerd, type PrivateContainerdDeps } from './daemon/daemon.ts';
-import { EventFeed, type EventFeedListener } from './event-feed.ts';
-import { probeNode } from './probe.ts';
+import { PrivateContainerd } from './daemon/daemon.ts';
+import { EventFeed } from './event-feed.ts';
+import { type NodeProbe, probeNode } from './probe.ts';
 import { findShims } from './shims/find-shims.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 
@@ -61,9 +61,7 @@ const run = promisify(execFile);
 const versionWaitMsMax = 5_000;
 /** containerd's namespace for our images and containers. */
 const namespace = 'shoal';
-/** Measured: two starts per processor keep a machine busy, four are not faster. */
-const startsMax = 8;
-const execsMaxDefault = 8;
+const mountFolderIn = (execRoot: string): string => join(execRoot, 'image-mounts');
 
 export interface ContainerdRuntimeOptions {
   /** For data that survives a reboot: images, logs. */
@@ -77,8 +75,6 @@ export interface ContainerdRuntimeOptions {
   /** The parent cgroup of the containers: `/shoal` by default. */
   readonly cgroupParent?: string;
   readonly registries?: Partial<RegistrySettings>;
-  /** By default `overlayfs` if the node supports it, else `native`. */
-  readonly snapshotter?: string;
   readonly logLimits?: LogLimits;
 }
 
@@ -86,6 +82,16 @@ export interface ContainerdRuntimeDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+}
+
+/** What `open` has set up and found out before it creates the runtime. */
+interface OpenedDeps extends ContainerdRuntimeDeps, NodeProbe {
+  readonly connection: Connection;
+  readonly shims: ShimExits;
+  readonly daemon: PrivateContainerd | undefined;
+  readonly snapshotter: string;
+  readonly platform: Platform;
+  readonly stopping: AbortController;
 }
 
 export class ContainerdRuntime implements Runtime {
@@ -99,36 +105,64 @@ export class ContainerdRuntime implements Runtime {
   readonly features: RuntimeFeatures;
   /** The private containerd; undefined when a socket was given. */
   readonly daemon: PrivateContainerd | undefined;
-  readonly #connection: Connection;
   readonly #client: RegistryClient;
+  readonly #logs: LogCollector;
   readonly #forwarders: LogForwarders;
-  readonly #deps: ContainerdRuntimeDeps;
+  readonly #containers: ContainerdContainers;
+  readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
-  readonly #stopping: AbortController;
-  #loops: readonly Promise<void>[] = [];
+  #loops: readonly (Promise<void> | undefined)[] = [];
   /** Undefined once they were taken. */
   #earlyEvents: RuntimeEvent[] | undefined = [];
 
-  private constructor(
-    connection: Connection,
-    daemon: PrivateContainerd | undefined,
-    parts: Parts,
-    deps: ContainerdRuntimeDeps,
-    stopping: AbortController,
-  ) {
-    this.#connection = connection;
+  private constructor(options: ContainerdRuntimeOptions, deps: OpenedDeps) {
+    const { dataRoot, execRoot, cgroupParent = '/shoal' } = options;
+    const { snapshotter, platform, info, warnings } = deps;
+    const { signal } = deps.stopping;
     this.#deps = deps;
-    this.#stopping = stopping;
-    this.daemon = daemon;
-    this.images = parts.images;
-    this.imageStore = parts.images.store;
-    this.content = parts.content;
-    this.imageTransfers = parts.imageTransfers;
-    this.registries = parts.registries;
-    this.features = parts.features;
-    this.#client = parts.client;
-    this.#forwarders = parts.forwarders;
-    this.containers = parts.createContainers((event) => this.emit(event));
+    this.daemon = deps.daemon;
+    this.features = { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings };
+
+    const registries = registrySettings(options.registries);
+    this.#client = new RegistryClient(registries);
+    const { fetch } = this.#client;
+    const registryAccess = { fetch, breaker: new RegistryCircuitBreaker(fetch, deps.clock) };
+    this.registries = new RegistryQueries(registries, registryAccess);
+
+    const views = new ImageViews({ snapshotter, mountFolder: mountFolderIn(execRoot) }, deps);
+    const users = new ImageUsers(views);
+    const layerFiles = new LayerFiles({ ...deps, onRepaired: () => users.forget() });
+    const images = new ContainerdImages(
+      { platform, snapshotter, registries },
+      { ...deps, ...registryAccess, views, layerFiles },
+    );
+    const imageDeps = { ...deps, store: images.store, views, layerFiles };
+    this.images = images;
+    this.imageStore = images.store;
+    this.content = new ContainerdContent(imageDeps);
+    this.imageTransfers = createImageTransfers(registries, { ...imageDeps, fetch });
+
+    const logs = new LogCollector(
+      { root: join(dataRoot, 'container-logs'), limits: options.logLimits ?? logLimits },
+      { ...deps, watchFolder },
+    );
+    const originOf = (id: string) => findLogOrigin(id, deps.connection, hostname());
+    this.#logs = logs;
+    this.#forwarders = createForwarders({ ...deps, logs, originOf }, signal);
+
+    const containersDeps = {
+      ...imageDeps,
+      users,
+      imageMounts: new ImageMounts({ snapshotter }, imageDeps),
+      logs,
+      removedLogs: new RemovedLogs({ ...deps, logs }, signal),
+      forwarders: this.#forwarders,
+      originOf,
+      emit: (event: RuntimeEvent) => this.emit(event),
+    };
+    const places = { snapshotter, cgroupParent, execRoot };
+    this.#containers = new ContainerdContainers(places, containersDeps, signal);
+    this.containers = this.#containers;
   }
 
   /** Resolves when the runtime can run containers. Errors: failed_precondition, unavailable. */
@@ -141,34 +175,56 @@ export class ContainerdRuntime implements Runtime {
     setMaxListeners(0, stopping.signal);
     const shims = new ShimExits({ ...deps, findShims: () => findShims(socketPath, namespace) });
     const beforeStart = (): Promise<void> => shims.ask();
+    const binary = options.containerdBinary ?? 'containerd';
     const daemon =
       options.socketPath === undefined
-        ? createDaemon(options, { ...deps, beforeStart })
+        ? new PrivateContainerd({ ...options, binary }, { ...deps, beforeStart })
         : undefined;
     const socketPath = options.socketPath ?? daemon?.paths.socket ?? '';
-    const snapshotter = await ensureDaemon(daemon, deps.logger, stopping.signal);
-    const isWaiting = snapshotter !== undefined;
+    const lastSnapshotter = await ensureDaemon(daemon, deps.logger, stopping.signal);
+    const isWaiting = lastSnapshotter !== undefined;
     const connection = new Connection({ socketPath, namespace });
     try {
       if (!isWaiting) await ensureNamespace(connection);
-      const known = isWaiting ? { snapshotter, ...options } : options;
-      const parts = await createParts(known, { ...deps, connection, shims }, stopping.signal);
-      const runtime = new ContainerdRuntime(connection, daemon, parts, deps, stopping);
-      if (!isWaiting) await runtime.imageStore.abandonedLeases.find();
-      // Start this before `reconcile`, which waits for the remaining log of ended containers.
-      const copyingLogs = parts.logs.run(stopping.signal);
-      if (!isWaiting) await parts.reconcile();
-      runtime.#loops = [
-        copyingLogs,
-        new EventFeed({ ...deps, connection }, parts.feedListener).run(stopping.signal),
-        ...(daemon === undefined ? [] : [daemon.supervise(stopping.signal)]),
-      ];
+      const snapshotter = lastSnapshotter ?? (await chooseSnapshotter(connection));
+      const platform = nodePlatform(arch());
+      const node = await probeNode(platform.architecture, '/', loadWithParser);
+      for (const warning of node.warnings) deps.logger.warn(warning);
+      await mkdir(mountFolderIn(options.execRoot), { recursive: true, mode: 0o700 });
+      const opened = { connection, shims, daemon, snapshotter, platform, stopping };
+      const runtime = new ContainerdRuntime(options, { ...deps, ...node, ...opened });
+      await runtime.#start(isWaiting);
       return runtime;
     } catch (error) {
       stopping.abort(new ShoalError('cancelled', 'the container runtime was not opened'));
       connection.close();
       throw error;
     }
+  }
+
+  /** `isWaiting` says that containerd does not run yet. */
+  async #start(isWaiting: boolean): Promise<void> {
+    const { signal } = this.#deps.stopping;
+    const containers = this.#containers;
+    if (!isWaiting) await this.imageStore.abandonedLeases.find();
+    // Start this before `reconcile`, which waits for the remaining log of ended containers.
+    const copyingLogs = this.#logs.run(signal);
+    if (!isWaiting) {
+      await containers.reconcile();
+      await containers.adoptProcesses();
+    }
+    const feed = new EventFeed(this.#deps, {
+      onDelete: (id) => containers.recordDeletion(id),
+      onOpen: async () => {
+        await containers.reconcile();
+        this.emit({ kind: 'reconnected' });
+      },
+      onOom: (id) => {
+        containers.recordOom(id);
+        this.emit({ kind: 'oom', id });
+      },
+    });
+    this.#loops = [copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
   watch(listener: (event: RuntimeEvent) => void): () => void {
@@ -188,7 +244,7 @@ export class ContainerdRuntime implements Runtime {
 
   async versions(): Promise<{ containerd: string; runc: string }> {
     const [{ version }, runc] = await Promise.all([
-      this.#connection.clients.version.version({}, callOptions),
+      this.#deps.connection.clients.version.version({}, callOptions),
       runcVersion(),
     ]);
     return { containerd: version.replace(/^v/, '').replace(/~.*$/, ''), runc };
@@ -196,9 +252,9 @@ export class ContainerdRuntime implements Runtime {
 
   /** Ends the work of this object. Containers and containerd keep running. */
   async close(): Promise<void> {
-    this.#stopping.abort(new ShoalError('cancelled', 'the container runtime was closed'));
+    this.#deps.stopping.abort(new ShoalError('cancelled', 'the container runtime was closed'));
     await Promise.all([...this.#loops, this.#forwarders.close()]);
-    this.#connection.close();
+    this.#deps.connection.close();
     await this.#client.close();
   }
 
@@ -215,36 +271,6 @@ export class ContainerdRuntime implements Runtime {
       }
     }
   }
-}
-
-/** The components of a runtime, created before it. */
-interface Parts {
-  readonly content: ImageContent;
-  readonly images: ContainerdImages;
-  readonly registries: Registries;
-  readonly features: RuntimeFeatures;
-  readonly imageTransfers: ImageTransfers;
-  readonly client: RegistryClient;
-  readonly logs: LogCollector;
-  readonly forwarders: LogForwarders;
-  readonly feedListener: EventFeedListener;
-  createContainers(emit: (event: RuntimeEvent) => void): Containers;
-  reconcile(): Promise<void>;
-}
-
-function createDaemon(
-  options: ContainerdRuntimeOptions,
-  deps: PrivateContainerdDeps,
-): PrivateContainerd {
-  return new PrivateContainerd(
-    {
-      dataRoot: options.dataRoot,
-      execRoot: options.execRoot,
-      binary: options.containerdBinary ?? 'containerd',
-      logLevel: 'warn',
-    },
-    deps,
-  );
 }
 
 /**
@@ -265,119 +291,6 @@ async function ensureDaemon(
     logger.error('containerd waits for its disk', { reason: explain(error) });
     return snapshotter;
   }
-}
-
-async function createParts(
-  options: ContainerdRuntimeOptions,
-  deps: ContainerdRuntimeDeps & { readonly connection: Connection; readonly shims: ShimExits },
-  signal: AbortSignal,
-): Promise<Parts> {
-  const { dataRoot, execRoot } = options;
-  const platform = nodePlatform(arch());
-  const snapshotter = options.snapshotter ?? (await chooseSnapshotter(deps.connection));
-  const { info, cgroups, warnings } = await probeNode(platform.architecture, '/', loadWithParser);
-  for (const warning of warnings) deps.logger.warn(warning);
-  const mountFolder = join(execRoot, 'image-mounts');
-  await mkdir(mountFolder, { recursive: true, mode: 0o700 });
-  const views = new ImageViews({ snapshotter, mountFolder }, deps);
-  const users = new ImageUsers(views);
-  const layerFiles = new LayerFiles({ ...deps, onRepaired: () => users.forget() });
-  const registries = registrySettings(options.registries);
-  const client = new RegistryClient(registries);
-  const registryAccess = {
-    fetch: client.fetch,
-    breaker: new RegistryCircuitBreaker(client.fetch, deps.clock),
-  };
-  const images = new ContainerdImages(
-    { platform, snapshotter, registries },
-    { ...deps, ...registryAccess, views, layerFiles },
-  );
-  const logs = new LogCollector(
-    { root: join(dataRoot, 'container-logs'), limits: options.logLimits ?? logLimits },
-    { ...deps, watchFolder },
-  );
-  const originOf = (id: string) => findLogOrigin(id, deps.connection, hostname());
-  const forwarders = createForwarders({ ...deps, logs, originOf }, signal);
-  const { store } = images;
-  const imageDeps = { ...deps, store, views, layerFiles };
-  const imageMounts = new ImageMounts({ snapshotter }, imageDeps);
-  let emit: (event: RuntimeEvent) => void = () => {};
-  const containersDeps = {
-    ...imageDeps,
-    users,
-    imageMounts,
-    logs,
-    removedLogs: new RemovedLogs({ ...deps, logs }, signal),
-    forwarders,
-    originOf,
-    info,
-    cgroups,
-    emit: (event: RuntimeEvent) => emit(event),
-  };
-  const containers = new ContainerdContainers(
-    containersOptionsOf(options, snapshotter),
-    containersDeps,
-    signal,
-  );
-  return {
-    images,
-    content: new ContainerdContent({ ...imageDeps, platform, snapshotter }),
-    features: { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings },
-    imageTransfers: createImageTransfers(registries, {
-      ...imageDeps,
-      ...registryAccess,
-      platform,
-      snapshotter,
-    }),
-    registries: new RegistryQueries(registries, registryAccess),
-    client,
-    logs,
-    forwarders,
-    feedListener: feedListenerOf(containers, containersDeps.emit),
-    createContainers: (listener) => {
-      emit = listener;
-      return containers;
-    },
-    reconcile: async () => {
-      await containers.reconcile();
-      await containers.adoptProcesses();
-    },
-  };
-}
-
-function containersOptionsOf(
-  options: ContainerdRuntimeOptions,
-  snapshotter: string,
-): ConstructorParameters<typeof ContainerdContainers>[0] {
-  const { execRoot, cgroupParent = '/shoal' } = options;
-  return {
-    snapshotter,
-    cgroupParent,
-    // In memory, so that health checks work on a full disk.
-    execFolder: join(execRoot, 'exec-output'),
-    pipeFolder: join(execRoot, 'process-pipes'),
-    rootMountPoint: join(execRoot, 'container-files'),
-    sharedMemoryFolder: join(execRoot, 'shared-memory'),
-    startsMax,
-    execsMax: execsMaxDefault,
-  };
-}
-
-function feedListenerOf(
-  containers: ContainerdContainers,
-  emit: (event: RuntimeEvent) => void,
-): EventFeedListener {
-  return {
-    onDelete: (id) => containers.recordDeletion(id),
-    onOpen: async () => {
-      await containers.reconcile();
-      emit({ kind: 'reconnected' });
-    },
-    onOom: (id) => {
-      containers.recordOom(id);
-      emit({ kind: 'oom', id });
-    },
-  };
 }
 
 const journalSocket = '/run/systemd/journal/socket';

@@ -35,6 +35,7 @@ import type {
   LogQuery,
   ResourceRequest,
 } from '../../runtime/types.ts';
+import { callOptions } from '../connection.ts';
 import { ContainerRoots } from '../files/container-roots.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
@@ -49,8 +50,15 @@ import { nameLabel } from './record.ts';
 import { RecordStore } from './record-store.ts';
 import { Starter } from './starter.ts';
 import { Stopper } from './stopper.ts';
-import { TaskControl } from './task-control.ts';
 import { updateContainer } from './updater.ts';
+
+/**
+ * Limit of concurrent starts, and also of concurrent removals. Measured: two starts per processor
+ * keep a machine busy, four are not faster.
+ */
+const startsMax = 8;
+/** Limit of concurrent exec commands, such as health checks. */
+const execsMax = 8;
 
 export class ContainerdContainers implements Containers {
   readonly #deps: ContainersDeps;
@@ -61,14 +69,13 @@ export class ContainerdContainers implements Containers {
   readonly #ending: Stopper;
   readonly #exec: ExecRunner;
   readonly #processes: ExecProcesses;
-  readonly #control: TaskControl;
   readonly #roots: ContainerRoots;
   readonly #sharedMemory: SharedMemory;
   readonly #snapshotter: string;
   /** A starting container keeps a processor busy: more at once would only delay each of them. */
-  readonly #starts: Limiter;
-  readonly #removals: Limiter;
-  readonly #execs: Limiter;
+  readonly #starts = new Limiter(startsMax);
+  readonly #removals = new Limiter(startsMax);
+  readonly #execs = new Limiter(execsMax);
   /** Caches the root mounts of containers between `create` and `start`. */
   readonly #mounts = new Map<string, readonly Mount[]>();
 
@@ -77,7 +84,7 @@ export class ContainerdContainers implements Containers {
     this.#deps = deps;
     this.#snapshotter = options.snapshotter;
     this.#records = new RecordStore(deps.connection);
-    const sharedMemory = new SharedMemory(options.sharedMemoryFolder);
+    const sharedMemory = new SharedMemory(join(options.execRoot, 'shared-memory'));
     this.#sharedMemory = sharedMemory;
     const handleExit = (id: string, exit: ExitStatus): void => {
       sharedMemory.release(id).catch((error: unknown) => {
@@ -100,22 +107,19 @@ export class ContainerdContainers implements Containers {
       this.#exits,
     );
     this.#ending = new Stopper(options, deps, this.#records, this.#exits);
-    this.#exec = new ExecRunner(options, deps);
+    // In memory, so that health checks work on a full disk.
+    this.#exec = new ExecRunner(join(options.execRoot, 'exec-output'), deps);
     this.#processes = new ExecProcesses(
-      options.pipeFolder,
+      join(options.execRoot, 'process-pipes'),
       { ...deps, records: this.#records },
       signal,
     );
-    this.#control = new TaskControl(deps.connection, this.#records);
     this.#roots = new ContainerRoots({
       ...deps,
       ...options,
-      mountPoint: options.rootMountPoint,
+      mountPoint: join(options.execRoot, 'container-files'),
       rootMounts: (id) => this.#creation.mounts(id),
     });
-    this.#starts = new Limiter(options.startsMax);
-    this.#removals = new Limiter(options.startsMax);
-    this.#execs = new Limiter(options.execsMax);
     const stalled = new StalledOutput({ ...deps, running: () => this.#outputFiles() });
     deps.logs.onFailure = () => stalled.wake();
     stalled.start(signal);
@@ -211,24 +215,53 @@ export class ContainerdContainers implements Containers {
   }
 
   attach(id: string, options: AttachOptions = {}): Promise<ProcessStreams> {
-    const closeInput = (of: string): Promise<void> => this.#control.closeInput(of);
+    const closeInput = (of: string): Promise<void> => this.#closeInput(of);
     return attach(id, options, { records: this.#records, logs: this.#deps.logs, closeInput });
   }
 
-  resize(id: string, size: TerminalSize): Promise<void> {
-    return this.#control.resize(id, size);
+  async resize(id: string, { columns, rows }: TerminalSize): Promise<void> {
+    const request = { containerId: id, execId: '', width: columns, height: rows };
+    await this.#act(id, this.#deps.connection.clients.tasks.resizePty(request, callOptions));
   }
 
-  pause(id: string): Promise<void> {
-    return this.#control.pause(id);
+  async pause(id: string): Promise<void> {
+    const pausing = this.#deps.connection.clients.tasks.pause({ containerId: id }, callOptions);
+    await this.#act(id, this.#records.changing(id, pausing));
   }
 
-  resume(id: string): Promise<void> {
-    return this.#control.resume(id);
+  async resume(id: string): Promise<void> {
+    await this.#act(
+      id,
+      this.#deps.connection.clients.tasks.resume({ containerId: id }, callOptions),
+    );
   }
 
-  processIds(id: string): Promise<readonly number[]> {
-    return this.#control.processIds(id);
+  async processIds(id: string): Promise<readonly number[]> {
+    const listing = this.#deps.connection.clients.tasks.listPids({ containerId: id }, callOptions);
+    return (await this.#act(id, listing)).processes.map(({ pid }) => pid);
+  }
+
+  /** Does nothing if the container has ended. */
+  async #closeInput(id: string): Promise<void> {
+    const request = { containerId: id, execId: '', stdin: true };
+    try {
+      await this.#deps.connection.clients.tasks.closeIO(request, callOptions);
+    } catch (error) {
+      if (!isShoalError(error)) throw error;
+    }
+  }
+
+  async #act<T>(id: string, call: Promise<T>): Promise<T> {
+    try {
+      return await call;
+    } catch (error) {
+      if (!isShoalError(error) || error.code === 'unavailable') throw error;
+      const { request } = await this.#records.get(id);
+      const reason = error.code === 'not_found' ? 'it is not running' : error.message;
+      throw new ShoalError('failed_precondition', `container ${request.name}: ${reason}`, {
+        cause: error,
+      });
+    }
   }
 
   async rename(id: string, name: string): Promise<void> {

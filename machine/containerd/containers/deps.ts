@@ -21,18 +21,8 @@ export interface ContainersOptions {
   readonly snapshotter: string;
   /** The parent cgroup of the containers, e.g. `/shoal`. */
   readonly cgroupParent: string;
-  /** The directory for the output of exec commands. */
-  readonly execFolder: string;
-  /** The directory for the pipes of processes that users start in containers. */
-  readonly pipeFolder: string;
-  /** A directory for private mounts of the files of containers. */
-  readonly rootMountPoint: string;
-  /** The directory for the /dev/shm that containers share. */
-  readonly sharedMemoryFolder: string;
-  /** Limit of concurrent starts, and also of concurrent removals. */
-  readonly startsMax: number;
-  /** Limit of concurrent exec commands, such as health checks. */
-  readonly execsMax: number;
+  /** In memory. For the output and pipes of processes, and for mount points. */
+  readonly execRoot: string;
 }
 
 export interface ContainersDeps {

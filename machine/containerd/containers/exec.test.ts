@@ -10,7 +10,7 @@ import { createContainer } from '#proto/gen/containerd/containers';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { withCode } from '../../runtime/testing/runtime-suite.ts';
 import { jsonAny, typeUrls } from '../values.ts';
-import type { ContainersDeps, ContainersOptions } from './deps.ts';
+import type { ContainersDeps } from './deps.ts';
 import { ExecRunner } from './exec.ts';
 
 const never = new Promise<never>(() => undefined);
@@ -37,11 +37,7 @@ async function exec(answers: Record<string, () => Promise<unknown>>): Promise<un
   const common = { clock: instantClock, random: seededRandom(1), logger: nullLogger };
   const deps = { ...common, connection: { clients } } as unknown as ContainersDeps;
   try {
-    return await new ExecRunner({ execFolder } as ContainersOptions, deps).exec(
-      'c',
-      ['check'],
-      1_000,
-    );
+    return await new ExecRunner(execFolder, deps).exec('c', ['check'], 1_000);
   } finally {
     await rm(execFolder, { recursive: true });
   }

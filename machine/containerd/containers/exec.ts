@@ -15,7 +15,7 @@ import type { OciSpec } from '../../oci/oci.ts';
 import type { ExecResult } from '../../runtime/types.ts';
 import { callOptions } from '../connection.ts';
 import { jsonAny, textOf, typeUrls } from '../values.ts';
-import type { ContainersDeps, ContainersOptions } from './deps.ts';
+import type { ContainersDeps } from './deps.ts';
 
 /** Docker's limit for the output of a health check. */
 const outputBytesMax = 4096;
@@ -36,11 +36,12 @@ async function readStart(path: string): Promise<string> {
 }
 
 export class ExecRunner {
-  readonly #options: ContainersOptions;
+  /** The directory for the output of commands. */
+  readonly #folder: string;
   readonly #deps: ContainersDeps;
 
-  constructor(options: ContainersOptions, deps: ContainersDeps) {
-    this.#options = options;
+  constructor(folder: string, deps: ContainersDeps) {
+    this.#folder = folder;
     this.#deps = deps;
   }
 
@@ -54,8 +55,8 @@ export class ExecRunner {
       throw new ShoalError('invalid_argument', `no command to run in container ${id}`);
     }
     const execId = `exec-${Buffer.from(this.#deps.random.bytes(12)).toString('hex')}`;
-    const file = join(this.#options.execFolder, execId);
-    await mkdir(this.#options.execFolder, { recursive: true, mode: 0o700 });
+    const file = join(this.#folder, execId);
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     await (await open(file, 'ax', 0o600)).close();
     const watcher = watch(file, { persistent: false }, () => this.#truncateOutput(file));
     try {

@@ -73,7 +73,7 @@ const collectorShare = 0.002;
 const quote = (text: string): string => JSON.stringify(text);
 
 /** Renders configuration version 2, which containerd reads from 1.3 to 2.x. */
-export function renderDaemonConfig(paths: DaemonPaths, logLevel: string): string {
+export function renderDaemonConfig(paths: DaemonPaths): string {
   return `version = 2
 root = ${quote(paths.root)}
 state = ${quote(paths.state)}
@@ -86,7 +86,7 @@ ${disabledPlugins.map((plugin) => `  ${quote(plugin)},`).join('\n')}
   address = ${quote(paths.socket)}
 
 [debug]
-  level = ${quote(logLevel)}
+  level = "warn"
 
 [plugins."io.containerd.gc.v1.scheduler"]
   pause_threshold = ${collectorShare}

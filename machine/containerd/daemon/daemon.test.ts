@@ -27,7 +27,7 @@ import { PrivateContainerd } from './daemon.ts';
 import { privateContainerd, skippingClock } from './testing/private-containerd.ts';
 
 it('configuration: rendered → own directories, no CRI plugin', () => {
-  const text = renderDaemonConfig(daemonPaths('/var/lib/shoal', '/run/shoal'), 'warn');
+  const text = renderDaemonConfig(daemonPaths('/var/lib/shoal', '/run/shoal'));
   assert.match(text, /^version = 2\n/);
   assert.match(text, /^root = "\/var\/lib\/shoal\/containerd\/root"$/m);
   assert.match(text, /^state = "\/run\/shoal\/containerd\/state"$/m);
@@ -39,7 +39,7 @@ it('configuration: rendered → own directories, no CRI plugin', () => {
 });
 
 it('configuration: quotes in a path → escaped', () => {
-  const text = renderDaemonConfig(daemonPaths('/var/a"b', '/run/shoal'), 'warn');
+  const text = renderDaemonConfig(daemonPaths('/var/a"b', '/run/shoal'));
   assert.match(text, /root = "\/var\/a\\"b\/containerd\/root"/);
 });
 
@@ -196,7 +196,7 @@ it('running and answering → process checked every period, pinged rarely', asyn
       return;
     }
     const daemon = new PrivateContainerd(
-      { dataRoot: folder, execRoot: folder, binary: 'no-such-program', logLevel: 'warn' },
+      { dataRoot: folder, execRoot: folder, binary: 'no-such-program' },
       { clock, random: seededRandom(1), logger: nullLogger },
     );
     await writeIdentity(daemon.paths.pidFile, identity);

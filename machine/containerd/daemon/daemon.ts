@@ -49,7 +49,6 @@ export interface PrivateContainerdOptions {
   readonly execRoot: string;
   /** Name or path of the program. */
   readonly binary: string;
-  readonly logLevel: string;
 }
 
 export interface PrivateContainerdDeps {
@@ -191,11 +190,7 @@ export class PrivateContainerd {
     for (const folder of [root, dirname(socket)]) {
       await systemDisk.makeDirectory(folder, 0o711);
     }
-    await writeDurable(
-      systemDisk,
-      configFile,
-      renderDaemonConfig(this.paths, this.#options.logLevel),
-    );
+    await writeDurable(systemDisk, configFile, renderDaemonConfig(this.paths));
     const log = await this.#openLog();
     try {
       // `detached` starts a new session: containerd outlives this process and gets none of its

@@ -27,7 +27,7 @@ export function privateContainerd(
   deps: Pick<PrivateContainerdDeps, 'beforeStart'> = {},
 ): PrivateContainerd {
   return new PrivateContainerd(
-    { dataRoot: folder, execRoot: folder, binary, logLevel: 'warn' },
+    { dataRoot: folder, execRoot: folder, binary },
     { clock: skippingClock(), random: seededRandom(1), logger: nullLogger, ...deps },
   );
 }
