@@ -129,7 +129,7 @@ class Bench {
   nextAgent(addresses: readonly string[]): Agent {
     return new Agent(
       {
-        ...modelPlaces,
+        dataRoot: modelPlaces.dataRoot,
         nodeId: 'node1',
         dataPathAddress: '',
         engine: { version: '0.1.0', labels: {} },

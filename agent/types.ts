@@ -25,11 +25,6 @@ export interface AgentOptions {
   readonly nodeId: string;
   /** For data that survives a reboot. */
   readonly dataRoot: string;
-  /** On a tmpfs: for data that a reboot must clear. */
-  readonly execRoot: string;
-  /** The directory of `ip netns`: `/run/netns`. */
-  readonly netnsDirectory: string;
-  readonly namespacePrefix: string;
   /** This node's address for overlay tunnels; empty while unknown. */
   readonly dataPathAddress: string;
   readonly engine: EngineSettings;

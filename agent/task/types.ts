@@ -2,14 +2,12 @@
  * The interface between the runner of a task and the executor of its steps. The operations are
  * idempotent: after a crash, an abort or a lost answer, the runner makes the same call again.
  */
+
+import type { ProbeOutcome } from '#machine/containers/prober';
 import type { PortConfig, Task, TaskState } from '#proto/gen/swarm';
 import type { ContainerView } from './next-step.ts';
 
-export type WatchOutcome =
-  | { readonly kind: 'ended' }
-  | { readonly kind: 'healthy' }
-  /** `detail` has the exit code of the failed check and its output. */
-  | { readonly kind: 'unhealthy'; readonly detail: string };
+export type WatchOutcome = { readonly kind: 'ended' } | ProbeOutcome;
 
 export interface TaskExecutor {
   /** The id that the task's container has or will have. */

@@ -24,6 +24,7 @@ export interface ProberDeps {
 
 export type ProbeOutcome =
   | { readonly kind: 'healthy' }
+  /** `detail` has the exit code of the failed check and its output. */
   | { readonly kind: 'unhealthy'; readonly detail: string };
 
 /** Rejects with the signal's reason when it aborts. */

@@ -51,7 +51,7 @@ import { ManagerImages } from './manager-images.ts';
 import { demote } from './membership/demote.ts';
 import { RoleFollower } from './membership/role-follower.ts';
 import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } from './node-state.ts';
-import { namespacePrefix, netnsDirectory, type Paths } from './paths.ts';
+import type { Paths } from './paths.ts';
 import { ManagerResumer } from './recovery/manager-resumer.ts';
 import { sessionClients } from './session-clients.ts';
 
@@ -321,9 +321,6 @@ export class SwarmNode {
     const options = {
       nodeId,
       dataRoot: paths.dataRoot,
-      execRoot: paths.execRoot,
-      netnsDirectory,
-      namespacePrefix,
       dataPathAddress: this.state.dataPathAddr,
       engine: { version, labels },
       managers: this.state.managers.map(({ nodeId: id, addr }) => ({ nodeId: id, address: addr })),

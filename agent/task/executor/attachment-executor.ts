@@ -6,8 +6,10 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import type { Presence } from '#machine/containers/standalone/presence';
 import type { ContainerNetwork } from '#machine/network/attachment/container-networking';
 import type { ContainerNetworks } from '#machine/network/container-networks';
+import type { ContainerLink } from '#machine/network/table-source';
 import type { ContainerInfo, Runtime } from '#machine/runtime/types';
 import type { PortConfig, Task } from '#proto/gen/swarm';
 import { TaskState } from '#proto/gen/swarm';
@@ -18,18 +20,9 @@ import type { TaskExecutor, WatchOutcome } from '../types.ts';
 
 export type AttachmentNetwork = Pick<ContainerNetworks, 'connect' | 'disconnect' | 'isConnected'>;
 
-/** What the agent knows about standalone containers. */
-export interface Presence {
-  knows(containerId: string): boolean;
-  /** Whether the container is starting, running, or about to be restarted. */
-  isUp(containerId: string): boolean;
-  /** Resolves when the container is no longer up. Rejects with the signal's reason. */
-  whenDown(containerId: string, signal: AbortSignal): Promise<void>;
-}
-
 export interface AttachmentExecutorDeps {
   /** Absent if every container belongs to a task. */
-  readonly standalone?: Presence | undefined;
+  readonly standalone?: Pick<Presence, 'knows' | 'isUp' | 'whenDown'> | undefined;
   readonly runtime: Pick<Runtime, 'containers'>;
   readonly network: AttachmentNetwork;
 }
@@ -193,10 +186,7 @@ function keyOf(task: Task): string {
 }
 
 /** The container and the network that the attachment connects. */
-export function connectionOf(task: Task): {
-  readonly containerId: string;
-  readonly networkId: string;
-} {
+export function connectionOf(task: Task): ContainerLink {
   const containerId = must(task.spec?.attachment, 'an attachment names its container').containerId;
   return { containerId, networkId: attachedNetwork(task).networkId };
 }

@@ -99,7 +99,7 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
   );
   return new Agent(
     {
-      ...places,
+      dataRoot: places.dataRoot,
       nodeId: 'node1',
       dataPathAddress: '',
       engine: { version: '0.1.0', labels: {} },
