@@ -32,20 +32,24 @@ export function mergeCommandLine(request: ContainerRequest, image: ImageDefaults
  * Later entries take precedence; a bare `KEY` unsets. Variables keep the order of their first
  * entry.
  */
-export function mergeEnvironment(request: ContainerRequest, image: ImageDefaults): string[] {
+export function mergeEnv(inherited: readonly string[], added: readonly string[]): string[] {
   const merged = new Map<string, string>();
+  for (const entry of [...inherited, ...added]) {
+    const [key = ''] = entry.split('=', 1);
+    if (key === '') continue;
+    if (entry.includes('=')) merged.set(key, entry);
+    else merged.delete(key);
+  }
+  return [...merged.values()];
+}
+
+export function mergeEnvironment(request: ContainerRequest, image: ImageDefaults): string[] {
   const base = [
     pathDefault,
     ...(request.hostname === '' ? [] : [`HOSTNAME=${request.hostname}`]),
     ...(request.tty ? ['TERM=xterm'] : []),
   ];
-  for (const entry of [...base, ...image.env, ...request.env]) {
-    const equals = entry.indexOf('=');
-    if (equals === 0) continue;
-    if (equals < 0) merged.delete(entry);
-    else merged.set(entry.slice(0, equals), entry);
-  }
-  return [...merged.values()];
+  return mergeEnv([...base, ...image.env], request.env);
 }
 
 export function mergeWorkingDirectory(request: ContainerRequest, image: ImageDefaults): string {

@@ -1,5 +1,5 @@
 /** Adds devices, and what their drivers need, to the spec of a container. Pure. */
-import { mergeEnv } from './exec-process.ts';
+import { mergeEnv } from './command.ts';
 import { replaceMounts } from './mounts.ts';
 import type { OciDevice, OciDeviceRule, OciHook, OciMount, OciSpec } from './oci.ts';
 

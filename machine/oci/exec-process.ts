@@ -1,6 +1,7 @@
 /** Renders the OCI process of a command that runs in an existing container. */
 import type { ProcessRequest } from '../runtime/process.ts';
 import { renderCapabilities } from './capabilities.ts';
+import { mergeEnv } from './command.ts';
 import type { OciSpec } from './oci.ts';
 import { processJson } from './spec.ts';
 import { emptyUserDatabase, resolveUser, type UserDatabase } from './user.ts';
@@ -31,18 +32,6 @@ export const plainExecContext: ExecProcessContext = {
   groups: [],
   capabilities: [],
 };
-
-/** Later entries take precedence, and a bare `KEY` removes a variable. */
-export function mergeEnv(inherited: readonly string[], added: readonly string[]): string[] {
-  const merged = new Map<string, string>();
-  for (const entry of [...inherited, ...added]) {
-    const [key = ''] = entry.split('=', 1);
-    if (key === '') continue;
-    if (entry.includes('=')) merged.set(key, entry);
-    else merged.delete(key);
-  }
-  return [...merged.values()];
-}
 
 /**
  * Returns JSON. The command has the user, environment and capabilities of the container's own

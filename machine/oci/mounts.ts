@@ -159,8 +159,5 @@ export function replaceMounts(
 ): readonly OciMount[] {
   const taken = new Set(wanted.map((mount) => mount.destination));
   const kept = mounts.filter((mount) => !taken.has(mount.destination));
-  return [...kept, ...wanted]
-    .map((mount, index) => ({ mount, index, depth: depth(mount) }))
-    .sort((a, b) => a.depth - b.depth || a.index - b.index)
-    .map(({ mount }) => mount);
+  return [...kept, ...wanted].sort((a, b) => depth(a) - depth(b));
 }
