@@ -2,11 +2,12 @@
  * The restart part of a plan: replaces tasks that have ended or must leave their node, and starts
  * held replacements when they are due.
  */
-import { type Task, TaskState } from '#proto/gen/swarm';
+import { type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
 import { explainHeldTasks } from '../depends-on/hold.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, type SlotKey } from '../slot.ts';
 import { hasEnded, mustLeave, runState } from '../task.ts';
+import { updateConfig } from '../update/config.ts';
 import {
   delayAfter,
   delayEndMs,
@@ -56,7 +57,10 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
   const next = { ...task, spec: draft.service.spec?.task };
   const delayMs = hasEnded(task) ? delayAfter(task, next, nodeOf) : 0;
   const desired = firstDesiredState({ key, tasks }, draft.info, delayMs);
-  draft.replace([task], TaskState.SHUTDOWN, key, desired);
+  // A stop-first update retires the older tasks later in this plan, so `startHeldTasks` decides.
+  const isStopFirst = updateConfig(draft.service).order === UpdateConfigUpdateOrder.STOP_FIRST;
+  const isHeld = isStopFirst && others.length > 0;
+  draft.replace([task], TaskState.SHUTDOWN, key, isHeld ? TaskState.READY : desired);
 }
 
 /** Retires these tasks of the slot and adds one, which starts once they have stopped. */

@@ -5,6 +5,7 @@ import {
   ContainerSpec,
   NodeRole,
   NodeSpecAvailability,
+  NodeStatusState,
   Placement,
   RestartPolicy,
   RestartPolicyRestartCondition,
@@ -441,5 +442,23 @@ test('update: start-first, and the new task’s node is drained → the slot is 
     await cluster.setNode(placed()?.nodeId ?? '', { availability: NodeSpecAvailability.DRAIN });
     await untilState(cluster, updateState.COMPLETED);
     assert.deepEqual(cluster.running('web').map(imageOf), ['new']);
+  });
+});
+
+test('update: changed to stop-first as the attempt loses its node → the next waits for the old task', async () => {
+  const update = config({ order: UpdateConfigUpdateOrder.START_FIRST });
+  await withService({ replicas: 1, update }, async (cluster) => {
+    cluster.behave = (task) => (imageOf(task) === 'new' ? 'slow' : 'healthy');
+    cluster.stopMs = 2_000;
+    await cluster.updateService('web', { image: 'new' });
+    await cluster.run(500);
+    const attempt = cluster.tasks('web').find((task) => imageOf(task) === 'new');
+    await cluster.stop();
+    await cluster.setNode(attempt?.nodeId ?? '', { state: NodeStatusState.DOWN });
+    await cluster.updateService('web', { image: 'newer', spec: { update: config({}) } });
+    await cluster.restartLeader();
+    await cluster.run(1_000);
+    assert.equal(running(cluster, 'newer'), 0);
+    await cluster.runUntil(() => running(cluster, 'newer') === 1, 5_000);
   });
 });
