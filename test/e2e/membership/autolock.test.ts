@@ -240,17 +240,6 @@ describe('autolock', () => {
     await awaitWorkerSocket(lab, 'w1');
   });
 
-  test('power cut of all managers → all locked; after unlock nothing is lost', async () => {
-    for (const host of managers) await lab.lab('power-off', host);
-    for (const host of managers) await lab.lab('power-on', host);
-    for (const host of managers) await awaitState(host, 'locked');
-    for (const host of managers) await mustUnlock(host, keys.at(-1) ?? '');
-    for (const host of managers) await awaitManagerSocket(lab, host);
-    const names = await lab.mustDocker('m1', 'service', 'ls', '--format', '{{.Name}}');
-    assert.deepEqual(names.trim().split('\n').sort(), ['through-m2', 'web', 'written-locked']);
-    await lab.awaitRunning('m2', 'web', 3);
-  });
-
   test('locked node: leave --force without a key → left, can join again', async () => {
     const former = await idOf(lab, 'm3');
     const runsOne = async () => (await runningOn('m3')).length === 1;

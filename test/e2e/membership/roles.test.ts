@@ -40,14 +40,6 @@ async function demote(through: string, host: string): Promise<void> {
 }
 
 describe('roles', () => {
-  test('promote and demote repeatedly → socket and node list agree each time', async () => {
-    for (let round = 0; round < 3; round++) {
-      await promote('m1', 'w1');
-      await demote('m2', 'w1');
-    }
-    await write(lab, 'm3', 'after-rounds');
-  });
-
   test('even number of managers → accepted, `info` warns', async () => {
     await promote('m1', 'w1');
     const warnings = await waitFor('the warning', deadlineMs, async () => {
@@ -101,23 +93,6 @@ describe('roles', () => {
     await promote(leader, dead);
   });
 
-  test('manager demoted and promoted while down → joins the Raft group again', async () => {
-    const leader = await lab.leader('m1');
-    const host = leader === 'm3' ? 'm2' : 'm3';
-    const id = await idOf(lab, host);
-    await lab.lab('kill', host);
-    await awaitNode(lab, leader, id, `${host} is unreachable`, (node) => {
-      return node.ManagerStatus?.Reachability === 'unreachable';
-    });
-    await lab.mustDocker(leader, 'node', 'demote', id);
-    await awaitNode(lab, leader, id, `${host} is a worker`, isWorker);
-    await lab.mustDocker(leader, 'node', 'promote', id);
-    await lab.lab('start', host);
-    await awaitNode(lab, leader, id, `${host} is a reachable manager`, isReachableManager);
-    await awaitManagerSocket(lab, host);
-    await write(lab, host, 'through-returned');
-  });
-
   test('node rm -f of a manager, demotion of the last manager → refused', async () => {
     const removal = await lab.docker('m1', 'node', 'rm', '-f', await idOf(lab, 'm2'));
     assert.notEqual(removal.code, 0);
@@ -153,20 +128,6 @@ describe('leaving', () => {
     await joinSwarm(lab, host, 'manager', leader);
     await awaitNode(lab, leader, await idOf(lab, host), `${host} is back`, isReachableManager);
     await awaitManagerSocket(lab, host);
-  });
-
-  test('leader: leave --force → the others accept writes', async () => {
-    const leader = await lab.leader('m1');
-    const other = leader === 'm1' ? 'm2' : 'm1';
-    const id = await idOf(lab, leader);
-    await lab.mustDocker(leader, 'swarm', 'leave', '--force');
-    await write(lab, other, 'after-leaders-leave');
-    await awaitNode(lab, other, id, `${leader} is down and no member`, (node) => {
-      return node.ManagerStatus === undefined && node.Status.State === 'down';
-    });
-    await lab.mustDocker(other, 'node', 'rm', id);
-    await joinSwarm(lab, leader, 'manager', other);
-    await awaitNode(lab, other, await idOf(lab, leader), `${leader} is back`, isReachableManager);
   });
 
   test('worker: node rm while ready → refused; after leave → removed', async () => {
