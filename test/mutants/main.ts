@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { Arguments, type ProfileName, profileNames } from '../sim/options.ts';
+import { Arguments, profileNames } from '../sim/options.ts';
 import { bundleSimulator, Simulator } from '../sim/simulator.ts';
 import { editsOf, loadMutants, type Mutant } from './mutant.ts';
 import { search } from './search.ts';
@@ -60,15 +60,16 @@ async function test({ name, tests }: Mutant): Promise<'found' | 'missed' | ''> {
   throw new Error(`the tests below ${tests} fail without a mutant, so they prove nothing`);
 }
 
-function runnerOf(simulator: Simulator, profile: ProfileName) {
+function runnerOf(simulator: Simulator, { by: profile, needs }: Mutant) {
+  const options = { without: values.without, needs };
   return async (seed: number): Promise<string | undefined> =>
-    (await simulator.run({ profile, seed, options: { without: values.without } })).violation;
+    (await simulator.run({ profile, seed, options })).violation;
 }
 
 async function attempt(mutant: Mutant): Promise<void> {
   const seeds = seedsGiven ?? seedsMax[mutant.by];
   const mutated = new Simulator(await bundleSimulator(editsOf(mutant)));
-  const runs = { mutated: runnerOf(mutated, mutant.by), plain: runnerOf(plain, mutant.by) };
+  const runs = { mutated: runnerOf(mutated, mutant), plain: runnerOf(plain, mutant) };
   const { found, spoiled } = await search(firstSeed, seeds, runs);
   mutated.stop();
   const tested = await test(mutant);

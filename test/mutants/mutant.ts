@@ -23,6 +23,11 @@ export interface Mutant extends Replacement {
   readonly also?: readonly Replacement[];
   /** The profile of the simulator that must find the bug. */
   readonly by: ProfileName;
+  /**
+   * The workloads and actions without which a run of the cluster hardly meets the bug. The search
+   * skips other seeds, but counts them.
+   */
+  readonly needs?: readonly string[];
   /** Unit tests below this path must find the bug, too. */
   readonly tests?: string;
 }

@@ -43,6 +43,7 @@ const batch: Omit<Batch, 'profile'> = {
   seeds: given.number('seeds', values.seeds, 1),
   options: {
     without: values.without,
+    needs: mutant?.needs,
     nodes: values.nodes === undefined ? undefined : given.number('nodes', values.nodes, 3, 9),
     steps: values.steps?.split(',').map((step) => given.number('steps', step, 0)),
   },

@@ -30,6 +30,8 @@ export interface RunOptions {
   /** For a cluster: the number of its nodes, and the only steps of its plan that are taken. */
   readonly nodes?: number | undefined;
   readonly steps?: readonly number[] | undefined;
+  /** For a cluster: workloads and actions. A seed whose plan lacks one of them is skipped. */
+  readonly needs?: readonly string[] | undefined;
   /** Kinds of faults to leave out; for a cluster also operations and whole features. */
   readonly without?: readonly string[];
   /** The longest time with faults; by default long enough for members to fall behind a snapshot. */

@@ -29,7 +29,7 @@ const flags = [
 export interface Request {
   readonly profile: ProfileName;
   readonly seed: number;
-  readonly options: Pick<RunOptions, 'without' | 'nodes' | 'steps'>;
+  readonly options: Pick<RunOptions, 'without' | 'nodes' | 'steps' | 'needs'>;
   /** Prints the run as it goes. */
   readonly isTraced?: boolean;
 }

@@ -21,6 +21,7 @@ function forgetsHome(condition: string): Replacement {
 export const mutants: readonly Mutant[] = [
   {
     name: 'one damaged record hides all volumes of a node, and their replicas go elsewhere',
+    needs: ['damaged volume'],
     path: 'agent/description/volume-report.ts',
     search: 'const all = await volumes.list();',
     replace: `
@@ -43,18 +44,21 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a replica forgets its data when the history has no task with a container',
+    needs: ['volumes'],
     ...forgetsHome('earlier.length > 0 && !earlier.some(({ status }) => status?.container)'),
     also: [onlyPrefersVolumes],
     by: 'cluster',
   },
   {
     name: 'after a scale to 0, a replica does not wait for the node with its data',
+    needs: ['maintenance of a database'],
     ...forgetsHome('earlier.length === 0'),
     also: [onlyPrefersVolumes],
     by: 'cluster',
   },
   {
     name: 'a node replaces a missing volume by an empty one',
+    needs: ['missing volume'],
     path: 'machine/volumes/volumes.ts',
     search: 'if (demands?.isExpected === true) await this.#requireData(name, present);',
     replace: '',
@@ -62,6 +66,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the named volumes of a task are removed with it',
+    needs: ['volumes'],
     path: 'machine/containers/mounts.ts',
     search: "ownerTaskId: isAnonymous ? taskId : '',",
     replace: 'ownerTaskId: taskId,',
@@ -69,6 +74,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a volume is acknowledged before its record is on disk',
+    needs: ['power cut after volume create'],
     path: 'machine/volumes/records.ts',
     search: 'await writeDurable(disk, path, JSON.stringify(record));',
     replace: 'await disk.overwrite(path, JSON.stringify(record), 0o600);',
@@ -76,6 +82,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'an assignment that cannot be saved ends the session',
+    needs: ['full disk of a database'],
     path: 'agent/worker/worker.ts',
     search: 'if (this.#saveRetry !== undefined) return;',
     replace: `
@@ -85,6 +92,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the daemon does not start if it cannot write the task file',
+    needs: ['full disk'],
     path: 'agent/worker/task-file.ts',
     search: "log.warn('the task file was not written', { err: explain(error) });",
     replace: 'throw error;',
@@ -92,6 +100,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a manager whose log has failed stays out until it is restarted',
+    needs: ['full disk'],
     path: 'services/node/local-manager.ts',
     search: 'onFatal: deps.onFailed,',
     replace: 'onFatal: () => undefined,',
@@ -99,6 +108,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the scheduler sends tasks to a node whose disk is full',
+    needs: ['full disk'],
     path: 'manager/scheduler/filters/condition.ts',
     search: 'lacks: ({ node }) => refusalOf(node)?.summary,',
     replace: 'lacks: () => undefined,',
@@ -106,6 +116,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a node does not look at its disks after its start',
+    needs: ['full disk'],
     path: 'machine/conditions/disk-watch.ts',
     search: "await this.#attempt('the disks were not checked', () => this.#look(mayWrite));",
     replace: '',
@@ -113,6 +124,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'an update stops a database that cannot start again on its full disk',
+    needs: ['full disk of a database'],
     path: 'manager/orchestrator/restart/unfit-node.ts',
     search: "const isBound = key.nodeId !== '' || nodeBoundSources(spec).length > 0;",
     replace: "const isBound = key.nodeId !== '';",

@@ -4,6 +4,7 @@ import type { Mutant } from '../mutant.ts';
 export const mutants: readonly Mutant[] = [
   {
     name: 'a job does not count the tasks that it starts in the same plan',
+    needs: ['jobs'],
     path: 'manager/orchestrator/jobs/replicated-job.ts',
     search: '    busy.add(number);\n',
     replace: '',
@@ -11,6 +12,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a job that is run again does not count the tasks that are still stopping',
+    needs: ['repeat a job'],
     path: 'manager/orchestrator/jobs/replicated-job.ts',
     search: '  return limitMs > nowMs;',
     replace: '  return false;',
@@ -18,6 +20,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a global job tries a node again after its restart policy has given up',
+    needs: ['jobs'],
     path: 'manager/orchestrator/jobs/global-job.ts',
     search: '  if (last !== undefined && !shouldRestart(last, slot, draft.info.nowMs)) return;\n',
     replace: '',
@@ -25,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the history limit deletes the completed tasks of a job, which then run again',
+    needs: ['jobs'],
     path: 'manager/orchestrator/reaper/plan.ts',
     search: `    .slice(0, -1)
     .filter((task) => task.desiredState > TaskState.COMPLETE && isFinished(task, nodeOf))`,
@@ -34,6 +38,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a schedule stands still after a clock that was ahead is set right',
+    needs: ['clock ahead of a schedule'],
     path: 'manager/cron/decide.ts',
     search: `  if (decidedUntilMs(service) > nowMs + aheadMsMax) {
     return { kind: 'rewind', untilMs: nowMs - lookMs };
@@ -44,6 +49,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a clock that is a little behind repeats a scheduled run',
+    needs: ['schedules'],
     path: 'manager/cron/decide.ts',
     search: 'decidedUntilMs(service) > nowMs + aheadMsMax',
     replace: 'decidedUntilMs(service) > nowMs',
@@ -51,6 +57,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a new leader does not make up a run that was due before its election',
+    needs: ['kill at a due time'],
     path: 'manager/cron/decide.ts',
     search: 'inTimeMs !== undefined && inTimeMs <= nowMs;',
     replace: 'inTimeMs !== undefined && inTimeMs <= nowMs && inTimeMs >= leadsSinceMs;',
@@ -58,6 +65,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a node gets the secrets of tasks on other nodes',
+    needs: ['secrets'],
     path: 'manager/dispatcher/assignment-set.ts',
     search: 'this.#dependencies.reset(assigned);',
     replace: 'this.#dependencies.reset(view.task.all());',
@@ -65,6 +73,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a node keeps the secrets of tasks that have ended',
+    needs: ['secrets'],
     path: 'manager/dispatcher/dependencies.ts',
     search: 'task === undefined || isTerminal(observedState(task));',
     replace: 'task === undefined;',
@@ -72,6 +81,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'an agent saves its secrets in the clear',
+    needs: ['secrets'],
     path: 'agent/secrets/saved-dependencies.ts',
     search: 'this.#deps.sealing.seal(AssignmentsMessage.encode(message));',
     replace: 'AssignmentsMessage.encode(message);',
@@ -79,6 +89,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'an agent does not load its saved secrets after a reboot',
+    needs: ['reboot without managers'],
     path: 'agent/secrets/dependency-store.ts',
     search: '      if (assignment?.secret !== undefined) this.putSecret(assignment.secret);\n',
     replace: '',
@@ -86,6 +97,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a container that starts again after a reboot does not get its secrets again',
+    needs: ['reboot without managers'],
     path: 'agent/task/executor/executor.ts',
     search:
       'if (!this.#prepared.delete(id)) await this.#writeFiles(task, specOf(task), attachment);',
@@ -94,6 +106,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a secret that a service uses can be removed',
+    needs: ['remove a secret'],
     path: 'manager/control/data/objects.ts',
     search: '      refuseUsed(tx, this.#kind, object);\n',
     replace: '',
@@ -101,6 +114,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a leader that loses its majority refuses the writes that it has already proposed',
+    needs: ['leader stops at a write'],
     path: 'manager/store/store.ts',
     search: "new ShoalError('unknown'",
     replace: "new ShoalError('unavailable'",
@@ -108,6 +122,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a follower refuses a write whose connection to the leader broke after it was sent',
+    needs: ['leader stops at a write'],
     path: 'services/node/control-route.ts',
     search: "error.details.sent === 'maybe'",
     replace: 'false',

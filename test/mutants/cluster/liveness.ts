@@ -7,6 +7,7 @@ const awaitDaemon = 'if (isUp) this.#liveness.awaitDaemon(nodeId);';
 export const mutants: readonly Mutant[] = [
   {
     name: 'a node that returns loses the tasks that nothing has replaced',
+    needs: ['cut off pinned'],
     path: 'manager/orchestrator/restart/returned-node.ts',
     search: 'if (service === undefined || !isWanted(view, service, task)) return [settled];',
     replace: 'if (service === undefined || task.isLost) return [settled];',
@@ -14,6 +15,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a crashed daemon gets no more time than a dead machine',
+    needs: ['kill'],
     path: dispatcher,
     search: awaitDaemon,
     replace: '',
@@ -21,6 +23,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the heartbeat period is stored but ignored',
+    needs: ['set heartbeat'],
     path: 'manager/dispatcher/limits.ts',
     search: 'if (settingMs !== defaultHeartbeatMs) return settingMs;',
     replace: '',
@@ -28,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a paused daemon is down as soon as the keepalive closes its session',
+    needs: ['long pause'],
     path: dispatcher,
     search: awaitDaemon,
     replace: `if (this.#machines.acknowledges(session.address) === undefined) {
@@ -37,6 +41,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a restart waits for a time from a clock that was ahead',
+    needs: ['clock jump'],
     path: 'manager/orchestrator/stored-times.ts',
     search: "const meta = this.#translate(task.meta, 'createdAt');",
     replace: 'const { meta } = task;',
@@ -44,6 +49,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a leader that was paused blames its nodes for the silence',
+    needs: ['pause'],
     path: 'manager/dispatcher/liveness.ts',
     search: 'Math.min(nowMs - this.#tickMs, livenessTickMs + tickLateMsMax)',
     replace: 'nowMs - this.#tickMs',

@@ -4,6 +4,7 @@ import type { Mutant } from '../mutant.ts';
 export const mutants: readonly Mutant[] = [
   {
     name: 'a demoted manager keeps its Raft log',
+    needs: ['demote'],
     path: 'services/node/membership/demote.ts',
     search: '  await node.removeManagerState();\n',
     replace: '',
@@ -11,6 +12,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a power cut brings back the membership of a node that has left',
+    needs: ['leave'],
     path: 'services/node/membership/remove-membership.ts',
     search: '  await sync();\n  await disk.removeTree(swarm);\n  await sync();\n',
     replace: '  await disk.removeTree(swarm);\n',
@@ -18,6 +20,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a node that leaves keeps the containers of its tasks',
+    needs: ['leave'],
     path: 'services/node/membership/remove-membership.ts',
     search: '  for (const { id } of ours) await runtime.containers.remove(id).catch(failed);\n',
     replace: '',
@@ -25,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a demoted manager becomes a worker before it has left the Raft group',
+    needs: ['demote'],
     path: 'manager/membership/role-manager.ts',
     search: 'nodes.filter((node) => desiredRoleOf(node) === NodeRole.MANAGER)',
     replace: 'nodes.filter((node) => node.role === NodeRole.MANAGER)',
@@ -32,6 +36,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the certificate of a demoted manager still opens the control API',
+    needs: ['demote'],
     path: 'manager/ca/standing.ts',
     search: "return node.role === NodeRole.MANAGER ? 'manager' : 'worker';",
     replace: 'return undefined;',
@@ -39,6 +44,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a root rotation does not wait for nodes that are down',
+    needs: ['rotate the root'],
     path: 'manager/ca/rotation/plan.ts',
     search: 'return !isHere && sinceUpdateMs(node, nowMs) >= absenceMaxMs;',
     replace: 'return !isHere && sinceUpdateMs(node, nowMs) >= 0;',

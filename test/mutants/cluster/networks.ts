@@ -4,30 +4,35 @@ import type { Mutant } from '../mutant.ts';
 const bugs: readonly Omit<Mutant, 'by'>[] = [
   {
     name: 'networks: a new leader forgets the addresses of running tasks',
+    needs: ['networks'],
     path: 'manager/allocator/address/address-index.ts',
     search: 'if (hasAddresses(task)) index.#takeTask(task);',
     replace: 'if (!hasAddresses(task)) index.#takeTask(task);',
   },
   {
     name: 'networks: an automatic port ignores the ports of other services',
+    needs: ['networks'],
     path: 'manager/allocator/ports.ts',
     search: ' && (index.holderOfPort(port) ?? serviceId) === serviceId;',
     replace: ';',
   },
   {
     name: 'networks: a service keeps its virtual address in a network that it has left',
+    needs: ['change networks'],
     path: 'manager/allocator/endpoint.ts',
     search: 'if (surplus.length === 0) return all;',
     replace: 'if (surplus.length >= 0) return all;',
   },
   {
     name: 'networks: a drain ends before the other nodes have applied it',
+    needs: ['networks'],
     path: 'manager/network-tables/network-tables.ts',
     search: 'if (state !== undefined && state !== NodeStatusState.DOWN) return false;',
     replace: 'if (state === NodeStatusState.DOWN) return false;',
   },
   {
     name: 'networks: a task stays a backend until it has stopped',
+    needs: ['networks'],
     path: 'manager/network-tables/entries.ts',
     search: 'if (!isActive(task.desiredState)) return EndpointState.ENDPOINT_DRAINING;',
     replace:
@@ -35,36 +40,42 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
   },
   {
     name: 'networks: a node keeps the endpoints that a change removes',
+    needs: ['networks'],
     path: 'agent/tables/apply.ts',
     search: 'changeRows(table.endpoints, setEndpoints, removedEndpoints, endpointKey)',
     replace: 'changeRows(table.endpoints, setEndpoints, [], endpointKey)',
   },
   {
     name: 'networks: the backends of a node that does not answer stay in the balancers',
+    needs: ['networks', 'power cut'],
     path: 'machine/network/overlay/desired.ts',
     search: 'if (!isServing(endpoint) || silentNodes.has(endpoint.nodeId)) continue;',
     replace: 'if (!isServing(endpoint)) continue;',
   },
   {
     name: "networks: an overlay's namespace outlives its last container",
+    needs: ['networks'],
     path: 'machine/network/overlay/overlay.ts',
     search: 'if (!isNeeded) return this.hasSandbox ? [wholeRemoval(sandbox)] : [];',
     replace: 'if (!isNeeded) return [];',
   },
   {
     name: 'networks: a deleted tunnel is noticed only by the periodic comparison',
+    needs: ['deleted kernel object'],
     path: 'machine/network/verify/kernel-watch.ts',
     search: 'if (exists && isSandbox) this.#unwatched.add(name);',
     replace: '',
   },
   {
     name: 'networks: a ruleset that is flushed twice stays empty for 30 s',
+    needs: ['flushed ruleset'],
     path: 'machine/network/verify/change-monitor.ts',
     search: 'Math.max(leastMs, this.#checkedAtMs + this.#pauseMs - clock.monotonic());',
     replace: 'Math.max(leastMs, this.#checkedAtMs + checkPeriodMs - clock.monotonic());',
   },
   {
     name: 'networks: a comparison overlooks a deleted neighbour',
+    needs: ['deleted kernel object'],
     path: 'machine/network/sandbox/difference.ts',
     search: '!base.neighbours.has(key) && !isNew(device, base, to)',
     replace: 'base.neighbours.has(key) && !isNew(device, base, to)',

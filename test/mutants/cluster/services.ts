@@ -8,6 +8,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'a history limit of 1 cancels the restart delay',
+    needs: ['services', 'set history limit'],
     path: `${orchestrator}/reaper/plan.ts`,
     search: 'task !== atVolumes && !predecessors.includes(task)',
     replace: 'task !== atVolumes',
@@ -15,6 +16,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'a slot is restarted once more than its policy allows',
+    needs: ['services'],
     path: `${orchestrator}/restart/policy.ts`,
     search: 'countRestarts(task, slot, nowMs) < maxAttempts',
     replace: 'countRestarts(task, slot, nowMs) <= maxAttempts',
@@ -22,6 +24,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'a task on a lost node pushes the counted restarts out of the history',
+    needs: ['services'],
     path: `${orchestrator}/reaper/plan.ts`,
     search: '.filter((task) => oldest.has(task))',
     replace: '.slice(0, surplus)',
@@ -29,6 +32,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'a replacement starts while its predecessor is still stopping',
+    needs: ['services'],
     path: `${orchestrator}/restart/restart.ts`,
     search: 'const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;',
     replace: 'const waits = stoppingTasks(slot, nodeOf, nowMs).length > 1;',
@@ -36,6 +40,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'an update does not wait for its delay between two tasks',
+    needs: ['services'],
     path: `${orchestrator}/update/progress.ts`,
     search: 'return settling(draft, sinceMs + delayMs);',
     replace: 'return settling(draft, sinceMs);',
@@ -43,6 +48,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'start-first retires the old task when the new one is only starting',
+    needs: ['services'],
     path: `${orchestrator}/update/progress.ts`,
     search: 'const runs = observedState(best) === TaskState.RUNNING;',
     replace: 'const runs = observedState(best) >= TaskState.STARTING;',
@@ -50,6 +56,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'an update completes without its monitor period',
+    needs: ['services'],
     path: `${orchestrator}/update/update.ts`,
     search: 'monitoringOf(draft, keys, monitorMs);',
     replace: 'monitoringOf(draft, keys, 0);',
@@ -57,6 +64,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'a crash loop keeps an update from ending',
+    needs: ['update to a crash loop'],
     path: `${orchestrator}/reaper/reaper.ts`,
     search: 'surplus.filter((task) => task !== kept)',
     replace: 'surplus',
@@ -64,6 +72,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the scheduler puts one replica too many on a node',
+    needs: ['services'],
     path: 'manager/scheduler/filters/max-replicas.ts',
     search: 'info.activeOf(task.serviceId) < max',
     replace: 'info.activeOf(task.serviceId) <= max',
@@ -71,6 +80,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the scheduler forgets the processors that other tasks have reserved',
+    needs: ['services'],
     path: 'manager/scheduler/filters/resource.ts',
     search: 'info.reservedNanoCpus + wanted.nanoCpus >',
     replace: 'wanted.nanoCpus >',
@@ -78,6 +88,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the agent reports a task as running before its health check succeeds',
+    needs: ['services'],
     path: 'agent/task/next-step.ts',
     search: "view.observed < TaskState.RUNNING && view.health !== 'starting'",
     replace: 'view.observed < TaskState.RUNNING',
@@ -85,6 +96,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the agent reports an unhealthy task as failed although it could not stop it',
+    needs: ['services', 'failing runtime'],
     path: 'agent/worker/runner.ts',
     search: ', wasRunning: true',
     replace: '',
@@ -92,6 +104,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the agent leaves the files of a task that got no container',
+    needs: ['services'],
     path: 'agent/task/next-step.ts',
     search: 'view.holdsNetwork || !view.isCleared',
     replace: 'view.holdsNetwork',

@@ -78,6 +78,7 @@ class Run {
   async run(): Promise<void> {
     const world = this.#world;
     const behaviours = [...this.#behaviours];
+    if (this.#options.needs?.some((name) => !this.#has(name)) === true) return;
     await this.#finish('forming the swarm', () => formSwarm(this.#cluster, this.#shape.managers));
     this.#checkOften();
     for (const [name, { setUp }] of behaviours) {
@@ -102,6 +103,10 @@ class Run {
     world.note('the cluster has converged; users remove everything');
     this.#tearDown();
     await this.#converge('nothing is left over', firstOf('leftover'), 0);
+  }
+
+  #has(name: string): boolean {
+    return this.#workloads.includes(name) || this.#plan.some(({ action }) => action.name === name);
   }
 
   #steps(): Step[] {

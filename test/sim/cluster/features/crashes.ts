@@ -114,7 +114,7 @@ export const feature: Feature = {
         everyMs: 20_000,
         run: (random) => pause(cluster, victimOf(cluster, random), pick(random, outagesMs)),
       },
-      hang: {
+      'long pause': {
         everyMs: 25_000,
         run: (random) => {
           const followers = cluster.hosts.filter((host) => host !== cluster.leader);
