@@ -49,7 +49,11 @@ export function overdue(
   times: Timeline,
 ): readonly Node[] {
   const nowMs = times.now();
-  const isOver = ({ meta }: Node): boolean => nowMs - times.msOf(meta?.createdAt) >= unseenMaxMs;
+  const isOver = ({ meta }: Node): boolean => {
+    // Each leader waits the whole time, because the stored time may come from another clock.
+    times.note(meta?.createdAt, nowMs);
+    return nowMs - times.msOf(meta?.createdAt) >= unseenMaxMs;
+  };
   return nodes.filter((node) => isUnseen(node) && isOver(node) && !members.has(node.id));
 }
 

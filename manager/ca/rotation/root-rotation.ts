@@ -58,9 +58,13 @@ export class RootRotation extends ReconcileLoop {
     return clock.now() + idleMs;
   }
 
-  /** The plan measures how long a node has been unchanged. */
-  #onPresentClock(node: Node): Node {
+  /**
+   * The plan measures how long a node has been unchanged. Only the time that this leader has seen
+   * counts: if its clock is a day ahead, stored times would lock out every node that is not ready.
+   */
+  #onPresentClock(node: Node, nowMs: number): Node {
     const { meta } = node;
+    this.#timeline.note(meta?.updatedAt, nowMs);
     return {
       ...node,
       meta: meta && { ...meta, updatedAt: this.#timeline.translate(meta.updatedAt) },
@@ -74,7 +78,7 @@ export class RootRotation extends ReconcileLoop {
     const rotation = rootCa?.rootRotation;
     if (cluster === undefined || rootCa === undefined || rotation === undefined) return undefined;
     const nowMs = this.#timeline.now();
-    const nodes = tx.node.all().map((node) => this.#onPresentClock(node));
+    const nodes = tx.node.all().map((node) => this.#onPresentClock(node, nowMs));
     const plan = planRotation(rootCa, rotation, nodes, nowMs, this.#check);
     for (const node of plan.renew) tx.update('node', withRenewalRequest(node));
     if (plan.waiting.length === 0) {

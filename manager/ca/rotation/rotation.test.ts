@@ -266,3 +266,25 @@ test('root rotation: the leader changes meanwhile → each node renews once, the
   const reported = nodes.map(({ description }) => must(description?.tlsInfo, 'reported'));
   assert.ok(reported.every((info) => isSameIssuer(info, expectedTlsInfo(authority()))));
 });
+
+test('root rotation: the clock of a new leader is days ahead → it waits the whole time for a node', async () => {
+  const store: Store = createTestStore(new FakeClock());
+  const status = NodeStatus.create({ state: NodeStatusState.UNKNOWN });
+  await store.update((tx) => {
+    tx.create('cluster', Cluster.create({ id: 'c', rootCa: rotating }));
+    tx.create('node', { ...certified(rootCa, 'a'), status });
+  });
+  const ahead = new FakeClock();
+  ahead.advance(3 * dayMs);
+  const loop = new RootRotation({ store, clock: ahead, random, log: nullLogger });
+  loop.start();
+  const isRotatingAfter = async (delayMs: number): Promise<boolean> => {
+    ahead.advance(delayMs);
+    await settle();
+    return store.view.cluster.get('c')?.rootCa?.rootRotation !== undefined;
+  };
+  const seen = [await isRotatingAfter(0), await isRotatingAfter(1_000)];
+  seen.push(await isRotatingAfter(absenceMaxMs - 2_000), await isRotatingAfter(3_000));
+  await loop.stop();
+  assert.deepEqual(seen, [true, true, true, false]);
+});
