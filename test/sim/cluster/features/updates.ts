@@ -101,6 +101,8 @@ class UpdateJudge {
   #serves(service: Service, { task }: TaskRecord): boolean {
     const node = this.#cluster.view.node.get(task.nodeId);
     if (!isRunning(task) || this.#log.wasClosed(task, this.#cluster.nowMs)) return false;
+    // An evicted task leaves as from a drained node. `no-harm.ts` judges the reason.
+    if (task.eviction !== '') return false;
     if (task.slot === 0 && node && unmetConstraint(service.spec?.task, node)) return false;
     return revisionOf(task) !== revisionOf(service);
   }
