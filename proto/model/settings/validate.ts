@@ -22,6 +22,7 @@ export function validateSettings(
   labels: Labels = {},
   earlier: readonly (Labels | undefined)[],
 ): void {
+  if (![labels, ...earlier].some(hasSettings)) return;
   refuseUnknownLabels(carrier, labels, earlier);
   for (const setting of settingsOn(carrier)) {
     if (earlier.some((before) => hasSameTopic(setting, labels, before))) continue;
@@ -31,6 +32,10 @@ export function validateSettings(
     }
     read(labels, setting, carrier);
   }
+}
+
+function hasSettings(labels: Labels = {}): boolean {
+  return Object.keys(labels).some((name) => name.startsWith('shoal.'));
 }
 
 /** Networks and volumes have no settings, so each `shoal.*` label on them is a mistake. */

@@ -49,6 +49,9 @@ export const serverOptions = {
   keepAliveTimeout: keepAliveMs,
 } as const;
 
+/** Every request ends with this reason, so it is created once: a stack trace is costly. */
+const clientGone = new HttpError(499, 'the client went away');
+
 export class HttpServer<Deps> {
   readonly #deps: HttpServerDeps<Deps>;
   /** One per request in flight. */
@@ -155,7 +158,7 @@ export class HttpServer<Deps> {
     if (this.#stopping) aborter.abort(stoppingError());
     response.on('close', () => {
       this.#requests.delete(aborter);
-      aborter.abort(new HttpError(499, 'the client went away'));
+      aborter.abort(clientGone);
     });
     response.on('error', (error) => aborter.abort(error));
     return aborter;
@@ -223,7 +226,7 @@ export class HttpServer<Deps> {
     const { signal } = aborter;
     this.#requests.add(aborter);
     if (this.#stopping) aborter.abort(stoppingError());
-    socket.on('close', () => aborter.abort(new HttpError(499, 'the client went away')));
+    socket.on('close', () => aborter.abort(clientGone));
     try {
       const { route, ...target } = this.#find(message);
       if (route.upgradable !== true && !hasBody(message)) {
@@ -267,7 +270,7 @@ export class HttpServer<Deps> {
       ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
     ];
     this.#requests.add(aborter);
-    socket.on('close', () => aborter.abort(new HttpError(499, 'the client went away')));
+    socket.on('close', () => aborter.abort(clientGone));
     try {
       socket.write(`${head.join('\r\n')}\r\n\r\n`);
       await serveRaw(socket, serve, aborter.signal, clock);
