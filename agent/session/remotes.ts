@@ -46,9 +46,9 @@ export class Remotes {
     return true;
   }
 
-  /** Chooses a manager at random, by weight; undefined if none is known. */
-  choose(random: Random, nowMs: number): string | undefined {
-    const all = this.#managers.map(({ address }) => address);
+  /** Chooses a manager at random, by weight; undefined if none is known besides `except`. */
+  choose(random: Random, nowMs: number, except?: ReadonlySet<string>): string | undefined {
+    const all = this.#managers.map(({ address }) => address).filter((it) => !except?.has(it));
     const answering = all.filter((address) => (this.#silentUntilMs.get(address) ?? 0) <= nowMs);
     const addresses = answering.length > 0 ? answering : all;
     const weights = addresses.map((address) => this.#weightOf(address));

@@ -402,3 +402,17 @@ test('session: two managers were silent and the port of the third is closed → 
     assert.ok(others.length > 2, `${others.length} attempts at m1 and m2`);
   });
 });
+
+test('session: the ports of managers are closed → tries each of them before it pauses', () =>
+  withSession(['m1', 'm2', 'm3'], async ({ clock, connections, last }) => {
+    const closed = new ShoalError('unavailable', 'cannot reach it', { details: { sent: 'no' } });
+    for (let round = 0; round < 3; round++) {
+      for (let attempt = 0; attempt < 3; attempt++) {
+        last().sessions.at(-1)?.fail(closed);
+        await settle();
+      }
+      const tried = connections.slice(3 * round).map(({ address }) => address);
+      assert.deepEqual(tried.sort(), ['m1', 'm2', 'm3']);
+      await clock.advanceAsync(500);
+    }
+  }));

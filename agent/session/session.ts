@@ -76,6 +76,8 @@ export class Session {
   #lastSessionId = '';
   /** Since the last registration. */
   #failures = 0;
+  /** The managers that have refused a connection since the last pause. */
+  readonly #closed = new Set<string>();
   #periodMs = queue.basePeriodMs;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
@@ -170,7 +172,7 @@ export class Session {
     const signal = this.#stop.signal;
     while (!signal.aborted && !this.#isStopping) {
       const startMs = this.#deps.clock.monotonic();
-      const first = this.#remotes.choose(this.#deps.random, startMs);
+      const first = this.#remotes.choose(this.#deps.random, startMs, this.#closed);
       if (first === undefined) {
         this.#disconnected('no manager is known: join the node to a cluster again');
         this.#warnIfLasting();
@@ -180,7 +182,11 @@ export class Session {
           const isLeader = address !== first || this.managers.length === 1;
           return this.#serve(address, isLeader ? this.#queueMs : 0, signal);
         });
+        // A closed port puts no load on the leader, which waits only seconds for this node.
+        const hasOther = this.managers.some(({ address }) => !this.#closed.has(address));
+        if (this.#closed.has(first) && hasOther) continue;
       }
+      this.#closed.clear();
       if (!signal.aborted) await this.#pause(startMs, signal);
     }
   }
@@ -224,6 +230,7 @@ export class Session {
       // A closed port counts, too. It would be the only choice while the others are left out.
       const isClosed = isShoalError(error) && error.details.sent === 'no';
       if (isSilent || isClosed) this.#remotes.wasSilent(address, nowMs);
+      if (isClosed && !isSilent && !isRegistered) this.#closed.add(address);
       return signal.aborted ? undefined : this.#afterFailure(address, error, isRegistered);
     } finally {
       this.#periodMs = registration.heartbeatPeriodMs;
