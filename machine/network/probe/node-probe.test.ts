@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { attemptsMax, NodeProbe, repeatPeriodMs } from './node-probe.ts';
+import { attemptsMax, NodeProbe, patienceMs, repeatPeriodMs } from './node-probe.ts';
 import { ProbedNode } from './testing/probed-node.ts';
 
 const timeout = new ShoalError('unavailable', 'nft timed out: is the machine overloaded?');
@@ -30,11 +30,25 @@ test('node probe: any one step times out or cannot start once → nothing is mis
   }
 });
 
+test('node probe: the kernel lacks memory for 3 s → IPv6 and WireGuard are in use', async (t) => {
+  const node = new ProbedNode();
+  node.refuse(/type wireguard|ip6/, new ShoalError('unavailable', 'Cannot allocate memory'));
+  const { probe, clock } = probeOf(t, node);
+  const starting = probe.start();
+  await clock.advanceAsync(3_000);
+  node.onStep = () => undefined;
+  await clock.advanceAsync(patienceMs);
+  const { warnings, hasIpv6, wireguard } = await starting;
+  assert.deepEqual([warnings, hasIpv6, wireguard.kind], [[], true, 'kernel']);
+});
+
 test('node probe: checks keep timing out → said so, and repeated until they answer', async (t) => {
   const node = new ProbedNode();
   node.refuse(/type wireguard|masquerade/, timeout);
   const { probe, clock } = probeOf(t, node);
-  const { lacks, wireguard } = await probe.start();
+  const starting = probe.start();
+  await clock.advanceAsync(2 * patienceMs);
+  const { lacks, wireguard } = await starting;
   assert.ok(node.steps.filter((step) => step.includes('type wireguard')).length >= attemptsMax);
   assert.deepEqual([lacks, wireguard.kind], [[], 'none']);
   assert.match(

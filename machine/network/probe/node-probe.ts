@@ -2,15 +2,27 @@
  * Probes the node's network until every probe has answered. A probe that timed out has found
  * nothing: an overloaded machine must not lose features for as long as its daemon runs.
  */
-import type { Clock } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NamespaceOptions } from '../names.ts';
 import { BootCache } from './boot-cache.ts';
-import { type ProbeDeps, type ProbeReport, probeNetwork, stampOf } from './probe.ts';
+import {
+  mayHideFeature,
+  type ProbeDeps,
+  type ProbeReport,
+  probeNetwork,
+  stampOf,
+} from './probe.ts';
 
 /** Attempts before the networks start with what is known. */
 export const attemptsMax = 3;
+/**
+ * The start waits this long for a feature that the networks could not take up later. A lack of
+ * memory fails all attempts within milliseconds, and may end a moment afterwards.
+ */
+export const patienceMs = 10_000;
+const retryMs = 1_000;
 /** Time between the further attempts. */
 export const repeatPeriodMs = 60_000;
 
@@ -23,7 +35,7 @@ export class NodeProbe {
   readonly #options: NamespaceOptions & { readonly execRoot: string };
   readonly #deps: NodeProbeDeps;
   #repeats: ReconcileLoop | undefined;
-  #isStopped = false;
+  readonly #stop = new AbortController();
   /** For `docker info`: what is missing or could not be checked yet, and firewalls. */
   warnings: readonly string[] = [];
 
@@ -34,18 +46,26 @@ export class NodeProbe {
 
   /** Resolves to the features that the networks can use. Skips probes that passed since the boot. */
   async start(): Promise<ProbeReport> {
+    const { clock } = this.#deps;
+    const { signal } = this.#stop;
+    const endMs = clock.monotonic() + patienceMs;
     const stamp = await stampOf(this.#deps);
     const cache = await BootCache.open(this.#deps.disk, this.#options.execRoot, stamp);
     let report = await this.#attempt(cache);
     for (let attempt = 1; attempt < attemptsMax && report.unanswered.length > 0; attempt++) {
       report = await this.#attempt(cache);
     }
-    if (report.unanswered.length > 0 && !this.#isStopped) this.#repeat(cache, report);
+    while (mayHideFeature(report) && clock.monotonic() < endMs) {
+      await pause(clock, retryMs, signal);
+      if (signal.aborted) break;
+      report = await this.#attempt(cache);
+    }
+    if (report.unanswered.length > 0 && !signal.aborted) this.#repeat(cache, report);
     return report;
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
+    this.#stop.abort();
     await this.#repeats?.stop();
   }
 

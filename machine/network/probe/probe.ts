@@ -57,6 +57,8 @@ export interface ProbeDeps {
 
 /** More checks at once would slow each other down on a busy machine, until they time out. */
 const checksMax = 4;
+const egressName = 'the egress hook of nftables';
+const wireguardName = 'WireGuard';
 
 /** Identifies the kernel and the version of `nft`, on which the cached probes depend. */
 export async function stampOf({ kernel, runCommand }: ProbeDeps): Promise<string> {
@@ -98,8 +100,8 @@ export async function probeNetwork(
   if (creation?.kind === 'missing') return withoutNamespaces(creation.reason);
   const unanswered = [
     ...answers.flatMap(([{ feature }, { kind }]) => (kind === 'unknown' ? feature : [])),
-    ...(egress.kind === 'unknown' ? ['the egress hook of nftables'] : []),
-    ...(wireguard === undefined ? ['WireGuard'] : []),
+    ...(egress.kind === 'unknown' ? [egressName] : []),
+    ...(wireguard === undefined ? [wireguardName] : []),
     ...(firewalls === undefined ? ['firewall rules'] : []),
   ];
   const lacks = [
@@ -121,6 +123,12 @@ export async function probeNetwork(
     wireguard: wireguard ?? { kind: 'none', reason: 'its check timed out when shoald started' },
     hasConntrack: kinds.get(flows) !== 'missing',
   };
+}
+
+/** Whether a feature counts as absent only because its probe has not answered. */
+export function mayHideFeature({ unanswered }: ProbeReport): boolean {
+  const names: string[] = [ipv6Rules.feature, ipv6Switch.feature, egressName, wireguardName];
+  return unanswered.some((name) => names.includes(name));
 }
 
 /** A sentence about the features whose probes timed out; none if there are none. */
