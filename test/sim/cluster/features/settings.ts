@@ -96,10 +96,16 @@ function surplusHistory({ view }: SimCluster): string | undefined {
     const isCounting = (spec?.task?.restart?.maxAttempts ?? 0) > 0;
     if (spec?.replicated === undefined || isCounting || updateStatus !== undefined) continue;
     const tasks = view.task.where('service', service.id);
-    for (const { slot, status } of tasks) {
-      const count = tasks.filter((task) => task.slot === slot).length;
+    for (const { slot, status, meta } of tasks) {
+      const mates = tasks.filter((task) => task.slot === slot);
+      const count = mates.length;
+      const born = meta?.createdVersion ?? 0;
+      const younger = mates.filter((task) => (task.meta?.createdVersion ?? 0) > born).length;
+      const kept = Math.max(1, limit);
+      // After abandoned start-first attempts, the running task is older than all that are kept.
+      const allowed = younger >= kept ? kept + 1 : kept;
       // A task that waits for its restart keeps its predecessor.
-      if (status?.state !== TaskState.RUNNING || count <= Math.max(1, limit)) continue;
+      if (status?.state !== TaskState.RUNNING || count <= allowed) continue;
       return `${nameOf(service)}.${slot} has ${count} tasks, with a history limit of ${limit}`;
     }
   }
