@@ -114,6 +114,14 @@ export class StopReasons {
     if (others.some((other) => slotOf(other) === slotOf(task) && hasTakenOver(other))) {
       return 'another task of its slot has started';
     }
+    // A lost node may report late that the work of a job's slot is done.
+    const hasCompleted = (other: Task): boolean =>
+      other.status?.state === TaskState.COMPLETE &&
+      task.jobIteration !== undefined &&
+      other.jobIteration?.index === task.jobIteration.index;
+    if (others.some((other) => slotOf(other) === slotOf(task) && hasCompleted(other))) {
+      return 'another task of its slot has completed';
+    }
     const kept = others.filter(({ desiredState }) => desiredState < TaskState.REMOVE).map(slotOf);
     const slots = new Set(kept.filter((slot) => slot !== slotOf(task)));
     const replicas = spec?.replicated?.replicas ?? Number.POSITIVE_INFINITY;
