@@ -354,6 +354,20 @@ test('update: start-first, and the new task fails for good → the old one stays
   });
 });
 
+test('update: the attempt of a superseded update runs after all → its slot keeps one task', async () => {
+  const order = UpdateConfigUpdateOrder.START_FIRST;
+  await withService({ replicas: 2, update: config({ order, parallelism: 2 }) }, async (cluster) => {
+    cluster.behave = (task) => (imageOf(task) === 'old' ? 'healthy' : 'stuck');
+    await cluster.updateService('web', { image: 'new' });
+    await cluster.run(1_000);
+    await cluster.updateService('web', { image: 'newer', spec: { update: config({ order }) } });
+    await cluster.run(1_000);
+    cluster.behave = (task) => (imageOf(task) === 'newer' ? 'stuck' : 'healthy');
+    await cluster.run(2_000);
+    assert.deepEqual([running(cluster, 'old'), running(cluster, 'new')], [2, 0]);
+  });
+});
+
 test('update: start-first is paused while another slot has both tasks → the old one is retired', async () => {
   const update = config({ order: UpdateConfigUpdateOrder.START_FIRST, parallelism: 2 });
   await withService({ replicas: 3, update }, async (cluster) => {
