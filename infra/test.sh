@@ -15,10 +15,10 @@ source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
 
-# The seeds are fixed, so that a faster machine runs the same ones. Those of the cluster take about
-# two minutes of CPU time.
+# The seeds are fixed, so that a faster machine runs the same ones. The cluster gets more, until each
+# required situation has occurred; that takes about two minutes of CPU time.
 CONSENSUS_SEEDS=100
-CLUSTER_SEEDS=15
+CLUSTER_SEEDS=10
 # The oldest and the newest supported release of Node.js.
 NODE_RELEASES=("$NODE_MAJOR_MIN.$NODE_MINOR_MIN" 26)
 
@@ -31,7 +31,7 @@ check_sources() {
 
 simulate() {
   npm run --silent sim -- --profile raft --profile store --profile core --seeds "$CONSENSUS_SEEDS" &&
-    npm run --silent sim -- --profile cluster --seeds "$CLUSTER_SEEDS" --no-shrink
+    npm run --silent sim -- --profile cluster --seeds "$CLUSTER_SEEDS" --cover --no-shrink
 }
 
 # Checks and unit tests mostly use one CPU, so the simulator runs in parallel. Its output is printed

@@ -4,8 +4,10 @@ import type { ProfileName } from './options.ts';
 import type { RunResult } from './run.ts';
 import type { Answer, Request, Simulator } from './simulator.ts';
 
-/** A batch of at least this many seeds fails if it has not seen everything in `mustBeSeen`. */
+/** A whole batch of at least this many seeds must see everything in `mustBeSeen`. */
 export const seedsForCoverage = 100;
+/** A batch gives up on a situation after so many more seeds with the focus on its feature. */
+const focusedSeedsMax = 60;
 const storyLinesMax = 80;
 const lineLengthMax = 600;
 const progressPeriodMs = 60_000;
@@ -17,6 +19,8 @@ export interface Batch {
   readonly options: Request['options'];
   /** The name of the mutant in the simulators. */
   readonly mutant?: string | undefined;
+  /** Whether every required situation must occur. */
+  readonly covers: boolean;
   readonly stopsAtFailure: boolean;
   readonly isTraced: boolean;
   readonly shrinks: boolean;
@@ -33,6 +37,7 @@ class Totals {
   seeds = 0;
   readonly failed: number[] = [];
   readonly seen = new Map<string, number>();
+  focusFor: Answer['focusFor'];
   readonly #mustBeSeen = new Set<string>();
   #simulatedMs = 0;
   #processorMs = 0;
@@ -44,6 +49,7 @@ class Totals {
     this.#simulatedMs += answer.simulatedMs;
     this.#processorMs += answer.processorMs;
     this.#events += answer.eventCount;
+    this.focusFor ??= answer.focusFor;
     for (const what of answer.mustBeSeen) this.#mustBeSeen.add(what);
     for (const [what, times] of answer.seen) {
       this.seen.set(what, (this.seen.get(what) ?? 0) + times);
@@ -68,11 +74,12 @@ function quoted(text: string): string {
 
 /** The story of a failed run, and the command that repeats it. */
 function failureLines(batch: Batch, failed: RunResult, steps = batch.options.steps): string[] {
-  const { without = [], nodes } = batch.options;
+  const { without = [], nodes, focus } = batch.options;
   const flags = [
     `--profile ${batch.profile} --seed ${failed.seed} --seeds 1`,
     ...without.map((kind) => `--without ${quoted(kind)}`),
     ...(batch.mutant === undefined ? [] : [`--mutant ${quoted(batch.mutant)}`]),
+    ...(focus === undefined ? [] : [`--focus ${focus}`]),
     ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
     ...(steps === undefined ? [] : [`--steps ${steps.join() || 0}`]),
   ];
@@ -86,45 +93,65 @@ function failureLines(batch: Batch, failed: RunResult, steps = batch.options.ste
 
 /** Prints the summary, and returns the number of failures. */
 function summarize(batch: Batch, totals: Totals, { print }: BatchDeps): number {
-  const { without = [], nodes, steps } = batch.options;
   print(`${batch.profile}: ${totals.seeds} seeds, ${totals.speed}`);
   for (const [what, times] of [...totals.seen].sort(([a], [b]) => a.localeCompare(b))) {
     print(`  ${what}: ${times}`);
   }
-  const isWhole = without.length === 0 && (nodes ?? steps) === undefined;
-  const missed = isWhole && totals.seeds >= seedsForCoverage ? totals.missed : [];
+  const missed = batch.covers ? totals.missed : [];
   for (const what of missed) print(`FAIL never seen: ${what}`);
   const failed = totals.failed.toSorted((a, b) => a - b);
   if (failed.length > 1) print(`failed seeds: ${failed.join(', ')}`);
   return failed.length + missed.length;
 }
 
+type Runner = Pick<Simulator, 'run'>;
+
+/** Runs one seed, and prints its story if it fails. */
+async function runSeed(batch: Batch, seed: number, simulator: Runner, deps: BatchDeps) {
+  const { profile, options, isTraced } = batch;
+  const answer = await simulator.run({ profile, seed, options, isTraced });
+  if (batch.seeds === 1) deps.print(`trace hash ${answer.hash}`);
+  if (answer.violation === undefined) return answer;
+  const runOnly = (steps: readonly number[]): Promise<RunResult> =>
+    simulator.run({ profile, seed, options: { ...options, steps } });
+  const shorter = batch.shrinks ? await shrink(answer, runOnly) : undefined;
+  deps.print(failureLines(batch, shorter ?? answer, shorter?.steps).join('\n'));
+  return answer;
+}
+
+/** Runs more seeds for the situations that have not occurred, with the focus on their features. */
+async function cover(batch: Batch, totals: Totals, simulator: Runner, deps: BatchDeps) {
+  const isMissed = (focus: string): boolean =>
+    totals.missed.some((what) => totals.focusFor?.get(what) === focus);
+  for (const focus of new Set(totals.focusFor?.values())) {
+    const focused = { ...batch, options: { ...batch.options, focus } };
+    let count = 0;
+    for (; count < focusedSeedsMax && isMissed(focus); count++) {
+      if (batch.stopsAtFailure && totals.failed.length > 0) return;
+      totals.add(await runSeed(focused, batch.firstSeed + batch.seeds + count, simulator, deps));
+    }
+    if (count > 0) deps.print(`${batch.profile}: ${count} more with the focus on ${focus}`);
+  }
+}
+
 /** Returns the number of failures. */
 export async function runBatch(batch: Batch, deps: BatchDeps): Promise<number> {
-  const { profile, options, isTraced } = batch;
   const totals = new Totals();
   let begun = 0;
   let progressAtMs = deps.now() + progressPeriodMs;
   const isOver = (): boolean =>
     begun === batch.seeds || (batch.stopsAtFailure && totals.failed.length > 0);
-  const work = async (simulator: Pick<Simulator, 'run'>): Promise<void> => {
+  const work = async (simulator: Runner): Promise<void> => {
     while (!isOver()) {
-      const seed = batch.firstSeed + begun++;
-      const answer = await simulator.run({ profile, seed, options, isTraced });
-      totals.add(answer);
-      if (batch.seeds === 1) deps.print(`trace hash ${answer.hash}`);
-      if (answer.violation !== undefined) {
-        const runOnly = (steps: readonly number[]): Promise<RunResult> =>
-          simulator.run({ profile, seed, options: { ...options, steps } });
-        const shorter = batch.shrinks ? await shrink(answer, runOnly) : undefined;
-        deps.print(failureLines(batch, shorter ?? answer, shorter?.steps).join('\n'));
-      }
+      totals.add(await runSeed(batch, batch.firstSeed + begun++, simulator, deps));
       if (deps.now() < progressAtMs) continue;
       progressAtMs = deps.now() + progressPeriodMs;
       const done = `${totals.seeds} of ${batch.seeds} seeds, ${totals.failed.length} failed`;
-      deps.print(`${profile}: ${done}, ${totals.speed}`);
+      deps.print(`${batch.profile}: ${done}, ${totals.speed}`);
     }
   };
   await Promise.all(deps.simulators.map(work));
+  const [first] = deps.simulators;
+  if (batch.covers && first !== undefined) await cover(batch, totals, first, deps);
   return summarize(batch, totals, deps);
 }

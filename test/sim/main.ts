@@ -1,6 +1,7 @@
 /** `npm run sim`: runs a batch of seeds for each profile. */
 import { editsOf, findMutant } from '../mutants/mutant.ts';
 import { type Batch, runBatch, seedsForCoverage } from './batch.ts';
+import { featureNames } from './cluster/load-features.ts';
 import { Arguments, profileNames } from './options.ts';
 import { bundleSimulator, Simulator } from './simulator.ts';
 
@@ -10,10 +11,12 @@ const given = new Arguments(`usage: npm run sim -- [OPTIONS]
   --seeds K        the number of seeds (100)
   --jobs J         run so many seeds side by side (1)
   --first          stop at the first failure
+  --cover          fail unless each required situation occurs; the default for 100 plain seeds
   --trace          print each run as it goes, with the daemons' logs
   --without NAME   leave out a kind of fault; for a cluster also an operation, a feature or "faults"
   --mutant TEXT    put in the mutant whose name contains the text
  for the cluster:
+  --focus FEATURE  give every run all actions of this file in test/sim/cluster/features
   --nodes N        3 to 9 nodes; by default the seed decides
   --steps A,B,...  take only these steps of the plan
   --no-shrink      do not look for a shorter run after a failure
@@ -27,6 +30,8 @@ const values = given.parse({
   trace: { type: 'boolean', default: false },
   without: { type: 'string', multiple: true, default: [] },
   mutant: { type: 'string' },
+  cover: { type: 'boolean', default: false },
+  focus: { type: 'string' },
   nodes: { type: 'string' },
   steps: { type: 'string' },
   'no-shrink': { type: 'boolean', default: false },
@@ -38,16 +43,22 @@ const mutant =
   values.mutant === undefined
     ? undefined
     : await findMutant(values.mutant).catch(({ message }: Error) => given.refuse(message));
+const seeds = given.number('seeds', values.seeds, 1);
+const isPlain =
+  values.without.length === 0 &&
+  (values.nodes ?? values.steps ?? values.focus ?? mutant) === undefined;
 const batch: Omit<Batch, 'profile'> = {
   firstSeed: given.number('seed', values.seed, 0),
-  seeds: given.number('seeds', values.seeds, 1),
+  seeds,
   options: {
     without: values.without,
     needs: mutant?.needs,
+    focus: values.focus && given.choice('focus', values.focus, featureNames()),
     nodes: values.nodes === undefined ? undefined : given.number('nodes', values.nodes, 3, 9),
     steps: values.steps?.split(',').map((step) => given.number('steps', step, 0)),
   },
   mutant: mutant?.name,
+  covers: values.cover || (isPlain && seeds >= seedsForCoverage),
   stopsAtFailure: values.first,
   isTraced: values.trace,
   shrinks: !values['no-shrink'] && !values.trace,

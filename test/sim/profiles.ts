@@ -13,6 +13,8 @@ export interface SimulationProfile {
    * Events that must occur in a batch of 100 seeds or more; otherwise the batch did not test them.
    */
   readonly mustBeSeen: readonly string[];
+  /** By event: the focus that makes it likely. */
+  readonly focusFor?: ReadonlyMap<string, string>;
 }
 
 const groupMustSee = [
@@ -61,9 +63,13 @@ export const profiles: Readonly<Record<Exclude<ProfileName, 'cluster'>, Simulati
 /** All profiles. */
 export async function loadProfiles(): Promise<Readonly<Record<ProfileName, SimulationProfile>>> {
   const features = await loadFeatures();
+  const focusFor = new Map(
+    [...features].flatMap(([name, { mustBeSeen }]) => mustBeSeen.map((what) => [what, name])),
+  );
   const cluster: SimulationProfile = {
     run: (seed, options) => runCluster(seed, features, options),
-    mustBeSeen: [...features.values()].flatMap(({ mustBeSeen }) => mustBeSeen),
+    mustBeSeen: [...focusFor.keys()],
+    focusFor,
   };
   return { ...profiles, cluster };
 }

@@ -32,6 +32,8 @@ export interface RunOptions {
   readonly steps?: readonly number[] | undefined;
   /** For a cluster: workloads and actions. A seed whose plan lacks one of them is skipped. */
   readonly needs?: readonly string[] | undefined;
+  /** For a cluster: a feature all of whose actions are in the plan. */
+  readonly focus?: string | undefined;
   /** Kinds of faults to leave out; for a cluster also operations and whole features. */
   readonly without?: readonly string[];
   /** The longest time with faults; by default long enough for members to fall behind a snapshot. */

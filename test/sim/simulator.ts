@@ -9,6 +9,7 @@ import { systemClock } from '#lib/clock';
 import { bundleProgram, type Edit } from '../support/bundle-tests.ts';
 import { SourcePositions } from '../support/source-positions.ts';
 import type { ProfileName } from './options.ts';
+import type { SimulationProfile } from './profiles.ts';
 import type { RunOptions, RunResult } from './run.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -29,7 +30,7 @@ const flags = [
 export interface Request {
   readonly profile: ProfileName;
   readonly seed: number;
-  readonly options: Pick<RunOptions, 'without' | 'nodes' | 'steps' | 'needs'>;
+  readonly options: Pick<RunOptions, 'without' | 'nodes' | 'steps' | 'needs' | 'focus'>;
   /** Prints the run as it goes. */
   readonly isTraced?: boolean;
 }
@@ -37,6 +38,7 @@ export interface Request {
 export interface Answer extends RunResult {
   readonly processorMs: number;
   readonly mustBeSeen: readonly string[];
+  readonly focusFor?: SimulationProfile['focusFor'];
 }
 
 let folder: string | undefined;

@@ -11,7 +11,7 @@ function print(line: string): void {
 }
 
 async function answer({ profile, seed, options, isTraced = false }: Request): Promise<Answer> {
-  const { run, mustBeSeen } = profiles[profile];
+  const { run, mustBeSeen, focusFor } = profiles[profile];
   process.setSourceMapsEnabled(isTraced);
   const before = process.cpuUsage();
   const runWith = (stackTraceLimit: number): Promise<RunResult> => {
@@ -25,7 +25,7 @@ async function answer({ profile, seed, options, isTraced = false }: Request): Pr
     if (again.violation !== undefined) result = again;
   }
   const { user, system } = process.cpuUsage(before);
-  return { ...result, mustBeSeen, processorMs: (user + system) / 1_000 };
+  return { ...result, mustBeSeen, focusFor, processorMs: (user + system) / 1_000 };
 }
 
 process.on('message', async (request: Request) => process.send?.(await answer(request)));

@@ -35,6 +35,8 @@ export interface Behaviour {
 export interface Feature {
   /** Situations, counted with `cluster.count`, that a batch of seeds must contain. */
   readonly mustBeSeen: readonly string[];
+  /** Other features whose actions bring about these situations. A focus includes them. */
+  readonly drivenBy?: readonly string[];
   /**
    * For a feature that brings services of its own: how often it is chosen, relative to the others.
    * Most runs have the `setUp` and the actions of only one or two workloads.

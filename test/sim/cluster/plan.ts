@@ -35,6 +35,8 @@ const workloadShares = { operation: 0.6, fault: 0.4 };
 /** Multiplies the frequency of a kind of action in one run. */
 const paces = [0.5, 1, 1, 3];
 
+type Features = ReadonlyMap<string, Feature>;
+
 export interface Shape {
   readonly nodes: number;
   readonly managers: number;
@@ -47,6 +49,7 @@ export interface NamedAction extends Action {
   readonly kind: keyof typeof shares;
   readonly feature: string;
   readonly isOfWorkload: boolean;
+  readonly isFocused: boolean;
 }
 
 export interface Step {
@@ -70,8 +73,20 @@ export function shapeOf(seed: number, nodes?: number): Shape {
   return { nodes, managers: Math.min(managers, nodes, 3), durationMs };
 }
 
+/** The names of the features that a focus includes. */
+export function focusOf(name: string | undefined, features: Features): string[] {
+  if (name === undefined) return [];
+  return [name, ...(features.get(name)?.drivenBy ?? [])];
+}
+
 /** The names of the features that have services in this run. */
-export function workloadsOf(seed: number, features: ReadonlyMap<string, Feature>): string[] {
+export function workloadsOf(
+  seed: number,
+  features: Features,
+  focused: readonly string[],
+): string[] {
+  const given = focused.filter((name) => features.get(name)?.workloadWeight !== undefined);
+  if (given.length > 0) return given;
   const ranks = [...features].flatMap(([name, { workloadWeight }]) => {
     if (workloadWeight === undefined) return [];
     return { name, rank: exponential(streamOf(seed, `workload ${name}`), 1 / workloadWeight) };
@@ -91,9 +106,9 @@ export function stepsOf(seed: number, shape: Shape, actions: readonly NamedActio
   const steps: Omit<Step, 'number'>[] = [];
   for (const action of actions) {
     const random = streamOf(seed, action.name);
-    const { kind, isOfWorkload, isAlways = false } = action;
+    const { kind, isOfWorkload, isFocused, isAlways = false } = action;
     const share = isOfWorkload ? workloadShares[kind] : pick(streamOf(seed, kind), shares[kind]);
-    if (random.fraction() >= share && !isAlways) continue;
+    if (random.fraction() >= share && !isAlways && !isFocused) continue;
     const meanMs = action.everyMs / pick(random, paces);
     const gapMs = (): number => exponential(random, meanMs);
     for (let atMs = gapMs(); atMs < shape.durationMs; atMs += gapMs()) {

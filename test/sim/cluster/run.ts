@@ -11,6 +11,7 @@ import { SimCluster } from './cluster.ts';
 import type { Behaviour, Feature } from './feature.ts';
 import { formSwarm } from './form.ts';
 import {
+  focusOf,
   type NamedAction,
   type Shape,
   type Step,
@@ -31,7 +32,7 @@ const unsettledPeriodMs = 1_000;
 const tearDownPeriodMs = 2_000;
 const storyLinesMax = 2_000;
 
-type OwnAction = Omit<NamedAction, 'feature' | 'isOfWorkload'>;
+type OwnAction = Omit<NamedAction, 'feature' | 'isOfWorkload' | 'isFocused'>;
 
 function actionsOf({ operations = {}, faults = {} }: Behaviour): OwnAction[] {
   const named = (kind: OwnAction['kind'], actions: typeof faults): OwnAction[] =>
@@ -60,11 +61,13 @@ class Run {
     this.#cluster = cluster;
     const wanted = [...features].filter(([name]) => options.without?.includes(name) !== true);
     this.#behaviours = new Map(wanted.map(([name, feature]) => [name, feature.start(cluster)]));
-    this.#workloads = workloadsOf(world.seed, new Map(wanted));
+    const focused = focusOf(options.focus, features);
+    this.#workloads = workloadsOf(world.seed, new Map(wanted), focused);
     const actions = [...this.#behaviours].flatMap(([name, behaviour]) => {
       const isOfWorkload = features.get(name)?.workloadWeight !== undefined;
       if (isOfWorkload && !this.#workloads.includes(name)) return [];
-      return actionsOf(behaviour).map((action) => ({ ...action, feature: name, isOfWorkload }));
+      const facts = { feature: name, isOfWorkload, isFocused: focused.includes(name) };
+      return actionsOf(behaviour).map((action) => ({ ...action, ...facts }));
     });
     this.#plan = stepsOf(world.seed, this.#shape, actions);
     const { onLine } = options;

@@ -68,4 +68,8 @@ function start(cluster: SimCluster): Behaviour {
   };
 }
 
-export const feature: Feature = { mustBeSeen: ['standalone containers on overlays'], start };
+export const feature: Feature = {
+  drivenBy: ['networks'],
+  mustBeSeen: ['standalone containers on overlays'],
+  start,
+};

@@ -69,4 +69,8 @@ function start(cluster: SimCluster): Behaviour {
   };
 }
 
-export const feature: Feature = { mustBeSeen: ['managers unlocked'], start };
+export const feature: Feature = {
+  drivenBy: ['crashes'],
+  mustBeSeen: ['managers unlocked'],
+  start,
+};

@@ -234,6 +234,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  drivenBy: ['networks', 'crashes'],
   mustBeSeen: ['planned stops of backends', 'backends on lost hosts'],
   start,
 };

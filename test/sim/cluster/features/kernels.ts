@@ -259,6 +259,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  drivenBy: ['networks'],
   mustBeSeen: [
     ...['namespace', 'table', 'tunnel', 'link', 'address', 'route'].map((it) => `deleted: ${it}`),
     ...['neighbour', 'tunnel entry', 'element'].map((kind) => `deleted: ${kind}`),

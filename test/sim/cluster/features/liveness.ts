@@ -195,6 +195,7 @@ function waitMs(cause: Cause, periodMs: number): number {
 }
 
 export const feature: Feature = {
+  drivenBy: ['crashes'],
   mustBeSeen: ['nodes declared down'],
   start: (cluster) => {
     const judge = new LivenessJudge(cluster);

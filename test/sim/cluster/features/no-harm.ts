@@ -102,6 +102,7 @@ function start(cluster: SimCluster): Behaviour {
 
 export const feature: Feature = {
   workloadWeight: 1.5,
+  drivenBy: ['services'],
   mustBeSeen: [
     'tasks kept by a node that returned',
     'containers stopped because another task of its slot has started',

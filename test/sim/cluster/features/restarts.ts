@@ -100,4 +100,8 @@ function start(cluster: SimCluster): Behaviour {
   return {};
 }
 
-export const feature: Feature = { mustBeSeen: ['restart delays', 'last restart attempts'], start };
+export const feature: Feature = {
+  drivenBy: ['services'],
+  mustBeSeen: ['restart delays', 'last restart attempts'],
+  start,
+};

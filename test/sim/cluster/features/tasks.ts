@@ -174,4 +174,8 @@ function start(cluster: SimCluster): Behaviour {
   };
 }
 
-export const feature: Feature = { mustBeSeen: ['tasks resumed on a node that returned'], start };
+export const feature: Feature = {
+  drivenBy: ['no-harm'],
+  mustBeSeen: ['tasks resumed on a node that returned'],
+  start,
+};

@@ -205,6 +205,7 @@ function start(cluster: SimCluster): Behaviour {
 }
 
 export const feature: Feature = {
+  drivenBy: ['services'],
   mustBeSeen: [
     'automatic rollbacks',
     'completed rollbacks',
