@@ -113,6 +113,10 @@ class DiskRules {
       if (message === 'the membership of this node was not resumed' && host.disk.trouble) {
         cluster.fail(startRule, `${host.name}: ${JSON.stringify(fields)}`);
       }
+      const isOfDisk = 'reason' in fields && /ENOSPC|EROFS/.test(String(fields.reason));
+      if (message === 'the agent cannot start yet' && isOfDisk) {
+        cluster.fail(startRule, `${host.name}: ${fields.reason}`);
+      }
       const reason = message === 'session ended' && 'err' in fields ? String(fields.err) : '';
       // The leader's own disk is a good reason. Its error does not begin with the code.
       if (/^(ENOSPC|EROFS)/.test(reason)) {

@@ -251,7 +251,7 @@ function start(cluster: SimCluster): Behaviour {
       },
     },
     faults: {
-      'reboot without managers': { everyMs: 35_000, run: reboot },
+      'reboot without managers': { everyMs: 15_000, run: reboot },
     },
     unsettled: () => {
       for (const service of servicesNamed(cluster, prefix)) {
