@@ -1,6 +1,7 @@
 /** What must hold at all times about roles, availability and what nodes say of themselves. */
 import type { Commit, ReadTx } from '#manager/store/types';
 import { NodeRole, NodeSpecAvailability, NodeStatusState, TaskState } from '#proto/gen/swarm';
+import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import type { SentMessage } from '../../../world/transport/stacks.ts';
 import type { SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
@@ -11,6 +12,7 @@ const beyondRule = 'no node acts beyond its role';
 const graceChecks = 8;
 /** Checks without any fault in which a node must notice that it has no session. */
 const noticeChecks = 120;
+const checkPeriodMs = 250;
 const forManagers = /\.(RaftPeer|Control|RaftMembership)\//;
 const forMembers = /\.(Dispatcher|NetworkTables)\//;
 
@@ -82,6 +84,10 @@ export class RoleWatch {
     const checks = isFine ? (this.#unnoticed.get(host) ?? 0) + 1 : 0;
     this.#unnoticed.set(host, checks);
     if (checks <= noticeChecks) return;
+    // A node learns only from its next heartbeat that the leader's machine is gone.
+    const [settings] = cluster.view.cluster.all();
+    const periodMs = Math.max(heartbeatSettingMs(settings?.spec), formerHeartbeatMs(settings));
+    if (checks <= noticeChecks + periodMs / checkPeriodMs) return;
     cluster.fail('a broken node says so', `${host.name} is not ready, and its info has no error`);
   }
 
