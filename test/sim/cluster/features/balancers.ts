@@ -67,6 +67,13 @@ function watchAbsences(cluster: SimCluster): (host: SimHost, sinceMs: number) =>
     cluster.view.node.all().some((node) => cluster.hostOf(node.id) === host && !isDown(node));
 }
 
+/** Only the host's own containers use the balancers of an overlay, which outlast them briefly. */
+function hasClients(cluster: SimCluster, host: SimHost, namespace: string): boolean {
+  if (namespace === gatewayNamespace) return true;
+  const places = guestsOf(cluster).flatMap((guest) => (guest.host === host ? guest.places : []));
+  return places.some(({ networkId }) => overlayNamespace(networkId) === namespace);
+}
+
 /** A container that the managers want to stop gets its signal only when no node sends to it. */
 function watchPlannedStops(cluster: SimCluster): void {
   const toldAtMs = new Map<string, number>();
@@ -88,7 +95,11 @@ function watchPlannedStops(cluster: SimCluster): void {
     cluster.count('planned stops of backends');
     if (cluster.nowMs - sinceMs >= drainMs && wasTroubled(cluster, sinceMs - recoveryMs)) return;
     for (const other of cluster.hosts.filter((each) => isWaitedFor(each, sinceMs))) {
-      const front = fronts.find((it) => backendsOn(other, it).includes(it.backendOf(guest) ?? ''));
+      const front = fronts.find(
+        (it) =>
+          backendsOn(other, it).includes(it.backendOf(guest) ?? '') &&
+          hasClients(cluster, other, it.namespace),
+      );
       if (front === undefined) continue;
       const facts = `${host.name} stops ${request.name}, but ${other.name} sends ${front.key} to it`;
       cluster.fail('a task stops only after the balancers have dropped it', facts);
