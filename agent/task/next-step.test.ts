@@ -98,6 +98,7 @@ const calm: TaskView = {
   failure: undefined,
   retryAtMs: undefined,
   restartAtMs: undefined,
+  startAtMs: 0,
   holdsNetwork: false,
   isCleared: true,
 };
@@ -178,6 +179,13 @@ test('next step: before the retry time → waits; after it → continues', () =>
   assert.equal(textOf(nextStep(waiting, 50)), 'prepare');
 });
 
+test('next step: a saved task was never started, no manager yet → starts after the wait', () => {
+  const container = containers.created;
+  const view = { ...calm, observed: TaskState.STARTING, container, startAtMs: 50 };
+  assert.deepEqual(nextStep(view, 49), { kind: 'wait', untilMs: 50 });
+  assert.equal(textOf(nextStep(view, 50)), 'start');
+});
+
 test('next step: its container ended with the machine, no manager → starts again after the wait', () => {
   for (const observed of [TaskState.STARTING, TaskState.RUNNING]) {
     const view = { ...calm, observed, container: containers.lost, restartAtMs: 50 };
@@ -203,6 +211,7 @@ const anyView: fc.Arbitrary<TaskView> = fc.record({
   failure: fc.option(fc.constant({ err: 'broken' }), { nil: undefined }),
   retryAtMs: fc.constant(undefined),
   restartAtMs: fc.constantFrom(undefined, 0, 50),
+  startAtMs: fc.constantFrom(0, 50),
   holdsNetwork: fc.boolean(),
   isCleared: fc.boolean(),
 });

@@ -52,6 +52,11 @@ export interface TaskView {
    * because managers are there to replace a task that has run, or its restart policy is `none`.
    */
   readonly restartAtMs: number | undefined;
+  /**
+   * Monotonic time from which a `created` container is started. After its own start, the agent waits
+   * for the managers, because they may have retired the task meanwhile.
+   */
+  readonly startAtMs: number;
   /** Whether the task holds addresses or host ports. */
   readonly holdsNetwork: boolean;
   /** Whether the step `remove` has succeeded. A task may have files and volumes without a container. */
@@ -175,7 +180,7 @@ function runningStep(view: TaskView, nowMs: number): Step {
       return { kind: 'inspect' };
     case 'created':
       return view.observed < TaskState.RUNNING
-        ? { kind: 'start' }
+        ? startStep(view.startAtMs, nowMs)
         : failed(view, 'task: container is not running and how it ended is not known');
     case 'absent':
       return failed(view, 'task: container is gone: something other than Swarm removed it');
@@ -201,7 +206,11 @@ function lostStep(view: TaskView, nowMs: number): Step {
       'task: exit code is not known: the container ended while its node was down',
     );
   }
-  return nowMs < restartAtMs ? { kind: 'wait', untilMs: restartAtMs } : { kind: 'start' };
+  return startStep(restartAtMs, nowMs);
+}
+
+function startStep(atMs: number, nowMs: number): Step {
+  return nowMs < atMs ? { kind: 'wait', untilMs: atMs } : { kind: 'start' };
 }
 
 /** The text that users of `docker service ps` search for, and what killed the container. */

@@ -206,6 +206,7 @@ export class Runner {
       failure: this.#failure,
       retryAtMs: this.#retryAtMs,
       restartAtMs: this.#restartAtMs,
+      startAtMs: this.#deps.managersDueMs() ?? 0,
       holdsNetwork: this.#deps.executor.holdsNetwork(this.#task),
       isCleared: this.#isCleared,
     };

@@ -34,8 +34,8 @@ export interface DependencyStore {
 }
 
 /**
- * How long tasks whose containers ended with the machine wait for a manager after the start of the
- * agent. Then they start again without one. An attempt at a manager that does not answer takes 5 s.
+ * How long saved tasks whose containers must be started wait for a manager after the start of the
+ * agent. Then they start without one. An attempt at a manager that does not answer takes 5 s.
  */
 export const managersWaitMs = 20_000;
 
@@ -71,7 +71,7 @@ export class Worker {
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
-  /** Until when restarts wait for a manager; undefined once one has sent all tasks. */
+  /** Until when starts wait for a manager; undefined once one has sent all tasks. */
   #managersDueMs: number | undefined;
   /** Set from a failed write until a write succeeds. */
   #saveRetry: Timer | undefined;
