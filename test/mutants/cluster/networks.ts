@@ -49,8 +49,8 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
     name: 'networks: the backends of a node that does not answer stay in the balancers',
     needs: ['networks', 'power cut'],
     path: 'machine/network/overlay/desired.ts',
-    search: 'if (!isServing(endpoint) || silentNodes.has(endpoint.nodeId)) continue;',
-    replace: 'if (!isServing(endpoint)) continue;',
+    search: 'isServing(each) && !silentNodes.has(each.nodeId)',
+    replace: 'isServing(each)',
   },
   {
     name: "networks: an overlay's namespace outlives its last container",
