@@ -2,22 +2,24 @@
  * Finds the services and nodes that a commit affects. This only saves work: most commits report
  * progress of tasks, which does not influence orchestrators.
  */
-import type { Change, Commit } from '#manager/store/types';
+import { type Change, type Commit, type ReadTx, slotKey } from '#manager/store/types';
 import { type Node, type Task, TaskState } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { waitsForNode } from '#proto/model/node/conditions';
 import { isTerminal, observedState } from '#proto/model/task-state';
+import { isActive } from './task.ts';
 
 /** Returns the ids of services with a relevant change of the service or its tasks. */
 export function* affectedServices(
   commit: Commit,
+  view: ReadTx,
   isUpdating: (serviceId: string) => boolean,
 ): Generator<string> {
   for (const change of commit.changes) {
     if (change.table === 'service') yield change.object.id;
     if (change.table !== 'task' || change.object.serviceId === '') continue;
     const { serviceId } = change.object;
-    if (taskMatters(change, () => isUpdating(serviceId))) yield serviceId;
+    if (taskMatters(change, view, () => isUpdating(serviceId))) yield serviceId;
   }
 }
 
@@ -30,7 +32,11 @@ export function* changedNodes(commit: Commit): Generator<Node> {
   }
 }
 
-function taskMatters(change: Change & { table: 'task' }, isUpdating: () => boolean): boolean {
+function taskMatters(
+  change: Change & { table: 'task' },
+  view: ReadTx,
+  isUpdating: () => boolean,
+): boolean {
   if (change.kind !== 'update' || change.previous === undefined) return true;
   const { object: task, previous } = change;
   if (task.desiredState !== previous.desiredState) return true;
@@ -43,10 +49,22 @@ function taskMatters(change: Change & { table: 'task' }, isUpdating: () => boole
   if (isHeld && (observedState(previous) !== state || errOf(task) !== errOf(previous))) return true;
   if (state !== observedState(previous)) {
     if (isTerminal(state)) return true;
-    return state === TaskState.RUNNING && isUpdating();
+    return state === TaskState.RUNNING && (isUpdating() || sharesSlot(view, task));
   }
   if (errOf(task) !== errOf(previous)) return isUpdating();
   return !deepEqual(task.status?.ranFor, previous.status?.ranFor) && isUpdating();
+}
+
+/**
+ * Whether the slot has another active task. A start-first update that continues after failures may
+ * complete before a restart of its attempt runs, and the old task must stop then.
+ */
+function sharesSlot(view: ReadTx, { id, serviceId, slot, nodeId }: Task): boolean {
+  const tasks =
+    slot === 0
+      ? view.task.where('node', nodeId)
+      : view.task.where('slot', slotKey(serviceId, slot));
+  return tasks.some((other) => other.serviceId === serviceId && other.id !== id && isActive(other));
 }
 
 function errOf(task: Task): string {

@@ -110,7 +110,7 @@ export class ServiceLoop implements Planner {
       const service = view.service.get(serviceId);
       return service !== undefined && (isUpdateOpen(service) || isRebalancing(service));
     };
-    for (const serviceId of affectedServices(commit, isUpdating)) this.#queue.add(serviceId);
+    for (const id of affectedServices(commit, view, isUpdating)) this.#queue.add(id);
     for (const serviceId of this.#dependents.affectedBy(commit)) this.#queue.add(serviceId);
     for (const node of changedNodes(commit)) {
       if (modeRules[this.#mode].nodesAffect === 'all-services') this.#addAll();

@@ -354,6 +354,22 @@ test('update: start-first, and the new task fails for good → the old one stays
   });
 });
 
+test('update: start-first, and a restarted attempt runs after the update → the old task stops at once', async () => {
+  const update = config({
+    order: UpdateConfigUpdateOrder.START_FIRST,
+    failureAction: UpdateConfigFailureAction.CONTINUE,
+  });
+  await withService({ replicas: 1, update }, async (cluster) => {
+    cluster.behave = (task) => (imageOf(task) === 'new' ? 'rejects' : 'healthy');
+    await cluster.updateService('web', { image: 'new' });
+    await untilState(cluster, updateState.COMPLETED);
+    cluster.behave = () => 'healthy';
+    await cluster.runUntil(() => running(cluster, 'new') === 1);
+    await cluster.run(1_000);
+    assert.equal(running(cluster, 'old'), 0);
+  });
+});
+
 test('update: the attempt of a superseded update runs after all → its slot keeps one task', async () => {
   const order = UpdateConfigUpdateOrder.START_FIRST;
   await withService({ replicas: 2, update: config({ order, parallelism: 2 }) }, async (cluster) => {
