@@ -117,9 +117,9 @@ function bench(
       ...deps,
     },
   );
-  const wait = (taskId: string, signal = new AbortController().signal) => {
+  const wait = (taskId: string, signal = new AbortController().signal, isRunning = false) => {
     const result = { isOver: false };
-    networks.waitForDrain(taskId, signal).then(
+    networks.waitForDrain(taskId, signal, isRunning).then(
       () => {
         result.isOver = true;
       },
@@ -231,6 +231,17 @@ test('draining: never a backend → does not wait', async () => {
   const results = ['starting', 'by name only', 'unknown'].map((taskId) => wait(taskId));
   await settle();
   assert.ok(results.every(({ isOver }) => isOver));
+});
+
+test('draining: the task runs, and this node’s table is behind → waits until it is drained', async () => {
+  const { drained, wait, notify } = bench();
+  const result = wait('starting', undefined, true);
+  await settle();
+  assert.equal(result.isOver, false);
+  drained.add('starting');
+  notify();
+  await settle();
+  assert.equal(result.isOver, true);
 });
 
 test('draining: cancelled → stops waiting at once', async () => {

@@ -348,8 +348,8 @@ export class ContainerNetworks {
   }
 
   /** Resolves when no node sends new connections to the task any more, or after a time limit. */
-  waitForDrain(taskId: string, signal: AbortSignal): Promise<void> {
-    return waitForDrain(this.#deps, taskId, signal);
+  waitForDrain(taskId: string, signal: AbortSignal, isRunning = false): Promise<void> {
+    return waitForDrain(this.#deps, taskId, signal, isRunning);
   }
 
   /** What the managers need to know about this node's networks. */
