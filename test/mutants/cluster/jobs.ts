@@ -28,7 +28,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'the history limit deletes the completed tasks of a job, which then run again',
-    needs: ['jobs', 'set history limit'],
+    needs: ['jobs'],
     path: 'manager/orchestrator/reaper/plan.ts',
     search: `    .slice(0, -1)
     .filter((task) => task.desiredState > TaskState.COMPLETE && isFinished(task, nodeOf))`,

@@ -7,6 +7,7 @@ import { UpdateServiceRequestRollback } from '#proto/gen/swarm';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
+import { mayLimitHistory } from '../support/history.ts';
 import { JobRuns } from '../support/job-runs.ts';
 import { forceRun, jobProgram, randomJob } from '../support/job-specs.ts';
 import {
@@ -40,7 +41,7 @@ function start(cluster: SimCluster): Behaviour {
     await update(cluster, random, `roll back ${nameOf(job)}`, job, { rollback });
   };
   return {
-    setUp: submit,
+    setUp: (random) => mayLimitHistory(cluster, random, 0).then(() => submit(random)),
     operations: {
       'submit a job': { everyMs: 15_000, run: submit },
       'repeat a job': { everyMs: 15_000, run: repeat },

@@ -4,23 +4,21 @@
  */
 import type { Random } from '#lib/random';
 import {
-  ClusterSpec,
   Mount,
   MountType,
-  OrchestrationConfig,
   Placement,
   ReplicatedService,
   RestartPolicy,
   RestartPolicyRestartCondition,
   type ServiceSpec,
   TaskState,
-  UpdateClusterRequest,
 } from '#proto/gen/swarm';
 import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import { damageFile, refuseWrites, restartDaemon } from '../support/disks.ts';
+import { mayLimitHistory } from '../support/history.ts';
 import { awayLabel, databasePrefix, ReplicaData } from '../support/replica-data.ts';
 import {
   deploy,
@@ -73,22 +71,8 @@ class Databases {
 
   async setUp(random: Random): Promise<void> {
     this.#chosen = [...new Set([pick(random, databases), pick(random, databases)])];
-    if (random.integer(3) === 0) await this.#keepNoHistory(random);
+    await mayLimitHistory(this.#cluster, random, 1);
     for (const database of this.#chosen) await this.deploy(random, database);
-  }
-
-  /** The place of a replica's data must not depend on its ended tasks. */
-  async #keepNoHistory(random: Random): Promise<void> {
-    const [stored] = this.#cluster.view.cluster.all();
-    const orchestration = OrchestrationConfig.create({ taskHistoryRetentionLimit: 1 });
-    const request = UpdateClusterRequest.create({
-      clusterId: stored?.id ?? '',
-      clusterVersion: stored?.meta?.version,
-      spec: ClusterSpec.create({ ...stored?.spec, orchestration }),
-    });
-    await this.#cluster.control(random, 'set the task history limit to 1', (control) =>
-      control.updateCluster(request),
-    );
   }
 
   async deploy(random: Random, database = pick(random, this.#chosen)): Promise<void> {
