@@ -16,7 +16,7 @@ function probeOf(t: TestContext, node: ProbedNode) {
   return { probe, clock };
 }
 
-test('node probe: any one step times out or cannot start once → nothing is missing', async (t) => {
+test('node probe: any one step times out or cannot start once → nothing is missing or left', async (t) => {
   const healthy = new ProbedNode();
   await probeOf(t, healthy).probe.start();
   for (const [unlucky, step] of healthy.steps.entries()) {
@@ -27,6 +27,7 @@ test('node probe: any one step times out or cannot start once → nothing is mis
     const { warnings, hasIpv6, hasEgressHook, wireguard } = await probeOf(t, node).probe.start();
     const found = [warnings, hasIpv6, hasEgressHook, wireguard.kind];
     assert.deepEqual(found, [[], true, true, 'kernel'], step);
+    assert.equal(node.kernel.namespaces.has('t-probe'), false, step);
   }
 });
 

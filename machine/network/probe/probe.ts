@@ -96,12 +96,14 @@ export async function probeNetwork(
     probeWireguard({ run: deps.runCommand, disk: deps.disk, attempt }),
     tryFindFirewalls(deps),
   ]);
-  const creation = await scratch.remove();
+  const creation = await scratch.creation;
   if (creation?.kind === 'missing') return withoutNamespaces(creation.reason);
+  const removal = await scratch.remove();
   const unanswered = [
     ...answers.flatMap(([{ feature }, { kind }]) => (kind === 'unknown' ? feature : [])),
     ...(egress.kind === 'unknown' ? [egressName] : []),
     ...(wireguard === undefined ? [wireguardName] : []),
+    ...(removal.kind === 'unknown' ? ['network namespaces'] : []),
     ...(firewalls === undefined ? ['firewall rules'] : []),
   ];
   const lacks = [
@@ -214,11 +216,14 @@ class ScratchNamespace {
     return this.#limiter.run(() => answerOf(() => this.#kernel.apply(this.#name, operations)));
   }
 
-  /** Resolves to the outcome of the creation, if there was one. The next probe removes a leftover. */
-  async remove(): Promise<Answer | undefined> {
-    const creation = await this.#creation;
-    if (creation?.kind === 'present') await this.#onNode('delete-namespace');
-    return creation;
+  /** Undefined if no check has needed the namespace. */
+  get creation(): Promise<Answer> | undefined {
+    return this.#creation;
+  }
+
+  /** Also removes what an earlier probe has left, even if all checks were cached. */
+  remove(): Promise<Answer> {
+    return this.#onNode('delete-namespace');
   }
 
   #onNode(...kinds: readonly ('add-namespace' | 'delete-namespace')[]): Promise<Answer> {
