@@ -202,6 +202,21 @@ describe('control: removing nodes', () => {
     assert.ok(msOfTimestamp(entry?.expiry) > fixture.clock.now() + 90 * 24 * 3600 * 1000);
   });
 
+  it('a node with a task → one commit, so that no replacement comes in between', async () => {
+    const fixture = createFixture();
+    await addNode(fixture, 'w1', WORKER, NodeStatusState.DOWN);
+    await fixture.store.update((tx) => {
+      tx.create('task', Task.create({ id: 't', nodeId: 'w1' }));
+    });
+    const commits: string[][] = [];
+    fixture.store.watch(({ changes }) => void commits.push(changes.map(({ table }) => table)));
+    await remove(fixture, 'w1');
+    assert.deepEqual(
+      commits.map((tables) => tables.sort()),
+      [['node', 'task']],
+    );
+  });
+
   it('a node whose tasks have long specs → removed', async () => {
     const fixture = createFixture();
     await addCluster(fixture.store);

@@ -35,6 +35,8 @@ export async function removeNode(
     const isGone = await deps.store.update((tx) => {
       const node = requireStored(tx, 'node', id);
       refuseUnlessRemovable(deps, node, request.force);
+      // The node goes with its last tasks. Otherwise a global service would replace its task there
+      // between two transactions, again and again.
       if (orphanTasks(tx, id, deps.clock.now())) return false;
       blacklist(tx, node, deps.clock.now());
       tx.remove('node', id);
@@ -60,10 +62,11 @@ function refuseUnlessRemovable(deps: ControlDeps, node: Node, force: boolean): v
   );
 }
 
-/** Orphans as many tasks as fit into the transaction. Returns false if none were left. */
+/** Orphans as many tasks as fit into the transaction. Returns true if others are left. */
 function orphanTasks(tx: WriteTx, nodeId: string, nowMs: number): boolean {
   const left = tx.task.where('node', nodeId).filter((task) => isUnfinished(task));
-  for (const task of tasksThatFit(left)) {
+  const batch = tasksThatFit(left);
+  for (const task of batch) {
     const status: TaskStatus = {
       ...(task.status ?? TaskStatus.create()),
       state: TaskState.ORPHANED,
@@ -72,7 +75,7 @@ function orphanTasks(tx: WriteTx, nodeId: string, nowMs: number): boolean {
     };
     tx.update('task', { ...task, status });
   }
-  return left.length > 0;
+  return left.length > batch.length;
 }
 
 function isUnfinished(task: Task): boolean {
