@@ -10,10 +10,12 @@ import {
   Driver,
   Node,
   NodeDescription,
+  NodeRole,
   NodeSpec,
   NodeSpecAvailability,
   NodeStatus,
   NodeStatusState,
+  Placement,
   ResourceRequirements,
   Resources,
   Task,
@@ -71,32 +73,38 @@ describe('scheduler', () => {
     await scheduler.stop();
   });
 
-  test('node drained by a change that is not committed yet → its tasks are planned again', async () => {
-    const clock = new FakeClock();
-    const { store, proposer } = createHeldStore(clock);
-    const scheduler = new Scheduler({ store, clock, log: nullLogger });
-    const commit = async (): Promise<void> => {
+  const changes: Readonly<Record<string, Partial<Node>>> = {
+    drained: { spec: NodeSpec.create({ availability: NodeSpecAvailability.DRAIN }) },
+    promoted: { role: NodeRole.MANAGER },
+  };
+  for (const [how, change] of Object.entries(changes))
+    test(`node ${how} by a change that is not committed yet → its tasks are planned again`, async () => {
+      const clock = new FakeClock();
+      const { store, proposer } = createHeldStore(clock);
+      const scheduler = new Scheduler({ store, clock, log: nullLogger });
+      const commit = async (): Promise<void> => {
+        await settle();
+        proposer.commit(1);
+        await clock.advanceAsync(100);
+      };
+      const added = store.update((tx) => tx.create('node', readyNode('n')));
+      await commit();
+      await added;
+      scheduler.start();
+      const placement = Placement.create({ constraints: ['node.role==worker'] });
+      const spec = TaskSpec.create({ placement });
+      const created = store.update((tx) => tx.create('task', { ...pendingTask('t'), spec }));
       await settle();
-      proposer.commit(1);
-      await clock.advanceAsync(100);
-    };
-    const added = store.update((tx) => tx.create('node', readyNode('n')));
-    await commit();
-    await added;
-    scheduler.start();
-    const created = store.update((tx) => tx.create('task', pendingTask('t')));
-    await settle();
-    const spec = NodeSpec.create({ availability: NodeSpecAvailability.DRAIN });
-    const drained = store.update((tx) => {
-      tx.update('node', { ...(tx.node.get('n') ?? Node.create()), spec });
+      const changed = store.update((tx) => {
+        tx.update('node', { ...(tx.node.get('n') ?? Node.create()), ...change });
+      });
+      for (let turn = 0; turn < 4; turn++) await commit();
+      await Promise.all([created, changed]);
+      const task = store.view.task.get('t');
+      assert.equal(task?.nodeId, '');
+      assert.match(task?.status?.err ?? '', /^no suitable node/);
+      await scheduler.stop();
     });
-    for (let turn = 0; turn < 4; turn++) await commit();
-    await Promise.all([created, drained]);
-    const task = store.view.task.get('t');
-    assert.equal(task?.nodeId, '');
-    assert.match(task?.status?.err ?? '', /^no suitable node/);
-    await scheduler.stop();
-  });
 
   test('running task reduces its reservation → a pending task is assigned', async () => {
     const { store, scheduler } = setUp();

@@ -21,6 +21,7 @@ import {
 import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
 import { timestampOfMs } from '#proto/model/time';
 import type { Decision } from './decision.ts';
+import { unmetConstraint } from './filters/constraint.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { planSchedule } from './plan.ts';
 import { Portions } from './portions.ts';
@@ -140,6 +141,10 @@ export class Scheduler implements Planner {
       node.spec?.availability !== NodeSpecAvailability.DRAIN &&
       node.spec?.availability !== NodeSpecAvailability.PAUSE;
     if (!usable) throw new ShoalError('aborted', `node ${step.nodeId} takes no more tasks`);
+    const unmet = unmetConstraint(task.spec?.placement?.constraints ?? [], node);
+    if (unmet !== undefined) {
+      throw new ShoalError('aborted', `node ${step.nodeId} no longer meets ${unmet}`);
+    }
     tx.update('task', {
       ...task,
       nodeId: step.nodeId,
