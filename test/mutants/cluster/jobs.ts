@@ -34,6 +34,13 @@ export const mutants: readonly Mutant[] = [
     .filter((task) => task.desiredState > TaskState.COMPLETE && isFinished(task, nodeOf))`,
     replace:
       '    .filter((task) => isFinished(task, nodeOf) && task.desiredState >= TaskState.COMPLETE)',
+    also: [
+      {
+        path: 'manager/orchestrator/reaper/reaper.ts',
+        search: 'task.desiredState <= TaskState.COMPLETE && service !== undefined',
+        replace: 'task.desiredState < TaskState.COMPLETE && service !== undefined',
+      },
+    ],
     by: 'cluster',
   },
   {
