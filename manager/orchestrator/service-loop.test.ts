@@ -17,6 +17,7 @@ import {
   ServiceSpec,
   Task,
   TaskState,
+  TaskStatus,
 } from '#proto/gen/swarm';
 import { applyStep } from './apply.ts';
 import { tasksPerRoundMax } from './limits.ts';
@@ -143,4 +144,26 @@ test('apply: a task has failed since the plan was made → the whole step is ski
   assert.equal(await result, false);
   assert.equal(store.view.task.get('next'), undefined);
   await orchestrator.stop();
+});
+
+test('service loop: a restart delay ends within a long round → the task starts', async () => {
+  const clock = new FakeClock();
+  const store = createTestStore(clock);
+  const random = seededRandom(1);
+  const loop = new ServiceLoop('replicated', { clock, random, store, log: nullLogger });
+  const fill = (): Promise<void> => store.update((tx) => loop.fill(tx, 100));
+  await store.update((tx) => tx.create('service', serviceOf(1)));
+  loop.collect(clock.now(), true);
+  await fill();
+  const status = TaskStatus.create({ state: TaskState.FAILED });
+  await store.update((tx) => {
+    for (const task of tx.task.all()) tx.update('task', { ...task, status });
+  });
+  loop.collect(clock.now(), true);
+  await fill();
+  const isHeld = (task: Task): boolean => task.desiredState === TaskState.READY;
+  assert.ok(store.view.task.all().some(isHeld));
+  clock.advance(60_000);
+  await fill();
+  assert.ok(!store.view.task.all().some(isHeld));
 });

@@ -148,6 +148,8 @@ export class ServiceLoop implements Planner {
   }
 
   fill(tx: WriteTx, changesMax: number): void {
+    // A round lasts as long as commits keep coming, and must not hold up a deadline.
+    this.#queue.addOverdue(this.#times.timeline.now());
     let room = changesMax;
     this.#taken = [];
     if (this.#pending !== undefined) {
