@@ -14,6 +14,7 @@ import { Presence } from '../containers/standalone/presence.ts';
 import { onNetworks, plainRecord } from '../containers/standalone/testing/records.ts';
 import type { StandaloneRecord } from '../containers/standalone/types.ts';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
+import { requestOf } from '../runtime/testing/runtime-suite.ts';
 import type { RunCommand } from './command.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { linkName } from './names.ts';
@@ -31,6 +32,17 @@ const place = {
   isInternal: false,
   isBridged: true,
 } as const;
+
+const swarm: SwarmSource = {
+  nodeId: 'a',
+  tables: noTables,
+  attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
+  managers: [],
+  tasks: () => [],
+  containerIdOf: (taskId) => taskId,
+  inUse: () => ({ containerIds: [], links: [] }),
+  health: () => undefined,
+};
 
 /** A machine on the model of the kernel. It counts the programs that it runs. */
 class World {
@@ -207,18 +219,18 @@ describe('networks of a machine', () => {
       assert.deepEqual([world.commands, world.kernel.applied, world.isOnline], [0, [], false]);
     }));
 
+  test('an ended task has a container that never started → an unused overlay is still removed', () =>
+    inWorld(async (world) => {
+      const image = world.runtime.addImage('web:1').name;
+      await world.runtime.containers.create(requestOf('never-started', image, ['true']));
+      await world.leaveBehind('shoal-n-overlay');
+      await world.networks.join(swarm, await world.networks.probe(''), async () => undefined);
+      await world.clock.advanceAsync(1_000);
+      assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), false);
+    }));
+
   test('the machine joins a swarm → containers get its networks only after its tasks have resumed', () =>
     inWorld(async (world) => {
-      const swarm: SwarmSource = {
-        nodeId: 'a',
-        tables: noTables,
-        attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
-        managers: [],
-        tasks: () => [],
-        containerIdOf: (taskId) => taskId,
-        inUse: () => ({ containerIds: [], links: [] }),
-        health: () => undefined,
-      };
       await world.networks.leave();
       const abilities = await world.networks.probe('');
       await world.networks.join(swarm, abilities, async () => assert.ok(!world.isOnline));

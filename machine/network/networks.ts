@@ -401,8 +401,11 @@ export class Networks {
   async #tidy(networks: ContainerNetworks, swarm: SwarmSource | undefined): Promise<number> {
     if (swarm === undefined) await networks.removeMesh();
     const containers = await this.#deps.runtime.containers.list();
-    // Ended containers do not attach again: `retain` would wait for them and keep all leftovers.
-    const alive = containers.filter(({ state }) => state !== 'exited').map(({ id }) => id);
+    // `retain` would wait for ever for the others, and keep all leftovers. A task can end with a
+    // container that was only created; the swarm names those that will still start.
+    const alive = containers
+      .filter(({ state }) => state === 'running' || state === 'paused')
+      .map(({ id }) => id);
     // A standalone container that is about to be restarted reuses its endpoint.
     const presence = this.#deps.presence();
     const standalone = (swarm ? presence?.ids() : presence?.idsOutsideSwarm()) ?? [];
