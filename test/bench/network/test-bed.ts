@@ -150,7 +150,10 @@ export class TestBed {
   }
 
   #load(title: string, netns: string): Load {
-    return new Worker<LoadMethods>({ title, script: loadScript, netns }, this.#children);
+    return new Worker<LoadMethods>(
+      { title, script: loadScript, netns, isLoad: true },
+      this.#children,
+    );
   }
 
   async #contain(place: RealTask) {

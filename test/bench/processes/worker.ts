@@ -18,6 +18,7 @@ export const daemonFlags = String(
 )
   .trim()
   .split(' ');
+const memoryFlags = daemonFlags.slice(0, 1);
 const mallocArenas = '2';
 
 interface Waiting {
@@ -32,6 +33,8 @@ export interface WorkerOptions {
   readonly script: string;
   /** Path of the network namespace; by default that of the suite. */
   readonly netns?: string;
+  /** For a process that only makes load: optimizing its code late would slow what it measures. */
+  readonly isLoad?: boolean;
 }
 
 export class Worker<O extends Methods<O>> {
@@ -40,13 +43,14 @@ export class Worker<O extends Methods<O>> {
   readonly #waiting = new Map<number, Waiting>();
   #calls = 0;
 
-  constructor({ title, script, netns }: WorkerOptions, children: Children) {
+  constructor({ title, script, netns, isLoad = false }: WorkerOptions, children: Children) {
     this.title = title;
+    const flags = isLoad ? memoryFlags : daemonFlags;
     // `nsenter` replaces itself by the program, so IPC channel and PID belong to the worker.
     const start =
       netns === undefined
-        ? { execArgv: daemonFlags }
-        : { execPath: 'nsenter', execArgv: [`--net=${netns}`, process.execPath, ...daemonFlags] };
+        ? { execArgv: flags }
+        : { execPath: 'nsenter', execArgv: [`--net=${netns}`, process.execPath, ...flags] };
     this.#child = fork(bundleOf(script), {
       ...start,
       env: { ...process.env, MALLOC_ARENA_MAX: mallocArenas },

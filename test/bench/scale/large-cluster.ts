@@ -98,7 +98,10 @@ export class LargeCluster {
     const script = join(import.meta.dirname, 'agents-main.ts');
     const netns = `/proc/${this.leaderPid}/ns/net`;
     const joinFrom = async (first: number): Promise<void> => {
-      const worker = new Worker<AgentMethods>({ title: 'workers', script, netns }, this.#children);
+      const worker = new Worker<AgentMethods>(
+        { title: 'workers', script, netns, isLoad: true },
+        this.#children,
+      );
       this.#workers.push(worker);
       for (let at = first; at < nodes; at += processes) {
         const address = `${workerPrefix}.${Math.floor(at / 250)}.${(at % 250) + 1}:2377`;
