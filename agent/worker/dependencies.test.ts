@@ -110,6 +110,15 @@ test('task: a leader of an older version sends it without its secret → the nod
     assert.deepEqual(await node.memory.mount().list('/data/worker'), [], 'no task can need it now');
   }));
 
+test('task: it was retired while the node had no session → the node drops its secret', () =>
+  onNode(async (node) => {
+    await node.apply(COMPLETE, [secretChange('geheim'), assignment(taskWithSecret('a'))]);
+    await node.until('running', () => node.stateOf('a') === TaskState.RUNNING);
+    const retired = { ...taskWithSecret('a'), desiredState: TaskState.REMOVE };
+    await node.apply(COMPLETE, [assignment(retired)]);
+    assert.deepEqual(await node.memory.mount().list('/data/worker'), []);
+  }));
+
 test('task: data of its secret → only in memory and in the encrypted file', () =>
   onNode(async (node) => {
     const folder = (): Promise<string[]> => node.memory.mount().list('/run/secrets');

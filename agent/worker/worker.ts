@@ -11,7 +11,7 @@ import {
   AssignmentsMessageType,
   createTaskStatus,
 } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
+import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
 import type { Reporter } from './reporter.ts';
 import type { RunnerDeps } from './runner.ts';
@@ -286,9 +286,13 @@ export class Worker {
   }
 }
 
-/** The ids of the secrets and configs that the task refers to; none if it has ended. */
+/**
+ * The ids of the secrets and configs that the task refers to; none if it has ended or must stop. The
+ * leader does not send those, so it would never remove them either.
+ */
 function neededIds(task: Task | undefined): readonly string[] {
-  if (task === undefined || isTerminal(observedState(task))) return [];
+  if (task === undefined || isTerminal(observedState(task)) || !isActive(task.desiredState))
+    return [];
   const { secrets = [], configs = [] } = task.spec?.container ?? {};
   return [
     ...secrets.flatMap(({ secretId }) => [secretId, `${secretId}.${task.id}`]),
