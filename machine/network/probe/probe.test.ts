@@ -64,13 +64,12 @@ test('probe: second start → repeats only failed probes and what can change', a
   };
   const always = [
     'wg --version',
-    'netns delete t-probe',
     'nft -s -t list ruleset',
     '/proc/net/ip_tables_names',
     '/proc/net/ip6_tables_names',
   ];
   const again = [
-    ...['delete', 'add'].map((verb) => `netns ${verb} t-probe`),
+    ...['delete', 'add', 'delete'].map((verb) => `netns ${verb} t-probe`),
     'link add m0 type veth peer name m1',
     'link add link m0 name m2 type macvlan mode bridge',
   ];

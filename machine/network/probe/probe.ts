@@ -223,7 +223,13 @@ class ScratchNamespace {
 
   /** Also removes what an earlier probe has left, even if all checks were cached. */
   remove(): Promise<Answer> {
-    return this.#onNode('delete-namespace');
+    const name = this.#name;
+    return answerOf(async () => {
+      // A deletion starts a thread, which a restart of the daemon should not wait for.
+      if (this.#creation === undefined && !(await this.#kernel.listNamespaces(name)).has(name))
+        return;
+      await this.#kernel.apply(undefined, [{ kind: 'delete-namespace', name }]);
+    });
   }
 
   #onNode(...kinds: readonly ('add-namespace' | 'delete-namespace')[]): Promise<Answer> {
