@@ -282,7 +282,7 @@ export class Runner {
       if (problem !== undefined && kind === 'remove') await this.#deps.diskWatch?.makeRoom();
       if (operation.abort.signal.aborted) return;
       if (problem === undefined || !isSetup(kind)) this.#handleFailure(kind, error);
-      // New work waits only after the next `inspect`, because the container may have started.
+      // For new work, the next `inspect` decides: the container may have started.
       else if (!isNewWork) this.#waitForDisk(problem);
     } finally {
       this.#operation = undefined;

@@ -401,8 +401,8 @@ export class Networks {
   async #tidy(networks: ContainerNetworks, swarm: SwarmSource | undefined): Promise<number> {
     if (swarm === undefined) await networks.removeMesh();
     const containers = await this.#deps.runtime.containers.list();
-    // `retain` would wait for ever for the others, and keep all leftovers. A task can end with a
-    // container that was only created; the swarm names those that will still start.
+    // Keep only containers that have a process: `retain` waits until each one attaches again.
+    // `inUse` adds the created containers of tasks that have not ended.
     const alive = containers
       .filter(({ state }) => state === 'running' || state === 'paused')
       .map(({ id }) => id);

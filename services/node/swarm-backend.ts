@@ -61,7 +61,7 @@ import { waitUntil } from './wait-until.ts';
 
 /** The docker client waits this long for a join, which then continues in the background. */
 const activeDeadlineMs = 20_000;
-/** No user repeats a start after a boot, so the agent does for this long. */
+/** How long the agent retries a failed start when the daemon resumes its membership. */
 const resumePatienceMs = 30_000;
 
 export interface SwarmBackendOptions extends SwarmNodeOptions {

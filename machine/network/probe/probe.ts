@@ -66,7 +66,7 @@ export async function stampOf({ kernel, runCommand }: ProbeDeps): Promise<string
   return `${await kernel.readSysctl(undefined, 'kernel.random.boot_id')} ${stdout.trim()}`;
 }
 
-/** Takes some milliseconds for each check that has not `passed`, and adds it. Leaves nothing behind. */
+/** Runs the checks that are not in `passed`, and adds those that pass. Leaves nothing behind. */
 export async function probeNetwork(
   options: NamespaceOptions,
   deps: ProbeDeps,

@@ -5,6 +5,9 @@
 import type { Random } from '#lib/random';
 import type { SimCluster } from './cluster.ts';
 
+/** The time between two calls of `check`. */
+export const checkPeriodMs = 250;
+
 export interface Action {
   /** The mean time between two of them, in the runs that have them at all. */
   readonly everyMs: number;

@@ -8,7 +8,7 @@ import type { RunOptions, RunResult } from '../run.ts';
 import { withBuiltins } from '../world/builtins.ts';
 import { World } from '../world/world.ts';
 import { SimCluster } from './cluster.ts';
-import type { Behaviour, Feature } from './feature.ts';
+import { type Behaviour, checkPeriodMs, type Feature } from './feature.ts';
 import { formSwarm } from './form.ts';
 import {
   focusOf,
@@ -21,7 +21,6 @@ import {
   workloadsOf,
 } from './plan.ts';
 
-const checkPeriodMs = 250;
 const formingMsMax = 60_000;
 /** Covers the longest back-off, and an update that replaces its tasks one by one. */
 const convergenceMsMax = 300_000;

@@ -1,4 +1,4 @@
-/** Users shorten the history of tasks, on which no promise may depend. */
+/** Users shorten the history of tasks. Every invariant must hold without that history. */
 import type { Random } from '#lib/random';
 import { OrchestrationConfig } from '#proto/gen/swarm';
 import type { SimCluster } from '../cluster.ts';

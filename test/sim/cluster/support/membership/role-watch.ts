@@ -4,6 +4,7 @@ import { NodeRole, NodeSpecAvailability, NodeStatusState, TaskState } from '#pro
 import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import type { SentMessage } from '../../../world/transport/stacks.ts';
 import type { SimCluster } from '../../cluster.ts';
+import { checkPeriodMs } from '../../feature.ts';
 import type { SimHost } from '../../host.ts';
 import { infoOf } from './host-facts.ts';
 
@@ -12,7 +13,6 @@ const beyondRule = 'no node acts beyond its role';
 const graceChecks = 8;
 /** Checks without any fault in which a node must notice that it has no session. */
 const noticeChecks = 120;
-const checkPeriodMs = 250;
 const forManagers = /\.(RaftPeer|Control|RaftMembership)\//;
 const forMembers = /\.(Dispatcher|NetworkTables)\//;
 
