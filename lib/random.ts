@@ -2,7 +2,7 @@
  * Randomness as a dependency: production uses the system's generator; tests and the simulator use a
  * seed, and the same seed must give the same run.
  */
-import { randomBytes, randomInt } from 'node:crypto';
+import { randomBytes, randomFillSync, randomInt } from 'node:crypto';
 
 export interface Random {
   /** Uniform in [0, 1). */
@@ -14,13 +14,31 @@ export interface Random {
 
 const TWO_48 = 2 ** 48;
 
+/** A call to the system's generator costs far more than the few bytes of an id. */
+const pool = new Uint8Array(2048);
+const pooledBytesMax = 24;
+let poolOffset = pool.length;
+
+function systemBytes(length: number): Uint8Array {
+  if (length > pooledBytesMax) return randomFillSync(new Uint8Array(length));
+  if (poolOffset + length > pool.length) {
+    randomFillSync(pool);
+    poolOffset = 0;
+  }
+  const start = poolOffset;
+  poolOffset += length;
+  const bytes = pool.slice(start, poolOffset);
+  pool.fill(0, start, poolOffset);
+  return bytes;
+}
+
 export const systemRandom: Random = {
   fraction: () => randomInt(TWO_48 - 1) / TWO_48,
   integer: (bound) =>
     bound < TWO_48
       ? randomInt(bound)
       : Number(BigInt(`0x${randomBytes(16).toString('hex')}`) % BigInt(bound)),
-  bytes: (length) => new Uint8Array(randomBytes(length)),
+  bytes: systemBytes,
 };
 
 /** A seeded generator (mulberry32). Its 32 bits of state suffice for schedules, never for keys. */
@@ -37,6 +55,6 @@ export function seededRandom(seed: number): Random {
   return {
     fraction,
     integer: (bound) => Math.floor(fraction() * bound),
-    bytes: (length) => Uint8Array.from({ length }, () => next32() & 0xff),
+    bytes: (length) => new Uint8Array(length).map(() => next32() & 0xff),
   };
 }
