@@ -86,7 +86,7 @@ export function applyChange(membership: Membership, change: ConfChange | ConfCha
  * True if the member has no vote. A member that has just joined replays old configurations that do
  * not mention it yet; it has no vote in those either.
  */
-function isLearner({ voters, votersOutgoing }: ConfState, raftId: number): boolean {
+export function isLearner({ voters, votersOutgoing }: ConfState, raftId: number): boolean {
   // No configuration is known yet. The records that a joining member was given do not say who
   // votes.
   if (voters.length === 0) return false;

@@ -63,21 +63,23 @@ export type RaftCondition = 'new' | 'running' | 'stopped' | 'removed' | 'failed'
 export interface RaftStatus {
   readonly condition: RaftCondition;
   /** What failed, in readable form. Only set in condition `failed`. */
-  readonly failure?: string;
+  readonly failure?: string | undefined;
   /** 0 until the node has started. */
   readonly raftId: number;
   readonly term: number;
   readonly role: RaftRole;
   /** True once this node leads and has applied everything that earlier leaders committed. */
   readonly isLeader: boolean;
-  readonly leader?: { readonly raftId: number; readonly nodeId: string; readonly address: string };
+  readonly leader?:
+    | { readonly raftId: number; readonly nodeId: string; readonly address: string }
+    | undefined;
   readonly commit: number;
   readonly applied: number;
   readonly lastIndex: number;
   /** Monotonic time at which the current leader became known, in milliseconds. */
-  readonly leaderSinceMs?: number;
+  readonly leaderSinceMs?: number | undefined;
   /** Monotonic time since which no leader has been known, in milliseconds. */
-  readonly noLeaderSinceMs?: number;
+  readonly noLeaderSinceMs?: number | undefined;
   readonly members: readonly MemberStatus[];
   readonly removed: readonly number[];
 }

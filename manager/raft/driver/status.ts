@@ -3,7 +3,7 @@
  * manager.
  */
 import type { ConfState } from '../core/types.ts';
-import { listMembers, memberOf } from '../membership.ts';
+import { isLearner, memberOf } from '../membership.ts';
 import type { MemberStatus, RaftCondition, RaftStatus } from '../types.ts';
 import type { Driver } from './driver.ts';
 
@@ -44,32 +44,35 @@ function leaderOf(driver: Driver, isTakingPart: boolean): RaftStatus['leader'] {
 
 function memberStatuses(driver: Driver, confState: ConfState): MemberStatus[] {
   const { raft } = driver.core;
-  return listMembers(driver.membership, confState).map((member) => {
-    const progress = raft.role === 'leader' ? raft.tracker.get(member.raftId) : undefined;
-    const reachable = driver.transport.isReachable(member.raftId);
-    return { ...member, reachable, ...(progress && { matchIndex: progress.match }) };
+  return driver.membership.members.map(({ raftId, nodeId, address }) => {
+    const learner = isLearner(confState, raftId);
+    const reachable = driver.transport.isReachable(raftId);
+    const progress = raft.role === 'leader' ? raft.tracker.get(raftId) : undefined;
+    return progress === undefined
+      ? { raftId, nodeId, address, learner, reachable }
+      : { raftId, nodeId, address, learner, reachable, matchIndex: progress.match };
   });
 }
 
+/** Each API request asks for the status, so this function avoids spreads, which V8 runs slowly. */
 export function statusOf(driver: Driver, info: StatusInput): RaftStatus {
   const { raft } = driver.core;
   const { condition, failure, leaderChangedMs } = info;
   const isRunning = condition === 'running';
-  const leader = leaderOf(driver, isRunning);
+  const hasLeader = isRunning && raft.leader !== 0;
   return {
     condition,
-    ...(failure !== undefined && { failure }),
+    failure,
     raftId: raft.id,
     term: raft.term,
     role: isRunning ? raft.role : 'follower',
     isLeader: isRunning && driver.leadership.isAnnounced,
-    ...(leader !== undefined && { leader }),
+    leader: leaderOf(driver, isRunning),
     commit: raft.log.committed,
     applied: driver.applier.index,
     lastIndex: raft.log.lastIndex(),
-    ...(raft.leader === 0 || !isRunning
-      ? { noLeaderSinceMs: leaderChangedMs }
-      : { leaderSinceMs: leaderChangedMs }),
+    noLeaderSinceMs: hasLeader ? undefined : leaderChangedMs,
+    leaderSinceMs: hasLeader ? leaderChangedMs : undefined,
     members: memberStatuses(driver, raft.tracker.confState()),
     removed: driver.membership.removed,
   };
