@@ -11,11 +11,10 @@ MALLOC_ARENAS=2
 NODE_THREADS=8
 
 # Prints the flags that let the node $1 optimize the code of shoald later. shoald runs much code a
-# few times each, and by default compiling it takes up to a quarter of the processor time in which
-# shoald starts a container. node refuses unknown flags, so only measured releases get any.
+# few times each, and Node.js 20 spends 11 ms on compiling it for each container start. A higher
+# budget leaves the code of writes unoptimized for too long. Later releases have no such flag.
 compiler_flags() {
   case $("$1" --version) in
-    v20.*) echo --interrupt-budget=2000000 ;;
-    v24.*) echo --invocation-count-for-maglev=4000 --invocation-count-for-turbofan=30000 ;;
+    v20.*) echo --interrupt-budget=500000 ;;
   esac
 }
