@@ -176,6 +176,13 @@ class Bench {
     throw new Error(`never happened: ${what}`);
   }
 
+  async pass(seconds: number): Promise<void> {
+    for (let second = 0; second < seconds; second++) {
+      this.clock.advance(1_000);
+      await settle();
+    }
+  }
+
   /** Advances the clock until `work` has ended. */
   async finish<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
@@ -294,19 +301,48 @@ test('agent: cleaning up old networks takes long → the leader knows the node, 
     await stop(bench, agent);
   }));
 
-test('agent: the networks cannot be created → the start fails, and the node gets no tasks', () =>
-  withBench(async (bench) => {
-    const agent = await bench.agent(['m1']);
-    bench.kernel.read = () => Promise.reject(new ShoalError('internal', 'no such luck'));
-    await assert.rejects(agent.start(), /no such luck/);
-    assert.match(agent.problem ?? '', /runs no tasks: no such luck/);
-    assert.equal(agent.session.manager, undefined);
-    const tries = bench.connections.length;
-    bench.clock.advance(60_000);
-    await settle();
-    assert.equal(bench.connections.length, tries, 'it does not register again');
-    await stop(bench, agent);
-  }));
+for (const step of ['probe', 'networks'] as const) {
+  test(`agent: the start fails at the ${step}, and the kernel recovers much later → the node runs tasks`, () =>
+    withBench(async (bench) => {
+      const agent = await bench.agent(['m1']);
+      const { kernel, connections } = bench;
+      const { networks } = bench.machine;
+      const [read, probe] = [kernel.read.bind(kernel), networks.probe.bind(networks)];
+      const fail = (): Promise<never> => Promise.reject(new ShoalError('unavailable', 'no memory'));
+      if (step === 'probe') networks.probe = fail;
+      // The probe reads only the node's own namespace.
+      else kernel.read = (namespace) => (namespace === undefined ? read(namespace) : fail());
+      const failed = assert.rejects(agent.start(2_000), /no memory/);
+      if (step === 'networks') {
+        await bench.until('connected', () => connections.length > 0);
+        connections[0]?.register('s1');
+      }
+      await bench.finish(failed);
+      const tries = connections.length;
+      await bench.pass(120);
+      assert.match(agent.problem ?? '', /runs no tasks: no memory; shoald keeps trying/);
+      assert.equal(agent.session.manager, undefined);
+
+      await bench.finish(agent.retries.pause());
+      kernel.read = read;
+      networks.probe = probe;
+      await bench.pass(30);
+      assert.equal(connections.length, tries, 'it does not register while it fails or pauses');
+
+      agent.retries.resume();
+      await bench.until('connected again', () => connections.length > tries);
+      assert.equal(agent.problem, undefined);
+      const manager = connections.at(-1);
+      manager?.register('s2', {
+        node: createNode({ id: 'node1', gatewaySubnet: '10.240.4.0/23' }),
+      });
+      await bench.until('asked for assignments', () => manager?.assignments.length === 1);
+      manager?.assignments[0]?.push(complete);
+      const isRunning = () => manager?.statuses.get('task1')?.state === TaskState.RUNNING;
+      await bench.until('reported as running', isRunning);
+      await stop(bench, agent);
+    }));
+}
 
 test('agent: the kernel fails for a moment of a patient start → the start succeeds', () =>
   withBench(async (bench) => {

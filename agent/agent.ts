@@ -27,6 +27,7 @@ import { SavedDependencies } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
 import type { SessionState } from './session/session.ts';
 import { Session } from './session/session.ts';
+import { StartRetries } from './start-retries.ts';
 import { NodeTables } from './tables/tables.ts';
 import {
   AttachmentExecutor,
@@ -74,14 +75,16 @@ export class Agent {
   readonly #relay: Relay<typeof AgentService>;
   #parts: Parts | undefined;
   #starting: Promise<void> | undefined;
+  /** Reads the saved tables and the volumes, once for all attempts to start. */
+  #loading: Promise<unknown> | undefined;
   /** Resolves when `start` has ended, even with an error. Assignments wait for it. */
   readonly #started = deferred<void>();
   /** This node as the managers last described it. */
   #node: Node | undefined;
   #reporting: Promise<void> | undefined;
   #stopWatching: () => void = () => undefined;
-  /** Why the start has failed. */
-  problem: string | undefined;
+  /** Repeats a start that has failed. Pause it while the node leaves its swarm. */
+  readonly retries: StartRetries;
 
   constructor(options: AgentOptions, given: AgentDeps) {
     const deps = { ...given, runtime: given.machine.runtime, volumes: given.machine.volumes };
@@ -101,20 +104,29 @@ export class Agent {
     this.#tables = this.#makeTables();
     this.#relay = this.#makeRelay();
     this.#orphans = new ReconcileLoop({ ...deps, round: () => this.#orphanRound() });
+    this.retries = new StartRetries({ ...deps, attempt: () => this.#startAgain() });
   }
 
   /**
    * Starts looking for a manager, and resumes the tasks of an earlier run. Resolves once they are
    * resumed; throws if the node's disk or kernel prevents the agent from working for `patienceMs`.
+   * The agent then keeps trying in the background, without a session.
    */
   start(patienceMs = 0): Promise<void> {
     this.#starting = this.#start(patienceMs)
       .catch((error: unknown) => {
-        this.problem = `this node runs no tasks: ${explain(error)}; restart shoald when that is fixed`;
+        if (!this.#stop.signal.aborted) this.retries.failed(error);
         throw error;
       })
       .finally(() => this.#started.resolve());
     return this.#starting;
+  }
+
+  /** Why the agent has not started, once `start` has failed. */
+  get problem(): string | undefined {
+    const { reason } = this.retries;
+    if (reason === undefined) return undefined;
+    return `this node runs no tasks: ${reason}; shoald keeps trying`;
   }
 
   /** Repeats `step` until `endMs`, unless the machine lacks something or the agent stops. */
@@ -134,28 +146,48 @@ export class Agent {
   async #start(patienceMs: number): Promise<void> {
     const { networks } = this.#deps.machine;
     const endMs = this.#deps.clock.monotonic() + patienceMs;
+    this.#relay.start();
+    this.#loading = Promise.all([this.#tables.start(), this.#describer.readVolumes()]);
     const [abilities] = await Promise.all([
       this.#insist(endMs, () => networks.probe(this.#options.dataPathAddress)),
-      this.#tables.start(),
-      this.#describer.readVolumes(),
+      this.#loading,
     ]);
     if (this.#stop.signal.aborted) return;
     this.#abilities = abilities;
     // Everything that decides which tasks can come here is known, so the node can register now.
     // Assignments wait in `onAssignments` until the rest is ready.
     this.#session.start(this.#describer.refresh());
-    this.#relay.start();
     try {
-      await this.#insist(endMs, () =>
-        networks.join(this.#source(), abilities, (joined) => this.#resume(joined)),
-      );
-      if (this.#node !== undefined) networks.setBlock(this.#node.gatewaySubnet);
+      await this.#insist(endMs, () => this.#join(abilities));
     } catch (error) {
       // A node that cannot run tasks must not be registered as ready.
       this.#started.resolve();
       await this.#session.stop();
       throw error;
     }
+  }
+
+  /** Registers last, so that the managers assign no tasks for an attempt that fails. */
+  async #startAgain(): Promise<void> {
+    const { networks } = this.#deps.machine;
+    try {
+      await this.#loading;
+      this.#abilities = await networks.probe(this.#options.dataPathAddress);
+      this.#stop.signal.throwIfAborted();
+      await this.#join(this.#abilities);
+    } catch (error) {
+      // Requests for standalone containers have waited since the probe.
+      await networks.settle();
+      throw error;
+    }
+    this.#deps.log.info('the agent has started');
+    if (!this.#stop.signal.aborted) this.#session.start(this.#describer.refresh());
+  }
+
+  async #join(abilities: NetworkAbilities): Promise<void> {
+    const { networks } = this.#deps.machine;
+    await networks.join(this.#source(), abilities, (joined) => this.#resume(joined));
+    if (this.#node !== undefined) networks.setBlock(this.#node.gatewaySubnet);
   }
 
   /** What the machine's networks get from this agent. */
@@ -210,7 +242,7 @@ export class Agent {
   async stop(): Promise<void> {
     this.#stop.abort(new ShoalError('cancelled', 'the agent stops'));
     // Otherwise a start that is under way would leave its worker and loops running.
-    await Promise.allSettled([this.#starting]);
+    await Promise.allSettled([this.#starting, this.#loading, this.retries.pause()]);
     this.#stopWatching();
     await this.#relay.stop();
     await this.#session.stop();

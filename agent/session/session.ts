@@ -68,7 +68,7 @@ export class Session {
   readonly #deps: SessionDeps;
   readonly #remotes: Remotes;
   readonly #backoff: Backoff;
-  readonly #stop = new AbortController();
+  #stop = new AbortController();
   #description: NodeDescription | undefined;
   #loop: Promise<void> | undefined;
   #registration: Registration | undefined;
@@ -115,8 +115,9 @@ export class Session {
     return this.#remotes.managers;
   }
 
-  /** Starts looking for the leader, until `stop`. */
+  /** Starts looking for the leader, until `stop`. It can be called again after that. */
   start(description: NodeDescription): void {
+    this.#stop = new AbortController();
     this.#description = description;
     this.#lostAtMs = this.#deps.clock.monotonic();
     this.#loop = this.#run();
@@ -166,6 +167,7 @@ export class Session {
   async stop(): Promise<void> {
     this.#stop.abort(new ShoalError('cancelled', 'the agent stops'));
     await this.#loop;
+    if (this.#state.manager !== undefined) this.#disconnected('the agent has ended the session');
   }
 
   async #run(): Promise<void> {

@@ -294,11 +294,14 @@ export class SwarmNode {
     // The manager leaves the Raft group at once, but containers need time to stop. Do not rejoin
     // the group meanwhile.
     await this.#roles.pause();
+    // An agent that starts now would let the stopped containers start again.
+    await this.#agent.retries.pause();
     try {
       await this.#announceLeave();
       await (force ? standalone.leave().catch(leaveBehind) : standalone.leave());
     } catch (error) {
       this.#roles.resume();
+      this.#agent.retries.resume();
       throw error;
     }
     // The leader would otherwise wait for this daemon to return before it replaces the tasks.
