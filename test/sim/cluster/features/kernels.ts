@@ -28,7 +28,9 @@ const repairMs = { atOnce: 3_000, soon: 36_000 };
 const ownWriteMs = 1_000;
 /** The daemon finds some faults only every ten minutes. Users run `network verify` before that. */
 const patiencesMs = [500, 3_000, 10_000];
-const failuresMs = [50, 300, 1_000, 3_000, 10_000];
+/** This outlasts the 30 s for which a daemon that starts waits for its agent. */
+const longFailureMs = 50_000;
+const failuresMs = [50, 300, 1_000, 3_000, 10_000, longFailureMs];
 const pollMs = 500;
 const essentialKinds: readonly NeedKind[] = ['namespace', 'table', 'tunnel'];
 
@@ -185,8 +187,9 @@ class Kernels {
     });
     // A deletion by another program must not fail.
     kernel.onApplied = () => void (this.#damaged.has(host) || failSome());
-    const detail = `, one in ${oneIn}`;
-    await cluster.fault('failing kernel calls', [host], pick(random, failuresMs), { detail });
+    const durationMs = pick(random, failuresMs);
+    const options = { detail: `, one in ${oneIn}`, isFixed: durationMs === longFailureMs };
+    await cluster.fault('failing kernel calls', [host], durationMs, options);
     stop();
     kernel.onApplied = () => undefined;
   }

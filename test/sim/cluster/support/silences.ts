@@ -19,7 +19,7 @@ export interface Silence {
 /** An agent pauses up to 3 s between two attempts, and may lose 5 s at a manager that has failed. */
 const returnMs = 8_000;
 /** An agent that the kernel keeps from starting tries again within this time. */
-const agentRetryMsMax = 1_000;
+const agentRetryMsMax = { atFirst: 1_000, inBackground: 15_000 };
 /** TCP stalls for up to twice the time of a cut. A session outlasts a stall of 2 s. */
 const blipMsMax = 900;
 const retransmitMs = 400;
@@ -62,10 +62,12 @@ export class Silences {
       if (!isUsable) this.#note(host, 'machine', 'a certificate that is not valid');
       const isAgentless = host.daemon !== undefined && host.nodeId === '';
       if (isAgentless) this.#note(host, 'restart', 'a daemon without an agent');
-      const hasNotStarted = host.nodeId !== '' && !host.daemon?.swarm?.node?.agent.networks;
+      const agent = host.daemon?.swarm?.node?.agent;
+      const hasNotStarted = host.nodeId !== '' && !agent?.networks;
+      const retryMs = agentRetryMsMax[agent?.problem === undefined ? 'atFirst' : 'inBackground'];
       const isKernelFailing = (): boolean =>
         cluster
-          .faultsSince(cluster.nowMs - agentRetryMsMax, host)
+          .faultsSince(cluster.nowMs - retryMs, host)
           .some(({ kind }) => kind === 'failing kernel calls');
       if (hasNotStarted && isKernelFailing()) this.#note(host, 'daemon', 'a failed start');
     }
