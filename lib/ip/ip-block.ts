@@ -38,12 +38,13 @@ function joined(parts: readonly number[], bits: bigint): bigint {
 }
 
 const groupCount = 8;
+const groupShifts = [112n, 96n, 80n, 64n, 48n, 32n, 16n, 0n];
 
 function expandGroups(text: string): number[] {
   const [left = '', right] = text.split('::');
   const head = parseGroups(left);
   const tail = right === undefined ? [] : parseGroups(right);
-  const zeros = Array.from({ length: groupCount - head.length - tail.length }, () => 0);
+  const zeros = new Array<number>(groupCount - head.length - tail.length).fill(0);
   return [...head, ...zeros, ...tail];
 }
 
@@ -57,20 +58,16 @@ function parseGroups(text: string): number[] {
 }
 
 export function formatIp({ family, value }: Ip): string {
-  if (family === 4) return split(value, 4, 8n).join('.');
-  const groups = split(value, groupCount, 16n);
+  if (family === 4) {
+    const bits = Number(BigInt.asUintN(32, value));
+    return `${bits >>> 24}.${(bits >>> 16) & 0xff}.${(bits >>> 8) & 0xff}.${bits & 0xff}`;
+  }
+  const groups = groupShifts.map((shift) => Number((value >> shift) & 0xffffn));
   const { at, length } = longestZeroRun(groups);
   const hex = (part: readonly number[]): string =>
     part.map((group) => group.toString(16)).join(':');
   if (length < 2) return hex(groups);
   return `${hex(groups.slice(0, at))}::${hex(groups.slice(at + length))}`;
-}
-
-function split(value: bigint, count: number, bits: bigint): number[] {
-  const mask = (1n << bits) - 1n;
-  return Array.from({ length: count }, (_, index) =>
-    Number((value >> (bits * BigInt(count - 1 - index))) & mask),
-  );
 }
 
 function longestZeroRun(groups: readonly number[]): { at: number; length: number } {
@@ -85,22 +82,25 @@ function longestZeroRun(groups: readonly number[]): { at: number; length: number
 
 /** Parses CIDR text whose host bits may be set, and returns the block that contains the address. */
 export function blockAround(text: string): IpBlock | undefined {
-  const [address = '', length = '', ...rest] = text.split('/', 3);
-  const ip = parseIp(address);
-  if (ip === undefined || rest.length > 0 || !/^\d{1,3}$/.test(length)) return undefined;
+  return parseCidr(text)?.block;
+}
+
+function parseCidr(text: string): { ip: Ip; block: IpBlock } | undefined {
+  const slash = text.indexOf('/');
+  const length = text.slice(slash + 1);
+  const ip = slash >= 0 && /^\d{1,3}$/.test(length) ? parseIp(text.slice(0, slash)) : undefined;
+  if (ip === undefined) return undefined;
   const prefix = Number(length);
   const bits = bitsOf(ip.family);
   if (prefix > bits) return undefined;
   const hostBits = BigInt(bits - prefix);
-  return { family: ip.family, first: (ip.value >> hostBits) << hostBits, prefix };
+  return { ip, block: { family: ip.family, first: (ip.value >> hostBits) << hostBits, prefix } };
 }
 
 /** Parses CIDR text. Returns undefined for other text and for a block with host bits set. */
 export function parseIpBlock(text: string): IpBlock | undefined {
-  const block = blockAround(text);
-  return block !== undefined && parseIp(text.split('/')[0] ?? '')?.value === block.first
-    ? block
-    : undefined;
+  const cidr = parseCidr(text);
+  return cidr?.ip.value === cidr?.block.first ? cidr?.block : undefined;
 }
 
 /** Like `parseIpBlock`, but also undefined for IPv6. */
