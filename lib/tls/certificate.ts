@@ -9,6 +9,7 @@ import 'node:tls';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as asn1 from '@peculiar/asn1-x509';
 import { ShoalError } from '#lib/errors';
+import { memoize } from '#lib/memoize';
 import type { Random } from '#lib/random';
 import { ecdsaWithSha256, rsaWithSha256 } from './csr.ts';
 import { privateKeyOf, publicKeyDer } from './keys.ts';
@@ -39,6 +40,8 @@ export interface LeafContent extends Validity {
 
 /** The longest serial number that RFC 5280 allows. */
 const serialBytes = 20;
+/** A cluster has one issuer, and a second during a root rotation. Parsing one is slow. */
+export const cachedIssuersMax = 4;
 
 /** Creates a self-signed root certificate for `keyPem`. */
 export function createRoot(
@@ -143,8 +146,7 @@ export function certificateInfo(certPem: string): CertificateInfo {
       return publicKeyDer(certificate.publicKey);
     },
     get subjectDer(): Buffer {
-      const { tbsCertificate } = AsnConvert.parse(certificate.raw, asn1.Certificate);
-      return Buffer.from(AsnConvert.serialize(tbsCertificate.subject));
+      return Buffer.from(AsnConvert.serialize(bodyOf(certificate.toString()).subject));
     },
   };
 }
@@ -212,9 +214,9 @@ function signatureAlgorithmOf(key: KeyObject): asn1.AlgorithmIdentifier {
   }
 }
 
-function bodyOf(certPem: string): asn1.TBSCertificate {
+const bodyOf = memoize(cachedIssuersMax, (certPem): asn1.TBSCertificate => {
   return AsnConvert.parse(derOf('CERTIFICATE', certPem), asn1.Certificate).tbsCertificate;
-}
+});
 
 /**
  * Copies the key identifier from the issuer's certificate, because OpenSSL compares the two.

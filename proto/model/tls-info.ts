@@ -3,19 +3,17 @@
  * compare the two to tell whether the node has the right certificate.
  */
 import { unlessInvalid } from '#lib/errors';
-import { certificateInfo } from '#lib/tls/certificate';
+import { memoize } from '#lib/memoize';
+import { cachedIssuersMax, certificateInfo } from '#lib/tls/certificate';
 import { NodeTLSInfo, type RootCA } from '#proto/gen/swarm';
 
 type Issuer = Pick<NodeTLSInfo, 'certIssuerSubject' | 'certIssuerPublicKey'>;
 
 /** The data that identifies a certificate's issuer. */
-export function issuerInfo(issuerPem: string): Issuer {
+export const issuerInfo = memoize(cachedIssuersMax, (issuerPem): Issuer => {
   const { subjectDer, publicKey } = certificateInfo(issuerPem);
   return { certIssuerSubject: subjectDer, certIssuerPublicKey: publicKey };
-}
-
-/** Each round of a rotation and each `info` during it ask for the issuer, so parse it once. */
-const issuers = new WeakMap<Uint8Array, Issuer>();
+});
 
 /**
  * What every node should report. During a root rotation, nodes trust the old root and get
@@ -24,8 +22,7 @@ const issuers = new WeakMap<Uint8Array, Issuer>();
 export function expectedTlsInfo(rootCa: RootCA | undefined): NodeTLSInfo {
   const trustRoot = rootCa?.caCert ?? new Uint8Array(0);
   const cert = rootCa?.rootRotation?.caCert ?? trustRoot;
-  const issuer = issuers.get(cert) ?? unlessInvalid(() => issuerInfo(Buffer.from(cert).toString()));
-  if (issuer !== undefined) issuers.set(cert, issuer);
+  const issuer = unlessInvalid(() => issuerInfo(Buffer.from(cert).toString()));
   return NodeTLSInfo.create({ trustRoot, ...issuer });
 }
 

@@ -2,7 +2,8 @@
  * Builds the request for a task's container. Pure: the input has everything that must be looked up
  * or created on the node.
  */
-import { createHash } from 'node:crypto';
+import { memoize } from '#lib/memoize';
+import { sha256Hex } from '#lib/sha256';
 import {
   accessWithDefaults,
   builtInDefaults,
@@ -46,13 +47,14 @@ export interface RequestInput {
   readonly defaults?: NodeDefaults | undefined;
 }
 
+/** About as many tasks as a large node has. Each step of a task asks for its container's id. */
+const cachedIdsMax = 1_024;
+
 /**
  * Derived from the task's id, so that a task has one container even if it is prepared again, and a
  * container on the node can be matched to its task.
  */
-export function containerIdOf(taskId: string): string {
-  return createHash('sha256').update(taskId).digest('hex');
-}
+export const containerIdOf: (taskId: string) => string = memoize(cachedIdsMax, sha256Hex);
 
 /**
  * The hostname in the spec. By default, as in Docker, the short container id or, in the node's own

@@ -11,8 +11,8 @@ const dayMs = 86_400_000;
 /** The default validity of node certificates, which cannot outlive the root. */
 const noticeMs = 90 * dayMs;
 const namesMax = 5;
-/** The end of the newest root certificate: managers ask for warnings every second. */
-let lastRoot = { text: '', notAfterMs: 0 };
+/** When each root certificate ends: managers ask for warnings every second. */
+const ends = new WeakMap<Uint8Array, number>();
 
 /** Returns complete sentences. */
 export function rootWarnings(
@@ -39,18 +39,17 @@ export function rootWarnings(
       ),
     ];
   }
-  const notAfterMs = endOf(textOf(rootCa.caCert));
+  const notAfterMs = endOf(rootCa.caCert);
   if (notAfterMs - nowMs > noticeMs) return [];
   const date = new Date(notAfterMs).toISOString();
   const advice = 'replace it with "docker swarm ca --rotate"';
   return [`WARNING: the root certificate of the swarm ends on ${date}: ${advice}`];
 }
 
-function endOf(rootPem: string): number {
-  if (lastRoot.text !== rootPem) {
-    lastRoot = { text: rootPem, notAfterMs: certificateInfo(rootPem).notAfterMs };
-  }
-  return lastRoot.notAfterMs;
+function endOf(root: Uint8Array): number {
+  const notAfterMs = ends.get(root) ?? certificateInfo(textOf(root)).notAfterMs;
+  ends.set(root, notAfterMs);
+  return notAfterMs;
 }
 
 /**
