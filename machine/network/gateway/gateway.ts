@@ -4,10 +4,12 @@
  */
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { deepEqual } from '#proto/model/equal';
 import type { Differences } from '#proto/model/mesh/verification';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
+import type { Desired } from '../sandbox/desired.ts';
 import { KernelReader } from '../sandbox/kernel-reader.ts';
 import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
 import type { Known } from '../sandbox/write.ts';
@@ -47,6 +49,7 @@ export class Gateway {
   readonly #reconciler: Reconciler;
   #sandboxReady: Promise<void> | undefined;
   #nextContainer = 0;
+  #last: { readonly desired: DesiredGateway; readonly parts: Desired } | undefined;
 
   constructor(options: GatewayOptions, deps: GatewayDeps) {
     this.#options = options;
@@ -56,7 +59,7 @@ export class Gateway {
       {
         name: 'sandbox',
         ownership,
-        desired: () => gatewayParts(deps.desired(), options, deps.onSandboxRemoved),
+        desired: () => this.#parts(),
         written: async ({ replaced }) => {
           if (replaced.some(({ namespace }) => namespace !== undefined)) await this.#limitQueries();
         },
@@ -133,6 +136,16 @@ export class Gateway {
     const removal = gatewayRemoval(this.#options);
     await removeOnce({ name: 'sandbox', ownership }, this.#kernel, removal);
     await this.#deps.onSandboxRemoved();
+  }
+
+  /** Returns the same parts for an equal state: most changes of the mesh leave it as it is. */
+  #parts(): Desired {
+    const desired = this.#deps.desired();
+    if (this.#last === undefined || !deepEqual(this.#last.desired, desired)) {
+      const parts = gatewayParts(desired, this.#options, this.#deps.onSandboxRemoved);
+      this.#last = { desired, parts };
+    }
+    return this.#last.parts;
   }
 
   /**

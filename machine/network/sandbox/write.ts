@@ -83,6 +83,7 @@ export class Write {
   }
 
   async #writePart(desired: Part, known: Known[number]): Promise<Part> {
+    if (desired === known) return desired;
     const isKnown = this.#known !== undefined || this.#emptyParts.includes(desired);
     const read = isKnown ? undefined : await this.#reader.part(desired);
     if (!isKnown && read === undefined) throw noNamespace(desired);
