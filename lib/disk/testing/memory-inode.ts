@@ -15,7 +15,7 @@ const zeros = new Uint8Array(1024 * 1024);
 
 function copyOf(bytes: Uint8Array): Uint8Array {
   const shared = zeros.subarray(0, bytes.length);
-  return Buffer.compare(bytes, shared) === 0 ? shared : new Uint8Array(bytes);
+  return Buffer.compare(bytes, shared) === 0 ? shared : Buffer.from(bytes);
 }
 
 /** A buffer that doubles its size when full. Zeros at the end take no memory until they are read. */

@@ -32,8 +32,8 @@ function blockOf(destination: string): IpBlock | undefined {
 /** The route of the main table with the longest prefix that has the address. */
 export function routeTo({ routes }: SandboxState, address: string): Route | undefined {
   const exact = routes.get(address);
-  const ip = parseIp(address);
-  if (exact !== undefined || ip === undefined) return exact;
+  const ip = exact === undefined ? parseIp(address) : undefined;
+  if (ip === undefined) return exact;
   let best: { readonly route: Route; readonly prefix: number } | undefined;
   for (const route of routes.values()) {
     const block = route.table === undefined ? blockOf(route.destination) : undefined;
@@ -43,8 +43,17 @@ export function routeTo({ routes }: SandboxState, address: string): Route | unde
   return best?.route;
 }
 
+/** A state never changes: the model replaces it. */
+const tunnelEnds = new WeakMap<SandboxState, Map<string, string | undefined>>();
+
 /** The address of the host to which a namespace's tunnel carries packets for `address`. */
 export function tunnelEndOf(state: SandboxState, address: string): string | undefined {
+  const ends = tunnelEnds.get(state) ?? new Map<string, string | undefined>();
+  if (!ends.has(address)) tunnelEnds.set(state, ends.set(address, findTunnelEnd(state, address)));
+  return ends.get(address);
+}
+
+function findTunnelEnd(state: SandboxState, address: string): string | undefined {
   const { via, device = '' } = routeTo(state, address) ?? {};
   if (via === undefined || state.links.get(device)?.isUp !== true) return undefined;
   const hardware = state.neighbours.get(`${via} dev ${device}`)?.hardware;

@@ -41,6 +41,8 @@ type Entry = Partial<Route & Pick<Address, 'address'>>;
 /** NFPROTO_* */
 const familyNumbers: Readonly<Record<string, number>> = { inet: 1, ip: 2, netdev: 5, ip6: 10 };
 
+const noElements: ReadonlyMap<string, string> = new Map();
+
 let namespaceCount = 0;
 
 function copyOf({ hooks, targets, maps }: Table): Table {
@@ -48,6 +50,18 @@ function copyOf({ hooks, targets, maps }: Table): Table {
     ([name, map]) => [name, { ...map, elements: new Map(map.elements) }] as const,
   );
   return { hooks: new Map(hooks), targets: new Map(targets), maps: new Map(copies) };
+}
+
+/** The simulator asks for the same backends many times a second. */
+const backendLists = new WeakMap<Target, readonly string[]>();
+
+function backendsOf(target: Target): readonly string[] {
+  const known = backendLists.get(target);
+  if (known !== undefined) return known;
+  const list = / map \{ (.*) \}$/.exec(target.rules[0] ?? '')?.[1]?.split(', ') ?? [];
+  const backends = list.map((element) => element.replace(/^\d+ : /, ''));
+  backendLists.set(target, backends);
+  return backends;
 }
 
 function idOf({ family, name }: TableName): string {
@@ -79,9 +93,13 @@ export class ModelNamespace {
     return table && { family, name, ...copyOf(table) };
   }
 
+  hasTable(table: TableName): boolean {
+    return this.#tables.has(idOf(table));
+  }
+
   /** The elements of one set or map, by key as `nft` prints it. Empty if it does not exist. */
   elementsIn(table: TableName, set: string): ReadonlyMap<string, string> {
-    return this.#tables.get(idOf(table))?.maps.get(set)?.elements ?? new Map();
+    return this.#tables.get(idOf(table))?.maps.get(set)?.elements ?? noElements;
   }
 
   /** Deletes an element as another program would. */
@@ -111,13 +129,15 @@ export class ModelNamespace {
    * published port: `ADDRESS` or `ADDRESS . PORT`. Empty if no map has the key.
    */
   backends(key: string): string[] {
-    return [...this.#tables.values()].flatMap(({ maps, targets }) =>
-      [...maps.values()].flatMap(({ elements }) => {
-        const [rule = ''] = targets.get(elements.get(key)?.replace('goto ', '') ?? '')?.rules ?? [];
-        const list = / map \{ (.*) \}$/.exec(rule)?.[1]?.split(', ') ?? [];
-        return list.map((element) => element.replace(/^\d+ : /, ''));
-      }),
-    );
+    const found: string[] = [];
+    for (const { maps, targets } of this.#tables.values()) {
+      for (const { elements } of maps.values()) {
+        const verdict = elements.get(key);
+        const target = verdict && targets.get(verdict.replace('goto ', ''));
+        if (target) found.push(...backendsOf(target));
+      }
+    }
+    return found;
   }
 
   apply(operation: Operation): void {
@@ -272,9 +292,11 @@ export class ModelNamespace {
   /** Fails the transaction when a verdict names a chain that does not exist. */
   #refuseDangling(): void {
     for (const { maps, targets } of this.#tables.values()) {
-      for (const value of [...maps.values()].flatMap(({ elements }) => [...elements.values()])) {
-        const chain = /^goto (.*)$/.exec(value)?.[1];
-        if (chain !== undefined && !targets.has(chain)) throw new Error(`no chain ${chain}`);
+      for (const { elements } of maps.values()) {
+        for (const value of elements.values()) {
+          const chain = value.startsWith('goto ') ? value.slice('goto '.length) : undefined;
+          if (chain !== undefined && !targets.has(chain)) throw new Error(`no chain ${chain}`);
+        }
       }
     }
   }

@@ -5,7 +5,7 @@
 import { seededRandom } from '#lib/random';
 import { resolve } from '#machine/network/resolver/answer';
 import type { ContainerRequest } from '#machine/runtime/types';
-import { type Node, NodeStatusState, type Service, TaskState } from '#proto/gen/swarm';
+import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
@@ -16,6 +16,7 @@ import { nodeChangesSince } from '../support/members.ts';
 import {
   backendsOn,
   balancersOn,
+  type Front,
   frontsOf,
   type Guest,
   guestOf,
@@ -24,6 +25,7 @@ import {
   isServing,
   memberHosts,
   overlayNamespace,
+  type Place,
   placesOf,
   withoutPrefix,
 } from '../support/networks.ts';
@@ -41,6 +43,7 @@ const recoveryMs = 30_000;
 const programFaults = new Set(['crash', 'unhealthy', 'hang']);
 
 function differenceOf(what: string, has: readonly string[], wants: readonly string[]) {
+  if (has.length === wants.length && has.every((each, at) => each === wants[at])) return undefined;
   const [actual, expected] = [has, wants].map((list) => list.toSorted().join(', '));
   return actual === expected ? undefined : `${what}: [${actual}] instead of [${expected}]`;
 }
@@ -156,25 +159,72 @@ function watchDeadBackends(cluster: SimCluster): () => void {
   };
 }
 
-function wrongBalancers(cluster: SimCluster, host: SimHost, guests: readonly Guest[]) {
-  const namespaces = [gatewayNamespace, ...[...overlaysOn(host, guests)].map(overlayNamespace)];
-  const fronts = cluster.view.service.all().flatMap(frontsOf);
+/** What all hosts must agree with at one moment. */
+interface Expected {
+  readonly guests: readonly Guest[];
+  readonly fronts: readonly (Pick<Front, 'namespace' | 'key'> & { backends: readonly string[] })[];
+  /** The addresses of the tasks that are assigned and have not ended. */
+  readonly places: readonly Place[];
+  /** By network id: the names of all services, with their IPv4 addresses. */
+  readonly names: ReadonlyMap<string, readonly Name[]>;
+}
+
+type Name = readonly [name: string, addresses: readonly string[]];
+
+function expectedOf(cluster: SimCluster): Expected {
+  const { view } = cluster;
+  const guests = guestsOf(cluster);
   const serving = guests.filter(({ task }) => isServing(task));
+  const fronts = view.service.all().flatMap(frontsOf);
+  const isAssigned = (task: Task): boolean =>
+    (task.status?.state ?? 0) >= TaskState.ASSIGNED && !hasEnded(task);
+  const networkIds = new Set(guests.flatMap(({ places }) => places.map((it) => it.networkId)));
+  return {
+    guests,
+    fronts: fronts.map(({ namespace, key, backendOf }) => {
+      const backends = serving.map(backendOf).filter((backend) => backend !== undefined);
+      return { namespace, key, backends };
+    }),
+    places: view.task.all().filter(isAssigned).flatMap(placesOf),
+    names: new Map([...networkIds].map((id) => [id, namesOn(cluster, id, serving)])),
+  };
+}
+
+function namesOn({ view }: SimCluster, networkId: string, serving: readonly Guest[]): Name[] {
+  const network = view.network.get(networkId)?.spec?.annotations?.name;
+  const ipv4 = (addresses: string[]): string[] => addresses.filter((it) => !it.includes(':'));
+  return view.service.all().flatMap((service): Name[] => {
+    const tasks = serving
+      .filter(({ task }) => task?.serviceId === service.id)
+      .flatMap(({ places }) => places.filter((place) => place.networkId === networkId))
+      .map(({ address }) => address);
+    const virtual = (service.endpoint?.virtualIps ?? [])
+      .filter((each) => each.networkId === networkId)
+      .map(({ addr }) => withoutPrefix(addr));
+    const name = `${nameOf(service)}.${network}`;
+    return [
+      [`tasks.${name}`, ipv4(tasks)],
+      [name, ipv4(virtual.length > 0 ? virtual : tasks)],
+    ];
+  });
+}
+
+function wrongBalancers(host: SimHost, { guests, fronts }: Expected) {
+  const namespaces = [gatewayNamespace, ...[...overlaysOn(host, guests)].map(overlayNamespace)];
   const needed = fronts.filter(({ namespace }) => namespaces.includes(namespace));
   return [...needed, ...balancersOn(host)].map(({ namespace, key }) => {
     const front = fronts.find((each) => each.namespace === namespace && each.key === key);
-    const wanted = serving.flatMap((guest) => front?.backendOf(guest) ?? []);
-    return differenceOf(`the backends of ${key}`, backendsOn(host, { namespace, key }), wanted);
+    const has = backendsOn(host, { namespace, key });
+    return differenceOf(`the backends of ${key}`, has, front?.backends ?? []);
   });
 }
 
 /** A task has its routes from its assignment, so also while it waits to start. */
-function wrongTunnels(cluster: SimCluster, host: SimHost, guests: readonly Guest[]) {
-  const { view } = cluster;
+function wrongTunnels(cluster: SimCluster, host: SimHost, { guests, places: all }: Expected) {
   const addressOf = (nodeId: string): string => cluster.hostOf(nodeId)?.address ?? nodeId;
-  const others = view.node.all().flatMap(({ id }) => (id === host.nodeId ? [] : id));
-  const remote = view.task.all().filter((task) => others.includes(task.nodeId) && !hasEnded(task));
-  const assigned = remote.filter(({ status }) => (status?.state ?? 0) >= TaskState.ASSIGNED);
+  const ids = cluster.view.node.all().map(({ id }) => id);
+  const others = ids.filter((id) => id !== host.nodeId);
+  const remote = all.filter(({ task }) => others.includes(task.nodeId));
   const stateOf = (name: string) => host.kernel.namespaces.get(name)?.state;
   const ends = (name: string, nodeIds: readonly string[]): string | undefined => {
     const has = [...(stateOf(name)?.tunnels.values() ?? [])].map(({ address }) => address);
@@ -182,7 +232,7 @@ function wrongTunnels(cluster: SimCluster, host: SimHost, guests: readonly Guest
   };
   const overlays = [...overlaysOn(host, guests)].flatMap((id) => {
     const name = overlayNamespace(id);
-    const places = assigned.flatMap(placesOf).filter(({ networkId }) => networkId === id);
+    const places = remote.filter(({ networkId }) => networkId === id);
     const routes = [...(stateOf(name)?.routes.values() ?? [])].filter(({ via }) => via);
     const [has, wants] = [routes.map((it) => it.destination), places.map((it) => it.address)];
     const nodeIds = places.map(({ task }) => task.nodeId);
@@ -192,42 +242,28 @@ function wrongTunnels(cluster: SimCluster, host: SimHost, guests: readonly Guest
 }
 
 /** Asks the host's resolver as the container would, on each of its networks. */
-function wrongNames(cluster: SimCluster, asker: Guest, guests: readonly Guest[]) {
+function wrongNames(asker: Guest, expected: Expected) {
   const { names } = asker.host;
   const client = names.client(asker.gatewayAddress);
   if (client === undefined) return [`the resolver does not know ${asker.request.name}`];
-  const ask = (name: string, wanted: readonly string[]): string | undefined => {
-    const result = resolve({ name, type: 'A' }, client, names, seededRandom(1));
+  const random = seededRandom(1);
+  const ask = ([name, addresses]: Name): string | undefined => {
+    const result = resolve({ name, type: 'A' }, client, names, random);
     const has = result.kind === 'answer' ? result.records.map(({ data }) => `${data}`) : [];
-    const addresses = wanted.filter((address) => !address.includes(':'));
     return differenceOf(`the addresses of ${name} for ${asker.request.name}`, has, addresses);
   };
-  const askAll = (networkId: string, service: Service): (string | undefined)[] => {
-    const network = cluster.view.network.get(networkId)?.spec?.annotations?.name;
-    const tasks = guests
-      .flatMap(({ task, places }) =>
-        isServing(task) && task?.serviceId === service.id ? places : [],
-      )
-      .flatMap((place) => (place.networkId === networkId ? place.address : []));
-    const virtual = (service.endpoint?.virtualIps ?? [])
-      .filter((each) => each.networkId === networkId)
-      .map(({ addr }) => withoutPrefix(addr));
-    const name = `${nameOf(service)}.${network}`;
-    return [ask(`tasks.${name}`, tasks), ask(name, virtual.length > 0 ? virtual : tasks)];
-  };
-  return [...new Set(asker.places.map(({ networkId }) => networkId))].flatMap((networkId) =>
-    cluster.view.service.all().flatMap((service) => askAll(networkId, service)),
-  );
+  const networkIds = new Set(asker.places.map(({ networkId }) => networkId));
+  return [...networkIds].flatMap((id) => expected.names.get(id)?.map(ask) ?? []);
 }
 
 function unsettled(cluster: SimCluster): string | undefined {
-  const guests = guestsOf(cluster);
+  const expected = expectedOf(cluster);
   for (const host of memberHosts(cluster)) {
-    const askers = guests.filter((guest) => guest.host === host && guest.places.length > 0);
+    const askers = expected.guests.filter((it) => it.host === host && it.places.length > 0);
     const problem = [
-      ...wrongBalancers(cluster, host, guests),
-      ...wrongTunnels(cluster, host, guests),
-      ...askers.flatMap((asker) => wrongNames(cluster, asker, guests)),
+      ...wrongBalancers(host, expected),
+      ...wrongTunnels(cluster, host, expected),
+      ...askers.flatMap((asker) => wrongNames(asker, expected)),
     ].find((each) => each !== undefined);
     if (problem !== undefined) return `on ${host.name}, ${problem}`;
   }

@@ -84,7 +84,7 @@ class Needs {
   }
 
   table(table: TableName): Need {
-    const isThere = (): boolean => this.#model?.table(table) !== undefined;
+    const isThere = (): boolean => this.#model?.hasTable(table) === true;
     const remove = () =>
       this.#apply({ kind: 'change-tables', changes: [{ kind: 'delete-table', table }] });
     return this.#need('table', `${table.family} ${table.name}`, isThere, remove);

@@ -14,6 +14,7 @@ import {
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import { gatewayNamespace } from '../host-kernel.ts';
+import { perObject } from './per-object.ts';
 import { runningContainers, taskIdOf } from './services.ts';
 
 export const tables = {
@@ -22,6 +23,12 @@ export const tables = {
   mesh: { family: 'ip', name: 'mesh' },
   overlay: { family: 'inet', name: 'balancer' },
 } as const;
+
+const verdictMaps = [
+  [tables.overlay, 'vips4'],
+  [tables.overlay, 'vips6'],
+  [tables.mesh, 'published'],
+] as const;
 
 /** A running container with a network namespace of its own. */
 export interface Guest {
@@ -52,7 +59,8 @@ export interface Front {
 }
 
 export function withoutPrefix(cidr: string): string {
-  return cidr.split('/')[0] ?? '';
+  const slash = cidr.indexOf('/');
+  return slash < 0 ? cidr : cidr.slice(0, slash);
 }
 
 export function overlayNamespace(networkId: string): string {
@@ -76,11 +84,11 @@ export function portKey(port: PortConfig): string {
   return `${protocolOf(port)} . ${port.publishedPort}`;
 }
 
-export function placesOf(task: Task): Place[] {
-  return task.networks.flatMap(({ network, addresses }) =>
+export const placesOf = perObject((task: Task): readonly Place[] =>
+  task.networks.flatMap(({ network, addresses }) =>
     addresses.map((cidr) => ({ networkId: network?.id ?? '', address: withoutPrefix(cidr), task })),
-  );
-}
+  ),
+);
 
 /** A container keeps its address while a fault has deleted its interface. */
 const lastAddresses = new WeakMap<ModelNamespace, string>();
@@ -105,16 +113,17 @@ export function guestOf(
   const task = view.task.get(taskIdOf(request));
   const isAttachment = (each: Task): boolean =>
     each.spec?.attachment?.containerId === request.id && each.desiredState === TaskState.RUNNING;
-  const owners = taskIdOf(request) === '' ? view.task.all().filter(isAttachment) : [task];
-  const places = owners.flatMap((owner) => (owner === undefined ? [] : placesOf(owner)));
+  const own = task === undefined ? [] : placesOf(task);
+  const places =
+    taskIdOf(request) === '' ? view.task.all().filter(isAttachment).flatMap(placesOf) : own;
   const gatewayAddress = gatewayAddressIn(host.kernel.namespaces.get(namespace));
   return { host, request, namespace, task, places, gatewayAddress };
 }
 
 export function guestsOf(cluster: SimCluster): Guest[] {
-  return runningContainers(cluster).flatMap(
-    ({ host, container }) => guestOf(cluster, host, container.request) ?? [],
-  );
+  return runningContainers(cluster)
+    .map(({ host, container }) => guestOf(cluster, host, container.request))
+    .filter((guest) => guest !== undefined);
 }
 
 /** Whether the managers want the task to run, and know that it does. */
@@ -122,7 +131,7 @@ export function isServing(task: Task | undefined): boolean {
   return task?.desiredState === TaskState.RUNNING && task.status?.state === TaskState.RUNNING;
 }
 
-export function frontsOf({ id, endpoint }: Service): Front[] {
+export const frontsOf = perObject(({ id, endpoint }: Service): readonly Front[] => {
   const virtual = (endpoint?.virtualIps ?? []).map(({ networkId, addr }): Front => {
     const fits = (place: Place): boolean =>
       place.task.serviceId === id &&
@@ -146,7 +155,7 @@ export function frontsOf({ id, endpoint }: Service): Front[] {
     }),
   );
   return [...virtual, ...published];
-}
+});
 
 /** What the host's kernel has. For a published port, only the backends of IPv4. */
 export function backendsOn(
@@ -159,13 +168,12 @@ export function backendsOn(
 
 /** The virtual addresses and published ports that have a balancer in the host's kernel. */
 export function balancersOn({ kernel }: SimHost): Pick<Front, 'namespace' | 'key'>[] {
-  return [...kernel.namespaces].flatMap(([namespace = '', inside]) =>
-    [
-      ...inside.elementsIn(tables.overlay, 'vips4').keys(),
-      ...inside.elementsIn(tables.overlay, 'vips6').keys(),
-      ...inside.elementsIn(tables.mesh, 'published').keys(),
-    ].map((key) => ({ namespace, key })),
-  );
+  const found: Pick<Front, 'namespace' | 'key'>[] = [];
+  for (const [namespace = '', inside] of kernel.namespaces) {
+    for (const [table, map] of verdictMaps)
+      for (const key of inside.elementsIn(table, map).keys()) found.push({ namespace, key });
+  }
+  return found;
 }
 
 /** The hosts whose daemons run as nodes that the store has. */

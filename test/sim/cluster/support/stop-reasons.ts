@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Commit, ReadTx } from '#manager/store/types';
 import { NodeSpecAvailability, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import type { SimCluster } from '../cluster.ts';
+import { perObject } from './per-object.ts';
 import { taskIdOf } from './services.ts';
 
 /** The deadlines for listing a node's containers and for registering with that list. */
@@ -35,12 +36,19 @@ function placeOf(view: ReadTx, nodeId: string): unknown {
 }
 
 /** The parts of a spec whose change may replace a container. */
-function containerPartsOf({ spec }: Service): unknown {
+const containerPartsOf = perObject(({ spec }: Service): object => {
   const container = { ...spec?.task?.container, stopGracePeriod: undefined };
   const labels = Object.entries(spec?.annotations?.labels ?? {});
   const settings = labels.filter(([name]) => name.startsWith('shoal.'));
   return [{ ...spec?.task, container, restart: undefined }, spec?.endpoint, settings];
-}
+});
+
+/** `isUpdated(first)(later)`: whether the two versions of a service have different containers. */
+const isUpdated = perObject((first: Service) =>
+  perObject(
+    (later: Service) => !isDeepStrictEqual(containerPartsOf(first), containerPartsOf(later)),
+  ),
+);
 
 export class StopReasons {
   readonly #cluster: SimCluster;
@@ -154,9 +162,7 @@ function serviceReason({ task, service: first }: KnownTask, view: ReadTx): strin
   if (service === undefined || first === undefined || service.pendingDelete) {
     return 'its service was removed';
   }
-  if (!isDeepStrictEqual(containerPartsOf(first), containerPartsOf(service))) {
-    return 'its service was updated';
-  }
+  if (isUpdated(first)(service)) return 'its service was updated';
   const isOtherRun = task.jobIteration?.index !== service.jobStatus?.jobIteration?.index;
   if (isOtherRun) return 'its job has begun another run';
   const dependencies = service.spec?.annotations?.labels['shoal.depends-on'] ?? '';
