@@ -2,7 +2,7 @@
  * Carries out the steps of a container task on this node: image, volumes, network, files and
  * container. Every operation can be repeated; it keeps what exists already.
  */
-import type { Clock } from '#lib/clock';
+import { type Clock, pause } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
@@ -45,6 +45,8 @@ import { aliasEntries, networkingOf } from './task-networking.ts';
 /** How many containers are created or started at once. More would only slow each of them down. */
 const containerOperationsMax = 8;
 const healthChecksMax = 4;
+/** Short, because a container gets no traffic from the mesh until its network is taken over. */
+const adoptRetryMs = 2_000;
 
 /** The parts of the network that the executor uses. */
 export type TaskNetwork = Pick<
@@ -75,6 +77,8 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #health = new Map<string, HealthReport>();
   /** Containers whose files this process has written for their coming start. */
   readonly #prepared = new Set<string>();
+  /** The pids of running containers whose network could not be taken over, by container id. */
+  readonly #unadopted = new Map<string, number>();
 
   constructor(deps: ExecutorDeps) {
     this.#deps = deps;
@@ -100,6 +104,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // The runtime records an exit a moment after it happened, or after its own start.
     const isUnrecorded = info?.state === 'exited' && info.exit === undefined;
     const view = viewOf(isUnrecorded ? { ...info, exit: await containers.wait(id, signal) } : info);
+    if (view.kind !== 'running') this.#unadopted.delete(id);
     if (view.kind === 'running') await this.#adopt(task, view.pid);
     else if ((view.kind === 'exited' || !shouldRun) && !this.holdsNetwork(task)) {
       // `release` follows only for a task with an address. One on the host's network has none.
@@ -194,14 +199,16 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const either = new AbortController();
     const both = AbortSignal.any([signal, either.signal]);
     const ended = containers.wait(id, both).then((): WatchOutcome => ({ kind: 'ended' }));
-    if (check === undefined) return ended;
-    const probed = probeUntilChange(check, untilHealthy, this.#proberDeps(id, untilHealthy), both);
+    if (check === undefined && !this.#unadopted.has(id)) return ended;
+    const probed =
+      check && probeUntilChange(check, untilHealthy, this.#proberDeps(id, untilHealthy), both);
+    const adopted = this.#keepAdopting(task, both);
     try {
-      return await Promise.race([ended, probed]);
+      return await Promise.race([ended, probed ?? ended]);
     } finally {
       either.abort();
-      // The abort also ends the other wait, whose result does not matter.
-      await Promise.allSettled([ended, probed]);
+      // The abort also ends the other waits, whose results do not matter.
+      await Promise.allSettled([ended, probed, adopted]);
     }
   }
 
@@ -296,17 +303,30 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   async #adopt(task: Task, pid: number): Promise<void> {
     const id = containerIdOf(task.id);
     const { network, log } = this.#deps;
-    if (network.find(id) !== undefined) return;
+    if (network.find(id) !== undefined && !this.#unadopted.has(id)) return;
     try {
       await network.attach(id, networkingOf(task));
       await network.publish(id, taskName(task), hostPortRequests(task));
       network.started(id, pid);
+      if (this.#unadopted.delete(id)) log.info('network was taken over', { task: task.id });
     } catch (error) {
-      // The container runs anyway; the next `inspect` tries again.
+      // The container runs anyway, and `watch` tries again. Only the first failure is logged.
+      if (this.#unadopted.has(id)) return;
+      this.#unadopted.set(id, pid);
       log.warn('network of a running container could not be taken over', {
         task: task.id,
         err: explain(error),
       });
+    }
+  }
+
+  /** Repeats a failed `#adopt` until it succeeds or the signal aborts. Never rejects. */
+  async #keepAdopting(task: Task, signal: AbortSignal): Promise<void> {
+    const id = containerIdOf(task.id);
+    for (let pid = this.#unadopted.get(id); pid !== undefined; pid = this.#unadopted.get(id)) {
+      await pause(this.#deps.clock, adoptRetryMs, signal);
+      if (signal.aborted) return;
+      await this.#adopt(task, pid);
     }
   }
 
