@@ -65,6 +65,8 @@ export class ContainerReconciler {
   readonly #deps: ContainerReconcilerDeps;
   readonly #listener: ContainerListener;
   readonly #pauses: RestartPauses;
+  /** Running containers that may be attached already, although their adoption has failed. */
+  readonly #adopting = new Set<string>();
 
   constructor(
     options: CreationOptions,
@@ -93,17 +95,19 @@ export class ContainerReconciler {
       if (record === undefined) return clock.now() + idlePeriodMs;
       const info = await runtime.containers.inspect(id);
       if (isAlive(info)) this.health.begin(info);
+      else this.#adopting.delete(id);
       const { node } = this;
       // After a reboot, the addresses on bridge networks are all that is left to release.
       const hasAddresses = !isAlive(info) && this.#deps.bridges.networksOf(id).length > 0;
       // A container that has ended before it was adopted still has its endpoint and its ports.
       const hasEndpoint = !isAlive(info) && node?.network.has(id) === true;
+      const isAdopted = node?.network.find(id) !== undefined && !this.#adopting.has(id);
       const nowMs = clock.now();
       const step = nextStep({
         record: { ...record, restartAtMs: nowMs + this.#pauses.leftMs(record) },
         info,
         hasNetwork: node !== undefined && (node.swarm !== undefined || !needsSwarm(record.place)),
-        isAttached: hasAddresses || hasEndpoint || node?.network.find(id) !== undefined,
+        isAttached: hasAddresses || hasEndpoint || isAdopted,
         lacksNetwork: node !== undefined && missingNetworks(record, node).length > 0,
         nowMs,
       });
@@ -129,7 +133,10 @@ export class ContainerReconciler {
       case 'stop':
         return this.stop(id, info, record.stopGraceMs);
       case 'adopt':
-        return this.networking.adopt(record, this.requireNode(), info?.pid ?? 0);
+        this.#adopting.add(id);
+        await this.networking.adopt(record, this.requireNode(), info?.pid ?? 0);
+        this.#adopting.delete(id);
+        return;
       case 'reconnect':
         return this.#reconnect(id);
       case 'note exit':

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { ShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
 import { createMount, MountType } from '#proto/gen/swarm';
 import { onNetworks } from './testing/records.ts';
@@ -103,6 +104,18 @@ describe('after a crash of the daemon', () => {
       assert.deepEqual(await world.runtime.containers.inspect(id), before);
       assert.equal(world.node.requests.length, 1);
       assert.equal(world.standalone.presence.isUp(id), true);
+    }));
+
+  test('its adoption fails after it was attached → the rest is tried again', () =>
+    inWorld(async (world) => {
+      await world.run();
+      let attempts = 0;
+      world.node.network.publish = async () => {
+        if (++attempts === 1) throw new ShoalError('unavailable', 'the kernel is out of memory');
+        return [];
+      };
+      await world.crash();
+      await world.until('its ports are published', () => attempts === 2);
     }));
 
   test('the daemon died during a creation → nothing is left of the container', () =>
