@@ -40,6 +40,11 @@ export const mutants: readonly Mutant[] = [
         search: 'task.desiredState <= TaskState.COMPLETE && service !== undefined',
         replace: 'task.desiredState < TaskState.COMPLETE && service !== undefined',
       },
+      {
+        path: 'manager/orchestrator/reaper/reaper.ts',
+        search: ' && !isResult(service, task)',
+        replace: '',
+      },
     ],
     by: 'cluster',
   },

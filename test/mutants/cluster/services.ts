@@ -96,7 +96,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the agent reports an unhealthy task as failed although it could not stop it',
-    needs: ['services', 'failing runtime'],
+    needs: ['services', 'stuck container'],
     path: 'agent/worker/runner.ts',
     search: ', wasRunning: true',
     replace: '',
@@ -104,7 +104,7 @@ export const mutants: readonly Mutant[] = [
   {
     by,
     name: 'the agent leaves the files of a task that got no container',
-    needs: ['services'],
+    needs: ['use an anonymous volume'],
     path: 'agent/task/next-step.ts',
     search: 'view.holdsNetwork || !view.isCleared',
     replace: 'view.holdsNetwork',

@@ -15,6 +15,8 @@ export interface RuntimeTrouble {
   pullError?: ShoalError;
   /** The share of calls that fail, before or after their effect. */
   failingShare?: number;
+  /** Stops fail without an effect, while all other calls work. */
+  stopError?: ShoalError;
   /** Set while containerd is away: calls fail and events are lost. Resolves when it is back. */
   back?: Promise<void>;
 }
@@ -57,7 +59,10 @@ function troubledContainers(
     ...containers,
     create: (request) => containers.create(request).then(answer),
     start: (id) => containers.start(id).then(answer),
-    stop: (...args) => containers.stop(...args).then(answer),
+    stop: (...args) =>
+      trouble.stopError === undefined
+        ? containers.stop(...args).then(answer)
+        : Promise.reject(trouble.stopError),
     remove: (...args) => containers.remove(...args).then(answer),
     exec: (...args) => containers.exec(...args).then(answer),
     // The real wait outlasts a restart of containerd, and reports the exit afterwards.

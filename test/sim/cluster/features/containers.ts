@@ -12,6 +12,8 @@ import { failingCheck, hangingCheck, isSick } from '../support/containers.ts';
 import { runningContainers } from '../support/services.ts';
 
 const durationsMs = [500, 2_000, 5_000, 15_000];
+/** Long enough for a health check to fail. */
+const stuckMs = [8_000, 15_000];
 const killedCode = 137;
 
 function containerFault(
@@ -55,6 +57,26 @@ function runtimeFault<Part extends keyof RuntimeTrouble>(
   return { everyMs: 12_000, run };
 }
 
+function hang(container: FakeContainerState): void {
+  container.program = { ...container.program, exec: hangingCheck, ignoresStopSignal: true };
+}
+
+/** A container hangs in the kernel, as on a dead NFS server, and its host cannot stop containers. */
+async function getStuck(cluster: SimCluster, random: Random): Promise<void> {
+  const tasks = runningContainers(cluster).filter(
+    ({ host, taskId }) => taskId !== '' && troubleOf(host.runtime).stopError === undefined,
+  );
+  if (tasks.length === 0) return;
+  const checked = tasks.filter(({ container }) => container.request.healthcheck !== undefined);
+  const { host, container } = pick(random, checked.length > 0 ? checked : tasks);
+  const trouble = troubleOf(host.runtime);
+  hang(host.runtime.container(container.id));
+  trouble.stopError = new ShoalError('deadline_exceeded', 'the container did not stop in time');
+  const detail = `, ${container.name}`;
+  await cluster.fault('stuck container', [host], pick(random, stuckMs), { detail });
+  delete trouble.stopError;
+}
+
 function start(cluster: SimCluster): Behaviour {
   const programFaults = {
     crash: containerFault(cluster, 'crash', 6_000, (container, random) => {
@@ -64,11 +86,10 @@ function start(cluster: SimCluster): Behaviour {
     unhealthy: containerFault(cluster, 'unhealthy', 8_000, (container) => {
       container.program = { ...container.program, exec: failingCheck };
     }),
-    hang: containerFault(cluster, 'hang', 8_000, (container) => {
-      container.program = { ...container.program, exec: hangingCheck, ignoresStopSignal: true };
-    }),
+    hang: containerFault(cluster, 'hang', 8_000, hang),
   };
   const runtimeFaults = {
+    'stuck container': { everyMs: 15_000, run: (random: Random) => getStuck(cluster, random) },
     'failing pulls': runtimeFault(cluster, 'failing pulls', 'pullError', (random) => {
       const code = pick(random, ['unavailable', 'resource_exhausted', 'not_found'] as const);
       return new ShoalError(code, 'the registry fails');
@@ -103,6 +124,7 @@ export const feature: Feature = {
   mustBeSeen: [
     ...['crash', 'unhealthy', 'hang', 'failing pulls', 'slow pulls'].map((it) => `fault: ${it}`),
     ...['failing runtime', 'slow runtime', 'containerd restart'].map((it) => `fault: ${it}`),
+    'fault: stuck container',
     'exits without an event',
   ],
   start,

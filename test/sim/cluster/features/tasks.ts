@@ -28,7 +28,7 @@ const stopWaitMs = 60_000;
 const handOverMsMax = 5_000;
 
 function checkStates(cluster: SimCluster, { record, before }: TaskChange): void {
-  const { task, startedMs } = record;
+  const { task, startedMs, runs, exit } = record;
   if (before === undefined) return;
   const fail = (rule: string): void =>
     cluster.fail(rule, `${describe(before)} became ${describe(task)}`);
@@ -42,6 +42,9 @@ function checkStates(cluster: SimCluster, { record, before }: TaskChange): void 
   if (isRunning(task) && task.spec?.container !== undefined && startedMs === undefined) {
     fail('a task is running only after its container has started');
   }
+  // Only the leader sets ORPHANED. After an exit, a reboot may start the container again.
+  const isReportedEnd = step > 0 && hasEnded(task) && observedState(task) !== TaskState.ORPHANED;
+  if (isReportedEnd && runs && exit === undefined) fail('a task ends only after its container');
 }
 
 function isAssignment({ record: { task }, before }: TaskChange): boolean {
