@@ -19,15 +19,16 @@ function equalLists(a: readonly unknown[], b: readonly unknown[]): boolean {
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** Avoids `for ... in`: on Node.js 24, V8 deoptimizes such a loop here again and again. */
 function equalRecords(a: Fields, b: Fields): boolean {
   let unmatched = 0;
-  for (const key in a) {
+  for (const key of Object.keys(a)) {
     const own = a[key];
     if (own === undefined) continue;
     const other = b[key];
     if (own !== other && !(Object.hasOwn(b, key) && deepEqual(own, other))) return false;
     unmatched++;
   }
-  for (const key in b) if (b[key] !== undefined) unmatched--;
+  for (const other of Object.values(b)) if (other !== undefined) unmatched--;
   return unmatched === 0;
 }
