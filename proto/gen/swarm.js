@@ -10518,12 +10518,13 @@ export function readRotateUserAuthorityResponse(r, end) {
 export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
 
 export function createSessionRequest(init) {
-  return { description: undefined, sessionId: '', running: undefined, ...init };
+  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: [], ...init };
 }
 export function writeSessionRequest(m, w) {
   if (m.description !== undefined) writeNodeDescription(m.description, w.uint32(10).fork()).ldelim();
   if (m.sessionId !== '') w.uint32(18).string(m.sessionId);
   if (m.running !== undefined) writeRunningTasks(m.running, w.uint32(8002).fork()).ldelim();
+  for (const v of m.startingTaskIds) w.uint32(8010).string(v);
   return w;
 }
 export function readSessionRequest(r, end) {
@@ -10541,6 +10542,10 @@ export function readSessionRequest(r, end) {
       }
       case 1000: {
         m.running = readRunningTasks(r, readEnd(r));
+        break;
+      }
+      case 1001: {
+        m.startingTaskIds.push(r.string());
         break;
       }
       default:
