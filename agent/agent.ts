@@ -100,6 +100,7 @@ export class Agent {
       ...deps,
       listener: this.#listener(),
       runningTasks: () => runningTasks(deps),
+      startingTasks: () => this.#parts?.worker.startingTasks() ?? [],
     });
     this.#tables = this.#makeTables();
     this.#relay = this.#makeRelay();

@@ -28,6 +28,8 @@ export interface RegistrationDeps {
   readonly queueMs: number;
   /** The tasks whose containers run, if that is known. */
   readonly runningTasks?: (() => Promise<readonly string[] | undefined>) | undefined;
+  /** The tasks whose containers may start at any moment. */
+  readonly startingTasks?: (() => readonly string[]) | undefined;
   onSessionMessage(message: SessionMessage): void;
 }
 
@@ -91,7 +93,9 @@ export class Registration {
     stop.addEventListener('abort', onStop, { once: true });
     if (stop.aborted) onStop();
     try {
-      const opened = await this.#openSession(await this.#deps.runningTasks?.());
+      // In this order, a container that starts between the two calls is in both lists.
+      const startingIds = this.#deps.startingTasks?.();
+      const opened = await this.#openSession(await this.#deps.runningTasks?.(), startingIds);
       onRegistered();
       this.#deps.onSessionMessage(opened.first);
       await Promise.all([
@@ -123,7 +127,10 @@ export class Registration {
   }
 
   /** Registers the node, or sends its new description within the existing session. */
-  async #openSession(runningIds?: readonly string[]): Promise<OpenSession> {
+  async #openSession(
+    runningIds?: readonly string[],
+    startingTaskIds: readonly string[] = [],
+  ): Promise<OpenSession> {
     const { client, clock, queueMs } = this.#deps;
     const own = new AbortController();
     const late = new ShoalError(
@@ -132,7 +139,8 @@ export class Registration {
     );
     const deadline = clock.schedule(registerDeadlineMs + queueMs, () => own.abort(late));
     const running = runningIds && { ids: runningIds };
-    const request = { description: this.#describe(), sessionId: this.#sessionId, running };
+    const description = this.#describe();
+    const request = { description, sessionId: this.#sessionId, running, startingTaskIds };
     const signal = AbortSignal.any([this.#end.signal, own.signal]);
     const messages = client.session(request, { signal })[Symbol.asyncIterator]();
     try {

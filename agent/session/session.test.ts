@@ -57,6 +57,7 @@ async function withSession(
       random: seededRandom(7),
       log: nullLogger,
       connect: (address) => add(connections, new FakeManager(address)).client(),
+      startingTasks: () => ['t1'],
       listener: {
         onConnected: () => heard.push('connected'),
         onDisconnected: () => heard.push('disconnected'),
@@ -102,6 +103,11 @@ test('session: registered → a heartbeat at once, then with the manager’s per
     assert.equal(last().heartbeats, 1);
     await clock.advanceAsync(1);
     assert.equal(last().heartbeats, 2);
+  }));
+
+test('session: a task is starting → the registration names it', () =>
+  withSession(['m1'], async ({ last }) => {
+    assert.deepEqual(last().startingTaskIds, ['t1']);
   }));
 
 test('session: assignments take long → heartbeats do not wait for them', () =>

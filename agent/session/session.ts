@@ -43,7 +43,7 @@ export interface SessionOptions {
   readonly managers: readonly ManagerAddress[];
 }
 
-export interface SessionDeps extends Pick<RegistrationDeps, 'runningTasks'> {
+export interface SessionDeps extends Pick<RegistrationDeps, 'runningTasks' | 'startingTasks'> {
   readonly connect: Connect;
   readonly listener: SessionListener;
   readonly clock: Clock;
@@ -212,6 +212,7 @@ export class Session {
       lastPeriodMs: this.#periodMs,
       queueMs,
       runningTasks: this.#deps.runningTasks,
+      startingTasks: this.#deps.startingTasks,
       onSessionMessage: (message) => this.#handleMessage(message),
     });
     this.#registration = registration;

@@ -149,11 +149,14 @@ test('reboot: what the task needs is missing for minutes → starts as soon as i
     await start(node, [taskOf('a')]);
     node.network.refusal = new ShoalError('unavailable', 'nfs server does not answer');
     await node.reboot();
+    assert.deepEqual(node.worker.startingTasks(), [], 'it waits for the managers first');
     const endMs = node.clock.now() + 10 * 60_000;
     await node.until('ten minutes', () => node.clock.now() > endMs);
     assert.equal(node.stateOf('a'), TaskState.RUNNING);
+    assert.deepEqual(node.worker.startingTasks(), ['a']);
     node.network.refusal = undefined;
     await untilRestarted(node);
+    assert.deepEqual(node.worker.startingTasks(), []);
   }));
 
 function checkedTask(): Task {

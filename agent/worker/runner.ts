@@ -131,6 +131,12 @@ export class Runner {
     return this.#isRemoved;
   }
 
+  /** Whether the task is on its way to running, for the first time or after a reboot. */
+  get isStarting(): boolean {
+    const isReleased = this.#shouldRun && this.#task.desiredState > TaskState.READY;
+    return isReleased && (this.#status.state < TaskState.RUNNING || this.#isRestarting);
+  }
+
   get #shouldRun(): boolean {
     const { desiredState } = this.#task;
     return !this.#isRemoved && isActive(desiredState) && !isTerminal(this.#status.state);

@@ -41,6 +41,16 @@ test('worker: desired READY → created, and started only when desired RUNNING',
     await node.until('running', isRunning(node, 'a'));
   }));
 
+test('worker: tasks that are held, on their way or running → only those on their way are starting', () =>
+  onNode(async (node) => {
+    await node.complete([taskOf('runs')]);
+    await node.until('running', isRunning(node, 'runs'));
+    node.network.refusal = new ShoalError('unavailable', 'node1 waits for its address block');
+    const stopped = taskOf('stopped', TaskState.SHUTDOWN);
+    await node.change([taskOf('held', TaskState.READY), taskOf('released'), stopped], []);
+    assert.deepEqual(node.worker.startingTasks(), ['released']);
+  }));
+
 test('worker: the container ends → COMPLETE or FAILED with its exit code, and the address is released', () =>
   onNode(async (node) => {
     await node.complete([taskOf('a'), taskOf('b')]);

@@ -131,6 +131,11 @@ export class Worker {
     }));
   }
 
+  /** The ids of the tasks whose containers may start without another assignment. */
+  startingTasks(): string[] {
+    return [...this.#runners].filter(([, runner]) => runner.isStarting).map(([taskId]) => taskId);
+  }
+
   /** Inspects every container again, as after a reconnect of the runtime. */
   recheck(): void {
     for (const runner of this.#runners.values()) runner.recheck();

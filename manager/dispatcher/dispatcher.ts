@@ -49,6 +49,7 @@ import {
   orphanTasks,
   registerNode,
   restartMsOf,
+  runningTasksOf,
   setDaemonGone,
   setDown,
   setNodeState,
@@ -79,6 +80,7 @@ export interface DispatcherDeps extends MachinesDeps {
     tx: WriteTx,
     nodeId: string,
     running: ReadonlySet<string> | undefined,
+    starting: ReadonlySet<string>,
   ) => boolean;
 }
 
@@ -342,14 +344,16 @@ export class Dispatcher {
     address: string,
   ): Promise<void> {
     const { store, settleLostTasks } = this.#deps;
-    const running = request.running && new Set(request.running.ids);
+    const running = runningTasksOf(request, store.view.node.get(nodeId));
+    const starting = new Set(request.startingTaskIds);
+    const settle = (tx: WriteTx): boolean => settleLostTasks(tx, nodeId, running, starting);
     addCount(this.#registering, nodeId, 1);
     try {
       let hasMore = await store.update((tx) => {
         registerNode(tx, nodeId, request.description, address);
-        return settleLostTasks(tx, nodeId, running);
+        return settle(tx);
       });
-      while (hasMore) hasMore = await store.update((tx) => settleLostTasks(tx, nodeId, running));
+      while (hasMore) hasMore = await store.update(settle);
     } finally {
       addCount(this.#registering, nodeId, -1);
     }

@@ -8,6 +8,7 @@ import {
   NodeRole,
   NodeStatus,
   NodeStatusState,
+  type SessionRequest,
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
@@ -35,6 +36,18 @@ export function registerNode(
   validateNodeDescription(description, node.description);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
   tx.update('node', { ...node, description: description ?? node.description, status });
+}
+
+/**
+ * The tasks whose containers run on a node that registers; undefined if that is not known. If the
+ * node does not say, and its machine has shut down, none runs.
+ */
+export function runningTasksOf(
+  { running }: SessionRequest,
+  node: Node | undefined,
+): ReadonlySet<string> | undefined {
+  const isKnown = running !== undefined || node?.status?.shutdownAt !== undefined;
+  return isKnown ? new Set(running?.ids) : undefined;
 }
 
 /** Sets a node's state. Returns false if the node already has that state or no longer exists. */

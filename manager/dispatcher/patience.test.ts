@@ -17,6 +17,7 @@ import {
 import { dispatcherConfigOf } from '#proto/model/heartbeat';
 import { durationOfMs } from '#proto/model/time';
 import { Dispatcher, type DispatcherDeps } from './dispatcher.ts';
+import { setShutDown } from './node-writes.ts';
 import { alone, context, description, first, hello, setUp, setUpHeld } from './testing/sessions.ts';
 
 const { DOWN, READY } = NodeStatusState;
@@ -162,5 +163,26 @@ describe('dispatcher: a registration', () => {
     assert.ok(session);
     await first(session({ ...hello, running: { ids: ['t'] } }, context('w1')));
     assert.deepEqual(told, Array(3).fill(new Set(['t'])));
+  });
+
+  test('the node does not say what it runs → unknown, but nothing after a shutdown', async () => {
+    const clock = new FakeClock();
+    const store = createTestStore(clock);
+    await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
+    const told: unknown[] = [];
+    const settleLostTasks: DispatcherDeps['settleLostTasks'] = (_tx, _id, running, starting) => {
+      told.push([running, starting]);
+      return false;
+    };
+    const deps = { store, clock, random: seededRandom(1), ...alone, settleLostTasks };
+    const { session } = new Dispatcher({ nodeId: 'm1' }, deps).handlers;
+    assert.ok(session);
+    await first(session({ ...hello, startingTaskIds: ['t'] }, context('w1')));
+    await store.update((tx) => setShutDown(tx, 'w1', clock.now()));
+    await first(session(hello, context('w1')));
+    assert.deepEqual(told, [
+      [undefined, new Set(['t'])],
+      [new Set(), new Set()],
+    ]);
   });
 });

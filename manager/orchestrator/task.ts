@@ -49,11 +49,13 @@ export function isLost(node: Node | undefined): boolean {
   return node === undefined || node.status?.state === NodeStatusState.DOWN;
 }
 
-/** Whether the task's container may run on, unobserved, on a node that is down. */
+/**
+ * Whether the task's container may run unobserved on a node that is down. That includes a machine
+ * that shuts down: if it loses power before the container has stopped, it may start it again.
+ */
 export function isOutOfReach(task: Task, nodeOf: NodeLookup): boolean {
   if (observedState(task) < TaskState.ASSIGNED || hasEnded(task)) return false;
-  const status = nodeOf(task.nodeId)?.status;
-  return status?.state === NodeStatusState.DOWN && status.shutdownAt === undefined;
+  return nodeOf(task.nodeId)?.status?.state === NodeStatusState.DOWN;
 }
 
 /**

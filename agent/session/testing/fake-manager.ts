@@ -18,6 +18,8 @@ export class FakeManager {
   readonly assignments: FakeStream<AssignmentsMessage>[] = [];
   readonly descriptions: string[] = [];
   readonly sessionIds: string[] = [];
+  /** The starting tasks that the latest registration named. */
+  startingTaskIds: readonly string[] | undefined;
   heartbeats = 0;
   /** Planned stops that heartbeats announced. */
   readonly stops: PlannedStop[] = [];
@@ -38,7 +40,8 @@ export class FakeManager {
 
   client(): DispatcherClient {
     return {
-      session: ({ description, sessionId }, options) => {
+      session: ({ description, sessionId, startingTaskIds }, options) => {
+        this.startingTaskIds = startingTaskIds;
         this.descriptions.push(description?.hostname ?? '');
         this.sessionIds.push(sessionId);
         return add(this.sessions, new FakeStream<SessionMessage>(options?.signal));

@@ -21,6 +21,7 @@ import {
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import { observedState } from '#proto/model/task-state';
+import { setShutDown } from '../../dispatcher/node-writes.ts';
 import { isActive } from '../task.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 import { settleLostTasks } from './returned-node.ts';
@@ -45,9 +46,13 @@ async function lose(cluster: TestCluster, forMs = 2_000): Promise<void> {
 }
 
 /** Brings n1 back, and returns the tasks that run when everything has settled. */
-async function regain(cluster: TestCluster, running?: readonly string[]): Promise<Task[]> {
+async function regain(
+  cluster: TestCluster,
+  running?: readonly string[],
+  starting?: readonly string[],
+): Promise<Task[]> {
   cluster.silent.delete('n1');
-  await cluster.returnNode('n1', running && new Set(running));
+  await cluster.returnNode('n1', running && new Set(running), new Set(starting));
   cluster.behave = () => 'healthy';
   await cluster.run(30_000, 500);
   await cluster.stop();
@@ -111,6 +116,40 @@ describe('a node returns', () => {
     const replacement = ids(cluster.tasks('db').filter(isActive));
     assert.deepEqual(ids(await regain(cluster, [])), replacement);
   });
+
+  for (const [name, change, isResumed] of [
+    ['no other node fits', { replicas: 1, task: pinned }, true],
+    ['its service is global', { task: pinned }, true],
+    ['another node has its replacement', { replicas: 1 }, false],
+    ['it belongs to a job', { spec: job, task: pinned }, false],
+  ] as const) {
+    test(`a task is starting, and ${name} → ${isResumed ? 'resumed' : 'not resumed'}`, async () => {
+      const cluster = new TestCluster();
+      cluster.behave = () => 'slow';
+      await cluster.addNodes('n1');
+      await cluster.createService('db', change);
+      await cluster.run(1_000);
+      await cluster.addNodes('n2');
+      const [first] = ids(cluster.tasks('db'));
+      await lose(cluster);
+      const running = await regain(cluster, [], [must(first, 'the service has a task')]);
+      assert.equal(running.length, 1);
+      assert.equal(running[0]?.id === first, isResumed);
+    });
+  }
+
+  for (const runs of [true, false]) {
+    const outcome = runs ? 'runs again → resumed' : 'has stopped → replaced';
+    test(`the machine announced a shutdown, and the container ${outcome}`, async () => {
+      const { cluster, first } = await setUp({ replicas: 1, task: pinned });
+      cluster.silent.add('n1');
+      await cluster.store.update((tx) => setShutDown(tx, 'n1', cluster.clock.now()));
+      await cluster.run(30_000, 500);
+      const running = await regain(cluster, runs ? [first.id] : []);
+      assert.equal(running.length, 1);
+      assert.equal(running[0]?.id === first.id, runs);
+    });
+  }
 
   test('the replacement crashed → resumed, unless it had a volume of its own', async () => {
     const mounts = [Mount.create({ type: MountType.VOLUME, source: 'data', target: '/data' })];

@@ -23,16 +23,21 @@ const noSpec = TaskSpec.create();
 
 /**
  * Resumes or gives up the lost tasks of the node. Handles as many as fit into one transaction and
- * returns whether more are left.
+ * returns whether more are left. The containers of the tasks in `starting` may start at any moment.
  */
-export function settleLostTasks(tx: WriteTx, nodeId: string, running: RunningTasks): boolean {
+export function settleLostTasks(
+  tx: WriteTx,
+  nodeId: string,
+  running: RunningTasks,
+  starting: ReadonlySet<string> = new Set(),
+): boolean {
   const lost = tx.task.where('node', nodeId).filter((task) => task.isLost);
   const written: Task[] = [];
   for (const { id } of lost.sort(compareAge)) {
     // An older task of the same slot may have been resumed, which settles this one, too.
     const task = tx.task.get(id);
     if (task?.isLost !== true) continue;
-    const changed = planLostTask(tx, task, running);
+    const changed = planLostTask(tx, task, running, starting.has(id));
     const isFirst = written.length === 0;
     written.push(...changed);
     if (!isFirst && tasksThatFit(written).length < written.length) return true;
@@ -45,12 +50,18 @@ export function settleLostTasks(tx: WriteTx, nodeId: string, running: RunningTas
  * Returns the tasks to write. The replacements of a resumed task are removed, so that they count
  * neither as restarts nor as attempts of an update.
  */
-function planLostTask(view: ReadTx, task: Task, running: RunningTasks): Task[] {
+function planLostTask(
+  view: ReadTx,
+  task: Task,
+  running: RunningTasks,
+  isStarting: boolean,
+): Task[] {
   const settled = { ...task, isLost: false };
   const service = view.service.get(task.serviceId);
   if (service === undefined || !isWanted(view, service, task)) return [settled];
-  if (!(running?.has(task.id) ?? observedState(task) >= TaskState.STARTING)) return [settled];
   const later = laterTasks(view, task);
+  const runs = running?.has(task.id) ?? observedState(task) >= TaskState.STARTING;
+  if (!runs && !(isStarting && mayStillStart(service, later))) return [settled];
   if (later.some((other) => hasTakenOver(view, service, task, other))) return [settled];
   return [
     { ...settled, desiredState: runState(service) },
@@ -62,6 +73,16 @@ function isWanted(view: ReadTx, service: Service, task: Task): boolean {
   if (task.desiredState !== TaskState.SHUTDOWN || hasEnded(task)) return false;
   if (service.pendingDelete || !isOfIteration(service, task)) return false;
   return !mustDrain(view.node.get(task.nodeId));
+}
+
+/**
+ * Whether a lost task may go on with its start. It may not if a node has a replacement, whose
+ * container may run already. A job's task may not either: another slot may have taken its turn.
+ */
+function mayStillStart(service: Service, later: readonly Task[]): boolean {
+  const isOnNode = (task: Task): boolean =>
+    observedState(task) >= TaskState.ASSIGNED && !hasEnded(task);
+  return !isJob(service.spec) && !later.some(isOnNode);
 }
 
 /** The younger tasks of the slot. The slots of a global service are its nodes. */

@@ -141,13 +141,19 @@ export class TestCluster {
   }
 
   /** Does the same as the dispatcher when the node registers. */
-  async returnNode(id: string, running?: RunningTasks): Promise<void> {
+  async returnNode(
+    id: string,
+    running?: RunningTasks,
+    starting?: ReadonlySet<string>,
+  ): Promise<void> {
     let hasMore = await this.store.update((tx) => {
       const node = must(tx.node.get(id), 'the node exists');
       tx.update('node', { ...node, status: NodeStatus.create({ state: NodeStatusState.READY }) });
-      return settleLostTasks(tx, id, running);
+      return settleLostTasks(tx, id, running, starting);
     });
-    while (hasMore) hasMore = await this.store.update((tx) => settleLostTasks(tx, id, running));
+    while (hasMore) {
+      hasMore = await this.store.update((tx) => settleLostTasks(tx, id, running, starting));
+    }
   }
 
   async removeNode(id: string): Promise<void> {

@@ -19,8 +19,12 @@ export interface KnownTask {
   place: unknown;
   /** The latest start of its container. */
   startedMs: number | undefined;
+  /** Whether that start followed a reboot. */
+  isRestarted: boolean;
   /** When its node last returned after the task was given up as lost. */
   returnedMs: number | undefined;
+  /** Whether a node had another task of its slot at that time. */
+  hadRival: boolean;
   /** A reason that held at some time since the managers gave the task up. */
   reason: string | undefined;
 }
@@ -28,6 +32,20 @@ export interface KnownTask {
 function isWanted({ task, isDeleted }: KnownTask): boolean {
   const state = task.status?.state ?? TaskState.NEW;
   return !isDeleted && task.desiredState <= TaskState.COMPLETE && state <= TaskState.RUNNING;
+}
+
+/** The slots of a global service or job are its nodes. */
+function slotIn(view: ReadTx, { serviceId, nodeId, slot }: Task): string | number {
+  const { spec } = view.service.get(serviceId) ?? {};
+  return (spec?.global ?? spec?.globalJob) === undefined ? slot : nodeId;
+}
+
+function hasRival(view: ReadTx, task: Task): boolean {
+  return view.task.where('service', task.serviceId).some((other) => {
+    const state = other.status?.state ?? TaskState.NEW;
+    const isOnNode = state >= TaskState.ASSIGNED && state <= TaskState.RUNNING;
+    return isOnNode && other.id !== task.id && slotIn(view, other) === slotIn(view, task);
+  });
 }
 
 function placeOf(view: ReadTx, nodeId: string): unknown {
@@ -62,7 +80,10 @@ export class StopReasons {
     cluster.on('container', (_host, { kind }, request) => {
       const known = this.#tasks.get(taskIdOf(request));
       if (known === undefined) return;
-      if (kind === 'start') known.startedMs = cluster.nowMs;
+      if (kind === 'start') {
+        known.isRestarted = known.startedMs !== undefined;
+        known.startedMs = cluster.nowMs;
+      }
       if (kind === 'exit') this.#open.delete(known);
     });
   }
@@ -80,10 +101,14 @@ export class StopReasons {
       const known = this.#tasks.get(object.id) ?? {
         ...{ task: object, isDeleted: false, service: view.service.get(object.serviceId) },
         ...{ place: undefined, startedMs: undefined, returnedMs: undefined, reason: undefined },
+        ...{ isRestarted: false, hadRival: false },
       };
       this.#tasks.set(object.id, known);
       const wasWanted = isWanted(known);
-      if (known.task.isLost && !object.isLost) known.returnedMs = this.#cluster.nowMs;
+      if (known.task.isLost && !object.isLost) {
+        known.returnedMs = this.#cluster.nowMs;
+        known.hadRival = hasRival(view, object);
+      }
       known.task = object;
       known.isDeleted = kind === 'remove';
       known.place ??= placeOf(view, object.nodeId);
@@ -111,8 +136,7 @@ export class StopReasons {
   #slotReason(known: KnownTask, view: ReadTx): string | undefined {
     const { task } = known;
     const { spec } = view.service.get(task.serviceId) ?? {};
-    const isByNode = (spec?.global ?? spec?.globalJob) !== undefined;
-    const slotOf = ({ nodeId, slot }: Task): string | number => (isByNode ? nodeId : slot);
+    const slotOf = (each: Task): string | number => slotIn(view, each);
     const others = view.task.where('service', task.serviceId).filter(({ id }) => id !== task.id);
     const hasTakenOver = (other: Task): boolean => {
       const isYounger = (other.meta?.createdVersion ?? 0) > (task.meta?.createdVersion ?? 0);
@@ -138,11 +162,14 @@ export class StopReasons {
 }
 
 /**
- * A node that returns keeps only the tasks that ran when it listed its containers. A start that was
- * under way at that moment still takes effect, and is undone.
+ * A container may start between the moment at which a returning node lists its tasks and the
+ * leader's answer. That start is undone only if a node has another task of the slot, if the task
+ * belongs to a job, or if it is a start after a reboot, which may have begun after the list.
  */
-function returnReason({ startedMs, returnedMs }: KnownTask): string | undefined {
+function returnReason(known: KnownTask): string | undefined {
+  const { task, startedMs, returnedMs, hadRival, isRestarted } = known;
   if (startedMs === undefined || returnedMs === undefined) return undefined;
+  if (!hadRival && !isRestarted && task.jobIteration === undefined) return undefined;
   const isLate = startedMs > returnedMs - registrationMsMax;
   return isLate ? 'it started only as its node returned' : undefined;
 }
