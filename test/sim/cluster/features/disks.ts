@@ -35,6 +35,8 @@ const runtimeBytes: Readonly<Record<string, number>> = {
 };
 const errorTexts = { ENOSPC: 'no space left on device', EROFS: 'read-only file system' };
 const startRule = 'a daemon starts on a disk that takes no writes';
+/** An agent repeats a failed start within 15 s, and the attempt takes time. */
+const startRetryMsMax = 17_000;
 /** A node looks at its disks every 3 s. */
 const noticeMsMax = 5_000;
 /** It may have to register again to report the result. */
@@ -110,10 +112,15 @@ class DiskRules {
     cluster.on('commit', (commit, view) => this.#onCommit(commit, view));
     cluster.on('log', (host, _level, message, fields) => {
       if (message.startsWith('this manager takes part again')) cluster.count('managers resumed');
-      if (message === 'the membership of this node was not resumed' && host.disk.trouble) {
-        cluster.fail(startRule, `${host.name}: ${JSON.stringify(fields)}`);
-      }
       const isOfDisk = 'reason' in fields && /ENOSPC|EROFS/.test(String(fields.reason));
+      if (message === 'the membership of this node was not resumed' && host.disk.trouble) {
+        // A leave or join that was interrupted leaves a part of a membership.
+        const isChanging = nodeChangesSince(cluster, cluster.nowMs, host).some(
+          ({ kind }) => kind === 'leave' || kind === 'remove',
+        );
+        const hasOtherCause = !isOfDisk && (isChanging || this.#hadKernelFailures(host));
+        if (!hasOtherCause) cluster.fail(startRule, `${host.name}: ${JSON.stringify(fields)}`);
+      }
       if (message === 'the agent cannot start yet' && isOfDisk) {
         cluster.fail(startRule, `${host.name}: ${fields.reason}`);
       }
@@ -187,6 +194,11 @@ class DiskRules {
     }
   }
 
+  #hadKernelFailures(host: SimHost): boolean {
+    const faults = this.#cluster.faultsSince(this.#cluster.nowMs - startRetryMsMax, host);
+    return faults.some(({ kind }) => kind === 'failing kernel calls');
+  }
+
   check(): void {
     const cluster = this.#cluster;
     for (const host of cluster.hosts) {
@@ -197,6 +209,7 @@ class DiskRules {
       const [fault, ...others] = cluster.faultsSince(sinceMs, host);
       if (fault === undefined || others.length > 0 || fault.fromMs > sinceMs) continue;
       if (nodeChangesSince(cluster, sinceMs, host).length > 0) continue;
+      if (agent.problem !== undefined && this.#hadKernelFailures(host)) continue;
       const facts = `${host.name}, whose disk is ${kind}`;
       if (agent.networks === undefined)
         cluster.fail(startRule, `${facts}, has not resumed its tasks`);
