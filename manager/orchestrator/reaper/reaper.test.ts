@@ -69,6 +69,26 @@ test('reaper: the history limit is lowered → older tasks are deleted at once',
   });
 });
 
+test('reaper: a task that is marked for removal still stops → it displaces no history', async () => {
+  await withCluster(async (cluster) => {
+    cluster.behave = () => 'fails';
+    await cluster.createService('web', { replicas: 1 });
+    await cluster.run(60_000);
+    const before = cluster.tasks('web');
+    const { serviceId, slot, spec } = before[0] ?? assert.fail('the service has no task');
+    const status = TaskStatus.create({ state: TaskState.RUNNING });
+    const fields = { serviceId, slot, spec, status, desiredState: TaskState.REMOVE };
+    cluster.stopMs = 1_000;
+    await cluster.store.update((tx) => {
+      tx.create('task', Task.create({ ...fields, id: 'stopping', nodeId: 'n1' }));
+      // A change of an ended task makes the reaper look at the slot.
+      for (const task of before) tx.update('task', task);
+    });
+    await cluster.clock.advanceAsync(0);
+    assert.equal(cluster.tasks('web').length, before.length + 1);
+  });
+});
+
 test('reaper: a task without a service is marked for removal → deleted', async () => {
   await withCluster(async (cluster) => {
     const task = Task.create({ id: 'attachment', desiredState: TaskState.RUNNING });

@@ -153,7 +153,10 @@ export class TaskReaper implements Planner {
     const nodeOf = (id: string): ReturnType<typeof tx.node.get> => tx.node.get(id);
     const tasks = tasksOfSlot(tx, slot);
     const removed = tasks.filter((task) => isRemovable(task, nodeOf));
-    const history = tasks.filter((task) => !removed.includes(task) && !isResult(service, task));
+    // A task that is about to be removed must not displace one that the restart policy counts.
+    const history = tasks.filter(
+      (task) => task.desiredState !== TaskState.REMOVE && !isResult(service, task),
+    );
     const surplus = planHistory(history, historyLimit(service, tx.cluster.all()[0]), nodeOf);
     const kept = firstAttempt(service, history);
     removed.push(...surplus.filter((task) => task !== kept));
