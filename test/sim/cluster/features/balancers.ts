@@ -77,6 +77,17 @@ function hasClients(cluster: SimCluster, host: SimHost, namespace: string): bool
   return places.some(({ networkId }) => overlayNamespace(networkId) === namespace);
 }
 
+/**
+ * Whether the host may have confirmed newer tables than it has now. Its journal does not survive a
+ * power cut and is not written to a full disk, so it starts with older tables.
+ */
+function mayHaveLostTables(cluster: SimCluster, host: SimHost, sinceMs: number): boolean {
+  const faults = cluster.faultsSince(sinceMs, host);
+  const isUnwritten = faults.some(({ kind }) => kind === 'full disk' || kind === 'read-only disk');
+  const ends = isUnwritten ? ['power cut', 'reboot', 'kill', 'restart'] : ['power cut'];
+  return faults.some(({ kind, fromMs }) => fromMs >= sinceMs && ends.includes(kind));
+}
+
 /** A container that the managers want to stop gets its signal only when no node sends to it. */
 function watchPlannedStops(cluster: SimCluster): void {
   const toldAtMs = new Map<string, number>();
@@ -103,7 +114,7 @@ function watchPlannedStops(cluster: SimCluster): void {
           backendsOn(other, it).includes(it.backendOf(guest) ?? '') &&
           hasClients(cluster, other, it.namespace),
       );
-      if (front === undefined) continue;
+      if (front === undefined || mayHaveLostTables(cluster, other, sinceMs)) continue;
       const facts = `${host.name} stops ${request.name}, but ${other.name} sends ${front.key} to it`;
       cluster.fail('a task stops only after the balancers have dropped it', facts);
     }
