@@ -41,6 +41,14 @@ test('remotes: one is silent while the others refuse → left out for a while, u
   assert.notEqual(countChoices(remotes).m1, 0);
 });
 
+test('remotes: all are silent → the one that was silent last is not tried again at once', () => {
+  const remotes = new Remotes(managers);
+  for (const [atMs, address] of ['m2', 'm3', 'm1'].entries()) remotes.wasSilent(address, atMs);
+  const { m1, m2, m3 } = countChoices(remotes, 10);
+  assert.equal(m1, 0);
+  assert.ok(m2 !== 0 && m3 !== 0);
+});
+
 test('remotes: a new list → reports whether it differs; an empty one is ignored', () => {
   const remotes = new Remotes(managers);
   assert.equal(remotes.replace([...managers].reverse()), false);

@@ -49,8 +49,8 @@ export class Remotes {
   /** Chooses a manager at random, by weight; undefined if none is known besides `except`. */
   choose(random: Random, nowMs: number, except?: ReadonlySet<string>): string | undefined {
     const all = this.#managers.map(({ address }) => address).filter((it) => !except?.has(it));
-    const answering = all.filter((address) => (this.#silentUntilMs.get(address) ?? 0) <= nowMs);
-    const addresses = answering.length > 0 ? answering : all;
+    const answering = all.filter((address) => this.#leftOutUntilMs(address) <= nowMs);
+    const addresses = answering.length > 0 ? answering : this.#silentEarliest(all);
     const weights = addresses.map((address) => this.#weightOf(address));
     let point = random.fraction() * weights.reduce((sum, weight) => sum + weight, 0);
     for (const [index, address] of addresses.entries()) {
@@ -73,6 +73,20 @@ export class Remotes {
   /** One failure is enough to prefer the other managers; each success doubles the weight again. */
   failed(address: string): void {
     this.#weights.set(address, Math.max(weightMin, this.#weightOf(address) / 8));
+  }
+
+  /**
+   * The half of the managers that were silent first. After a partition all count as silent, and
+   * those that were tried last are the most likely to be silent still.
+   */
+  #silentEarliest(addresses: readonly string[]): string[] {
+    return addresses
+      .toSorted((a, b) => this.#leftOutUntilMs(a) - this.#leftOutUntilMs(b))
+      .slice(0, Math.ceil(addresses.length / 2));
+  }
+
+  #leftOutUntilMs(address: string): number {
+    return this.#silentUntilMs.get(address) ?? 0;
   }
 
   #weightOf(address: string): number {
