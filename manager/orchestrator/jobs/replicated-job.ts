@@ -71,12 +71,12 @@ function fillSlots(draft: Draft, { maxConcurrent, totalCompletions }: Replicated
 /** Whether the task counts towards `MaxConcurrent`: it should run, or is still stopping. */
 function isBusy(draft: Draft, task: Task): boolean {
   if (isActive(task)) return !isCompleted(task);
-  const { nodeOf, nowMs } = draft.info;
+  const { nodeOf, nowMs, leadsSinceMs } = draft.info;
   if (!mayStillRun(task, nodeOf, nowMs)) return false;
   if (isOfIteration(draft.service, task)) return true;
   // As in other services, a container that cannot be stopped does not block its successors.
   const startMs = msOfTimestamp(draft.service.jobStatus?.lastExecution);
-  const limitMs = startMs + Math.max(stopWaitMs, stopGraceMs(task.spec));
+  const limitMs = Math.max(startMs, leadsSinceMs) + Math.max(stopWaitMs, stopGraceMs(task.spec));
   if (limitMs > nowMs) draft.wakeAt(limitMs);
   return limitMs > nowMs;
 }

@@ -72,10 +72,18 @@ export function delayAfter(ended: Task, next: Task, nodeOf: NodeLookup): number 
   return moved || orphaned ? 0 : restartPolicyOf(next.spec).delayMs;
 }
 
-/** Until when a held task waits for its predecessors to stop. */
-export function stopDeadlineMs(task: Task, slot: Slot, nodeOf: NodeLookup, nowMs: number): number {
+/**
+ * Until when a held task waits for its predecessors to stop. A new leader waits the whole time
+ * again: its clock may be ahead, and without a leader the node may not have learned of the stop.
+ */
+export function stopDeadlineMs(
+  task: Task,
+  slot: Slot,
+  { nodeOf, nowMs, leadsSinceMs }: Pick<PlanInput, 'nodeOf' | 'nowMs' | 'leadsSinceMs'>,
+): number {
   const graces = slot.tasks.map(({ spec }) => stopGraceMs(spec));
-  const limitMs = createdAtMs(task, nowMs) + Math.max(stopWaitMs, ...graces);
+  const sinceMs = Math.max(createdAtMs(task, nowMs), leadsSinceMs);
+  const limitMs = sinceMs + Math.max(stopWaitMs, ...graces);
   // A container's end is not reported if its machine shuts down.
   const ends = stoppingTasks(slot, nodeOf, nowMs).map((other) => shutdownDeadlineMs(other, nodeOf));
   return Math.min(limitMs, Math.max(0, ...ends.map((endMs) => endMs ?? limitMs)));

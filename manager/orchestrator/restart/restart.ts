@@ -87,7 +87,7 @@ export function startHeldTasks(draft: Draft, key: SlotKey): void {
     if (task.desiredState !== TaskState.READY || hasEnded(task)) continue;
     const delayMs = delayEndMs(task, slot, nodeOf, nowMs);
     const waits = stoppingTasks(slot, nodeOf, nowMs).length > 0;
-    const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, nodeOf, nowMs)) : delayMs;
+    const dueMs = waits ? Math.max(delayMs, stopDeadlineMs(task, slot, draft.info)) : delayMs;
     if (dueMs <= nowMs) draft.setDesired([task], runState(draft.service));
     else draft.wakeAt(dueMs);
   }

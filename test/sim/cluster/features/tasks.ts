@@ -72,9 +72,9 @@ function checkRelease(cluster: SimCluster, { record, before }: TaskChange): void
   const isBlocking = (old: TaskRecord): boolean =>
     old.runs && !isWanted(old.task) && !log.wasLost(old.task, createdMs);
   const old = slot.find(isBlocking);
-  // The task may have waited to be committed, and a new leader's clock may be ahead.
+  // The task may have waited to be committed.
   const hasWaited = releasedMs - createdMs > stopWaitMs / 2;
-  if (old === undefined || hasWaited || (before && !log.hasOneLeaderSince(createdMs))) return;
+  if (old === undefined || hasWaited) return;
   const facts = `${labelOf(task)} may start while the container of ${describe(old.task)} runs`;
   cluster.fail('a replacement waits until its predecessor has stopped', facts);
 }
