@@ -62,6 +62,8 @@ async function shutDown(host: SimHost): Promise<void> {
   await stopContainers(options, { runtime: host.runtime, log: nullLogger });
   // A failing disk, or a power cut meanwhile, leaves the writes unsynced.
   await Promise.allSettled([host.disk.memory.mount().syncFileSystem('/', 'all files')]);
+  // Another outage may have started a daemon in this event, which must not die in mid-statement.
+  await host.deps.world.scheduler.sleep(0);
   host.powerCut();
 }
 
