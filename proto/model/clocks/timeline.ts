@@ -13,11 +13,25 @@ import { msOfTimestamp, timestampOfMs } from '../time.ts';
 export class Timeline extends WallClock {
   /** Monotonic times. Stored objects are immutable, and their next version shares their times. */
   readonly #seen = new WeakMap<Timestamp, number>();
+  /** The last time that the clock was set: what it would have shown then, and by how much. */
+  #step = { fromMs: Number.NEGATIVE_INFINITY, sizeMs: 0 };
+
+  override now(): number {
+    const { offsetMs } = this;
+    const nowMs = super.now();
+    const sizeMs = this.offsetMs - offsetMs;
+    if (sizeMs !== 0) this.#step = { fromMs: nowMs - sizeMs, sizeMs };
+    return nowMs;
+  }
 
   /** Fixes a time that was not seen before. It happened at `atMs`, or now if that is earlier. */
   note(time: Timestamp | undefined, atMs = msOfTimestamp(time)): void {
     if (time === undefined || this.#seen.has(time)) return;
-    const pastMs = Math.min(atMs, this.now());
+    const nowMs = this.now();
+    // The clock may have been set forward between a transaction and its commit.
+    const { fromMs, sizeMs } = this.#step;
+    const skippedMs = atMs <= fromMs ? Math.max(0, sizeMs) : 0;
+    const pastMs = Math.min(atMs + skippedMs, nowMs);
     this.#seen.set(time, pastMs - this.offsetMs);
   }
 
