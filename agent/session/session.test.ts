@@ -222,6 +222,14 @@ test('session: a manager does not respond → given up after the deadline', () =
     assert.match(session.state.reason, /did not register this node in time/);
   }));
 
+test('session: attempts time out → each is followed by the next without a long pause', () =>
+  withSession(['m1', 'm2', 'm3'], async ({ clock, connections }) => {
+    for (let attempt = 1; attempt < 10; attempt++) {
+      assert.equal(connections.length, attempt);
+      await clock.advanceAsync(5_100);
+    }
+  }));
+
 test('session: the description changes → sent within the same session, heartbeats continue', () =>
   withSession(['m1'], async ({ clock, session, connections, heard, last }) => {
     last().register('s1');

@@ -295,13 +295,19 @@ export class Session {
     return Math.min(queue.msMax, growthMs * queue.factor);
   }
 
-  /** Counts the spread from the start of the attempt, so that the node meets the leader's deadline. */
+  /**
+   * Counts from the start of the attempt, so that the node meets the leader's deadline. Only in a
+   * large cluster, where a timeout may mean overload, does the backoff follow in full.
+   */
   async #pause(startMs: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;
     const isSpread = ++this.#failures >= queue.spreadFromFailures && this.#queueMs > 0;
     const dueMs = isSpread ? startMs + this.#queueMs * random.fraction() : startMs;
+    const backoffMs = this.#backoff.nextMs();
+    const spentMs = this.#queueMs > 0 ? 0 : clock.monotonic() - startMs;
+    const restMs = Math.max(Math.min(backoffMs, retryFirstMs), backoffMs - spentMs);
     try {
-      await sleep(clock, this.#backoff.nextMs() + Math.max(0, dueMs - clock.monotonic()), signal);
+      await sleep(clock, restMs + Math.max(0, dueMs - clock.monotonic()), signal);
     } catch (error) {
       if (!signal.aborted) throw error;
     }
