@@ -119,7 +119,8 @@ export class Manager {
     const leaderAddress = (): string | undefined => this.#leaderAddress();
     const caStore = actingAs(this.store, systemActor('ca'));
     this.#ca = new CaService({ store: caStore, clock, random, log, leaderAddress });
-    this.#membership = new Membership({ raft: this.raft, store: this.store, log });
+    const onJoined = (): void => this.#serving?.dispatcher.managersChanged();
+    this.#membership = new Membership({ raft: this.raft, store: this.store, log, onJoined });
     const controlDeps: ControlDeps & { readonly store: MemoryStore } = {
       store: this.store,
       clock,

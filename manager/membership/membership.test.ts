@@ -62,7 +62,8 @@ describe('membership', () => {
       node('worker', WORKER, WORKER),
     ];
     const store = { view: viewOf(nodes) };
-    const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
+    const onJoined = (): void => void added.push('agents are told');
+    const { join } = new Membership({ raft, store, log: nullLogger, onJoined }).handlers;
     const ask = async (nodeId: string) => {
       const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
       const context = { peer, signal: new AbortController().signal };
@@ -73,7 +74,7 @@ describe('membership', () => {
     }
     assert.deepEqual(added, []);
     assert.equal((await ask('wanted'))?.raftId, 7);
-    assert.deepEqual(added, ['wanted']);
+    assert.deepEqual(added, ['wanted', 'agents are told']);
   });
 
   test('join: the policy allows host access → only managers that enforce it', async () => {

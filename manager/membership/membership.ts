@@ -23,6 +23,8 @@ export interface MembershipDeps {
   readonly raft: Raft;
   readonly store: Pick<Store, 'view'>;
   readonly log: Logger;
+  /** Tells the agents of a new manager at once: the former ones may be demoted a moment later. */
+  readonly onJoined?: () => void;
 }
 
 /** Returns `addr` (HOST:PORT). An empty or unspecified host is replaced by `address`. */
@@ -66,6 +68,7 @@ export class Membership {
       throw error;
     }
     this.#deps.log.info('manager joined', { nodeId: peer.nodeId, address });
+    this.#deps.onJoined?.();
     return JoinResponse.create({
       raftId: joined.raftId,
       members: joined.members.map(memberMessage),
