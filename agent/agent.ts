@@ -261,6 +261,11 @@ export class Agent {
     return this.#session.managers;
   }
 
+  /** See `Session.addManagers`. */
+  addManagers(managers: readonly ManagerAddress[]): void {
+    this.#session.addManagers(managers);
+  }
+
   get description(): NodeDescription {
     return this.#describer.current;
   }

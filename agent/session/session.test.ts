@@ -430,3 +430,13 @@ test('session: the ports of managers are closed → tries each of them before it
       await clock.advanceAsync(500);
     }
   }));
+
+test('session: its only manager fails, and the node learns of another → tries that one, too', () =>
+  withSession(['m1'], async ({ clock, session, last }) => {
+    session.addManagers(['m1', 'm2'].map((address) => ({ nodeId: address, address })));
+    const closed = new ShoalError('unavailable', 'cannot reach it', { details: { sent: 'no' } });
+    last().sessions.at(-1)?.fail(closed);
+    await clock.advanceAsync(500);
+    assert.equal(last().address, 'm2');
+    assert.equal(session.managers.length, 2);
+  }));

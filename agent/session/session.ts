@@ -115,6 +115,14 @@ export class Session {
     return this.#remotes.managers;
   }
 
+  /** Adds to the managers to try. During a session it does nothing: the leader's list is newer. */
+  addManagers(managers: readonly ManagerAddress[]): void {
+    if (this.#state.manager !== undefined || this.#stop.signal.aborted) return;
+    const known = new Set(this.managers.map(({ address }) => address));
+    const all = [...this.managers, ...managers.filter(({ address }) => !known.has(address))];
+    if (this.#remotes.replace(all)) this.#deps.listener.onManagers(all);
+  }
+
   /** Starts looking for the leader, until `stop`. It can be called again after that. */
   start(description: NodeDescription): void {
     this.#stop = new AbortController();

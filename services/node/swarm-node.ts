@@ -332,10 +332,10 @@ export class SwarmNode {
       ...this.#deps,
       attachments: this.attachments,
       sealing: nodeSealing(() => this.material.keyPem, this.#deps.random),
-      ...sessionClients(
-        (address, options) => this.#connections.open(address, '', options),
-        this.#deps.clock,
-      ),
+      ...sessionClients((address, options) => {
+        this.#shareMembers();
+        return this.#connections.open(address, '', options);
+      }, this.#deps.clock),
       copier: new ImageCopier({
         ...this.#deps,
         images: this.#deps.machine.runtime.images,
@@ -352,6 +352,15 @@ export class SwarmNode {
       onNode: (node) => this.#onNode(node),
       onRootCa: (certificate) => this.#onRootCa(certificate),
     });
+  }
+
+  /**
+   * Gives the agent the members of the Raft group. Its own list comes from the leader a moment
+   * later than they do, so after a crash it may name no manager but this node.
+   */
+  #shareMembers(): void {
+    const members = this.#localManager?.manager.raft.status().members ?? [];
+    this.#agent.addManagers(members.map(({ nodeId, address }) => ({ nodeId, address })));
   }
 
   #saveManagers(managers: readonly KnownManager[]): Promise<void> {
@@ -448,7 +457,10 @@ export class SwarmNode {
         this.#resumer.failed(error);
         this.#roles.follow();
       },
-      onRemoved: () => this.#roles.memberRemoved(),
+      onRemoved: () => {
+        this.#shareMembers();
+        this.#roles.memberRemoved();
+      },
     };
   }
 
