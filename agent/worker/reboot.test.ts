@@ -113,6 +113,22 @@ test('reboot: the node was removed, so managers refuse it → FAILED without a r
     assert.equal(node.runtime.starts.size, 0);
   }));
 
+test('reboot: managers refuse the node → a task that has not run yet does not start', () =>
+  onNode(async (node) => {
+    await node.complete([taskOf('a', TaskState.READY)]);
+    await node.until('ready', () => node.stateOf('a') === TaskState.READY);
+    node.network.refusal = new ShoalError('unavailable', 'not ready');
+    await node.change([taskOf('a')], []);
+    await node.reboot();
+    node.isRefused = true;
+    node.network.refusal = undefined;
+    const endMs = node.clock.now() + 3 * managersWaitMs;
+    await node.until('a minute', () => node.clock.now() > endMs);
+    assert.equal(node.runtime.starts.size, 0);
+    node.isRefused = false;
+    await start(node, [taskOf('a')]);
+  }));
+
 test('reboot: the container had ended before → its exit counts, and it never runs again', () =>
   onNode(async (node) => {
     await start(node, [taskOf('a'), taskOf('b')]);

@@ -57,6 +57,8 @@ export interface RunnerDeps {
    * once a manager has sent it.
    */
   managersDueMs(): number | undefined;
+  /** Monotonic time from which a task that has not run yet may start. */
+  startAtMs(): number;
   /** The network tables of this node. */
   readonly tables: Pick<NodeTables, 'setHealthy'>;
   readonly diskWatch?: NodeDisk;
@@ -147,7 +149,7 @@ export class Runner {
     if (condition === RestartPolicyRestartCondition.NONE) return undefined;
     // A start that was cut off says nothing about the task, and must not fail an update.
     const wasCutOff = this.#status.state === TaskState.STARTING;
-    return this.#deps.managersDueMs() ?? (wasCutOff ? 0 : undefined);
+    return this.#deps.managersDueMs() ?? (wasCutOff ? this.#deps.startAtMs() : undefined);
   }
 
   /** Takes a new assignment. The desired state only moves forward; a lower one is ignored. */
@@ -212,7 +214,7 @@ export class Runner {
       failure: this.#failure,
       retryAtMs: this.#retryAtMs,
       restartAtMs: this.#restartAtMs,
-      startAtMs: this.#deps.managersDueMs() ?? 0,
+      startAtMs: this.#deps.startAtMs(),
       holdsNetwork: this.#deps.executor.holdsNetwork(this.#task),
       isCleared: this.#isCleared,
     };

@@ -42,7 +42,7 @@ export const managersWaitMs = 20_000;
 /** How soon a failed write of the tasks and their secrets is repeated. */
 export const saveRetryMs = 2_000;
 
-type OwnRunnerDeps = 'executor' | 'managersDueMs' | 'onStatus' | 'onForgotten';
+type OwnRunnerDeps = 'executor' | 'managersDueMs' | 'startAtMs' | 'onStatus' | 'onForgotten';
 
 export interface WorkerDeps extends Omit<RunnerDeps, OwnRunnerDeps> {
   readonly containers: ContainerTaskExecutor;
@@ -232,6 +232,7 @@ export class Worker {
       executor: this.#deps.executorOf(task),
       // Managers that refuse the node have replaced its tasks.
       managersDueMs: () => (this.#deps.isRefused() ? undefined : this.#managersDueMs),
+      startAtMs: () => this.#startAtMs(),
       onStatus: (taskId, changed) => this.#saveStatus(taskId, changed),
       onForgotten: (taskId) => this.#forget(taskId),
     });
@@ -242,6 +243,13 @@ export class Worker {
       .catch(this.#deps.onBroken)
       .finally(() => this.#loops.delete(loop));
     this.#loops.add(loop);
+  }
+
+  /** Saved tasks wait for the managers, and keep waiting while these refuse the node. */
+  #startAtMs(): number {
+    if (this.#managersDueMs === undefined) return 0;
+    const { clock, isRefused } = this.#deps;
+    return isRefused() ? clock.monotonic() + managersWaitMs : this.#managersDueMs;
   }
 
   #saveStatus(taskId: string, status: TaskStatus): void {
