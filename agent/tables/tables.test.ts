@@ -187,6 +187,21 @@ test('node tables: drained tasks → known until forgotten', () =>
     assert.equal(bench.tables.isDrained('t1'), false);
   }));
 
+test('node tables: a drained task serves again → it is no longer drained', () =>
+  withBench(async (bench) => {
+    await bench.until('opened', () => bench.manager.streams.length === 1);
+    bench.manager.push({ drained: ['t1', 't2'] });
+    await bench.until('drained', () => bench.tables.isDrained('t1'));
+    const endpoints = [
+      createTableEndpoint({ taskId: 't1', state: EndpointState.ENDPOINT_READY }),
+      createTableEndpoint({ taskId: 't2', state: EndpointState.ENDPOINT_DRAINING }),
+    ];
+    bench.manager.pushTables({ ...table, endpoints });
+    await bench.until('heard', () => bench.tables.table('n1') !== undefined);
+    assert.equal(bench.tables.isDrained('t1'), false);
+    assert.equal(bench.tables.isDrained('t2'), true);
+  }));
+
 test('node tables: restarted without managers → the same tables', () =>
   withBench(async (bench) => {
     await bench.until('opened', () => bench.manager.streams.length === 1);

@@ -19,7 +19,7 @@ import type {
   TablesMessage,
   WatchTablesRequest,
 } from '#proto/gen/shoal';
-import { createReportTablesRequest } from '#proto/gen/shoal';
+import { createReportTablesRequest, EndpointState } from '#proto/gen/shoal';
 import type { Tables } from './apply.ts';
 import { applyMessage, replay } from './apply.ts';
 import { TablesJournal } from './journal.ts';
@@ -224,6 +224,7 @@ export class NodeTables implements TableSource {
   #apply(message: TablesMessage): void {
     const result = applyMessage(this.#tables, message);
     if (result.kind === 'gap') throw new ShoalError('data_loss', result.reason);
+    this.#forgetResumed(result.tables, result.changed);
     for (const taskId of message.drained) this.#drained.add(taskId);
     for (const taskId of this.#drained) {
       if (this.#drained.size <= drainedMax) break;
@@ -233,6 +234,16 @@ export class NodeTables implements TableSource {
     if (result.changed.length > 0) this.#saving.wake();
     if (result.changed.length > 0 || message.drained.length > 0) this.#notify(result.changed);
     if (message.verify > 0) void this.#verifyForOlderLeader(message.verify);
+  }
+
+  /** The tasks of a node drain while it is down. If they serve again, they must drain again. */
+  #forgetResumed(tables: Tables, networkIds: readonly string[]): void {
+    if (this.#drained.size === 0) return;
+    for (const id of networkIds) {
+      for (const { taskId, state } of tables.get(id)?.endpoints ?? []) {
+        if (state !== EndpointState.ENDPOINT_DRAINING) this.#drained.delete(taskId);
+      }
+    }
   }
 
   /** Leaders of version 0.1.0 have no relay: they ask on the stream and wait for a report. */
