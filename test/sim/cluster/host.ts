@@ -39,6 +39,8 @@ export class SimHost {
   /** What the resolver knows. It runs in a process of its own. */
   names = new Directory();
   daemon: SimDaemon | undefined;
+  /** When a daemon was last started. */
+  daemonStartedMs = 0;
   /** For the managers that start from now on. */
   raftLimits: NonNullable<LocalManagerDeps['raftLimits']> = {};
 
@@ -84,6 +86,7 @@ export class SimHost {
     this.disk.memory.place('/proc/self/mountinfo', '');
     const process = new SimProcess(this.name, world.scheduler, this.random, this.clockError);
     this.daemon = new SimDaemon(this, process);
+    this.daemonStartedMs = world.nowMs;
     this.daemon.start();
   }
 

@@ -56,6 +56,20 @@ function failedEarly({ task, startedMs, exit }: TaskRecord, monitorMs: number): 
   return !wasStopped && !(exit.code === 0 && mayExit) && exit.atMs - startedMs < monitorMs;
 }
 
+/**
+ * Whether the task's node cannot know how long it ran: its wall clock was set meanwhile, and a later
+ * daemon has only that clock's times of the start and the exit.
+ */
+function isUnmeasured(cluster: SimCluster, { task, startedMs, exit }: TaskRecord): boolean {
+  const host = cluster.hostOf(task.nodeId);
+  if (host === undefined || startedMs === undefined || exit === undefined) return false;
+  if (host.daemonStartedMs < startedMs) return false;
+  return cluster
+    .faultsSince(startedMs, host)
+    .flatMap(({ kind, fromMs, untilMs }) => (kind === 'clock' ? [fromMs, untilMs] : []))
+    .some((setMs) => setMs >= startedMs && setMs <= exit.atMs);
+}
+
 class UpdateJudge {
   readonly #cluster: SimCluster;
   readonly #log: TaskLog;
@@ -159,7 +173,10 @@ class UpdateJudge {
       cluster.fail('an update completes only after its monitor period', facts);
     }
     const failed = this.#attemptsOf(service).filter(
-      (it) => failedEarly(it, monitorMs) && !this.#log.wasClosed(it.task, it.createdMs),
+      (it) =>
+        failedEarly(it, monitorMs) &&
+        !isUnmeasured(cluster, it) &&
+        !this.#log.wasClosed(it.task, it.createdMs),
     );
     if (failed.length > 0) cluster.count('updates completed with tolerated failures');
     if (failureAction === CONTINUE || failed.length <= slots.length * maxFailureRatio) return;
