@@ -6,6 +6,7 @@ import { seededRandom } from '#lib/random';
 import { resolve } from '#machine/network/resolver/answer';
 import type { ContainerRequest } from '#machine/runtime/types';
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import { heartbeatSettingMs } from '#proto/model/heartbeat';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
@@ -54,6 +55,20 @@ function wasTroubled(cluster: SimCluster, sinceMs: number, host?: SimHost): bool
   return faults.length + nodeChangesSince(cluster, sinceMs, host).length > 0;
 }
 
+/**
+ * Returns how long a fault may delay the tables. A node learns only from its next heartbeat that the
+ * leader's machine is gone, so a long period adds to the time.
+ */
+function watchRecoveryTime(cluster: SimCluster): () => number {
+  let periodMsMax = 0;
+  cluster.on('commit', ({ changes }) => {
+    for (const { table, object } of changes) {
+      if (table === 'cluster') periodMsMax = Math.max(periodMsMax, heartbeatSettingMs(object.spec));
+    }
+  });
+  return () => recoveryMs + periodMsMax;
+}
+
 /** Returns whether a host has been a node that is not down for all the time since `sinceMs`. */
 function watchAbsences(cluster: SimCluster): (host: SimHost, sinceMs: number) => boolean {
   const isDown = (node: Node | undefined): boolean => node?.status?.state === NodeStatusState.DOWN;
@@ -92,6 +107,7 @@ function mayHaveLostTables(cluster: SimCluster, host: SimHost, sinceMs: number):
 function watchPlannedStops(cluster: SimCluster): void {
   const toldAtMs = new Map<string, number>();
   const isWaitedFor = watchAbsences(cluster);
+  const delayMs = watchRecoveryTime(cluster);
   cluster.on('commit', ({ changes }) => {
     for (const { table, object } of changes) {
       if (table === 'task' && object.desiredState > TaskState.RUNNING && !toldAtMs.has(object.id))
@@ -107,7 +123,7 @@ function watchPlannedStops(cluster: SimCluster): void {
     const fronts = frontsOf(service).filter(({ backendOf }) => backendOf(guest) !== undefined);
     if (fronts.length === 0) return;
     cluster.count('planned stops of backends');
-    if (cluster.nowMs - sinceMs >= drainMs && wasTroubled(cluster, sinceMs - recoveryMs)) return;
+    if (cluster.nowMs - sinceMs >= drainMs && wasTroubled(cluster, sinceMs - delayMs())) return;
     for (const other of cluster.hosts.filter((each) => isWaitedFor(each, sinceMs))) {
       const front = fronts.find(
         (it) =>
@@ -134,6 +150,7 @@ function watchDeadBackends(cluster: SimCluster): () => void {
   const homes = new Map<string, SimHost>();
   let before = new Map<string, number>();
   let leaderlessAtMs = 0;
+  const delayMs = watchRecoveryTime(cluster);
   return () => {
     const { nowMs } = cluster;
     if (cluster.leader === undefined) leaderlessAtMs = nowMs;
@@ -150,7 +167,7 @@ function watchDeadBackends(cluster: SimCluster): () => void {
       now.set(state, before.get(state) ?? nowMs);
       return nowMs - (now.get(state) ?? nowMs) > forMs;
     };
-    const isCalm = nowMs - leaderlessAtMs > crashedMs && !wasTroubled(cluster, nowMs - recoveryMs);
+    const isCalm = nowMs - leaderlessAtMs > crashedMs && !wasTroubled(cluster, nowMs - delayMs());
     for (const host of memberHosts(cluster)) {
       for (const { namespace, key } of balancersOn(host)) {
         for (const each of backendsOn(host, { namespace, key })) {
