@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { addCount, groupBy, SetMap } from './collections.ts';
+import { addCount, groupBy, RecentMap, SetMap } from './collections.ts';
 
 describe('collections', () => {
   it('groupBy: mixed items → groups and items in their first order', () => {
@@ -25,5 +25,11 @@ describe('collections', () => {
     map.delete('a', 2);
     assert.ok(map.isEmpty);
     assert.equal(map.get('a').size, 0);
+  });
+
+  it('RecentMap: more keys than the limit → the one that was set longest ago goes', () => {
+    const map = new RecentMap<string, number>(3);
+    for (const key of ['a', 'b', 'c', 'a', 'd']) map.set(key, 1);
+    assert.deepEqual([...map.keys()], ['c', 'a', 'd']);
   });
 });

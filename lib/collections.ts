@@ -1,4 +1,4 @@
-/** Grouping and counting. */
+/** Grouping, counting and maps of bounded size. */
 
 /** Groups and their items keep the order of `items`. Node.js 20 has no `Map.groupBy`. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
@@ -47,5 +47,21 @@ export class SetMap<K, V> {
     const values = this.#sets.get(key);
     values?.delete(value);
     if (values?.size === 0) this.#sets.delete(key);
+  }
+}
+
+/** A map of at most `sizeMax` entries. A new key displaces the key that was set longest ago. */
+export class RecentMap<K, V> extends Map<K, V> {
+  readonly #sizeMax: number;
+
+  constructor(sizeMax: number) {
+    super();
+    this.#sizeMax = sizeMax;
+  }
+
+  override set(key: K, value: V): this {
+    this.delete(key);
+    if (this.size >= this.#sizeMax) this.delete(this.keys().next().value as K);
+    return super.set(key, value);
   }
 }

@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
+import { RecentMap } from '#lib/collections';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain } from '#lib/errors';
 import { syncFileSystem } from '#lib/files/sync';
@@ -13,7 +14,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { type BuildDeps, type BuildOptions, runBuild } from './build.ts';
 import { Buildah } from './buildah/buildah.ts';
-import { Results } from './buildah/results.ts';
+import { type Results, resultsMax } from './buildah/results.ts';
 import { BuildCache, cachePaths } from './cache.ts';
 import { type Environment, programStarter } from './program.ts';
 import type {
@@ -53,7 +54,7 @@ export class Builds {
   readonly #cache: BuildCache;
   readonly #roots: WorkspaceRoots;
   readonly #buildah: Buildah;
-  readonly #results = new Results();
+  readonly #results: Results = new RecentMap(resultsMax);
   readonly #mutex = new KeyedMutex();
   /** The builds that have answered their client, and whose files are being removed. */
   readonly #closing = new Set<Promise<void>>();

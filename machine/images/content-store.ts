@@ -1,6 +1,9 @@
 /** Reads and writes blobs in containerd's content store. Interrupted writes can be resumed. */
+
+import { Readable } from 'node:stream';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
+import { readAtMost } from '#lib/read-at-most';
 import { ignoreRejection } from '#lib/signal';
 import {
   createInfo,
@@ -12,6 +15,7 @@ import { createFieldMask } from '#proto/gen/google';
 import { type Clients, callOptions } from '../containerd/connection.ts';
 import { BlobFiles, verified } from './blob-files.ts';
 import { documentBytesMax } from './registry-client/manifest.ts';
+import type { BlobPart } from './registry-client/registry.ts';
 
 /** Far below containerd's message limit of 16 MiB, and large enough for few calls. */
 const writeBytesMax = 256 * 1024;
@@ -30,13 +34,7 @@ export interface BlobWrite {
   readonly trustsSize?: boolean;
 }
 
-/** The content of a blob from `offset` on. */
-export interface BlobSource {
-  readonly offset: number;
-  readonly body: AsyncIterable<Uint8Array>;
-}
-
-export type OpenSource = (offset: number) => Promise<BlobSource>;
+export type OpenSource = (offset: number) => Promise<BlobPart>;
 
 /** A write call to containerd, which answers each request. */
 class WriteCall {
@@ -129,18 +127,11 @@ export class ContentStore {
 
   /** Reads a manifest or configuration. Errors: not_found, data_loss (damaged, too large). */
   async readDocument(digest: string): Promise<Buffer> {
-    const chunks: Uint8Array[] = [];
-    let size = 0;
     const request = { digest, offset: 0, size: 0 };
     const responses = this.#clients.content.read(request, callOptions);
-    for await (const data of verified(digest, dataOf(responses))) {
-      size += data.length;
-      if (size > documentBytesMax) {
-        throw new ShoalError('data_loss', `document ${digest} is larger than ${documentBytesMax}`);
-      }
-      chunks.push(data);
-    }
-    return Buffer.concat(chunks);
+    const bytes = await readAtMost(verified(digest, dataOf(responses)), documentBytesMax);
+    if (bytes !== undefined) return bytes;
+    throw new ShoalError('data_loss', `document ${digest} is larger than ${documentBytesMax}`);
   }
 
   /** Adds or changes these labels and keeps all others. */
@@ -157,11 +148,9 @@ export class ContentStore {
   }
 
   async writeBytes(bytes: Uint8Array, write: BlobWrite, signal: AbortSignal): Promise<void> {
-    const source = async (offset: number): Promise<BlobSource> => ({
+    const source = async (offset: number): Promise<BlobPart> => ({
       offset,
-      body: (async function* () {
-        yield bytes.subarray(offset);
-      })(),
+      body: Readable.from([bytes.subarray(offset)]),
     });
     await this.write(write, source, signal);
   }

@@ -3,6 +3,7 @@
  * configurations, and adds and removes records.
  */
 import type { Clock } from '#lib/clock';
+import { RecentMap } from '#lib/collections';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
@@ -67,9 +68,6 @@ const connectionErrors: readonly string[] = ['unavailable', 'deadline_exceeded',
 /** Cache size: more images than a node usually has. */
 const detailsMax = 512;
 
-/** This is fast: containerd caches the size of a layer. */
-const layerOptions = callOptions;
-
 export interface ImageStoreOptions {
   readonly platform: Platform;
   readonly snapshotter: string;
@@ -88,7 +86,7 @@ export class ImageStore {
   readonly #deps: ImageStoreDeps;
   readonly #connection: Connection;
   readonly #content: ContentStore;
-  readonly #details = new Map<string, Promise<ImageDetails>>();
+  readonly #details = new RecentMap<string, Promise<ImageDetails>>(detailsMax);
   readonly #changes = new KeyedMutex();
   /** Replicas that start together share a running lookup, unless a record has changed since. */
   readonly #lookups = new Map<string, Promise<LocalImage | undefined>>();
@@ -161,10 +159,6 @@ export class ImageStore {
     const loading = this.#load(digest);
     this.#details.set(digest, loading);
     loading.catch(() => this.#details.delete(digest));
-    for (const oldest of this.#details.keys()) {
-      if (this.#details.size <= detailsMax) break;
-      this.#details.delete(oldest);
-    }
     return loading;
   }
 
@@ -339,7 +333,8 @@ export class ImageStore {
       layers: document.layers,
       blobs: [document.config, ...document.layers],
       chainId: chain.at(-1) ?? '',
-      layerBytes: await Promise.all(chain.map((key) => this.snapshotBytes(key, layerOptions))),
+      // This is fast: containerd caches the size of a layer.
+      layerBytes: await Promise.all(chain.map((key) => this.snapshotBytes(key, callOptions))),
     };
   }
 

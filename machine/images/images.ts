@@ -2,13 +2,10 @@
  * The images of a node: finds, pulls, imports and removes them. Only pulls contact a registry, and
  * concurrent pulls of the same image share one download.
  */
-import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import { abortable, ignoreRejection } from '#lib/signal';
-import type { Connection } from '../containerd/connection.ts';
 import type {
   DamagedImage,
   ImageInfo,
@@ -21,6 +18,7 @@ import { copyOut } from './copy-out.ts';
 import { ImageStore } from './image-store.ts';
 import { importArchive } from './import.ts';
 import type { LayerFiles } from './layer-files.ts';
+import type { LeaseDeps } from './lease.ts';
 import { pullImage } from './pull.ts';
 import type { RegistryAuth } from './registry-client/credentials.ts';
 import { openRepository } from './registry-client/mirrors.ts';
@@ -38,10 +36,7 @@ export interface ContainerdImagesOptions {
   readonly registries: Pick<RegistrySettings, 'insecure' | 'mirrors'>;
 }
 
-export interface ContainerdImagesDeps {
-  readonly connection: Connection;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface ContainerdImagesDeps extends LeaseDeps {
   readonly logger: Logger;
   readonly fetch: Fetch;
   readonly breaker: RegistryCircuitBreaker;

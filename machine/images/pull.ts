@@ -10,10 +10,11 @@ import type { KeyedMutex } from '#lib/keyed-mutex';
 import { abortable, ignoreRejection } from '#lib/signal';
 import type { PullProgress } from '../runtime/types.ts';
 import { ContentStore } from './content-store.ts';
-import type { ImageOrigin, ImageStore } from './image-store.ts';
+import type { ImageOrigin } from './image-store.ts';
 import { targetOf } from './image-store.ts';
+import type { ImportDeps } from './import.ts';
 import { indexLabels, manifestLabels } from './layers.ts';
-import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
+import { type LeasedClients, withLease } from './lease.ts';
 import { parseImageConfig } from './registry-client/image-config.ts';
 import {
   type BlobDescriptor,
@@ -24,7 +25,7 @@ import {
 import { choosePlatform, type Platform, platformText, runsOn } from './registry-client/platform.ts';
 import { familiarName, type ImageReference, referenceName } from './registry-client/reference.ts';
 import type { FetchedManifest, ImageSource } from './registry-client/registry.ts';
-import { type UnpackDeps, type UnpackInput, unpackLayers } from './unpack.ts';
+import { type UnpackInput, unpackLayers } from './unpack.ts';
 
 /** Docker's default. More downloads would only share the same bandwidth. */
 const downloadsMax = 3;
@@ -32,9 +33,7 @@ const downloadsMax = 3;
 const attemptsMax = 5;
 const retryFirstMs = 500;
 
-export interface PullDeps extends LeaseDeps, UnpackDeps {
-  readonly store: ImageStore;
-  readonly platform: Platform;
+export interface PullDeps extends ImportDeps {
   /** Locks each digest across all pulls, because containerd refuses a second writer of a blob. */
   readonly transfers: KeyedMutex;
 }

@@ -29,3 +29,13 @@ export interface LogQuery {
   /** Called with the time of the first line after files that the rotation has removed. */
   readonly onGap?: ((nextTime: string) => void) | undefined;
 }
+
+/** Selects all lines that exist now. */
+export const wholeLog: LogQuery = {
+  stdout: true,
+  stderr: true,
+  follow: false,
+  tail: undefined,
+  sinceMs: undefined,
+  untilMs: undefined,
+};

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { parsePlatform } from '../../images/registry-client/platform.ts';
-import { callKey, Results, readEntriesMax, resultsMax } from './results.ts';
+import { callKey, readEntriesMax } from './results.ts';
 
 const usual = { text: 'FROM a', platform: 'amd64', helper: 'x', slot: 'a', stamp: '1', files: 1 };
 
@@ -46,15 +46,5 @@ describe('results of calls of buildah', () => {
 
   test('a large directory without a stamp → no key', async (t) => {
     assert.equal(await keyOf(t, { files: readEntriesMax }), undefined);
-  });
-
-  test('more results than the limit → the least recently used one goes', () => {
-    const results = new Results();
-    for (let index = 0; index < resultsMax; index++) results.set(`${index}`, 'id');
-    for (const key of ['0', 'new']) results.set(key, 'id');
-    assert.deepEqual(
-      ['0', '1', 'new'].map((key) => results.get(key)),
-      ['id', undefined, 'id'],
-    );
   });
 });

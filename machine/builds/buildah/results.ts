@@ -2,10 +2,11 @@
  * Remembers the result of each call of `buildah build` by all that the call reads. The same call would
  * find every step in the cache, but only after it has read all files of the context again.
  */
-import { createHash } from 'node:crypto';
 import type { Stats } from 'node:fs';
+import type { RecentMap } from '#lib/collections';
 import { treeDigest } from '#lib/files/tree-digest';
 import { toBytes } from '#lib/files/walk';
+import { sha256Hex } from '#lib/sha256';
 import type { BuildahCall } from '../dockerfile/host.ts';
 
 export type CallInputs = Pick<
@@ -62,25 +63,11 @@ export async function callKey(
     if (stamp === undefined) return undefined;
     parts.push(name, stamp);
   }
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+  return sha256Hex(JSON.stringify(parts));
 }
 
 /**
  * The ids of images by the key of their call, and the digests of mounted paths by stamp and path. An
  * image may have been pruned since.
  */
-export class Results {
-  /** The least recently used first. */
-  readonly #ids = new Map<string, string>();
-
-  get(key: string): string | undefined {
-    return this.#ids.get(key);
-  }
-
-  set(key: string, id: string): void {
-    this.#ids.delete(key);
-    this.#ids.set(key, id);
-    const [oldest = ''] = this.#ids.keys();
-    if (this.#ids.size > resultsMax) this.#ids.delete(oldest);
-  }
-}
+export type Results = RecentMap<string, string>;

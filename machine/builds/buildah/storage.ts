@@ -2,9 +2,9 @@
  * Reads buildah's storage, which saves starting buildah for each question. The layout is not a
  * promise of buildah, so callers must expect the answer undefined.
  */
-import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { sha256Hex } from '#lib/sha256';
 
 interface StoredImage {
   readonly id: string;
@@ -26,7 +26,7 @@ export interface ImageLayers {
 }
 
 export function imageIdOf(config: string | Uint8Array): string {
-  return createHash('sha256').update(config).digest('hex');
+  return sha256Hex(config);
 }
 
 function configPath(storage: string, id: string): string {

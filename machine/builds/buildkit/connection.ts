@@ -1,4 +1,6 @@
 /** The calls of one client on its connection to `/grpc`. Its jobs are visible to no other client. */
+
+import { RecentMap } from '#lib/collections';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
@@ -73,7 +75,7 @@ export class Connection {
   readonly #deps: ConnectionDeps;
   readonly #jobs: Arrivals<Job>;
   /** A job that fails at once ends before the other calls of the client arrive. */
-  readonly #ended = new Map<string, { readonly progress: Progress; readonly error: unknown }>();
+  readonly #ended = new RecentMap<string, { progress: Progress; error: unknown }>(jobsMax);
   readonly #limiter: Limiter;
 
   constructor(deps: ConnectionDeps) {
@@ -163,8 +165,6 @@ export class Connection {
     } finally {
       this.#jobs.remove(job.id);
       this.#ended.set(job.id, { progress: job.progress, error });
-      const [oldest = ''] = this.#ended.keys();
-      if (this.#ended.size > jobsMax) this.#ended.delete(oldest);
     }
   }
 

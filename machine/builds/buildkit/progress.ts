@@ -1,7 +1,7 @@
 /** Turns the events of a build into the numbered steps that buildx shows, and queues them. */
-import { createHash } from 'node:crypto';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
 import { deferred, Wakeup } from '#lib/signal';
 import {
   createVertex,
@@ -69,8 +69,7 @@ export class Progress {
   /** Ends the current step and starts one with this name. */
   begin(name: string): void {
     this.complete();
-    const hash = createHash('sha256').update(`${this.#jobId}/${this.#count++}`);
-    const digest = `sha256:${hash.digest('hex')}`;
+    const digest = `sha256:${sha256Hex(`${this.#jobId}/${this.#count++}`)}`;
     this.#set(createVertex({ digest, name: name.slice(0, titleCharsMax), started: this.#now() }));
     for (const text of this.#early.splice(0)) this.warn(text);
   }

@@ -1,9 +1,9 @@
 /** The copies of clients' directories in the build cache. They save the transfer of unchanged files. */
-import { createHash } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeTrees } from '#lib/disk/remove-trees';
 import { systemDisk } from '#lib/disk/system-disk';
+import { sha256Hex } from '#lib/sha256';
 
 export interface Copy {
   readonly id: string;
@@ -26,7 +26,7 @@ export class DirectoryCopies {
 
   /** Builds of one directory at the same time get a copy each, because its files may differ. */
   lease(key: string): { readonly path: string; release(): void } {
-    const hash = createHash('sha256').update(key).digest('hex').slice(0, idLength);
+    const hash = sha256Hex(key).slice(0, idLength);
     let number = 0;
     while (this.#inUse.has(`${hash}${number}`)) number++;
     const id = `${hash}${number}`;

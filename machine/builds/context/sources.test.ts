@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, type TestContext, test } from 'node:test';
-import { Results } from '../buildah/results.ts';
+import { RecentMap } from '#lib/collections';
+import { resultsMax } from '../buildah/results.ts';
 import { programStarter } from '../program.ts';
 import { FakeDirectory } from '../testing/fake-directory.ts';
 import { Workspace } from '../workspace.ts';
@@ -21,7 +22,7 @@ async function makeNode(t: TestContext): Promise<Node> {
   t.after(() => rm(root, { recursive: true }));
   const copies = new DirectoryCopies(join(root, 'copies'));
   const roots = { disk: join(root, 'disk'), memory: join(root, 'memory'), cgroups: '' };
-  const results = new Results();
+  const results = new RecentMap<string, string>(resultsMax);
   let count = 0;
   const start: Node['start'] = async (request) => {
     const workspace = new Workspace(roots, `${count++}`);

@@ -1,10 +1,10 @@
 /** Writes the lines that buildah gets, in forms that it takes literally. */
-import { createHash } from 'node:crypto';
+import { sha256Hex } from '#lib/sha256';
 
 const hashLength = 32;
 
 export function hashOf(...parts: readonly unknown[]): string {
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, hashLength);
+  return sha256Hex(JSON.stringify(parts)).slice(0, hashLength);
 }
 
 /** Keeps buildah from expanding variables and removing quotes. */

@@ -36,6 +36,7 @@ import type {
   ResourceRequest,
 } from '../../runtime/types.ts';
 import { callOptions } from '../connection.ts';
+import { ignoreFailure } from '../errors.ts';
 import { ContainerRoots } from '../files/container-roots.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
@@ -244,11 +245,7 @@ export class ContainerdContainers implements Containers {
   /** Does nothing if the container has ended. */
   async #closeInput(id: string): Promise<void> {
     const request = { containerId: id, execId: '', stdin: true };
-    try {
-      await this.#deps.connection.clients.tasks.closeIO(request, callOptions);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-    }
+    await ignoreFailure(this.#deps.connection.clients.tasks.closeIO(request, callOptions));
   }
 
   async #act<T>(id: string, call: Promise<T>): Promise<T> {

@@ -1,17 +1,15 @@
 /** Options and dependencies that the classes of this directory share. */
-import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import type { LogOrigin } from '#proto/model/logging/log-origin';
 import type { ImageStore } from '../../images/image-store.ts';
 import type { LayerFiles } from '../../images/layer-files.ts';
+import type { LeaseDeps } from '../../images/lease.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { LogForwarders } from '../../logs/drivers/forwarders.ts';
 import type { LogCollector } from '../../logs/log-collector.ts';
 import type { RemovedLogs } from '../../logs/removed-logs.ts';
 import type { HostCapabilities } from '../../oci/host-capabilities.ts';
 import type { ContainerEvent } from '../../runtime/types.ts';
-import type { Connection } from '../connection.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
 import type { CgroupMounts } from './cgroup.ts';
 import type { ImageMounts } from './image-mounts.ts';
@@ -25,10 +23,7 @@ export interface ContainersOptions {
   readonly execRoot: string;
 }
 
-export interface ContainersDeps {
-  readonly connection: Connection;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface ContainersDeps extends LeaseDeps {
   readonly logger: Logger;
   readonly store: ImageStore;
   readonly users: ImageUsers;

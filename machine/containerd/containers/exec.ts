@@ -161,8 +161,7 @@ export class ExecRunner {
       const { size } = await stat(file);
       if (size > outputFileBytesMax) await truncate(file, outputBytesMax);
     };
-    cutting().catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return;
+    unlessMissing(cutting()).catch((error: unknown) => {
       this.#deps.logger.warn('cannot truncate exec output', { file, reason: explain(error) });
     });
   }

@@ -2,7 +2,7 @@
  * Changes the limits of a container: those of its processes at once, and those in its record, from
  * which later runs start.
  */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { ShoalError } from '#lib/errors';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Status } from '#proto/gen/containerd/task-types';
 import { renderResourceChange, renderResources } from '../../oci/limits.ts';
@@ -10,6 +10,7 @@ import type { OciSpec } from '../../oci/oci.ts';
 import { specJson } from '../../oci/spec.ts';
 import type { ResourceRequest } from '../../runtime/types.ts';
 import { callOptions } from '../connection.ts';
+import { runcRefusal } from '../errors.ts';
 import { jsonAny, textOf, typeUrls } from '../values.ts';
 import type { ContainersDeps } from './deps.ts';
 import { parseStored, recordExtension, renderExtension } from './record.ts';
@@ -36,7 +37,7 @@ export async function updateContainer(
     try {
       await tasks.update(message, callOptions);
     } catch (error) {
-      throw explainFailure(request.name, error);
+      throw runcRefusal(error, `the limits of container ${request.name} cannot be changed: `);
     }
   }
   const { container } = await containers.get({ id }, callOptions);
@@ -52,12 +53,4 @@ export async function updateContainer(
     extensions: renderExtension({ ...stored, request: { ...stored.request, resources } }),
   });
   await records.update(changed, ['spec', `extensions.${recordExtension}`]);
-}
-
-/** containerd appends `: unknown` to errors from runc. */
-function explainFailure(name: string, error: unknown): unknown {
-  if (!isShoalError(error) || error.code === 'unavailable') return error;
-  const reason = error.message.replace(/: unknown$/, '');
-  const message = `the limits of container ${name} cannot be changed: ${reason}`;
-  return new ShoalError('failed_precondition', message, { cause: error });
 }

@@ -2,6 +2,8 @@
  * Reads the passwd and group files of images from their unpacked layers, without following symbolic
  * links out of them. The result is cached, because only a repair changes an image.
  */
+
+import { RecentMap } from '#lib/collections';
 import { readInside } from '../../images/inside.ts';
 import type { ImageViews } from '../../images/view.ts';
 import { emptyUserDatabase, type UserDatabase } from '../../oci/user.ts';
@@ -18,7 +20,7 @@ export async function readDatabase(root: string): Promise<UserDatabase> {
 
 export class ImageUsers {
   readonly #views: ImageViews;
-  readonly #known = new Map<string, Promise<UserDatabase>>();
+  readonly #known = new RecentMap<string, Promise<UserDatabase>>(imagesMax);
 
   constructor(views: ImageViews) {
     this.#views = views;
@@ -31,10 +33,6 @@ export class ImageUsers {
     const loading = this.#load(chainId);
     this.#known.set(chainId, loading);
     loading.catch(() => this.#known.delete(chainId));
-    for (const oldest of this.#known.keys()) {
-      if (this.#known.size <= imagesMax) break;
-      this.#known.delete(oldest);
-    }
     return loading;
   }
 

@@ -32,6 +32,7 @@ import type {
 import { type Connection, callOptions } from '../connection.ts';
 import type { RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
+import { ignoreFailure, runcRefusal } from '../errors.ts';
 import { jsonAny, typeUrls } from '../values.ts';
 import { BulkPipes } from './bulk-pipes.ts';
 import { isFifo, PipeEnds } from './fifo.ts';
@@ -176,7 +177,7 @@ export class ExecProcesses {
       await tasks.exec({ ...ids, ...pipes, terminal: hasTerminal, spec: process }, callOptions);
       return (await tasks.start(ids, { deadlineMs: startDeadlineMs })).pid;
     } catch (error) {
-      throw launchError(error);
+      throw runcRefusal(error);
     }
   }
 
@@ -262,7 +263,7 @@ export class ExecProcesses {
     try {
       await tasks.resizePty({ ...ids, width: columns, height: rows }, callOptions);
     } catch (error) {
-      throw launchError(error);
+      throw runcRefusal(error);
     }
   }
 
@@ -313,19 +314,4 @@ export class ExecProcesses {
 function withoutNull({ stdout, stderr }: Pipes): Partial<Record<OutputStream, string>> {
   const isPipe = (path: string): boolean => path !== '' && path !== nullDevice;
   return { ...(isPipe(stdout) ? { stdout } : {}), ...(isPipe(stderr) ? { stderr } : {}) };
-}
-
-/** containerd appends `: unknown` to the messages of runc. */
-function launchError(error: unknown): unknown {
-  if (!isShoalError(error) || error.code === 'unavailable') return error;
-  const message = error.message.replace(/: unknown$/, '');
-  return new ShoalError('failed_precondition', message, { cause: error });
-}
-
-async function ignoreFailure(call: Promise<unknown>): Promise<void> {
-  try {
-    await call;
-  } catch (error) {
-    if (!isShoalError(error)) throw error;
-  }
 }

@@ -6,25 +6,17 @@ import { noLogDriver } from '#proto/model/logging/log-driver';
 import { stdinPath } from '../../logs/container-log.ts';
 import type { LogCollector } from '../../logs/log-collector.ts';
 import type { LogMark } from '../../logs/piped-log.ts';
+import { wholeLog } from '../../runtime/log-query.ts';
 import type {
   OutputChunk,
   ProcessInput,
   ProcessOutput,
   ProcessStreams,
 } from '../../runtime/process.ts';
-import type { AttachOptions, LogQuery } from '../../runtime/types.ts';
+import type { AttachOptions } from '../../runtime/types.ts';
 import type { RecordStore } from '../containers/record-store.ts';
 import type { Attachment } from './attachments.ts';
 import { PipeWriter } from './pipe-writer.ts';
-
-const wholeLog: LogQuery = {
-  stdout: true,
-  stderr: true,
-  follow: false,
-  tail: undefined,
-  sinceMs: undefined,
-  untilMs: undefined,
-};
 
 export interface AttachDeps {
   readonly records: RecordStore;

@@ -13,7 +13,6 @@ const queuedBytesMax = 128 * 1024;
  * not wait for the reader. The rest is what its two pipes and the shim hold.
  */
 const endingBytesMax = 4 * bulkPipeBytes;
-const never = new AbortController().signal;
 
 interface Queued {
   readonly chunk: OutputChunk;
@@ -89,7 +88,7 @@ export class OutputQueue implements ProcessOutput {
         if (this.#isClosed) return;
         if (this.#queued.length > 0) continue;
         if (this.#isEnded) return;
-        await this.#filled.wait(never);
+        await this.#filled.wait();
       }
     } finally {
       this.close();

@@ -1,19 +1,15 @@
 /** Makes an image of a manifest or index whose parts are all in the content store. */
 import { ShoalError } from '#lib/errors';
 import { ContentStore } from '../content-store.ts';
-import { type ImageStore, targetOf } from '../image-store.ts';
+import { targetOf } from '../image-store.ts';
+import type { ImportDeps } from '../import.ts';
 import { manifestLabels } from '../layers.ts';
 import type { LeasedClients } from '../lease.ts';
 import { parseImageConfig } from '../registry-client/image-config.ts';
 import { type ManifestDocument, parseManifest } from '../registry-client/manifest.ts';
-import { choosePlatform, type Platform, platformText } from '../registry-client/platform.ts';
-import { type UnpackDeps, unpackLayers } from '../unpack.ts';
+import { choosePlatform, platformText } from '../registry-client/platform.ts';
+import { unpackLayers } from '../unpack.ts';
 import { mediaTypeOf, partsOf } from './documents.ts';
-
-export interface AddImageDeps extends UnpackDeps {
-  readonly store: ImageStore;
-  readonly platform: Platform;
-}
 
 type Manifest = Extract<ManifestDocument, { kind: 'manifest' }>;
 
@@ -21,7 +17,7 @@ type Manifest = Extract<ManifestDocument, { kind: 'manifest' }>;
 export async function addImage(
   { name, digest }: { readonly name: string; readonly digest: string },
   clients: LeasedClients,
-  deps: AddImageDeps,
+  deps: ImportDeps,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
   const content = new ContentStore(clients);

@@ -3,24 +3,23 @@ import { isShoalError, unlessMissing } from '#lib/errors';
 import { msOfTimestamp } from '#proto/model/time';
 import { callOptions } from '../../containerd/connection.ts';
 import { ContentStore } from '../content-store.ts';
-import { type LeaseDeps, withLease } from '../lease.ts';
-import { type AddImageDeps, addImage } from './add-image.ts';
+import type { ImportDeps } from '../import.ts';
+import { withLease } from '../lease.ts';
+import { addImage } from './add-image.ts';
 import { BlobReader } from './blobs.ts';
 import type { ImageContent, StoredImage } from './types.ts';
 
 /** The time that a client has to push the rest of an image. */
 const holdMs = 3600 * 1000;
 
-export type ContainerdContentDeps = LeaseDeps & AddImageDeps;
-
 /** containerd allows 76 characters. */
 const leaseOf = (digest: string): string => `shoal-hold-${digest.slice(-64)}`;
 
 export class ContainerdContent implements ImageContent {
-  readonly #deps: ContainerdContentDeps;
+  readonly #deps: ImportDeps;
   readonly #blobs: BlobReader;
 
-  constructor(deps: ContainerdContentDeps) {
+  constructor(deps: ImportDeps) {
     this.#deps = deps;
     this.#blobs = new BlobReader(deps.connection.clients);
   }

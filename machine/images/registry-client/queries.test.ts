@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { LookupFunction } from 'node:net';
 import { describe, it } from 'node:test';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { never, withCode } from '../../runtime/testing/runtime-suite.ts';
@@ -7,7 +8,7 @@ import { sha256Digest } from './registry.ts';
 import { RegistryCircuitBreaker } from './transport/circuit-breaker.ts';
 import { HttpFailure } from './transport/failure.ts';
 import type { Fetch, HttpRequest, HttpResponse } from './transport/http.ts';
-import { LookupLimiter, type SystemLookup } from './transport/lookup.ts';
+import { LookupLimiter } from './transport/lookup.ts';
 
 function answer(
   status: number,
@@ -145,7 +146,7 @@ describe('login', () => {
 describe('lookups', () => {
   it('resolver does not answer → concurrent lookups limited, queued ones can abort', async () => {
     const held: (() => void)[] = [];
-    const system: SystemLookup = (_hostname, _options, callback) => {
+    const system: LookupFunction = (_hostname, _options, callback) => {
       held.push(() => callback(null, '192.0.2.1', 4));
     };
     const gate = new LookupLimiter(2, system);

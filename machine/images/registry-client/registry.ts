@@ -1,9 +1,9 @@
 /** Fetches manifests, blobs and tags from one repository of a registry. */
-import { createHash } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
 import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint } from './endpoint.ts';
-import { asTexts, documentBytesMax, mediaTypes, parseJson } from './manifest.ts';
+import { asTexts, mediaTypes, parseJson } from './manifest.ts';
 import type { ImageReference } from './reference.ts';
 import { type RegistryDeps, type RepositoryRequest, RepositorySession } from './session.ts';
 
@@ -49,7 +49,7 @@ export interface TaggedSource extends ImageSource {
 }
 
 export function sha256Digest(bytes: Uint8Array): string {
-  return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
+  return `sha256:${sha256Hex(bytes)}`;
 }
 
 export class Repository implements TaggedSource {
@@ -67,9 +67,7 @@ export class Repository implements TaggedSource {
   async manifest(target: string, signal: AbortSignal): Promise<FetchedManifest> {
     const wanted = { path: `manifests/${target}`, headers: { accept: manifestTypes } };
     const response = await this.#session.send(wanted, signal);
-    if (response.status !== 200)
-      throw await this.#session.responseError(response, `manifest ${target}`);
-    const bytes = await this.#session.read(response, documentBytesMax);
+    const bytes = await this.#session.readDocument(response, `manifest ${target}`);
     const digest = sha256Digest(bytes);
     if (target.startsWith('sha256:') && digest !== target) {
       throw new ShoalError(
@@ -108,9 +106,7 @@ export class Repository implements TaggedSource {
 
   async document(digest: string, signal: AbortSignal): Promise<Uint8Array> {
     const response = await this.#session.send({ path: `blobs/${digest}`, headers: {} }, signal);
-    if (response.status !== 200)
-      throw await this.#session.responseError(response, `blob ${digest}`);
-    const bytes = await this.#session.read(response, documentBytesMax);
+    const bytes = await this.#session.readDocument(response, `blob ${digest}`);
     if (sha256Digest(bytes) === digest) return bytes;
     const message = `${this.#session.subject}: the registry sent wrong content for blob ${digest}`;
     throw new ShoalError('data_loss', message);
@@ -121,9 +117,7 @@ export class Repository implements TaggedSource {
     let wanted: RepositoryRequest = { path: 'tags/list', headers: {} };
     for (let page = 0; page < tagPagesMax; page++) {
       const response = await this.#session.send(wanted, signal);
-      if (response.status !== 200)
-        throw await this.#session.responseError(response, 'list of tags');
-      const bytes = await this.#session.read(response, documentBytesMax);
+      const bytes = await this.#session.readDocument(response, 'list of tags');
       for (const tag of asTexts(parseJson(bytes, 'the list of tags').tags)) tags.push(tag);
       const location = /^<([^>]+)>; ?rel="?next/.exec(response.headers.link ?? '')?.[1];
       if (tags.length > tagsMax) break;

@@ -6,6 +6,7 @@ import { type ErrorDetails, isShoalError, ShoalError } from '#lib/errors';
 import { accessDeniedError, authorize, registryTokenHeader } from './authorization.ts';
 import type { RegistryAuth } from './credentials.ts';
 import type { RegistryEndpoint, Scheme } from './endpoint.ts';
+import { documentBytesMax } from './manifest.ts';
 import { readMessage } from './message.ts';
 import { familiarName, type ImageReference, referenceName } from './reference.ts';
 import { HttpFailure } from './transport/failure.ts';
@@ -95,23 +96,20 @@ export class RepositorySession {
 
   /** The first request determines whether the registry uses HTTPS or HTTP. */
   async #attempt(wanted: RepositoryRequest, signal: AbortSignal): Promise<HttpResponse> {
-    const [first = 'https', ...others] = this.#endpoint.schemes;
     if (this.#scheme !== undefined) return this.#request(this.#scheme, wanted, signal);
-    let scheme = first;
-    for (const next of others) {
+    const { schemes } = this.#endpoint;
+    for (let at = 0; ; at++) {
+      const scheme = schemes[at] ?? 'https';
       try {
         const response = await this.#request(scheme, wanted, signal);
         this.#scheme = scheme;
         return response;
       } catch (error) {
+        if (at >= schemes.length - 1) throw error;
         signal.throwIfAborted();
         if (!isShoalError(error, 'unavailable')) throw error;
-        scheme = next;
       }
     }
-    const response = await this.#request(scheme, wanted, signal);
-    this.#scheme = scheme;
-    return response;
   }
 
   #request(scheme: Scheme, wanted: RepositoryRequest, signal: AbortSignal): Promise<HttpResponse> {
@@ -129,8 +127,10 @@ export class RepositorySession {
     );
   }
 
-  async read(response: HttpResponse, bytesMax: number): Promise<Buffer> {
-    return this.#translateErrors(() => readAll(response, bytesMax));
+  /** Returns the body of a successful response, or throws the error that it reports for `what`. */
+  async readDocument(response: HttpResponse, what: string): Promise<Buffer> {
+    if (response.status !== 200) throw await this.responseError(response, what);
+    return this.#translateErrors(() => readAll(response, documentBytesMax));
   }
 
   async *translateBodyErrors(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

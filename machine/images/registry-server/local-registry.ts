@@ -2,7 +2,6 @@
  * A registry on loopback over the node's own images, for builders and other local tools. Every
  * local user can connect to it, so each request needs a password that only the API socket gives out.
  */
-import { createHash, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,6 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import { explain, httpStatusOf, isShoalError, ShoalError } from '#lib/errors';
 import { ownLoopback } from '#lib/ip/own-loopback';
 import type { Logger } from '#lib/log';
+import { isEqualSecret } from '#lib/tls/keys';
 import { RegistryError, type Reply } from './protocol.ts';
 import { dispatch, type Route, registryRoutes } from './routes.ts';
 import { Uploads, type UploadsDeps } from './uploads.ts';
@@ -33,8 +33,6 @@ export interface RegistryLogin {
 export interface LocalRegistryDeps extends UploadsDeps {
   readonly log: Logger;
 }
-
-const hash = (data: string | Buffer): Buffer => createHash('sha256').update(data).digest();
 
 export class LocalRegistry {
   readonly #log: Logger;
@@ -113,7 +111,7 @@ export class LocalRegistry {
 
   #authenticate(header: string): void {
     const sent = Buffer.from(/^basic (\S+)$/i.exec(header)?.[1] ?? '', 'base64');
-    if (timingSafeEqual(hash(sent), hash(`${username}:${this.#password}`))) return;
+    if (isEqualSecret(sent.toString(), `${username}:${this.#password}`)) return;
     const headers = { 'www-authenticate': 'Basic realm="shoal"', connection: 'close' };
     throw new RegistryError(401, 'UNAUTHORIZED', '`shoal registry` prints the login', headers);
   }

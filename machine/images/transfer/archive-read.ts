@@ -12,8 +12,9 @@ import { readTar } from '#lib/files/read-tar';
 import { countSpentBuffer } from '#lib/memory/collector';
 import type { ArchiveFiles, Compression, StoredFile } from '../archive-plan.ts';
 import type { BlobFiles } from '../blob-files.ts';
-import type { BlobSource, ContentStore } from '../content-store.ts';
+import type { ContentStore } from '../content-store.ts';
 import { documentBytesMax } from '../registry-client/manifest.ts';
+import type { BlobPart } from '../registry-client/registry.ts';
 
 export interface ArchiveLimits {
   /** Limit of files, links and directories, counting repeated names. */
@@ -81,7 +82,7 @@ export async function storeFile(
     // containerd keeps a file that it has, even a damaged one.
     await content.files.dropIfDamaged(digest, signal);
   };
-  const open = async (): Promise<BlobSource> => ({ offset: 0, body: tee() });
+  const open = async (): Promise<BlobPart> => ({ offset: 0, body: tee() });
   const existed = await content.write({ ref, size, digest: '', labels: {} }, open, signal);
   // The blob existed. Writing it again with its digest adds it to our lease.
   const again = { ref: `${ref}-again`, size: read, digest, labels: {}, trustsSize: true };

@@ -1,9 +1,8 @@
 /** Sends the logs of all containers with a log driver that needs a server. */
 import { access } from 'node:fs/promises';
-import { type Clock, within } from '#lib/clock';
+import { within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import type { Random } from '#lib/random';
 import {
   isRemoteLogDriver,
   type LogSettings,
@@ -19,8 +18,6 @@ import { Pace } from './pace.ts';
 const drainMsMax = 5_000;
 
 export interface ForwardersDeps extends SinkDeps {
-  readonly clock: Clock;
-  readonly random: Random;
   readonly logger: Logger;
   readonly logs: Pick<LogCollector, 'folder' | 'changes'>;
   originOf(id: string): Promise<LogOrigin | undefined>;

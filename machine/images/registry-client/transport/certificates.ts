@@ -21,11 +21,8 @@ export interface CertificatesOptions {
   readonly authoritiesFile: string;
 }
 
-export interface Trust {
+interface CachedContext {
   readonly context: SecureContext;
-}
-
-interface CachedTrust extends Trust {
   /** Paths, sizes and modification times of the files, to detect changes. */
   readonly version: string;
 }
@@ -49,7 +46,7 @@ async function filesIn(folder: string): Promise<readonly VersionedFile[]> {
 
 export class Certificates {
   readonly #options: CertificatesOptions;
-  readonly #known = new Map<string, CachedTrust>();
+  readonly #known = new Map<string, CachedContext>();
 
   constructor(options: CertificatesOptions) {
     this.#options = options;
@@ -59,16 +56,16 @@ export class Certificates {
    * Loads the certificates for a registry, given by its name in image names. Returns the same
    * object until a file changes. Errors: failed_precondition for invalid files.
    */
-  async load(registry: string): Promise<Trust> {
+  async load(registry: string): Promise<SecureContext> {
     const folders = this.#options.certificateFolders.map((folder) => join(folder, registry));
     const registryFiles = (await Promise.all(folders.map(filesIn))).flat();
     const store = await this.#store();
     const version = [store, ...registryFiles].map((file) => file?.version ?? '').join('\n');
     const known = this.#known.get(registry);
-    if (known?.version === version) return known;
+    if (known?.version === version) return known.context;
     const fresh = { context: await contextOf(registry, registryFiles, store), version };
     this.#known.set(registry, fresh);
-    return fresh;
+    return fresh.context;
   }
 
   async #store(): Promise<VersionedFile | undefined> {

@@ -3,10 +3,12 @@
  * redirects that do not send credentials to other hosts.
  */
 import { Readable } from 'node:stream';
+import type { SecureContext } from 'node:tls';
 import type { Agent, Dispatcher, ProxyAgent } from 'undici';
+import { readAtMost } from '#lib/read-at-most';
 import { ignoreRejection } from '#lib/signal';
 import type { RegistrySettings } from '../settings.ts';
-import { Certificates, type Trust } from './certificates.ts';
+import { Certificates } from './certificates.ts';
 import { failureOf, HttpFailure } from './failure.ts';
 import { LookupLimiter } from './lookup.ts';
 import { proxyFor } from './proxy.ts';
@@ -75,7 +77,7 @@ async function* readBody(
 
 /** The connections with the same registry, proxy and certificates. */
 interface Connections {
-  readonly trust: Trust;
+  readonly trust: SecureContext;
   readonly dispatcher: Agent | ProxyAgent;
 }
 
@@ -160,7 +162,7 @@ export class RegistryClient {
       timeout: connectWaitMsMax,
       lookup: this.#lookups.lookup(() => AbortSignal.timeout(connectWaitMsMax)),
     };
-    const tls = { ...connectOptions, secureContext: trust.context, rejectUnauthorized: !insecure };
+    const tls = { ...connectOptions, secureContext: trust, rejectUnauthorized: !insecure };
     const options = { keepAliveTimeout: keptIdleMs };
     const dispatcher =
       proxy === ''
@@ -171,7 +173,7 @@ export class RegistryClient {
             // Most proxies allow tunnels only for HTTPS.
             proxyTunnel: false,
             requestTls: tls,
-            proxyTls: { ...connectOptions, secureContext: trust.context },
+            proxyTls: { ...connectOptions, secureContext: trust },
           });
     this.#connections.set(key, { trust, dispatcher });
     return dispatcher;
@@ -205,12 +207,7 @@ export function redirected(request: HttpRequest, location: string): HttpRequest 
 
 /** Reads the whole body. Errors: HttpFailure if it is larger than `bytesMax`. */
 export async function readAll(response: HttpResponse, bytesMax: number): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of response.body) {
-    size += chunk.length;
-    if (size > bytesMax) throw new HttpFailure(`the answer is larger than ${bytesMax} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  const bytes = await readAtMost(response.body, bytesMax);
+  if (bytes === undefined) throw new HttpFailure(`the answer is larger than ${bytesMax} bytes`);
+  return bytes;
 }

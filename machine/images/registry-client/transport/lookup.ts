@@ -7,17 +7,11 @@ import type { LookupFunction } from 'node:net';
 import { explain } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 
-export type SystemLookup = (
-  hostname: string,
-  options: Parameters<LookupFunction>[1],
-  callback: Parameters<LookupFunction>[2],
-) => void;
-
 export class LookupLimiter {
   readonly #limiter: Limiter;
-  readonly #system: SystemLookup;
+  readonly #system: LookupFunction;
 
-  constructor(lookupsMax: number, system: SystemLookup = lookup) {
+  constructor(lookupsMax: number, system: LookupFunction = lookup) {
     this.#limiter = new Limiter(lookupsMax);
     this.#system = system;
   }
