@@ -1,5 +1,5 @@
 /** The networks, addresses and ports of a container, as the API shows them. */
-import { createHash } from 'node:crypto';
+import { sha256Hex } from '#lib/sha256';
 import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
 import {
   isOnBridge,
@@ -107,7 +107,7 @@ export function networksJson(agentStatus: AgentStatus, localIds: LocalNetworkIds
 }
 
 export function endpointId(networkId: string, containerId: string): string {
-  return createHash('sha256').update(`${networkId}/${containerId}`).digest('hex');
+  return sha256Hex(`${networkId}/${containerId}`);
 }
 
 function bridgeEndpointJson({ wanted, network, endpoint }: BridgeStatus) {

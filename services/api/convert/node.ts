@@ -16,7 +16,7 @@ import {
   Resources,
 } from '#proto/gen/swarm';
 import { nodeStateText } from '#proto/model/events/state-texts';
-import { type Codec, encodeOrEmpty } from './codec.ts';
+import { type Codec, type Creatable, encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { fieldsOf, record } from './record.ts';
 import { annotationFields, platform, resources } from './spec/common.ts';
@@ -82,10 +82,7 @@ const description = record(NodeDescription, [
 ]);
 
 /** Shows absent parts as empty objects, because clients read their fields without a check. */
-function present<M, J>(
-  type: { create(init?: Partial<M>): M },
-  codec: Codec<M, J>,
-): Codec<M | undefined, J> {
+function present<M, J>(type: Creatable<M>, codec: Codec<M, J>): Codec<M | undefined, J> {
   return { ...optional(codec), encode: (message) => encodeOrEmpty(type, codec, message) };
 }
 

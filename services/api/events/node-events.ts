@@ -3,10 +3,9 @@
  * continues where a lost call ended. These events are too many for the Raft log.
  */
 import { setMaxListeners } from 'node:events';
-import type { Clock, Timer } from '#lib/clock';
+import { type Clock, type Timer, within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
-import { deferred } from '#lib/signal';
 import type { AgentService, NodeEvent, NodeEventPlace } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
 import { replayEventsMax } from '../limits.ts';
@@ -77,13 +76,8 @@ export class NodeEvents {
     signal.throwIfAborted();
     setMaxListeners(0, signal);
     signal.addEventListener('abort', () => this.#timer?.cancel(), { once: true });
-    const late = deferred<void>();
-    const timer = this.#deps.clock.schedule(
-      sinceMs === undefined ? connectWaitMs : catchUpWaitMs,
-      late.resolve,
-    );
-    await Promise.race([this.#check(sinceMs), late.promise]);
-    timer.cancel();
+    const waitMs = sinceMs === undefined ? connectWaitMs : catchUpWaitMs;
+    await within(this.#deps.clock, waitMs, this.#check(sinceMs));
   }
 
   async #check(sinceMs: number | undefined): Promise<void> {

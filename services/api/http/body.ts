@@ -1,5 +1,6 @@
 /** Reads JSON request bodies of limited size. */
 
+import { readAtMost } from '#lib/read-at-most';
 import { jsonProblem } from '#lib/text/json-problem';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
 import { bodyJsonLimits, jsonBodyBytesMax } from '../limits.ts';
@@ -34,14 +35,9 @@ function tooLarge(): HttpError {
 
 async function readBounded(message: RequestSource): Promise<Buffer> {
   if (Number(message.headers['content-length'] ?? 0) > jsonBodyBytesMax) throw tooLarge();
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of message) {
-    size += chunk.length;
-    if (size > jsonBodyBytesMax) throw tooLarge();
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  const bytes = await readAtMost(message, jsonBodyBytesMax);
+  if (bytes === undefined) throw tooLarge();
+  return bytes;
 }
 
 /** Returns the parsed body, or undefined if there is none. Throws `HttpError` 400 and 413. */

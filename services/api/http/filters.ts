@@ -4,10 +4,11 @@
  */
 import { Budget } from '#lib/budget';
 import { ShoalError } from '#lib/errors';
-import { isObject } from '#lib/objects';
+import { isObject, own } from '#lib/objects';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
 import { printable } from '#lib/text/printable';
+import { isListed } from '#lib/text/text-lists';
 
 /** Each value of a filter is compared with each object. */
 export const filterValuesMax = 1_000;
@@ -19,8 +20,7 @@ const filterJsonLimits: JsonLimits = { valuesMax: 25_000, entriesMax: 12_000 };
 
 export class Filters {
   readonly #values: ReadonlyMap<string, readonly string[]>;
-  /** Made at their first use, because a stream of events uses its filters again and again. */
-  readonly #sets = new Map<string, ReadonlySet<string>>();
+  /** Split at their first use, because a stream of events uses its filters again and again. */
   readonly #labels = new Map<string, readonly Pair[]>();
   readonly #patternBudget = new Budget(patternLimits);
 
@@ -45,9 +45,7 @@ export class Filters {
   /** True if the key was not given or has one of these values. Any number of them costs the same. */
   allowsOneOf(key: string, candidates: () => readonly (string | undefined)[]): boolean {
     if (!this.has(key)) return true;
-    const values = this.#sets.get(key) ?? new Set(this.get(key));
-    this.#sets.set(key, values);
-    return candidates().some((value) => value !== undefined && values.has(value));
+    return candidates().some((value) => value !== undefined && isListed(this.get(key), value));
   }
 
   /**
@@ -72,7 +70,7 @@ export class Filters {
     const wanted = this.#labels.get(key) ?? this.get(key).map(splitPair);
     this.#labels.set(key, wanted);
     return wanted.every(({ name, value }) => {
-      const actual = Object.hasOwn(labels, name) ? labels[name] : undefined;
+      const actual = own(labels, name);
       return actual !== undefined && (value === undefined || actual === value);
     });
   }

@@ -2,6 +2,8 @@
  * Merges two definitions of a section, as the Compose specification says: mappings key by key, lists
  * joined, other values replaced by the later one. Both forms of a key can be mixed.
  */
+
+import { own } from '#lib/objects';
 import { warnAt } from '../document/findings.ts';
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
 import { lastByTarget, pairNodes } from '../document/readers.ts';
@@ -42,7 +44,7 @@ function mapping(fields: Readonly<Record<string, Merge>> = {}, rest = generic): 
     const merged = new Map(before.value);
     for (const [key, node] of after.value) {
       const earlier = merged.get(key);
-      const merge = Object.hasOwn(fields, key) ? fields[key] : undefined;
+      const merge = own(fields, key);
       merged.set(key, earlier === undefined ? node : mergeEntry(merge ?? rest, earlier, node));
     }
     return { ...after, value: merged };

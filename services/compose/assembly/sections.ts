@@ -1,4 +1,6 @@
 /** Splits a YAML document of a Compose file into its top-level keys, with variables filled in. */
+
+import { own } from '#lib/objects';
 import { interpolate } from '../document/interpolate.ts';
 import { errorAt, isMap, type Node, noMapping, type Source } from '../document/node.ts';
 import { parseYaml } from '../document/parse-yaml.ts';
@@ -38,7 +40,7 @@ export function sectionsOf(top: Node): Sections {
   let include: Node | undefined;
   for (const [key, node] of top.value) {
     if (key.startsWith('x-') || skipped.includes(key)) continue;
-    const advice = Object.hasOwn(refused, key) ? refused[key] : undefined;
+    const advice = own(refused, key);
     if (advice !== undefined) throw errorAt(node, `is not supported: ${advice}`);
     const isSection = sectionNames.some((name) => name === key);
     if (!isSection && key !== 'include') {

@@ -28,12 +28,13 @@ export interface BuildSettings {
   readonly path: string;
   /** An absolute path, or a path in the context of the URL. */
   readonly file: string | undefined;
+  /** The text of the Dockerfile, instead of `file`. */
   readonly instructions: string | undefined;
   readonly args: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   /** In base64, by id. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** Each is `ID` or `ID=PATH`. */
+  /** Each is `ID` for the agent of SSH_AUTH_SOCK, or `ID=SOCKET`. */
   readonly ssh: readonly string[];
   /** Directories, URLs, `docker-image://NAME` and `service:NAME`, by name. */
   readonly contexts: Readonly<Record<string, string>>;
@@ -45,6 +46,7 @@ export interface BuildSettings {
   readonly shmBytes: number | undefined;
   readonly ulimits: readonly { Name: string; Soft: number; Hard: number }[];
   readonly usesCache: boolean;
+  /** The stages that run again although the cache is used. */
   readonly uncachedStages: readonly string[];
   readonly pulls: boolean;
 }

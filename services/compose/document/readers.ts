@@ -2,6 +2,8 @@
  * Readers turn nodes into checked values. A reader refuses what does not fit, with the place in the
  * file.
  */
+
+import { own } from '#lib/objects';
 import { ignore } from './findings.ts';
 import { errorAt, isList, isMap, type Node, noMapping, parsedAt } from './node.ts';
 
@@ -136,14 +138,14 @@ export interface ShapeOptions {
 export function shape<F extends Fields>(fields: F, options: ShapeOptions = {}): Reader<Shape<F>> {
   const { ignored = [], refused = {} } = options;
   const readField = (key: string, node: Node): unknown => {
-    const read = Object.hasOwn(fields, key) ? fields[key] : undefined;
+    const read = own(fields, key);
     if (read !== undefined) return node.value === null ? undefined : read(node);
     if (key.startsWith('x-')) return undefined;
     if (ignored.includes(key)) {
       node.source.ignored.add(key);
       return undefined;
     }
-    const advice = Object.hasOwn(refused, key) ? refused[key] : undefined;
+    const advice = own(refused, key);
     if (advice !== undefined) throw errorAt(node, `is not supported: ${advice}`);
     throw errorAt(node, `is not a key of the Compose specification`);
   };

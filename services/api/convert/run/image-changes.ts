@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { messageOf, ShoalError } from '#lib/errors';
+import { own } from '#lib/objects';
 import { parseDuration } from '#lib/text/duration';
 import { splitCommand } from '#services/parse/command-line';
 
@@ -138,7 +139,7 @@ export function changeConfig(config: ConfigJson, changes: readonly string[]): Co
     const text = trimmed.slice(word.length).trim();
     if (word === '' || word.startsWith('#')) continue;
     const name = word.toLowerCase();
-    const instruction = Object.hasOwn(instructions, name) ? instructions[name] : undefined;
+    const instruction = own(instructions, name);
     if (instruction === undefined) {
       throw new ShoalError('invalid_argument', `${name} is not a valid change command`);
     }

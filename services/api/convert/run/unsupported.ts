@@ -3,6 +3,7 @@
  * anything but their default. They are never ignored silently.
  */
 import { ShoalError } from '#lib/errors';
+import { own } from '#lib/objects';
 import type { Reader } from '../reader.ts';
 
 /**
@@ -55,7 +56,7 @@ export function withoutUnset<T extends object>(fields: T): Partial<T> {
 export function refuseUnsupported(reader: Reader): void {
   for (const sent of reader.names) {
     const name = sent.toLowerCase();
-    const why = Object.hasOwn(unsupportedFields, name) ? unsupportedFields[name] : undefined;
+    const why = own(unsupportedFields, name);
     if (why === undefined) continue;
     const value = reader.raw(name);
     if (isUnset(value) || acceptedValues[name]?.(value) === true) continue;

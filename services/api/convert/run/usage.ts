@@ -5,9 +5,7 @@ import type {
   DeviceCount,
   InterfaceCounters,
 } from '#machine/containers/usage';
-
-/** How Go writes a time that is not set. */
-const noTime = '0001-01-01T00:00:00Z';
+import { zeroTimeText } from '#proto/model/time';
 
 function cpuJson(cpu: CpuUsage | undefined, node: ContainerUsage['node'] | undefined) {
   return {
@@ -70,7 +68,7 @@ function interfaceJson({ received, sent }: InterfaceCounters) {
 }
 
 function timeJson(usage: ContainerUsage | undefined): string {
-  return usage === undefined ? noTime : new Date(usage.readAtMs).toISOString();
+  return usage === undefined ? zeroTimeText : new Date(usage.readAtMs).toISOString();
 }
 
 /** `usage` is undefined while the container does not run, `previous` for the first sample. */

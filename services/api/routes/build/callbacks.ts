@@ -9,6 +9,7 @@ import type { BuildClient, NamedContext } from '#machine/builds/types';
 import { type Answer, empty } from '../../http/answer.ts';
 import { streamOf } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { connectionAnswer } from '../container/streams.ts';
 import { type BuildCallbacks, type RouteDeps, type Routes, route } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 
@@ -59,15 +60,11 @@ function takeContext({ callbacks }: RouteDeps, request: ApiRequest): Promise<Ans
 }
 
 function takeAgent({ callbacks }: RouteDeps, request: ApiRequest): Answer {
-  return {
-    kind: 'connection',
-    contentType: 'application/octet-stream',
-    serve: (connection) => {
-      const agent = streamOf(connection);
-      callbacks.agents.answer(request.param('ticket'), agent);
-      return once(agent, 'close');
-    },
-  };
+  return connectionAnswer('application/octet-stream', (connection) => {
+    const agent = streamOf(connection);
+    callbacks.agents.answer(request.param('ticket'), agent);
+    return once(agent, 'close');
+  });
 }
 
 export const callbackRoutes: Routes = [

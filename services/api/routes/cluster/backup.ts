@@ -1,5 +1,8 @@
 /** `/shoal/v1/cluster`: saves the whole cluster to one encrypted file and restores it. */
+
+import { Readable } from 'node:stream';
 import { ShoalError } from '#lib/errors';
+import { readAtMost } from '#lib/read-at-most';
 import { type Answer, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { backupBytesMax } from '../../limits.ts';
@@ -15,27 +18,16 @@ function passphraseOf(request: ApiRequest): string {
   throw new ShoalError('invalid_argument', message);
 }
 
-async function* oneChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-  yield bytes;
-}
-
 async function backup({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const bytes = await backend.swarm.backup(passphraseOf(request), request.signal);
-  return fileStream(oneChunk(bytes), 'application/octet-stream');
+  return fileStream(Readable.from([bytes]), 'application/octet-stream');
 }
 
 async function readBackup(request: ApiRequest): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of request.body) {
-    length += chunk.length;
-    if (length > backupBytesMax) {
-      const message = `the backup is larger than ${backupBytesMax} bytes: it is not a backup of Shoal`;
-      throw new ShoalError('invalid_argument', message);
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  const bytes = await readAtMost(request.body, backupBytesMax);
+  if (bytes !== undefined) return bytes;
+  const message = `the backup is larger than ${backupBytesMax} bytes: it is not a backup of Shoal`;
+  throw new ShoalError('invalid_argument', message);
 }
 
 async function restore({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {

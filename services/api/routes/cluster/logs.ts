@@ -51,8 +51,7 @@ function noLog(): ShoalError {
 function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: boolean): Answer {
   const { follow, untilMs } = linesOf(deps, request);
   const endMs = follow && untilMs !== undefined ? untilMs + untilGraceMs : undefined;
-  const { signal, cancel } = signalUntil(deps.clock, endMs, request.signal);
-  request.signal.addEventListener('abort', cancel, { once: true });
+  const signal = signalUntil(deps.clock, endMs, request.signal);
   // Without frames, a client cannot tell where the details after a terminal's prompt begin.
   const isFramed = !isTty || request.flag('frames');
   const format = {

@@ -5,6 +5,7 @@
 
 import { isShoalError } from '#lib/errors';
 import { parseDetachKeys } from '#machine/containers/detach-keys';
+import { wholeLog } from '#machine/runtime/log-query';
 import { stateOf } from '../../convert/container.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import { frame } from '../../http/frames.ts';
@@ -34,13 +35,7 @@ async function attach(deps: RouteDeps, request: ApiRequest, isWebSocket = false)
   const withLog = request.flag('logs');
   if (withLog && !request.flag('stream')) {
     const { tty } = container.request;
-    const query = {
-      ...wanted,
-      follow: false,
-      tail: undefined,
-      sinceMs: undefined,
-      untilMs: undefined,
-    };
+    const query = { ...wholeLog, ...wanted };
     return connectionAnswer(streamType(request, tty), async (connection) => {
       for await (const lines of backend.containers.logs(id, query, connection.signal)) {
         const chunks = lines.map(({ stream, data }) =>

@@ -3,6 +3,7 @@
  * sizes.
  */
 
+import { addCount, sum } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import { chainIds } from '#machine/images/layers';
 import type { ContainerInfo, ImageInfo } from '#machine/runtime/types';
@@ -54,15 +55,14 @@ export function layerUsage(
   }
   const all = [...parts.values()].flatMap((own) => [...own]);
   const users = new Map<string, number>();
-  for (const [key] of all) users.set(key, (users.get(key) ?? 0) + 1);
+  for (const [key] of all) addCount(users, key, 1);
   type Part = readonly [key: string, bytes: number];
-  const sum = (some: readonly Part[]): number =>
-    some.reduce((total, [, bytes]) => total + bytes, 0);
+  const bytesOf = (some: readonly Part[]): number => sum(some.map(([, bytes]) => bytes));
   const partsOf = ({ info }: NamedImage): Part[] => [...(parts.get(info.configDigest) ?? [])];
   return {
-    total: sum([...new Map(all)]),
-    size: (image) => sum(partsOf(image)),
-    shared: (image) => sum(partsOf(image).filter(([key]) => users.get(key) !== 1)),
+    total: bytesOf([...new Map(all)]),
+    size: (image) => bytesOf(partsOf(image)),
+    shared: (image) => bytesOf(partsOf(image).filter(([key]) => users.get(key) !== 1)),
   };
 }
 
@@ -149,14 +149,13 @@ const itemsOf = <Item>(usage: TypeUsage<Item> | undefined): readonly Item[] =>
 function summaryJson(usage: TypeUsage | undefined, isVerbose: boolean) {
   if (usage === undefined) return undefined;
   const { shares, totalBytes, reclaimableBytes } = usage;
-  const sum = (some: readonly Share[]): number =>
-    some.reduce((total, { bytes }) => total + bytes, 0);
+  const bytesOf = (some: readonly Share[]): number => sum(some.map(({ bytes }) => bytes));
   const unused = shares.filter(({ isActive }) => !isActive);
   return {
     ActiveCount: shares.length - unused.length,
     TotalCount: shares.length,
-    Reclaimable: reclaimableBytes ?? sum(unused),
-    TotalSize: totalBytes ?? sum(shares),
+    Reclaimable: reclaimableBytes ?? bytesOf(unused),
+    TotalSize: totalBytes ?? bytesOf(shares),
     ...(isVerbose ? { Items: itemsOf(usage) } : {}),
   };
 }

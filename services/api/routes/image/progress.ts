@@ -42,11 +42,7 @@ class ProgressBuffer {
 }
 
 function progressLine({ id, status, current, total }: PullProgress): string {
-  const detail = {
-    ...(current === undefined ? {} : { current }),
-    ...(total === undefined ? {} : { total }),
-  };
-  return jsonLine({ status, progressDetail: detail, id });
+  return jsonLine({ status, progressDetail: { current, total }, id });
 }
 
 /** An error after the status has been sent. */

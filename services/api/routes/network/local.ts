@@ -1,5 +1,5 @@
 /** The predefined networks, which every node has for itself and tools expect to find. */
-import { createHash } from 'node:crypto';
+import { sha256Hex } from '#lib/sha256';
 import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
 import { hostIpOption, iccOption } from '#machine/network/bridge/options';
 import { mtuOption } from '#proto/model/network';
@@ -24,7 +24,7 @@ export function localNetworks(backend: Backend): readonly LocalNetworkJson[] {
   const { daemonId, startedAtMs } = backend.machine();
   const createdAt = rfc3339(timestampOfMs(startedAtMs));
   return Object.entries(predefined).map(([name, driver]) => {
-    const id = createHash('sha256').update(`${daemonId}/${name}`).digest('hex');
+    const id = sha256Hex(`${daemonId}/${name}`);
     return localNetworkJson({ id, name, driver }, createdAt);
   });
 }
