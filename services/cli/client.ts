@@ -33,7 +33,8 @@ export type Json = Readonly<Record<string, unknown>>;
 export const staleHeader = 'shoal-stale';
 
 export interface CallOptions {
-  readonly query?: Readonly<Record<string, string | undefined>>;
+  /** `true` is sent as 1. Parameters that are false or undefined are left out. */
+  readonly query?: Readonly<Record<string, string | boolean | undefined>>;
   readonly body?: unknown;
   readonly stream?: AsyncIterable<Uint8Array> | readonly Uint8Array[];
   readonly headers?: Readonly<Record<string, string>>;
@@ -65,9 +66,11 @@ export function filtersParameter(filters: readonly string[]): string | undefined
 }
 
 function pathOf(path: string, query: CallOptions['query']): string {
-  const given = Object.entries(query ?? {}).filter((entry) => entry[1] !== undefined);
-  if (given.length === 0) return path;
-  return `${path}?${new URLSearchParams(given as [string, string][])}`;
+  const given = new URLSearchParams();
+  for (const [name, value] of Object.entries(query ?? {})) {
+    if (value !== undefined && value !== false) given.append(name, value === true ? '1' : value);
+  }
+  return given.size === 0 ? path : `${path}?${given}`;
 }
 
 /** Yields the data of a stream as they arrive. Throws if the connection breaks. */

@@ -25,15 +25,14 @@ export function addLogFlags(command: Command): void {
 }
 
 export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {
-  const switchOf = (on: boolean | undefined): string | undefined => (on === true ? '1' : undefined);
   const timeOf = (text: string | undefined): string | undefined =>
     text === undefined ? undefined : parseTimestamp(text, nowMs);
   return {
     stdout: '1',
     stderr: '1',
-    follow: switchOf(flags.follow),
-    timestamps: switchOf(flags.timestamps),
-    details: switchOf(flags.details),
+    follow: flags.follow,
+    timestamps: flags.timestamps,
+    details: flags.details,
     tail: flags.tail,
     since: timeOf(flags.since),
     until: timeOf(flags.until),

@@ -209,9 +209,8 @@ export function swarmCommand(context: Context): Command {
     .description('Leave the swarm and remove its containers from this node')
     .option('-f, --force', 'Leave even if this node is a manager')
     .examples('shoal swarm leave')
-    .action(async (flags: { force?: boolean }) => {
-      const query = flags.force === true ? { force: '1' } : {};
-      await context.client().post('/swarm/leave', { query });
+    .action(async ({ force }: { force?: boolean }) => {
+      await context.client().post('/swarm/leave', { query: { force } });
       context.print('Node left the swarm.\n');
     });
   return swarm;

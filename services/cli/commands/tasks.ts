@@ -5,6 +5,7 @@ import type { Context } from '../context.ts';
 import { ago, capitalize, ellipsis, shortId } from '../output/human.ts';
 import { type Column, isTable, renderList } from '../output/list.ts';
 import { compareNatural } from '../output/natural.ts';
+import { forEachName } from './each.ts';
 
 export interface TaskFlags {
   readonly trunc?: boolean;
@@ -111,17 +112,19 @@ export async function printTasks(
   context.print(renderList(shown, listed, ({ task }) => task.ID, flags));
 }
 
-/** Waits for `finding`, prints the tasks that it found, then rethrows its error, if any. */
-export async function printFound(
+/** Prints the tasks of those names that were found, and then throws the errors of the others. */
+export async function printTasksOf(
   context: Context,
-  finding: Promise<void>,
-  tasks: readonly TaskJson[],
+  names: readonly string[],
   flags: TaskFlags,
+  find: (name: string) => Promise<readonly TaskJson[]>,
 ): Promise<void> {
-  let failure: unknown;
-  await finding.catch((error: unknown) => {
-    failure = error;
-  });
-  if (failure === undefined || tasks.length > 0) await printTasks(context, tasks, flags);
-  if (failure !== undefined) throw failure;
+  const tasks: TaskJson[] = [];
+  try {
+    await forEachName(names, async (name) => void tasks.push(...(await find(name))));
+  } catch (error) {
+    if (tasks.length > 0) await printTasks(context, tasks, flags);
+    throw error;
+  }
+  await printTasks(context, tasks, flags);
 }

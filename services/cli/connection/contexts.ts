@@ -1,8 +1,8 @@
 /** Reads the contexts of Docker's client: named daemons with the certificates for them. */
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
+import { sha256Hex } from '#lib/sha256';
 import { decodeLoosely, decodeText } from '#lib/text/text-file';
 import type { Lookup } from '#services/parse/env-file';
 
@@ -47,7 +47,7 @@ export function configFolder(variable: Lookup): string {
 }
 
 export function contextPaths(folder: string, name: string): ContextPaths {
-  const id = createHash('sha256').update(name).digest('hex');
+  const id = sha256Hex(name);
   return {
     metaFile: join(folder, 'contexts', 'meta', id, 'meta.json'),
     tlsFolder: join(folder, 'contexts', 'tls', id, 'docker'),

@@ -130,7 +130,7 @@ function mayGoOn(task: TaskJson): boolean {
   return isWanted(task) || !hasEnded(task);
 }
 
-function newestOf(tasks: readonly [TaskJson, ...TaskJson[]]): TaskJson {
+export function newestOf(tasks: readonly [TaskJson, ...TaskJson[]]): TaskJson {
   return tasks.reduce((newest, task) => (task.CreatedAt > newest.CreatedAt ? task : newest));
 }
 

@@ -58,6 +58,7 @@ async function build(context: Context, path: string, flags: BuildFlags): Promise
   const id = await sendBuild(context, {
     path,
     file: flags.file,
+    instructions: undefined,
     tags: flags.tag,
     args: parsePairs(args.filter((text) => text.includes('='))),
     labels: parsePairs(flags.label),

@@ -2,40 +2,18 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { ProgressJson, QuestionJson } from '#services/api-types/node';
+import type { BuildSettings } from '#services/compose/build/settings';
 import { hasStatus, linesOf } from '../../client.ts';
 import type { Context } from '../../context.ts';
 import { allRegistryHeaders } from '../stack/registry-auth.ts';
 import { Extras } from './extras.ts';
 import { type BuildSource, buildSource } from './sources.ts';
 
-export interface BuildOrder {
-  /** The context: a directory, a URL, or `-` for the input. */
-  readonly path: string;
-  /** The path of the Dockerfile, or `-` for the input. */
-  readonly file?: string | undefined;
-  /** The text of the Dockerfile, instead of `file`. */
-  readonly instructions?: string | undefined;
+/** Unlike in a Compose file, `path` and `file` may be relative, or `-` for the input. */
+export interface BuildOrder extends Omit<BuildSettings, 'ulimits'> {
   readonly tags: readonly string[];
-  readonly args: Readonly<Record<string, string>>;
-  readonly labels: Readonly<Record<string, string>>;
-  /** In base64, by id. */
-  readonly secrets: Readonly<Record<string, string>>;
-  /** By name: a directory, a URL, or `docker-image://NAME`. */
-  readonly contexts?: Readonly<Record<string, string>> | undefined;
-  /** Each is `ID` for the agent of SSH_AUTH_SOCK, or `ID=SOCKET`. */
-  readonly ssh?: readonly string[] | undefined;
-  /** The stages that run again although the cache is used. */
-  readonly uncachedStages?: readonly string[] | undefined;
-  readonly target?: string | undefined;
-  readonly platform?: string | undefined;
-  readonly network?: string | undefined;
-  /** Each is `NAME:ADDRESS`. */
-  readonly extraHosts: readonly string[];
   readonly memoryBytes?: number | undefined;
-  readonly shmBytes?: number | undefined;
-  readonly ulimits?: readonly { Name: string; Soft: number; Hard: number }[];
-  readonly usesCache: boolean;
-  readonly pulls: boolean;
+  readonly ulimits?: BuildSettings['ulimits'];
   readonly isQuiet: boolean;
 }
 
@@ -100,7 +78,7 @@ function isUnknownRoute(error: unknown): boolean {
 /** Returns the id of the image. */
 export async function sendBuild(context: Context, order: BuildOrder): Promise<string> {
   const source = await buildSource(context, order.path, order.file, order.instructions);
-  const { contexts = {}, ssh = [], uncachedStages = [] } = order;
+  const { contexts, ssh, uncachedStages } = order;
   const extras = await Extras.read(context, contexts, ssh);
   const own = {
     Secrets: order.secrets,

@@ -57,12 +57,8 @@ async function remove(
   names: readonly string[],
   { force, volumes }: RemoveFlags,
 ): Promise<void> {
-  const query = {
-    force: force === true ? '1' : undefined,
-    v: volumes === true ? '1' : undefined,
-  };
   await changeEach(context, names, (name) =>
-    context.client().delete(path`/containers/${name}`, query),
+    context.client().delete(path`/containers/${name}`, { force, v: volumes }),
   );
 }
 

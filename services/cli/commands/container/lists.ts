@@ -47,7 +47,7 @@ interface PsFlags extends ListOptions {
 
 async function ps(context: Context, flags: PsFlags): Promise<void> {
   const query = {
-    all: flags.all === true ? '1' : undefined,
+    all: flags.all,
     limit: flags.latest === true ? '1' : flags.last,
     filters: filtersParameter(flags.filter),
   };

@@ -49,7 +49,7 @@ interface StatsFlags {
 
 async function stats(context: Context, names: readonly string[], flags: StatsFlags): Promise<void> {
   const client = context.client();
-  const query = { all: flags.all === true ? '1' : undefined };
+  const query = { all: flags.all };
   const isLive = flags.stream && context.console().size() !== undefined;
   // Undefined if the container was removed since it was listed.
   const readStats = (id: string): Promise<ContainerStatsJson | undefined> =>

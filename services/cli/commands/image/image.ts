@@ -47,7 +47,7 @@ interface ListFlags extends ListOptions {
 
 async function list(context: Context, name: string | undefined, flags: ListFlags): Promise<void> {
   const filters = name === undefined ? flags.filter : [...flags.filter, `reference=${name}`];
-  const query = { filters: filtersParameter(filters), all: flags.all === true ? '1' : undefined };
+  const query = { filters: filtersParameter(filters), all: flags.all };
   const images = await context.client().get<ImageJson[]>('/images/json', query);
   const rows = images.flatMap(rowsOf);
   const full = flags.trunc === false;
@@ -83,11 +83,10 @@ async function history(
 async function remove(
   context: Context,
   names: readonly string[],
-  flags: { force?: boolean },
+  { force }: { force?: boolean },
 ): Promise<void> {
-  const query = { force: flags.force === true ? '1' : undefined };
   await forEachName(names, async (name) => {
-    const removed = await context.client().delete<RemovedJson[]>(imagePath(name), query);
+    const removed = await context.client().delete<RemovedJson[]>(imagePath(name), { force });
     for (const entry of removed) context.print(`${removedLine(entry)}\n`);
   });
 }

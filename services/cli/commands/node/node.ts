@@ -14,7 +14,7 @@ import { compareNatural } from '../../output/natural.ts';
 import { renderNode } from '../../output/pretty-node.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { printFound, type TaskFlags } from '../tasks.ts';
+import { printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addCommand } from './add.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */
@@ -128,13 +128,10 @@ async function setRole(context: Context, names: readonly string[], role: string)
 }
 
 async function ps(context: Context, names: readonly string[], flags: TaskFlags): Promise<void> {
-  const tasks: TaskJson[] = [];
-  const finding = forEachName(names.length === 0 ? ['self'] : names, async (name) => {
+  await printTasksOf(context, names.length === 0 ? ['self'] : names, flags, async (name) => {
     const { ID } = await findNode(context, name);
-    const filters = [`node=${ID}`, ...(flags.filter ?? [])];
-    tasks.push(...(await context.client().list<TaskJson>('/tasks', filters)));
+    return context.client().list<TaskJson>('/tasks', [`node=${ID}`, ...(flags.filter ?? [])]);
   });
-  await printFound(context, finding, tasks, flags);
 }
 
 export function nodeCommand(context: Context): Command {
@@ -218,10 +215,9 @@ function addChanging(node: ShoalCommand, context: Context): void {
     .argument('<node...>')
     .option('-f, --force', 'Remove a node even if it is not down')
     .examples('shoal node rm worker3')
-    .action((names: string[], flags: { force?: boolean }) => {
-      const query = flags.force === true ? { force: '1' } : {};
-      return changeEach(context, names, (name) =>
-        context.client().delete(path`/nodes/${name}`, query),
-      );
-    });
+    .action((names: string[], { force }: { force?: boolean }) =>
+      changeEach(context, names, (name) =>
+        context.client().delete(path`/nodes/${name}`, { force }),
+      ),
+    );
 }

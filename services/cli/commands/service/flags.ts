@@ -4,8 +4,11 @@ import type { WaitFlags } from '../../wait/wait.ts';
 import { camel } from '../setting-flags.ts';
 import { type ListName, listFlagName, listNames } from './options.ts';
 
+type RolloutSetting = 'Parallelism' | 'Delay' | 'Monitor' | 'FailureAction' | 'MaxFailureRatio';
+type RolloutFlag = `${'update' | 'rollback'}${RolloutSetting | 'Order'}`;
+
 /** Values as typed: undefined when the flag was not given. `flaggedLabels` reads those of settings. */
-export interface ServiceFlags extends WaitFlags {
+export interface ServiceFlags extends WaitFlags, Readonly<Partial<Record<RolloutFlag, string>>> {
   readonly name?: string;
   readonly mode?: string;
   readonly replicas?: string;
@@ -39,18 +42,6 @@ export interface ServiceFlags extends WaitFlags {
   readonly restartDelay?: string;
   readonly restartMaxAttempts?: string;
   readonly restartWindow?: string;
-  readonly updateParallelism?: string;
-  readonly updateDelay?: string;
-  readonly updateMonitor?: string;
-  readonly updateFailureAction?: string;
-  readonly updateMaxFailureRatio?: string;
-  readonly updateOrder?: string;
-  readonly rollbackParallelism?: string;
-  readonly rollbackDelay?: string;
-  readonly rollbackMonitor?: string;
-  readonly rollbackFailureAction?: string;
-  readonly rollbackMaxFailureRatio?: string;
-  readonly rollbackOrder?: string;
   readonly healthCmd?: string;
   readonly healthInterval?: string;
   readonly healthTimeout?: string;

@@ -12,9 +12,8 @@ import { compareNatural } from '../../output/natural.ts';
 import { meshPorts } from '../../output/ports.ts';
 import { renderService } from '../../output/pretty-service.ts';
 import { nextRunText } from '../../output/progress.ts';
-import { forEachName } from '../each.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';
-import { imageOf, printFound, type TaskFlags } from '../tasks.ts';
+import { imageOf, printTasksOf, type TaskFlags } from '../tasks.ts';
 import { addChangeCommands } from './change.ts';
 import { addExplainCommand } from './explain.ts';
 import { addHistoryCommand } from './history.ts';
@@ -81,20 +80,18 @@ async function list(context: Context, flags: ListFlags): Promise<void> {
 
 async function ps(context: Context, names: readonly string[], flags: TaskFlags): Promise<void> {
   const client = context.client();
-  const tasks: TaskJson[] = [];
-  const finding = forEachName(names, async (name) => {
+  await printTasksOf(context, names, flags, async (name) => {
     const service = await client.get<ServiceJson>(path`/services/${name}`);
     const filters = [`service=${service.ID}`, ...(flags.filter ?? [])];
     const found = await client.list<TaskJson>('/tasks', filters);
-    tasks.push(...found);
     const problem = service.AutoscaleStatus?.Problem;
     if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
     const schedule = service.JobStatus?.Schedule;
     if (schedule !== undefined && found.length === 0 && flags.quiet !== true) {
       context.note(`${name}: no tasks; the job ${nextRunText(schedule)}\n`);
     }
+    return found;
   });
-  await printFound(context, finding, tasks, flags);
 }
 
 export function serviceCommand(context: Context): Command {

@@ -1,6 +1,7 @@
 /** Says why a service of a stack does not run: which task, where, and what to do. */
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { Context } from '../../context.ts';
+import { newestOf } from '../../output/convergence.ts';
 
 /** The first pattern that fits the error of a task gives the advice. */
 const advices: readonly (readonly [RegExp, string])[] = [
@@ -30,13 +31,10 @@ function isFailure({ Status: { State, Err = '' } }: TaskJson): boolean {
 /** Returns sentences about the newest failure of a service, or an empty text. */
 export async function explainFailure(context: Context, name: string, id: string): Promise<string> {
   const client = context.client();
-  const tasks = (await client.list<TaskJson>('/tasks', [`service=${id}`])).filter(isFailure);
-  const newest = tasks.reduce<TaskJson | undefined>(
-    (last, task) => (last === undefined || task.CreatedAt > last.CreatedAt ? task : last),
-    undefined,
-  );
-  if (newest === undefined) return '';
-  const { Slot, NodeID = '', Status } = newest;
+  const tasks = await client.list<TaskJson>('/tasks', [`service=${id}`]);
+  const [first, ...others] = tasks.filter(isFailure);
+  if (first === undefined) return '';
+  const { Slot, NodeID = '', Status } = newestOf([first, ...others]);
   const nodes = NodeID === '' ? [] : await client.get<NodeJson[]>('/nodes');
   const node = nodes.find(({ ID }) => ID === NodeID)?.Description.Hostname ?? NodeID;
   const task = Slot === undefined || Slot === 0 ? name : `${name}.${Slot}`;

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { unlessMissing } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
+import { own } from '#lib/objects';
 import { jsonProblem } from '#lib/text/json-problem';
 import { configFolder } from '../../connection/contexts.ts';
 import type { Context } from '../../context.ts';
@@ -46,7 +47,7 @@ export async function registryHeaders(
         'use the docker command',
     );
   }
-  const login = Object.hasOwn(auths, registry) ? auths[registry] : undefined;
+  const login = own(auths, registry);
   if (login?.auth === undefined) return {};
   const pair = Buffer.from(login.auth, 'base64').toString();
   const at = pair.indexOf(':');

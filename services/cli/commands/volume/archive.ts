@@ -46,7 +46,7 @@ async function restore(context: Context, name: string, flags: RestoreFlags): Pro
     throw new Error('give the archive with -i FILE or on standard input');
   }
   const stream = flags.input === undefined ? context.input() : createReadStream(flags.input);
-  const query = { node: flags.node, force: flags.force === true ? '1' : undefined };
+  const query = { node: flags.node, force: flags.force };
   const { Notes } = await context
     .client()
     .put<{ Notes: readonly string[] }>(path`/shoal/v1/volumes/${name}/archive`, { query, stream });

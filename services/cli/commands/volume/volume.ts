@@ -73,12 +73,11 @@ export function volumeCommand(context: Context): Command {
     .argument('<volume...>')
     .option('-f, --force', 'Do not error if the volume does not exist')
     .examples('shoal volume rm data')
-    .action((names: string[], { force }: { force?: boolean }) => {
-      const query = { force: force === true ? '1' : undefined };
-      return changeEach(context, names, (name) =>
-        context.client().delete(path`/volumes/${name}`, query),
-      );
-    });
+    .action((names: string[], { force }: { force?: boolean }) =>
+      changeEach(context, names, (name) =>
+        context.client().delete(path`/volumes/${name}`, { force }),
+      ),
+    );
   volume
     .command('prune')
     .description('Remove unused volumes')
