@@ -199,6 +199,7 @@ export class Agent {
       attachments: this.#deps.attachments,
       managers: this.managers.map(({ address }) => address),
       tasks: () => this.tasks(),
+      hasAllTasks: () => this.#parts?.worker.isComplete === true,
       containerIdOf,
       inUse: () => {
         const tasks = this.tasks().filter(({ status }) => !isTerminal(status.state));

@@ -39,6 +39,7 @@ const swarm: SwarmSource = {
   attachments: { attach: () => assert.fail(), detach: () => assert.fail() },
   managers: [],
   tasks: () => [],
+  hasAllTasks: () => true,
   containerIdOf: (taskId) => taskId,
   inUse: () => ({ containerIds: [], links: [] }),
   health: () => undefined,
@@ -225,6 +226,22 @@ describe('networks of a machine', () => {
       await world.runtime.containers.create(requestOf('never-started', image, ['true']));
       await world.leaveBehind('shoal-n-overlay');
       await world.networks.join(swarm, await world.networks.probe(''), async () => undefined);
+      await world.clock.advanceAsync(1_000);
+      assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), false);
+    }));
+
+  test('the task file lacks an attachment → overlays stay until a manager answers', () =>
+    inWorld(async (world) => {
+      const record = plainRecord({ phase: 'up', hasStarted: true, place: onNetworks('net') });
+      world.records = [record];
+      await world.leaveBehind('shoal-n-overlay');
+      let isComplete = false;
+      const source = { ...swarm, hasAllTasks: () => isComplete };
+      await world.networks.join(source, await world.networks.probe(''), async () => undefined);
+      await world.networking?.network.attach(record.id, { ...place, kind: 'host' });
+      await world.clock.advanceAsync(1_000);
+      assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), true);
+      isComplete = true;
       await world.clock.advanceAsync(1_000);
       assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), false);
     }));

@@ -43,6 +43,8 @@ import { keyPath, loadKey, type WireguardKey } from './wireguard/key.ts';
 import { wireguardLink } from './wireguard/numbers.ts';
 
 const ethernetMtuBytes = 1_500;
+/** How often tidying checks whether the managers have sent the attachments that it waits for. */
+const attachmentsPollMs = 500;
 /** Bytes that a tunnel adds to each packet, by the IP version between the nodes. */
 const tunnelOverheadBytes = { ipv4: 50, ipv6: 70 };
 
@@ -400,6 +402,9 @@ export class Networks {
   /** Removes the endpoints of containers that are gone, once, as soon as the runtime answers. */
   async #tidy(networks: ContainerNetworks, swarm: SwarmSource | undefined): Promise<number> {
     if (swarm === undefined) await networks.removeMesh();
+    const presence = this.#deps.presence();
+    // After a loss of the task file, the links of running containers would look like leftovers.
+    if (presence?.awaitsAttachments(swarm)) return this.#deps.clock.now() + attachmentsPollMs;
     const containers = await this.#deps.runtime.containers.list();
     // Keep only containers that have a process: `retain` waits until each one attaches again.
     // `inUse` adds the created containers of tasks that have not ended.
@@ -407,7 +412,6 @@ export class Networks {
       .filter(({ state }) => state === 'running' || state === 'paused')
       .map(({ id }) => id);
     // A standalone container that is about to be restarted reuses its endpoint.
-    const presence = this.#deps.presence();
     const standalone = (swarm ? presence?.ids() : presence?.idsOutsideSwarm()) ?? [];
     const { containerIds = [], links = [] } = swarm?.inUse() ?? {};
     await networks.retain([...alive, ...standalone, ...containerIds], links);

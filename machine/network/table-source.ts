@@ -83,6 +83,8 @@ export interface SwarmSource {
   /** `host:port` of the managers, which no address block of the machine may hide. */
   readonly managers: readonly string[];
   tasks(): readonly NodeTask[];
+  /** Whether a manager has sent the tasks. Until then they come from a file that may lack some. */
+  hasAllTasks(): boolean;
   containerIdOf(taskId: string): string;
   /** The containers that tasks still need, and their links to networks beside their own. */
   inUse(): { readonly containerIds: readonly string[]; readonly links: readonly ContainerLink[] };

@@ -36,7 +36,7 @@ export interface NodeNetworking {
     'attach' | 'publish' | 'started' | 'detach' | 'find' | 'has' | 'isConnected' | 'setReach'
   >;
   /** Undefined outside a swarm. */
-  readonly swarm: Pick<SwarmSource, 'attachments' | 'tasks'> | undefined;
+  readonly swarm: Pick<SwarmSource, 'attachments' | 'tasks' | 'hasAllTasks'> | undefined;
   /** Aborts when the node loses its networks. */
   readonly signal: AbortSignal;
 }
@@ -114,6 +114,16 @@ export function missingNetworks(
   );
 }
 
+/** Whether the container may have attachments that this run of the daemon does not know yet. */
+export function hasUnknownAttachments(
+  record: StandaloneRecord,
+  node: Pick<NodeNetworking, 'swarm'> | undefined,
+): boolean {
+  if (record.phase === 'down') return false;
+  if (node === undefined) return record.place.networks.length > 0;
+  return node.swarm?.hasAllTasks() === false && missingNetworks(record, node).length > 0;
+}
+
 export class Networking {
   readonly #deps: NetworkingDeps;
   /** Returns the directory of a container's /etc files. */
@@ -181,11 +191,18 @@ export class Networking {
    * its record may have for that network. Only a container that is up has attachments.
    */
   async disconnect(
-    { id }: StandaloneRecord,
+    record: StandaloneRecord,
     target: string,
     node: NodeNetworking | undefined,
   ): Promise<(name: string) => boolean> {
-    const attachment = node && attachmentTo(node, id, target);
+    const attachment = node && attachmentTo(node, record.id, target);
+    if (attachment === undefined && hasUnknownAttachments(record, node)) {
+      throw new ShoalError(
+        'unavailable',
+        `container ${record.name} cannot leave network ${target} before this node has reached a ` +
+          'manager: see "docker info", or stop the container first',
+      );
+    }
     if (node === undefined || attachment === undefined) return (name) => name === target;
     await detach(attachment.task.id, node);
     return (name) => name === target || matchesTarget(networkOf(attachment), name);

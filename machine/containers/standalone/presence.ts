@@ -4,6 +4,7 @@
  */
 import { SetMap } from '#lib/collections';
 import { abortable, type Deferred, deferred } from '#lib/signal';
+import { hasUnknownAttachments, type NodeNetworking } from './networking.ts';
 import { needsSwarm, type StandaloneRecord } from './types.ts';
 
 export class Presence {
@@ -37,6 +38,11 @@ export class Presence {
   idsOutsideSwarm(): readonly string[] {
     const running = this.#all().filter(({ place }) => !needsSwarm(place));
     return running.flatMap(({ id }) => (this.isUp(id) ? [id] : []));
+  }
+
+  /** Whether a container may have attachments that the node does not know yet. */
+  awaitsAttachments(swarm: NodeNetworking['swarm']): boolean {
+    return this.#all().some((record) => hasUnknownAttachments(record, { swarm }));
   }
 
   /** Resolves when the container is no longer up. Rejects with the signal's reason. */

@@ -118,6 +118,16 @@ describe('after a crash of the daemon', () => {
       await world.until('its ports are published', () => attempts === 2);
     }));
 
+  test('its attachments are not known yet → a disconnect is refused, and works later', () =>
+    inWorld(async (world) => {
+      const id = await world.run({ place: onNetworks('net') });
+      await world.crash(false);
+      await assert.rejects(world.standalone.disconnect(id, 'net'), { code: 'unavailable' });
+      await world.node.announce(world.node.networking);
+      await world.standalone.disconnect(id, 'net');
+      assert.deepEqual(world.node.names, []);
+    }));
+
   test('the daemon died during a creation → nothing is left of the container', () =>
     inWorld(async (world) => {
       const mounts = [createMount({ type: MountType.VOLUME, target: '/data' })];

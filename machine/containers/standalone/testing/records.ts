@@ -108,6 +108,7 @@ export class FakeNode {
           detach: (id) => this.#detach(id),
         },
         tasks: () => this.attached,
+        hasAllTasks: () => true,
       },
     };
   }
