@@ -90,3 +90,13 @@ export async function withEither<T>(
     for (const unlink of unlinks) unlink();
   }
 }
+
+/** Like `Promise.all`, but rejects only after all promises have settled. */
+export async function settleAll<T extends readonly unknown[]>(
+  promises: {
+    [K in keyof T]: Promise<T[K]>;
+  },
+): Promise<T> {
+  await Promise.allSettled(promises);
+  return (await Promise.all(promises)) as unknown as T;
+}

@@ -76,6 +76,13 @@ async function inDirectory(
   }
 }
 
+test('mounts: one is refused → rejects only after the work on the others has ended', () =>
+  inDirectory(async ({ prepareAll, fills }) => {
+    const refused = { type: MountType.BIND, source: 'relative', target: '/config' };
+    await assert.rejects(prepareAll([refused], ['/data']), /not absolute/);
+    assert.equal(fills.length, 1);
+  }));
+
 test('mounts: bind mount of an existing path → its options', () =>
   inDirectory(async ({ directory, prepare }) => {
     const bind = { type: MountType.BIND, source: directory, target: '/data' };

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
+import { settleAll } from '#lib/signal';
 import type { Mount, TaskVolumes } from '#proto/gen/swarm';
 import { createMount, MountType } from '#proto/gen/swarm';
 import type { TemplateContext } from '#proto/model/template';
@@ -77,7 +78,8 @@ export async function prepareMounts(input: MountInput, deps: MountDeps): Promise
   const expanded = input.mounts.map((mount) => expandMount(mount, input.context));
   const all = [...expanded, ...missingVolumes(expanded, input.imageVolumes)];
   const demands = demandsOf(input, expanded);
-  return Promise.all(
+  // A volume that appears after a failure would be missed by the cleanup.
+  return settleAll(
     all.map((mount) => prepareMount(mount, { ...input, demands: demands.get(mount.source) }, deps)),
   );
 }

@@ -6,6 +6,7 @@ import { type Clock, pause } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
+import { settleAll } from '#lib/signal';
 import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/containers/defaults';
 import {
   afterReport,
@@ -383,14 +384,4 @@ function specOf(task: Task): ContainerSpec {
     'unimplemented',
     `task ${task.id} is not a container: this node runs nothing else`,
   );
-}
-
-/** Like `Promise.all`, but rejects only after all promises have settled. */
-async function settleAll<T extends readonly unknown[]>(
-  promises: {
-    [K in keyof T]: Promise<T[K]>;
-  },
-): Promise<T> {
-  await Promise.allSettled(promises);
-  return (await Promise.all(promises)) as unknown as T;
 }
