@@ -129,6 +129,19 @@ test('reboot: managers refuse the node → a task that has not run yet does not 
     await start(node, [taskOf('a')]);
   }));
 
+test('worker: the node is removed while it prepares a task → the task does not start', () =>
+  onNode(async (node) => {
+    node.network.refusal = new ShoalError('unavailable', 'not ready');
+    await node.complete([taskOf('a')]);
+    node.isRefused = true;
+    node.network.refusal = undefined;
+    const endMs = node.clock.now() + 2 * managersWaitMs;
+    await node.until('40 s', () => node.clock.now() > endMs);
+    assert.equal(node.runtime.starts.size, 0);
+    node.isRefused = false;
+    await start(node, [taskOf('a')]);
+  }));
+
 test('reboot: the container had ended before → its exit counts, and it never runs again', () =>
   onNode(async (node) => {
     await start(node, [taskOf('a'), taskOf('b')]);

@@ -245,11 +245,10 @@ export class Worker {
     this.#loops.add(loop);
   }
 
-  /** Saved tasks wait for the managers, and keep waiting while these refuse the node. */
+  /** Saved tasks wait for the managers. No task starts while these refuse the node. */
   #startAtMs(): number {
-    if (this.#managersDueMs === undefined) return 0;
     const { clock, isRefused } = this.#deps;
-    return isRefused() ? clock.monotonic() + managersWaitMs : this.#managersDueMs;
+    return isRefused() ? clock.monotonic() + managersWaitMs : (this.#managersDueMs ?? 0);
   }
 
   #saveStatus(taskId: string, status: TaskStatus): void {

@@ -133,6 +133,8 @@ export class ReplicaData {
     const mount = dataMountOf(request);
     const known = this.#tasks.get(taskIdOf(request));
     if (mount?.volume === undefined || known === undefined) return;
+    // A removed node may not know it yet. Its task has been replaced and is no longer the replica.
+    if (this.#cluster.view.node.get(known.task.nodeId) === undefined) return;
     const path = `${mount.source}/mark`;
     const found = this.#read(host, path);
     this.#judge(host, known, mount.volume, found);
