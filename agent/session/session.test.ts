@@ -230,6 +230,21 @@ test('session: attempts time out → each is followed by the next without a long
     }
   }));
 
+test('session: managers know no leader → none is asked twice in a row', () =>
+  withSession(['m1', 'm2', 'm3'], async ({ clock, connections, last }) => {
+    const noLeader = new ShoalError('unavailable', 'the swarm has no leader now');
+    for (let second = 0; second < 60; second++) {
+      if (!last().isClosed) last().sessions.at(-1)?.fail(noLeader);
+      await clock.advanceAsync(1_000);
+    }
+    const asked = connections.map(({ address }) => address);
+    assert.ok(asked.length > 15, `${asked.length} attempts`);
+    assert.ok(
+      asked.every((address, at) => address !== asked[at - 1]),
+      asked.join(),
+    );
+  }));
+
 test('session: the description changes → sent within the same session, heartbeats continue', () =>
   withSession(['m1'], async ({ clock, session, connections, heard, last }) => {
     last().register('s1');

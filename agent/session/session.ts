@@ -78,6 +78,8 @@ export class Session {
   #failures = 0;
   /** The managers that have refused a connection since the last pause. */
   readonly #closed = new Set<string>();
+  /** The manager at which the last attempt has failed; undefined after a registration. */
+  #lastFailed: string | undefined;
   #periodMs = queue.basePeriodMs;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
@@ -182,7 +184,7 @@ export class Session {
     const signal = this.#stop.signal;
     while (!signal.aborted && !this.#isStopping) {
       const startMs = this.#deps.clock.monotonic();
-      const first = this.#remotes.choose(this.#deps.random, startMs, this.#closed);
+      const first = this.#choose(startMs);
       if (first === undefined) {
         this.#disconnected('no manager is known: join the node to a cluster again');
         this.#warnIfLasting();
@@ -199,6 +201,18 @@ export class Session {
       this.#closed.clear();
       if (!signal.aborted) await this.#pause(startMs, signal);
     }
+  }
+
+  /**
+   * Avoids the manager that has just failed. One that is cut off or has a broken disk answers at
+   * once and knows no leader, so it could get all attempts while the others count as silent.
+   */
+  #choose(nowMs: number): string | undefined {
+    const { random } = this.#deps;
+    const except = new Set(this.#closed);
+    if (this.#lastFailed !== undefined) except.add(this.#lastFailed);
+    const other = this.#remotes.choose(random, nowMs, except);
+    return other ?? this.#remotes.choose(random, nowMs, this.#closed);
   }
 
   /** Holds a session with the manager at `address` until it ends. Rejects only with a redirect. */
@@ -255,6 +269,7 @@ export class Session {
   #registered(address: string): void {
     this.#deps.log.info('session with the leader', { manager: address });
     this.#remotes.succeeded(address);
+    this.#lastFailed = undefined;
     this.#backoff.reset();
     this.#failures = 0;
     this.#wasRefused = false;
@@ -276,6 +291,7 @@ export class Session {
     if (wasRegistered)
       this.#deps.log.info('session ended', { manager: address, err: explain(error) });
     this.#remotes.failed(address);
+    if (!wasRegistered) this.#lastFailed = address;
   }
 
   #disconnected(
