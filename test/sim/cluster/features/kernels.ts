@@ -100,7 +100,8 @@ class Kernels {
     void cluster.fault('deleted kernel object', [host], 0, { detail });
     cluster.count(`deleted: ${first.kind}`);
     for (const victim of victims) await victim.remove();
-    let lost = present.filter((need) => !need.isMet());
+    const deleted = present.filter((need) => !need.isMet());
+    let lost = deleted;
     const missing = (): Need | undefined => {
       const needed = new Set(this.#needsOf(host, nodeId).map(({ text }) => text));
       lost = lost.filter((need) => needed.has(need.text) && !need.isMet());
@@ -108,6 +109,13 @@ class Kernels {
     };
     if (isNotified(first)) await this.#awaitRepair(host, first, missing);
     else await this.#verify(host, random, missing);
+    // A container whose node is down runs on, and its task may be wanted again.
+    const isOfGuest = (need: Need): boolean =>
+      !need.isMet() && guestsOf(cluster).some(({ namespace }) => namespace === need.namespace);
+    while (!isNotified(first) && host.kernel === kernel && deleted.some(isOfGuest)) {
+      lost = deleted.filter(isOfGuest);
+      await this.#verify(host, random, missing);
+    }
     this.#damaged.delete(host);
   }
 
