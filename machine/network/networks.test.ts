@@ -16,6 +16,7 @@ import type { StandaloneRecord } from '../containers/standalone/types.ts';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { requestOf } from '../runtime/testing/runtime-suite.ts';
 import type { RunCommand } from './command.ts';
+import type { ContainerNetworks } from './container-networks.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { linkName } from './names.ts';
 import { Networks } from './networks.ts';
@@ -243,6 +244,20 @@ describe('networks of a machine', () => {
       assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), true);
       isComplete = true;
       await world.clock.advanceAsync(1_000);
+      assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), false);
+    }));
+
+  test('a task ends without ever having attached → its release removes an unused overlay', () =>
+    inWorld(async (world) => {
+      await world.leaveBehind('shoal-n-overlay');
+      const source = { ...swarm, inUse: () => ({ containerIds: ['held'], links: [] }) };
+      const joined: ContainerNetworks[] = [];
+      const abilities = await world.networks.probe('');
+      await world.networks.join(source, abilities, async (each) => void joined.push(each));
+      await world.clock.advanceAsync(1_000);
+      assert.equal(joined[0]?.has('held'), true, 'the agent releases only what the networks have');
+      await joined[0]?.detach('held');
+      assert.equal(joined[0]?.has('held'), false);
       assert.equal(world.kernel.namespaces.has('shoal-n-overlay'), false);
     }));
 
