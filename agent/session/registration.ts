@@ -5,7 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { ignoreRejection, Wakeup, withEither } from '#lib/signal';
+import { abortable, ignoreRejection, Wakeup, withEither } from '#lib/signal';
 import type { NodeDescription, SessionMessage } from '#proto/gen/swarm';
 import { Heartbeats } from './heartbeats.ts';
 import { AssignmentSequence } from './sequence.ts';
@@ -193,7 +193,8 @@ export class Registration {
       for await (const message of stream) {
         isGap = !sequence.accept(message);
         if (isGap) break;
-        await this.#deps.listener.onAssignments(message);
+        // A slow disk must not delay the search for the next leader.
+        await abortable(this.#deps.listener.onAssignments(message), this.#end.signal);
         gaps = 0;
       }
       if (!isGap) throw streamEnded('assignments');

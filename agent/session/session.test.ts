@@ -126,6 +126,20 @@ test('session: assignments take long → heartbeats do not wait for them', () =>
     assert.equal(applied.length, 2);
   }));
 
+test('session: the stream breaks while assignments take long → reconnects without waiting', () =>
+  withSession(['m1'], async ({ clock, connections, last, makeBusy }) => {
+    last().register();
+    await settle();
+    const work = makeBusy();
+    last().assignments[0]?.push(complete('1'));
+    await settle();
+    last().sessions.at(-1)?.fail(new ShoalError('unavailable', 'this manager no longer leads'));
+    await clock.advanceAsync(100);
+    const opened = connections.length;
+    work.resolve();
+    assert.equal(opened, 2);
+  }));
+
 test('session: a follower names the leader → connects there at once', () =>
   withSession(['m1'], async ({ session, connections, last }) => {
     const details = { leader: 'm9' };

@@ -29,6 +29,6 @@ export interface SessionListener {
   onRootCa(certificate: Uint8Array): void;
   /** The cluster's managers changed; the list should be saved. */
   onManagers(managers: readonly ManagerAddress[]): void;
-  /** Resolves once applied. The next message of the stream waits for it; heartbeats do not. */
+  /** Resolves once applied. Only the next message of the same stream waits for it. */
   onAssignments(message: AssignmentsMessage): Promise<void>;
 }
