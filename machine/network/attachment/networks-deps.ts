@@ -6,7 +6,6 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
-import type { Presence } from '../../containers/standalone/presence.ts';
 import type { Runtime } from '../../runtime/types.ts';
 import type { RunCommand, StartDetached } from '../command.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -15,8 +14,17 @@ import type { OpenProbe } from '../mesh/prober.ts';
 import type { NodeNetworkOptions } from '../network.ts';
 import type { RepairSchedule } from '../repair-schedule.ts';
 import type { PlaceResolver } from '../resolver/process/placement.ts';
-import type { TableSource } from '../table-source.ts';
+import type { SwarmSource, TableSource } from '../table-source.ts';
 import type { WireguardOptions } from '../wireguard/wireguard.ts';
+
+/** What the networks ask about standalone containers. `Presence` answers it. */
+export interface StandalonePresence {
+  knows(id: string): boolean;
+  isUp(id: string): boolean;
+  ids(): readonly string[];
+  idsOutsideSwarm(): readonly string[];
+  awaitsAttachments(swarm: SwarmSource | undefined): boolean;
+}
 
 export interface ContainerNetworksOptions extends NodeNetworkOptions {
   readonly tunnelPort: number;
@@ -55,7 +63,7 @@ export interface NetworksDeps extends Omit<ContainerNetworksDeps, 'run' | 'table
   readonly runtime: Runtime;
   readonly placeResolver: PlaceResolver;
   /** The standalone containers; undefined until their records are loaded. */
-  presence(): Presence | undefined;
+  presence(): StandalonePresence | undefined;
   /** The text of the machine's own resolv.conf. */
   readResolvConf(): string;
 }
