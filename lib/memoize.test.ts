@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { memoize } from './memoize.ts';
 
 describe('memoize', () => {
-  it('memoize: repeated texts → computed once, and again after the cache was full', () => {
+  it('memoize: repeated texts → computed once, and again after newer ones displaced them', () => {
     const computed: string[] = [];
     const upper = memoize(2, (text) => {
       computed.push(text);
