@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { allLogs, never } from '../runtime/testing/runtime-suite.ts';
+import { wholeLog } from '../runtime/log-query.ts';
+import { never } from '../runtime/testing/runtime-suite.ts';
 import { logLimits } from './limits.ts';
 import { LogCollector } from './log-collector.ts';
 
@@ -27,7 +28,7 @@ test('log collector: output that no event has reported yet → a reader gets it'
   for (let written = 1; written <= 3; written++) {
     await appendFile(stdout, 'line\n');
     let read = 0;
-    for await (const lines of logs.read('c', allLogs, never)) read += lines.length;
+    for await (const lines of logs.read('c', wholeLog, never)) read += lines.length;
     assert.equal(read, written);
   }
 });

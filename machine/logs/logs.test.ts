@@ -18,8 +18,9 @@ import fc from 'fast-check';
 import { must } from '#lib/assert';
 import { sum } from '#lib/collections';
 import { nullLogger } from '#lib/log';
+import { wholeLog } from '../runtime/log-query.ts';
 import { instantClock } from '../runtime/testing/defaults.ts';
-import { allLogs, never } from '../runtime/testing/runtime-suite.ts';
+import { never } from '../runtime/testing/runtime-suite.ts';
 import type { LogLine, LogQuery } from '../runtime/types.ts';
 import { ContainerLog, continueRawFiles, createRawFiles, rawFolder } from './container-log.ts';
 import { frameHeadBytes, readFrameHead, renderFrameTime, writeFrameHead } from './frame.ts';
@@ -53,7 +54,7 @@ async function inFolder(test: (folder: string) => Promise<void>): Promise<void> 
 
 async function read(folder: string, query: Partial<LogQuery> = {}): Promise<string[]> {
   const lines: string[] = [];
-  for await (const batch of readLog(folder, { ...allLogs, ...query }, undefined, never)) {
+  for await (const batch of readLog(folder, { ...wholeLog, ...query }, undefined, never)) {
     lines.push(...batch.map(({ data }) => Buffer.from(data).toString()));
   }
   return lines;
@@ -268,7 +269,7 @@ describe('container log', () => {
       assert.deepEqual(ends, ['2026-01-01T00:00:00.000000002Z']);
       assert.deepEqual(await read(folder, { stdout: false }), []);
       assert.deepEqual(await read(folder, { sinceMs: instantClock.now() + 1 }), []);
-      for await (const [line] of readLog(folder, allLogs, undefined, never)) {
+      for await (const [line] of readLog(folder, wholeLog, undefined, never)) {
         const { byteLength } = must(line, 'batches are never empty').data.buffer;
         assert.ok(byteLength <= Buffer.poolSize, 'lines that wait take little memory');
       }
@@ -281,7 +282,7 @@ describe('container log', () => {
       await writeFile(stdout, '1\n2\n3\n');
       await copyAll(folder, false);
       const seen: string[] = [];
-      const query = { ...allLogs, tail: 2 };
+      const query = { ...wholeLog, tail: 2 };
       for await (const lines of readLog(folder, query, undefined, never)) {
         seen.push(...lines.map(({ data }) => Buffer.from(data).toString()));
         await appendFile(stdout, 'new\n');
@@ -395,7 +396,7 @@ describe('log collector', () => {
       const running = keeper.run(stopping.signal);
       const { stdout } = await keeper.create('c');
       await keeper.follow('c');
-      const lines = keeper.read('c', { ...allLogs, follow: true }, never)[Symbol.asyncIterator]();
+      const lines = keeper.read('c', { ...wholeLog, follow: true }, never)[Symbol.asyncIterator]();
       const next = async (): Promise<readonly string[]> => {
         const batch: readonly LogLine[] = (await lines.next()).value ?? [];
         return batch.map(({ data }) => String(data));
@@ -447,7 +448,7 @@ describe('log collector', () => {
       const running = keeper.run(stopping.signal);
       await keeper.follow('c');
       const abort = new AbortController();
-      const query = { ...allLogs, follow: true };
+      const query = { ...wholeLog, follow: true };
       const next = keeper.read('c', query, abort.signal)[Symbol.asyncIterator]().next();
       abort.abort();
       assert.equal((await next).done, true);

@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { allLogs, never } from '../runtime/testing/runtime-suite.ts';
+import { wholeLog } from '../runtime/log-query.ts';
+import { never } from '../runtime/testing/runtime-suite.ts';
 import { ContainerLog } from './container-log.ts';
 import { logLimits } from './limits.ts';
 import { readLog } from './log-reader.ts';
@@ -24,7 +25,7 @@ async function withLog(story: (log: ContainerLog) => Promise<void>): Promise<voi
 
 async function linesOf(log: ContainerLog): Promise<readonly string[]> {
   const lines: string[] = [];
-  for await (const batch of readLog(log.folder, allLogs, undefined, never)) {
+  for await (const batch of readLog(log.folder, wholeLog, undefined, never)) {
     lines.push(...batch.map(({ data }) => Buffer.from(data).toString()));
   }
   return lines;
@@ -55,7 +56,7 @@ test('mark: a client attaches in the middle of a line → log, unfinished line a
     await log.append({ stream: 'stdout', data: Buffer.from('o\nthree\n') });
     await log.close();
     const before: string[] = [];
-    for await (const batch of readLog(log.folder, allLogs, undefined, never)) {
+    for await (const batch of readLog(log.folder, wholeLog, undefined, never)) {
       const earlier = batch.filter(({ timestamp }) => timestamp < mark.timestamp);
       before.push(...earlier.map(({ data }) => Buffer.from(data).toString()));
     }

@@ -12,8 +12,9 @@ import { createContainer } from '#proto/gen/containerd/containers';
 import { createTimestamp } from '#proto/gen/google';
 import { logLimits } from '../../logs/limits.ts';
 import { LogCollector } from '../../logs/log-collector.ts';
+import { wholeLog } from '../../runtime/log-query.ts';
 import { instantClock } from '../../runtime/testing/defaults.ts';
-import { allLogs, never, requestOf, withCode } from '../../runtime/testing/runtime-suite.ts';
+import { never, requestOf, withCode } from '../../runtime/testing/runtime-suite.ts';
 import type { TaskEnd } from '../shims/shim-exits.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import { ExitWatcher } from './exit-watcher.ts';
@@ -145,7 +146,7 @@ test('restart fails, then succeeds → its output follows that of the first run'
     await run('again\n');
     await exits.settled('c');
     const lines: string[] = [];
-    for await (const batch of logs.read('c', allLogs, never)) {
+    for await (const batch of logs.read('c', wholeLog, never)) {
       lines.push(...batch.map(({ data }) => String(data)));
     }
     assert.deepEqual(lines, ['first run\n', 'again\n']);
@@ -180,7 +181,7 @@ test('shim died, containerd deletes its task later → killed, and the log ends'
     const { code, isUnknown } = await exits.wait('c', never);
     assert.deepEqual([code, isUnknown], [137, undefined]);
     const lines: string[] = [];
-    const following = { ...allLogs, follow: true };
+    const following = { ...wholeLog, follow: true };
     for await (const batch of logs.read('c', following, never)) {
       lines.push(...batch.map(({ data }) => String(data)));
     }
@@ -230,7 +231,7 @@ test('not restartable, exit code unknown → starts again, and its log continues
     await exits.settled('c');
     await assert.rejects(run('too much\n'), withCode('failed_precondition'));
     const lines: string[] = [];
-    for await (const batch of logs.read('c', allLogs, never)) {
+    for await (const batch of logs.read('c', wholeLog, never)) {
       lines.push(...batch.map(({ data }) => String(data)));
     }
     assert.deepEqual(lines, ['before the power cut\n', 'after it\n']);
@@ -241,7 +242,7 @@ test('the task of an exited container cannot be deleted → its log still ends',
     containerd.refusals.push(new ShoalError('unknown', 'unmount: device busy: unknown'));
     await run('last words\n');
     const lines: string[] = [];
-    const following = { ...allLogs, follow: true };
+    const following = { ...wholeLog, follow: true };
     for await (const batch of logs.read('c', following, never)) {
       lines.push(...batch.map(({ data }) => String(data)));
     }

@@ -3,9 +3,11 @@
  * tests and against containerd in the end-to-end tests. The harness provides a command for each
  * kind of program.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { type ErrorCode, isShoalError } from '#lib/errors';
+import { wholeLog } from '../log-query.ts';
 import type { ContainerRequest, LogQuery, Runtime, RuntimeEvent } from '../types.ts';
 
 export type ProgramKind =
@@ -70,15 +72,6 @@ export function requestOf(
   };
 }
 
-export const allLogs: LogQuery = {
-  stdout: true,
-  stderr: true,
-  follow: false,
-  tail: undefined,
-  sinceMs: undefined,
-  untilMs: undefined,
-};
-
 export const never: AbortSignal = new AbortController().signal;
 
 /** For `assert.rejects`. */
@@ -96,7 +89,7 @@ export async function readLogs(
   query: Partial<LogQuery> = {},
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  for await (const batch of runtime.containers.logs(id, { ...allLogs, ...query }, never)) {
+  for await (const batch of runtime.containers.logs(id, { ...wholeLog, ...query }, never)) {
     for (const { stream, data } of batch) {
       lines.push(`${stream}: ${Buffer.from(data).toString('utf8').trimEnd()}`);
     }

@@ -1,4 +1,5 @@
 /** Checks the settings of a container from inside it and in its cgroup. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -6,13 +7,8 @@ import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
-import {
-  allLogs,
-  ownId,
-  readLogs,
-  requestOf,
-  withCode,
-} from '#machine/runtime/testing/runtime-suite';
+import { wholeLog } from '#machine/runtime/log-query';
+import { ownId, readLogs, requestOf, withCode } from '#machine/runtime/testing/runtime-suite';
 import type { ContainerRequest, LogLine } from '#machine/runtime/types';
 import {
   createFixture,
@@ -272,7 +268,7 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
     }, 5);
     await runtime.containers.wait(id, never);
     const numbers: number[] = [];
-    const query = { ...allLogs, follow: true };
+    const query = { ...wholeLog, follow: true };
     for await (const lines of runtime.containers.logs(id, query, never)) {
       const texts = lines.map(({ data }) => Buffer.from(data).toString());
       numbers.push(...texts.filter((text) => !text.startsWith('[')).map(Number));
@@ -302,7 +298,7 @@ describe('a container', reason === undefined ? {} : { skip: reason }, () => {
       'printf "no end"; sleep 0.3; echo " yes"; head -c 40000 /dev/zero; echo',
     );
     const seen: LogLine[] = [];
-    const query = { ...allLogs, follow: true };
+    const query = { ...wholeLog, follow: true };
     for await (const lines of runtime.containers.logs(id, query, never)) seen.push(...lines);
     const lengths = seen.map(({ data }) => data.length);
     assert.deepEqual(lengths, ['no end yes\n'.length, 16384, 16384, 40000 - 2 * 16384 + 1]);
