@@ -320,8 +320,9 @@ export class Session {
   }
 
   /**
-   * Counts from the start of the attempt, so that the node meets the leader's deadline. Only in a
-   * large cluster, where a timeout may mean overload, does the backoff follow in full.
+   * Waits before the next attempt. The wait counts from the start of the last one, so that the node
+   * meets the leader's deadline. In a large cluster, whose leader may be overloaded, the backoff
+   * counts from the end.
    */
   async #pause(startMs: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#deps;

@@ -23,7 +23,7 @@ export interface MembershipDeps {
   readonly raft: Raft;
   readonly store: Pick<Store, 'view'>;
   readonly log: Logger;
-  /** Tells the agents of a new manager at once: the former ones may be demoted a moment later. */
+  /** Announces a new manager to the agents at once, before the ones they know can be demoted. */
   readonly onJoined?: () => void;
 }
 

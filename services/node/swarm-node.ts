@@ -355,8 +355,8 @@ export class SwarmNode {
   }
 
   /**
-   * Gives the agent the members of the Raft group. Its own list comes from the leader a moment
-   * later than they do, so after a crash it may name no manager but this node.
+   * Gives the agent the members of the Raft group. The agent learns of a new manager a moment
+   * after Raft does, so after a crash its saved list may name only this node.
    */
   #shareMembers(): void {
     const members = this.#localManager?.manager.raft.status().members ?? [];

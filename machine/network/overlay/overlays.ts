@@ -178,7 +178,7 @@ export class Overlays {
     if (network?.has(containerId) === true) await network.detach(containerId);
   }
 
-  /** An awaited container counts, too: leftovers stay until it has attached or was detached. */
+  /** Includes containers that have yet to attach after a restart, so that callers detach them. */
   has(containerId: string): boolean {
     if (this.#awaited?.has(shortId(containerId)) === true) return true;
     return [...this.#networks.values()].some((network) => network.has(containerId));
