@@ -14,6 +14,7 @@ import { labScript, makeLabFolder, recordedPid } from './lab-folder.ts';
 import { waitFor } from './wait.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
+const updateTriesMax = 3;
 
 export const registryFlags =
   '--insecure-registry 10.77.0.254:5000 --insecure-registry 10.77.0.254:5001';
@@ -101,9 +102,18 @@ export class Lab {
     return run('docker', ['-H', `unix://${this.socket(host)}`, ...args]);
   }
 
-  /** Like `docker`, but throws if the command fails. Returns its standard output. */
-  mustDocker(host: string, ...args: readonly string[]): Promise<string> {
-    return mustRun('docker', ['-H', `unix://${this.socket(host)}`, ...args]);
+  /**
+   * Like `docker`, but throws if the command fails, and returns its standard output. The client
+   * reads an object before it updates it; if a manager changes it in between, the command runs again.
+   */
+  async mustDocker(host: string, ...args: readonly string[]): Promise<string> {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await mustRun('docker', ['-H', `unix://${this.socket(host)}`, ...args]);
+      } catch (error) {
+        if (tries === updateTriesMax || !/update out of sequence/.test(String(error))) throw error;
+      }
+    }
   }
 
   shoal(host: string, ...args: readonly string[]): Promise<CommandResult> {
