@@ -1,11 +1,10 @@
 /** `shoal exec` and `top`: processes in the running containers of this node. */
-import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
-import { envEntry, parseEnvFile } from '../../../parse/env-file.ts';
 import { path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { TerminalSize } from '../../console.ts';
 import type { Context } from '../../context.ts';
+import { readEnvironment } from '../../environment.ts';
 import { Exit } from '../../exit.ts';
 import { renderTable } from '../../output/table.ts';
 import { connectUser, followSize, requireKeyboard, sizeQuery } from './session.ts';
@@ -20,16 +19,6 @@ export interface ExecFlags {
   readonly tty?: boolean;
   readonly user?: string;
   readonly workdir?: string;
-}
-
-async function environmentOf(context: Context, { env, envFile }: ExecFlags): Promise<string[]> {
-  const files = envFile.map(async (file) =>
-    parseEnvFile(await readFile(file, 'utf8'), file, context.variable),
-  );
-  return [
-    ...(await Promise.all(files)).flat(),
-    ...env.map((text) => envEntry(text, context.variable)),
-  ];
 }
 
 /** What the daemon tells of a new exec. */
@@ -58,7 +47,7 @@ export async function runCommand<T extends CreatedExec>(
   const ConsoleSize = hasTerminal && size !== undefined ? [size.rows, size.columns] : undefined;
   const body = {
     Cmd: command,
-    Env: await environmentOf(context, flags),
+    Env: await readEnvironment(context, flags.envFile, flags.env),
     User: flags.user ?? '',
     WorkingDir: flags.workdir ?? '',
     Privileged: flags.privileged === true,

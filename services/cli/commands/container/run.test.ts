@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { type Answers, shoal } from '../../testing/shoal.ts';
 
@@ -40,6 +43,17 @@ describe('shoal exec', () => {
     const [create, start] = seen.map(({ body }) => body as Readonly<Record<string, unknown>>);
     assert.deepEqual([create?.Cmd, create?.Env, create?.User], [['ls', '-l'], ['A=1'], 'web']);
     assert.deepEqual([create?.AttachStdin, start], [false, { Detach: false, Tty: false }]);
+  });
+
+  test('--env-file saved by PowerShell → its variables, before those of -e', async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'shoal-env-'));
+    t.after(() => rm(folder, { recursive: true }));
+    const file = join(folder, 'web.env');
+    await writeFile(file, '\uFEFFNAME=Zoë\r\n', 'utf16le');
+    const words = ['exec', '-e', 'A=1', '--env-file', file, 'web', 'ls'];
+    const { seen } = await shoal(words, { answers: answers(0) });
+    const [create] = seen.map(({ body }) => body as Readonly<Record<string, unknown>>);
+    assert.deepEqual(create?.Env, ['NAME=Zoë', 'A=1']);
   });
 
   test('-it from a pipe → refused; from a terminal → its size is sent', async () => {

@@ -1,17 +1,16 @@
 /** `service create`, `update`, `scale`, `rollback` and `rm`. */
 
 import type { Command } from 'commander';
-import { readTextFile } from '#lib/files/read-text';
 import { parseInteger } from '#lib/text/units';
 import { neededBy } from '#proto/model/host-access/policy';
 import { zeroTimeText } from '#proto/model/time';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { isSameService } from '#services/service-spec/compare';
-import { envEntry, envFileWarnings, parseEnvFile } from '../../../parse/env-file.ts';
 import { type Client, path } from '../../client.ts';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { readEnvironment } from '../../environment.ts';
 import { Exit } from '../../exit.ts';
 import { checkJob, isJob } from '../../output/convergence.ts';
 import { type Target, type WaitFlags, waitFor, waitTimeoutOption } from '../../wait/wait.ts';
@@ -44,13 +43,7 @@ export function targetOf(service: ServiceJson, body: ServiceSpecJson): Target {
 
 /** Fills in the values that `--env NAME` and `--env-file` take from the user's machine. */
 async function withEnvironment(context: Context, flags: ServiceFlags): Promise<ServiceFlags> {
-  const env: string[] = [];
-  for (const file of flags.envFile ?? []) {
-    const text = await readTextFile(file);
-    env.push(...parseEnvFile(text, file, context.variable));
-    for (const warning of envFileWarnings(text, file)) context.note(`${warning}\n`);
-  }
-  env.push(...flags.lists.env.map((text) => envEntry(text, context.variable)));
+  const env = await readEnvironment(context, flags.envFile ?? [], flags.lists.env);
   return { ...flags, lists: { ...flags.lists, env } };
 }
 

@@ -1,0 +1,19 @@
+/** Reads the variables that `--env` and `--env-file` take from the user's machine. */
+import { readTextFile } from '#lib/files/read-text';
+import { envEntry, envFileWarnings, parseEnvFile } from '../parse/env-file.ts';
+import type { Context } from './context.ts';
+
+/** Returns `NAME=VALUE` entries: first those of the files, then the given ones. */
+export async function readEnvironment(
+  context: Context,
+  files: readonly string[],
+  entries: readonly string[],
+): Promise<string[]> {
+  const env: string[] = [];
+  for (const file of files) {
+    const text = await readTextFile(file);
+    env.push(...parseEnvFile(text, file, context.variable));
+    for (const warning of envFileWarnings(text, file)) context.note(`${warning}\n`);
+  }
+  return [...env, ...entries.map((text) => envEntry(text, context.variable))];
+}
