@@ -25,6 +25,18 @@ export function parseDurationWith(
   text: string,
   moreUnits: Readonly<Record<string, number>>,
 ): number {
+  const ns = nanosecondsOf(text, moreUnits);
+  // Larger JSON numbers are not exact, and the limit is 104 days.
+  if (ns > Number.MAX_SAFE_INTEGER) throw new Error(`duration "${text}" is too long`);
+  return Math.round(ns);
+}
+
+/** Parses a Go duration into milliseconds. Unlike `parseDuration`, it accepts years. */
+export function parseDurationMs(text: string): number {
+  return nanosecondsOf(text, {}) / 1e6;
+}
+
+function nanosecondsOf(text: string, moreUnits: Readonly<Record<string, number>>): number {
   if (/^[+-]?0$/.test(text)) return 0;
   let rest = text.slice(0, lengthMax).replace(/^\+/, '');
   let ns = 0;
@@ -38,7 +50,5 @@ export function parseDurationWith(
     ns += Number(part[1]) * unit;
     rest = rest.slice(part[0].length);
   } while (rest !== '');
-  // Larger JSON numbers are not exact, and the limit is 104 days.
-  if (ns > Number.MAX_SAFE_INTEGER) throw new Error(`duration "${text}" is too long`);
-  return Math.round(ns);
+  return ns;
 }

@@ -244,6 +244,7 @@ describe('other grammars', () => {
   test('parseTimestamp: durations → subtracted from now; dates and Unix seconds → absolute', () => {
     const now = 1_800_000_000_000;
     assert.equal(parseTimestamp('10m', now), '1799999400');
+    assert.equal(parseTimestamp('8760h', now), '1768464000');
     assert.equal(parseTimestamp('1767225600.25', now), '1767225600.25');
     assert.equal(parseTimestamp('2026-01-01T00:00:00Z', now), '1767225600');
     assert.equal(parseTimestamp('2026-01-01T02:00:00.5+02:00', now), '1767225600.5');

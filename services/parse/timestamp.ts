@@ -2,13 +2,12 @@
  * Parses `--since` and `--until`: a duration before now, a date, or Unix seconds. Returns Unix
  * seconds.
  */
-import { parseDuration } from '#lib/text/duration';
+import { parseDurationMs } from '#lib/text/duration';
 
 const epochPattern = /^\d+(\.\d+)?$/;
 const durationPattern = /^\d[\d.]*(ns|us|µs|ms|s|m|h)/;
 /** A date with optional time; without a zone it is local time. */
 const datePattern = /^\d{4}-\d\d-\d\d([T ]\d\d(:\d\d(:\d\d(\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
-const nsPerMs = 1e6;
 const msPerSecond = 1000;
 
 function seconds(ms: number): string {
@@ -18,7 +17,7 @@ function seconds(ms: number): string {
 /** Throws for any other format. */
 export function parseTimestamp(text: string, nowMs: number): string {
   if (epochPattern.test(text)) return text;
-  if (durationPattern.test(text)) return seconds(nowMs - parseDuration(text) / nsPerMs);
+  if (durationPattern.test(text)) return seconds(nowMs - parseDurationMs(text));
   // JavaScript reads a date alone as UTC, but with a time as local: make both local.
   const whole = text.length === 10 ? `${text}T00:00` : text.replace(' ', 'T');
   const ms = datePattern.test(text)

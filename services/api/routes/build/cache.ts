@@ -3,8 +3,8 @@ import type { Backend } from '../../backend.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { parseUntil } from '../../http/times.ts';
 import type { RouteDeps } from '../deps.ts';
-import { parseUntil } from '../network/prune.ts';
 
 export async function pruneCache(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend, clock } = deps;

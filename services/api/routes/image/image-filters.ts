@@ -7,8 +7,8 @@ import type { ImageInfo } from '#machine/runtime/types';
 import { parseRfc3339 } from '#proto/model/time';
 import { fullImageName, type NamedImage } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';
+import { parseUntil } from '../../http/times.ts';
 import type { RouteDeps } from '../deps.ts';
-import { parseUntil } from '../network/prune.ts';
 import { requireImage } from './find-image.ts';
 
 /** An escaped character, a class such as `[^a-z]`, or any other character. */

@@ -14,10 +14,10 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { predefinedLabel } from '#proto/model/network';
+import { parseUntil } from '../../http/times.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeContainer, makeTask, managerId, webSpec } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';
-import { parseUntil } from './prune.ts';
 
 /** The network status of a container on one overlay. */
 function onOverlay(networkId: string) {
@@ -433,6 +433,8 @@ describe('network routes', () => {
     const nowMs = Date.UTC(2026, 0, 2);
     assert.equal(parseUntil('24h', nowMs), Date.UTC(2026, 0, 1));
     assert.equal(parseUntil('1h30m', nowMs), nowMs - 5_400_000);
+    assert.equal(parseUntil('1.5h', nowMs), nowMs - 5_400_000);
+    assert.equal(parseUntil('8760h', nowMs), Date.UTC(2025, 0, 2));
     assert.equal(parseUntil('2026-01-01T00:00:00Z', nowMs), Date.UTC(2026, 0, 1));
     assert.equal(parseUntil('1700000000', nowMs), 1_700_000_000_000);
     assert.throws(() => parseUntil('yesterday', nowMs), /invalid filter 'until=yesterday'/);

@@ -2,11 +2,11 @@
 
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
-import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { emitPrune } from '../../events/prune-event.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { parseUntil } from '../../http/times.ts';
 import { callOptions } from '../cluster/control.ts';
 import type { RouteDeps } from '../deps.ts';
 import { isRemoved } from '../prune.ts';
@@ -14,24 +14,6 @@ import { swarmNetworks } from './find.ts';
 import { usedNetworks } from './usage.ts';
 
 const filterKeys = ['label', 'label!', 'until'] as const;
-
-const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000 };
-
-/** `until` is a time, or a duration before now such as `2h30m`. */
-export function parseUntil(text: string, nowMs: number): number {
-  const parsed = parseRfc3339(text);
-  if (parsed !== undefined) return msOfTimestamp(parsed);
-  if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;
-  if (!/^(\d+[hms])+$/.test(text)) {
-    throw new ShoalError(
-      'invalid_argument',
-      `invalid filter 'until=${text}': want RFC 3339, seconds since 1970 or a duration such as 24h`,
-    );
-  }
-  const parts = text.split(/(?<=[hms])/);
-  const agoMs = parts.map((part) => Number.parseInt(part, 10) * (unitsMs[part.slice(-1)] ?? 0));
-  return nowMs - agoMs.reduce((sum, ms) => sum + ms, 0);
-}
 
 async function unusedSwarmNetworks(deps: RouteDeps, request: ApiRequest): Promise<NetworkJson[]> {
   // A worker knows only the networks of its tasks, which are in use.
