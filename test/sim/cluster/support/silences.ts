@@ -1,4 +1,5 @@
 /** When a node could not reach a leader, by the faults that happened and not by any heartbeat. */
+import { NodeStatusState } from '#proto/gen/swarm';
 import { epochMs } from '../../world/process.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
@@ -45,6 +46,8 @@ export class Silences {
   readonly #cluster: SimCluster;
   /** Those that no recorded fault shows. */
   readonly #sampled = new Map<SimHost, Silence[]>();
+  /** The hosts that were away while the managers changed, and have not learnt of that since. */
+  readonly #uninformed = new Set<SimHost>();
   #sampledMs = 0;
 
   constructor(cluster: SimCluster) {
@@ -55,6 +58,7 @@ export class Silences {
   sample(): void {
     const cluster = this.#cluster;
     const { leader } = cluster;
+    if (leader !== undefined) this.#sampleStranded(leader);
     for (const host of cluster.hosts) {
       const isUsable =
         leader === undefined ||
@@ -85,6 +89,41 @@ export class Silences {
       sinceMs = Math.min(sinceMs, silence.fromMs);
     }
     return lasting.sort((a, b) => a.fromMs - b.fromMs);
+  }
+
+  /**
+   * Notes the nodes that know no manager that could name the leader (`docs/guides/managers.md`).
+   * A node that was ready and had no fault while the managers changed has no such excuse.
+   */
+  #sampleStranded(leader: SimHost): void {
+    const cluster = this.#cluster;
+    const members = leader.daemon?.manager?.raft.status().members ?? [];
+    for (const host of cluster.hosts) {
+      const managers = host.daemon?.swarm?.node?.state.managers ?? [];
+      const known = members.filter(({ address }) => managers.some(({ addr }) => addr === address));
+      if (known.length === members.length) {
+        this.#uninformed.delete(host);
+        continue;
+      }
+      const isReady = cluster.view.node.get(host.nodeId)?.status?.state === NodeStatusState.READY;
+      const hadFault = cluster.faultsSince(cluster.nowMs - returnMs, host).length > 0;
+      // A node that knows no member is not ready as a consequence.
+      if (hadFault || (!isReady && known.length > 0)) this.#uninformed.add(host);
+      if (!this.#uninformed.has(host)) continue;
+      const hasGuide = known.some(({ nodeId }) => this.#canName(leader, nodeId, host));
+      if (!hasGuide) this.#note(host, 'machine', 'a change of managers that it has missed');
+    }
+  }
+
+  /** Whether the manager with this node id is the leader, or can tell `host` about it. */
+  #canName(leader: SimHost, nodeId: string, host: SimHost): boolean {
+    const guide = this.#cluster.hostOf(nodeId);
+    if (guide === leader) return true;
+    if (guide?.daemon?.manager === undefined || guide.daemon.process.isFrozen) return false;
+    const { links } = this.#cluster.world;
+    const isCutFrom = ({ address }: SimHost): boolean =>
+      links.isCut(address, guide.address) || links.isCut(guide.address, address);
+    return !isCutFrom(host) && !isCutFrom(leader);
   }
 
   #ofHost(host: SimHost): Silence[] {
