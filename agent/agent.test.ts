@@ -130,6 +130,7 @@ class Bench {
     return new Agent(
       {
         dataRoot: modelPlaces.dataRoot,
+        execRoot: modelPlaces.execRoot,
         nodeId: 'node1',
         dataPathAddress: '',
         engine: { version: '0.1.0', labels: {} },

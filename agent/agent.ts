@@ -38,6 +38,7 @@ import { containerIdOf } from './task/executor/container-request.ts';
 import { ContainerExecutor } from './task/executor/executor.ts';
 import { runningTasks } from './task/running-tasks.ts';
 import type { AgentDeps, AgentOptions } from './types.ts';
+import { openBootMarker } from './worker/boot-marker.ts';
 import { Reporter } from './worker/reporter.ts';
 import { TaskFile } from './worker/task-file.ts';
 import type { AssignedTask } from './worker/worker.ts';
@@ -325,6 +326,7 @@ export class Agent {
       containers: executor,
       executorOf,
       file,
+      marker: await openBootMarker(this.#options.execRoot, deps),
       reporter,
       dependencies,
       tables,

@@ -25,6 +25,8 @@ export interface AgentOptions {
   readonly nodeId: string;
   /** For data that survives a reboot. */
   readonly dataRoot: string;
+  /** For data that need not survive a reboot. */
+  readonly execRoot: string;
   /** This node's address for overlay tunnels; empty while unknown. */
   readonly dataPathAddress: string;
   readonly engine: EngineSettings;

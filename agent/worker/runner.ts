@@ -52,11 +52,10 @@ export interface RunnerDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /**
-   * Monotonic time until which the agent waits for the first assignment after its start. Undefined
-   * once a manager has sent it.
-   */
-  managersDueMs(): number | undefined;
+  /** Whether no manager has answered since the start of the agent. */
+  awaitsManagers(): boolean;
+  /** Monotonic time from which a task that has run may start again. Undefined if it must not. */
+  restartAtMs(): number | undefined;
   /** Monotonic time from which a task that has not run yet may start. */
   startAtMs(): number;
   /** The network tables of this node. */
@@ -149,7 +148,7 @@ export class Runner {
     if (condition === RestartPolicyRestartCondition.NONE) return undefined;
     // A start that was cut off says nothing about the task, and must not fail an update.
     const wasCutOff = this.#status.state === TaskState.STARTING;
-    return this.#deps.managersDueMs() ?? (wasCutOff ? this.#deps.startAtMs() : undefined);
+    return wasCutOff ? this.#deps.startAtMs() : this.#deps.restartAtMs();
   }
 
   /** Takes a new assignment. The desired state only moves forward; a lower one is ignored. */
@@ -397,8 +396,7 @@ export class Runner {
       this.#failing = { kind, sinceMs: now };
     }
     const isOver =
-      this.#deps.managersDueMs() === undefined &&
-      now - this.#failing.sinceMs >= temporaryFailuresMs;
+      !this.#deps.awaitsManagers() && now - this.#failing.sinceMs >= temporaryFailuresMs;
     // The message may quote several lines of a program's output, but a status is a single line.
     const err = printable(messageOf(error));
     if (mayGiveUp && (isOver || !isTemporary(error))) {

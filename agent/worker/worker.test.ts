@@ -170,6 +170,33 @@ test('worker: the agent crashes → the container is found again and never start
     assert.equal(node.runtime.starts.get(containerIdOf('a')), 1);
   }));
 
+test('worker: a failure after a reboot is not saved, the agent crashes → no restart', () =>
+  onNode(async (node) => {
+    await node.complete([taskOf('a')]);
+    await node.until('running', isRunning(node, 'a'));
+    await node.change([taskOf('a')], []);
+    await node.reboot();
+    node.memory.failNext('write', /tasks-1/, 'ENOSPC', Number.POSITIVE_INFINITY);
+    await node.complete([taskOf('a')]);
+    await node.until('reported', () => node.reports.at(-1)?.status.state === TaskState.FAILED);
+    await node.crash();
+    await node.until('failed again', () => node.stateOf('a') === TaskState.FAILED);
+    assert.equal(node.runtime.starts.size, 0);
+  }));
+
+test('worker: the agent crashes before a start → the task waits for a manager without limit', () =>
+  onNode(async (node) => {
+    node.network.refusal = new ShoalError('unavailable', 'not ready');
+    await node.complete([taskOf('a')]);
+    await node.crash();
+    node.network.refusal = undefined;
+    const endMs = node.clock.now() + 60_000;
+    await node.until('a minute', () => node.clock.now() > endMs);
+    assert.equal(node.runtime.starts.size, 0);
+    await node.complete([taskOf('a')]);
+    await node.until('running', isRunning(node, 'a'));
+  }));
+
 test('worker: the container ended while the agent was away → its exit code is still reported', () =>
   onNode(async (node) => {
     await node.complete([taskOf('a')]);
@@ -252,6 +279,7 @@ test('worker: only the image has a health check → it counts, even after a cras
     await node.complete([taskOf('a')]);
     await node.until('starting', () => node.stateOf('a') === TaskState.STARTING);
     await node.crash();
+    await node.complete([taskOf('a')]);
     // Without the check, the task would be RUNNING here.
     await node.until('starting again', () => node.stateOf('a') === TaskState.STARTING);
     node.runtime.health = { code: 0, output: '' };

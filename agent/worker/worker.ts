@@ -13,6 +13,7 @@ import {
 } from '#proto/gen/swarm';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';
+import type { BootMarker } from './boot-marker.ts';
 import type { Reporter } from './reporter.ts';
 import type { RunnerDeps } from './runner.ts';
 import { Runner } from './runner.ts';
@@ -35,20 +36,28 @@ export interface DependencyStore {
 
 /**
  * How long saved tasks whose containers must be started wait for a manager after the start of the
- * agent. Then they start without one. An attempt at a manager that does not answer takes 5 s.
+ * agent. Then they start without one, unless one has answered since the boot. An attempt at a
+ * manager that does not answer takes 5 s.
  */
 export const managersWaitMs = 20_000;
 
 /** How soon a failed write of the tasks and their secrets is repeated. */
 export const saveRetryMs = 2_000;
 
-type OwnRunnerDeps = 'executor' | 'managersDueMs' | 'startAtMs' | 'onStatus' | 'onForgotten';
+type OwnRunnerDeps =
+  | 'executor'
+  | 'awaitsManagers'
+  | 'restartAtMs'
+  | 'startAtMs'
+  | 'onStatus'
+  | 'onForgotten';
 
 export interface WorkerDeps extends Omit<RunnerDeps, OwnRunnerDeps> {
   readonly containers: ContainerTaskExecutor;
   /** That of `containers`, or one for tasks that only attach a container to a network. */
   executorOf(task: Task): TaskExecutor;
   readonly file: TaskFile;
+  readonly marker: BootMarker;
   readonly reporter: Reporter;
   readonly dependencies: DependencyStore;
   readonly log: Logger;
@@ -92,6 +101,8 @@ export class Worker {
    * refused it: a failed write is repeated later, and must not cost the node its session.
    */
   async apply(message: AssignmentsMessage): Promise<void> {
+    await this.#deps.marker.set();
+    if (this.#isStopped) return;
     const isComplete = message.type === AssignmentsMessageType.COMPLETE;
     // The message wakes every runner: each task is in it, or is removed.
     if (isComplete) this.#managersDueMs = undefined;
@@ -230,8 +241,8 @@ export class Worker {
     const runner = new Runner(task, latestStatus(task, status), isRemoved, {
       ...this.#deps,
       executor: this.#deps.executorOf(task),
-      // Managers that refuse the node have replaced its tasks.
-      managersDueMs: () => (this.#deps.isRefused() ? undefined : this.#managersDueMs),
+      awaitsManagers: () => this.#managersDueMs !== undefined && !this.#deps.isRefused(),
+      restartAtMs: () => (this.#mayBeRetired ? undefined : this.#managersDueMs),
       startAtMs: () => this.#startAtMs(),
       onStatus: (taskId, changed) => this.#saveStatus(taskId, changed),
       onForgotten: (taskId) => this.#forget(taskId),
@@ -245,10 +256,19 @@ export class Worker {
     this.#loops.add(loop);
   }
 
-  /** Saved tasks wait for the managers. No task starts while these refuse the node. */
+  /**
+   * Whether the managers may have given the addresses of the tasks to others: they refuse the node,
+   * or have heard from an earlier run of the agent what it may not have saved.
+   */
+  get #mayBeRetired(): boolean {
+    const { isRefused, marker } = this.#deps;
+    return isRefused() || (marker.wasSet && this.#managersDueMs !== undefined);
+  }
+
+  /** Saved tasks wait for the managers. No task starts while it may be retired. */
   #startAtMs(): number {
-    const { clock, isRefused } = this.#deps;
-    return isRefused() ? clock.monotonic() + managersWaitMs : (this.#managersDueMs ?? 0);
+    if (this.#mayBeRetired) return this.#deps.clock.monotonic() + managersWaitMs;
+    return this.#managersDueMs ?? 0;
   }
 
   #saveStatus(taskId: string, status: TaskStatus): void {

@@ -324,6 +324,7 @@ export class SwarmNode {
     const options = {
       nodeId,
       dataRoot: paths.dataRoot,
+      execRoot: paths.execRoot,
       dataPathAddress: this.state.dataPathAddr,
       engine: { version, labels },
       managers: this.state.managers.map(({ nodeId: id, addr }) => ({ nodeId: id, address: addr })),

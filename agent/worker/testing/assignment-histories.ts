@@ -40,6 +40,8 @@ const anyAction: fc.Arbitrary<Action> = fc.oneof(
 class DesiredTasks {
   readonly tasks = new Map<string, Task>();
   readonly #removed = new Set<string>();
+  /** After a crash without a reboot, tasks may need a manager to start. */
+  #hasCrashed = false;
 
   async take(action: Action, node: Node): Promise<void> {
     switch (action.kind) {
@@ -59,8 +61,10 @@ class DesiredTasks {
       case 'end':
         return node.runtime.end(containerIdOf(`t${action.id}`), action.id % 2);
       case 'crash':
+        this.#hasCrashed = true;
         return node.crash();
       case 'reboot':
+        this.#hasCrashed = false;
         await node.reboot();
         if (action.isAlone) node.clock.advance(managersWaitMs);
         return;
@@ -68,8 +72,9 @@ class DesiredTasks {
         if (!node.runtime.isAway) await node.complete([...this.tasks.values()]);
         return;
       case 'settle':
-        if (!node.runtime.isAway) await this.untilSettled(node);
-        return;
+        if (node.runtime.isAway) return;
+        if (this.#hasCrashed) await node.complete([...this.tasks.values()]);
+        return this.untilSettled(node);
       case 'away':
       case 'back':
         node.runtime.isAway = action.kind === 'away';

@@ -33,6 +33,7 @@ import { DependencyStore } from '../../secrets/dependency-store.ts';
 import { SavedDependencies, type Sealing } from '../../secrets/saved-dependencies.ts';
 import { AttachmentExecutor, isAttachment } from '../../task/executor/attachment-executor.ts';
 import { ContainerExecutor } from '../../task/executor/executor.ts';
+import { openBootMarker } from '../boot-marker.ts';
 import type { StatusUpdate } from '../reporter.ts';
 import { Reporter } from '../reporter.ts';
 import { TaskFile } from '../task-file.ts';
@@ -215,7 +216,8 @@ export class Node {
     };
     const isRefused = (): boolean => this.isRefused;
     const stores = { file, dependencies, diskWatch: this.disk.watch, tables: { setHealthy } };
-    const parts = { ...stores, containers, executorOf, reporter, isRefused, onBroken };
+    const marker = await openBootMarker(roots.execRoot, { disk, log, readKernelFile: () => 'id' });
+    const parts = { ...stores, marker, containers, executorOf, reporter, isRefused, onBroken };
     this.#worker = new Worker({ ...shared, ...parts });
     this.#worker.start();
     reporter.run(this.#stop.signal).catch(onBroken);

@@ -100,6 +100,7 @@ async function newAgent(managers: readonly string[]): Promise<Agent> {
   return new Agent(
     {
       dataRoot: places.dataRoot,
+      execRoot: places.execRoot,
       nodeId: 'node1',
       dataPathAddress: '',
       engine: { version: '0.1.0', labels: {} },
