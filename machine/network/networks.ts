@@ -79,6 +79,8 @@ export class Networks {
   #bridges!: Bridges;
   #source: SwarmSource | 'none' | 'unknown' = 'unknown';
   #probe: NodeProbe | undefined;
+  /** What a stopped probe found too late, until the networks have started with it. */
+  #lateReport: ProbeReport | undefined;
   #running: Running | undefined;
   /** The swarm's networks after `suspend`, which `leave` removes from the kernel. */
   #suspended: ContainerNetworks | undefined;
@@ -171,6 +173,7 @@ export class Networks {
       this.#running = undefined;
       this.#problem = '';
       await this.#probe?.stop();
+      this.#lateReport = this.#probe?.improved ?? this.#lateReport;
       this.#probe = undefined;
       await running?.tidying.stop();
       await running?.names.stop();
@@ -247,6 +250,11 @@ export class Networks {
   get warnings(): readonly string[] {
     if (this.#problem !== '') return [this.#problem];
     return [...(this.#probe?.warnings ?? []), ...(this.#running?.networks.warnings ?? [])];
+  }
+
+  /** Whether the kernel has a feature that the networks use only after their next start. */
+  get hasLateFeature(): boolean {
+    return this.#probe?.improved !== undefined;
   }
 
   get blockConflict(): string {
@@ -344,7 +352,7 @@ export class Networks {
   async #startProbe(): Promise<ProbeReport> {
     await this.#probe?.stop();
     this.#probe = new NodeProbe(this.#options, this.#deps);
-    return this.#probe.start();
+    return this.#probe.start(this.#lateReport);
   }
 
   async #probeWithoutTunnels(): Promise<NetworkAbilities> {
@@ -396,6 +404,7 @@ export class Networks {
     names.start();
     const tidying = new ReconcileLoop({ ...deps, round: () => this.#tidy(networks, swarm) });
     tidying.start();
+    this.#lateReport = undefined;
     return { networks, names, tidying };
   }
 

@@ -38,6 +38,7 @@ import { availabilityOf } from './membership/availability.ts';
 import { MembershipChanges } from './membership/changes.ts';
 import { describeMember, describeNonMember, isVoter } from './membership/describe.ts';
 import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
+import { useLateFeatures } from './membership/late-features.ts';
 import { refuseManagerLeave } from './membership/leave-refusal.ts';
 import { newNodeState } from './membership/new-state.ts';
 import { currentHost, withAdvertiseAddress, withHost } from './membership/own-address.ts';
@@ -86,7 +87,9 @@ export class SwarmBackend implements Swarm {
     this.#options = options;
     this.#deps = deps;
     this.#changes = new MembershipChanges(deps.clock, () => this.#settleNetworks());
-    this.#addressWatch = new AddressWatch({ ...deps, follow: () => this.#followAddress() });
+    const follow = (): Promise<void> =>
+      this.#followAddress().then(() => useLateFeatures(this.#node, this.#changes, deps));
+    this.#addressWatch = new AddressWatch({ ...deps, follow });
   }
 
   get node(): SwarmNode | undefined {

@@ -57,6 +57,8 @@ import { sessionClients } from './session-clients.ts';
 
 /** The leader waits up to 10 s for the nodes. */
 const verificationsDeadlineMs = 15_000;
+/** How long the node keeps its tasks while its agent restarts, which a slow disk can delay. */
+const agentReturnMs = 120_000;
 
 export interface SwarmNodeOptions {
   readonly paths: Paths;
@@ -92,7 +94,7 @@ export class SwarmNode {
   readonly #deps: SwarmNodeDeps;
   readonly #renewer: CertificateRenewer;
   readonly #connections: Connections;
-  readonly #agent: Agent;
+  #agent: Agent;
   readonly #roles: RoleFollower;
   readonly #resumer: ManagerResumer;
   readonly #file: NodeStateFile;
@@ -261,6 +263,14 @@ export class SwarmNode {
     });
     this.#roles.follow();
     await this.#agent.start(agentPatienceMs);
+  }
+
+  /** Replaces the agent by a new one. Containers and the manager keep running. */
+  async restartAgent(): Promise<void> {
+    await this.#agent.announceStop(agentReturnMs);
+    await this.#agent.stop();
+    this.#agent = this.#makeAgent(this.material.nodeId);
+    await this.#agent.start();
   }
 
   /** Stops all parts of the node; containers keep running. */

@@ -57,10 +57,40 @@ test('node probe: checks keep timing out → said so, and repeated until they an
     /^Checks .* timed out.*: nftables masquerading.*; WireGuard$/,
   );
   node.onStep = () => undefined;
-  while (/timed out/.test(probe.warnings.join()) || probe.warnings.length === 0) {
-    await clock.advanceAsync(repeatPeriodMs);
+  await clock.advanceAsync(2 * repeatPeriodMs);
+  assert.deepEqual([probe.warnings, probe.improved?.wireguard.kind], [[], 'kernel']);
+});
+
+test('node probe: two checks answer in turn → each feature is gained once and kept', async (t) => {
+  const node = new ProbedNode();
+  node.refuse(/ip6|^wg /, timeout);
+  const first = probeOf(t, node);
+  const starting = first.probe.start();
+  await first.clock.advanceAsync(2 * patienceMs);
+  let known = await starting;
+  await first.probe.stop();
+  const gains: unknown[] = [];
+  for (const failing of [/ip6/, /^wg /, /ip6/, /^wg /]) {
+    node.refuse(failing, timeout);
+    const { probe, clock } = probeOf(t, node);
+    assert.equal(await probe.start(known), known);
+    await clock.advanceAsync(2 * repeatPeriodMs);
+    await probe.stop();
+    known = probe.improved ?? known;
+    gains.push(probe.improved && [known.wireguard.kind, known.hasIpv6]);
   }
-  assert.match(probe.warnings.join('\n'), /^The check of WireGuard passed only after .*WireGuard$/);
+  assert.deepEqual(gains, [['kernel', false], ['kernel', true], undefined, undefined]);
+});
+
+test('node probe: the kernel lacks IPv6 and WireGuard → no wait, and no further attempt', async (t) => {
+  const node = new ProbedNode();
+  node.refuse(/wireguard|table ip6/);
+  const { probe, clock } = probeOf(t, node);
+  const { hasIpv6, wireguard } = await probe.start();
+  const steps = node.steps.length;
+  await clock.advanceAsync(2 * repeatPeriodMs);
+  assert.deepEqual([hasIpv6, wireguard.kind], [false, 'none']);
+  assert.deepEqual([node.steps.length, probe.improved], [steps, undefined]);
 });
 
 test('node probe: the machine has booted again → the checks are repeated', async (t) => {

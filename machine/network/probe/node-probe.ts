@@ -18,8 +18,8 @@ import {
 /** Attempts before the networks start with what is known. */
 export const attemptsMax = 3;
 /**
- * The start waits this long for a feature that the networks could not take up later. A lack of
- * memory fails all attempts within milliseconds, and may end a moment afterwards.
+ * The start waits this long for a feature that the networks can take up later only by a restart.
+ * A lack of memory fails all attempts within milliseconds, and may end a moment afterwards.
  */
 export const patienceMs = 10_000;
 const retryMs = 1_000;
@@ -38,19 +38,36 @@ export class NodeProbe {
   readonly #stop = new AbortController();
   /** For `docker info`: what is missing or could not be checked yet, and firewalls. */
   warnings: readonly string[] = [];
+  /** Set once a later attempt has found a feature that the result of `start` lacks. */
+  improved: ProbeReport | undefined;
 
   constructor(options: NamespaceOptions & { readonly execRoot: string }, deps: NodeProbeDeps) {
     this.#options = options;
     this.#deps = deps;
   }
 
-  /** Resolves to the features that the networks can use. Skips probes that passed since the boot. */
-  async start(): Promise<ProbeReport> {
-    const { clock } = this.#deps;
-    const { signal } = this.#stop;
-    const endMs = clock.monotonic() + patienceMs;
+  /**
+   * Resolves to the features that the networks can use. Skips probes that passed since the boot.
+   * With `known`, which is `improved` of an earlier probe, it resolves to that and does not wait.
+   */
+  async start(known?: ProbeReport): Promise<ProbeReport> {
+    const endMs = this.#deps.clock.monotonic() + patienceMs;
     const stamp = await stampOf(this.#deps);
     const cache = await BootCache.open(this.#deps.disk, this.#options.execRoot, stamp);
+    const report = known ?? (await this.#attemptUntil(endMs, cache));
+    this.warnings = report.warnings;
+    if (report.unanswered.length > 0 && !this.#stop.signal.aborted) this.#repeat(cache, report);
+    return report;
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await this.#repeats?.stop();
+  }
+
+  async #attemptUntil(endMs: number, cache: BootCache): Promise<ProbeReport> {
+    const { clock } = this.#deps;
+    const { signal } = this.#stop;
     let report = await this.#attempt(cache);
     for (let attempt = 1; attempt < attemptsMax && report.unanswered.length > 0; attempt++) {
       report = await this.#attempt(cache);
@@ -60,13 +77,7 @@ export class NodeProbe {
       if (signal.aborted) break;
       report = await this.#attempt(cache);
     }
-    if (report.unanswered.length > 0 && !signal.aborted) this.#repeat(cache, report);
     return report;
-  }
-
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await this.#repeats?.stop();
   }
 
   async #attempt(cache: BootCache): Promise<ProbeReport> {
@@ -86,7 +97,7 @@ export class NodeProbe {
     const round = async (): Promise<number> => {
       if (!isDone) {
         const report = await this.#attempt(cache);
-        this.warnings = [...report.warnings, ...describeUnused(inUse, report)];
+        this.improved = improve(this.improved ?? inUse, report) ?? this.improved;
         isDone = report.unanswered.length === 0;
       }
       return clock.now() + repeatPeriodMs;
@@ -96,14 +107,20 @@ export class NodeProbe {
   }
 }
 
-/** The features that were found after the networks had started without them. */
-function describeUnused(inUse: ProbeReport, found: ProbeReport): string[] {
-  const features = [
-    ...(found.hasIpv6 && !inUse.hasIpv6 ? ['IPv6'] : []),
-    ...(found.wireguard.kind !== 'none' && inUse.wireguard.kind === 'none' ? ['WireGuard'] : []),
-  ];
-  return features.map(
-    (feature) =>
-      `The check of ${feature} passed only after shoald had started: restart it to use ${feature}`,
-  );
+/**
+ * `found` with the features of `known` added; undefined if `found` has none that `known` lacks.
+ * Features are only added, so a check that answers only now and then causes one restart at most.
+ */
+function improve(known: ProbeReport, found: ProbeReport): ProbeReport | undefined {
+  const isBetter =
+    (found.hasIpv6 && !known.hasIpv6) ||
+    (found.hasEgressHook && !known.hasEgressHook) ||
+    (found.wireguard.kind !== 'none' && known.wireguard.kind === 'none');
+  if (!isBetter) return undefined;
+  return {
+    ...found,
+    hasIpv6: found.hasIpv6 || known.hasIpv6,
+    hasEgressHook: found.hasEgressHook || known.hasEgressHook,
+    wireguard: known.wireguard.kind === 'none' ? found.wireguard : known.wireguard,
+  };
 }

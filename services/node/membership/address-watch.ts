@@ -12,7 +12,7 @@ const pollMs = 3_000;
 export interface AddressWatchDeps {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Moves the node if the machine's address has changed. */
+  /** Moves the node if the machine's address has changed, and takes up late kernel features. */
   follow(): Promise<void>;
   readonly onBroken: (error: unknown) => void;
 }

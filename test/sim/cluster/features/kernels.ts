@@ -21,7 +21,6 @@ import {
   memberHosts,
   tables,
 } from '../support/networks.ts';
-import { restartWithinMs } from '../support/victims.ts';
 
 /** The manual's "at once" and "within 30 s", with time for the comparison and the repair. */
 const repairMs = { atOnce: 3_000, soon: 36_000 };
@@ -201,24 +200,6 @@ class Kernels {
     await cluster.fault('failing kernel calls', [host], durationMs, options);
     stop();
     kernel.onApplied = () => undefined;
-    if (durationMs === longFailureMs) await this.#restartIfAsked(host);
-  }
-
-  /**
-   * A daemon whose check of IPv6 or WireGuard has failed for 10 s starts without that feature. When
-   * the check passes later, `info` asks for a restart, and the operator follows that advice.
-   */
-  async #restartIfAsked(host: SimHost): Promise<void> {
-    const cluster = this.#cluster;
-    const says = (text: string): boolean =>
-      host.daemon?.machine?.networks.warnings.some((each) => each.includes(text)) === true;
-    while (says('Checks of the kernel timed out')) await cluster.sleep(pollMs);
-    if (!says('restart it to use')) return;
-    cluster.count('restarts that info asked for');
-    const over = cluster.fault('restart', [host], pollMs, { isFixed: true });
-    await host.stop(restartWithinMs);
-    await over;
-    host.start();
   }
 
   unsettled(): string | undefined {
