@@ -125,6 +125,7 @@ export class ContainerNetworks {
   async start(): Promise<void> {
     await this.#gateway.recover();
     await this.#isolated.start();
+    await this.#overlays.recover();
     this.#stopWatching = this.#deps.tables.onChange((ids) => this.#tablesChanged(ids));
     // The mesh goes first, or the node's rules would omit the published ports for a moment.
     await tryEach(this.#deps.log, 'networks of an earlier run could not be updated yet', [

@@ -61,6 +61,7 @@ async function duringTidying(
       wireguard: { ready: async () => undefined },
     },
   );
+  await overlays.recover();
   await overlays.start();
   const tidied = overlays.retain([]);
   const name = await begun.promise;
@@ -89,6 +90,30 @@ test('overlays: container joins a network during its cleanup → namespace stays
     const later = submitted.slice(length).join('\n');
     assert.ok(!later.includes(`netns delete ${overlayNamespace(prefix, second)}`), later);
   }));
+
+test('overlays: table of a found namespace arrives late → applied only after the write', async () => {
+  const kernel = new ModelKernel();
+  await kernel.apply(undefined, [{ kind: 'add-namespace', name: overlayNamespace(prefix, 'one') }]);
+  const tables: NetworkTable[] = [];
+  const overlays = new Overlays(
+    { nodeId: 'a', tunnelPort: 4789, namespacePrefix: prefix, hasConntrack: false },
+    {
+      kernel,
+      executor: new NetworkExecutor({ kernel }),
+      tables: { table: () => tables[0], tables: () => tables, onChange: () => () => undefined },
+      clock: new FakeClock(),
+      silentNodes: () => new Set(),
+      wireguard: { ready: async () => undefined },
+    },
+  );
+  await overlays.recover();
+  await overlays.start();
+  tables.push({ ...tableOf('one'), version: 7 });
+  overlays.changed(['one']);
+  assert.equal(overlays.applied().get('one'), undefined);
+  await overlays.applyChanges();
+  assert.equal(overlays.applied().get('one'), 7);
+});
 
 /** The network `one` with a container in the namespace `c1`. */
 async function withContainer(addresses = ['10.0.2.2']) {

@@ -41,6 +41,8 @@ export class Overlays {
   readonly #joined = new Set<string>();
   /** Names of the namespaces of an earlier run. */
   #foundNamespaces: ReadonlySet<string> = new Set();
+  /** Those of them that no network has taken over, and whose removal has not begun. */
+  #unclaimed = new Set<string>();
   /** Short ids of earlier containers that may still attach; undefined while all of them may. */
   #awaited: Set<string> | undefined;
   /** Networks that earlier containers were connected to by hand and may connect to again. */
@@ -53,15 +55,25 @@ export class Overlays {
     this.#deps = deps;
   }
 
-  /** Finds the namespaces of an earlier run, and updates those whose network has a table. */
-  async start(): Promise<void> {
+  /** Finds the namespaces of an earlier run. `applied` is wrong until this has succeeded. */
+  async recover(): Promise<void> {
     const { namespacePrefix } = this.#options;
     this.#foundNamespaces = await this.#deps.kernel.listNamespaces(`${namespacePrefix}n-`);
+    this.#unclaimed = new Set(this.#foundNamespaces);
+  }
+
+  /** Updates the namespaces of an earlier run whose network has a table. */
+  async start(): Promise<void> {
+    this.changed('all');
+    await this.applyChanges();
+  }
+
+  /** Takes over the found namespaces. A table may arrive after the start if its file was lost. */
+  #adoptFound(): void {
     for (const { networkId } of this.#overlayTables()) {
-      if (this.#foundNamespaces.has(overlayNamespace(namespacePrefix, networkId)))
+      if (this.#unclaimed.delete(overlayNamespace(this.#options.namespacePrefix, networkId)))
         this.#networkFor(networkId);
     }
-    await this.applyChanges();
   }
 
   /**
@@ -89,6 +101,7 @@ export class Overlays {
     await Promise.all([...this.#networks.values()].map(({ reconciler }) => reconciler.settled()));
     this.#networks.clear();
     this.#foundNamespaces = new Set();
+    this.#unclaimed.clear();
     const names = await this.#deps.kernel.listNamespaces(overlayNamespace(namespacePrefix, ''));
     const removals = [...names].map((name) => this.#removeNamespace(name));
     await Promise.allSettled(removals);
@@ -195,6 +208,7 @@ export class Overlays {
 
   /** Marks networks as changed, for the next `applyChanges`. */
   changed(networkIds: readonly string[] | 'all'): void {
+    if (this.#unclaimed.size > 0) this.#adoptFound();
     for (const [id, network] of this.#networks) {
       if (networkIds === 'all' || networkIds.includes(id)) network.reconciler.isDirty = true;
     }
@@ -264,6 +278,7 @@ export class Overlays {
   }
 
   #removeNamespace(name: string): Promise<void> {
+    this.#unclaimed.delete(name);
     return removeOnce({ ...this.#options, name, ownership }, this.#deps, [wholeRemoval(name)]);
   }
 
