@@ -50,6 +50,7 @@ const databases: readonly Database[] = [
 /** No service mounts the last two. */
 const volumeNames = ['db-data', 'db-slot1', 'db-slot2', 'db-common', 'db-spare1', 'db-spare2'];
 const outagesMs = [1_000, 6_000, 20_000];
+const repairPeriodMs = 2_000;
 
 function databaseOf({ container }: HostedContainer): Database | undefined {
   return databases.find(({ name }) => name === serviceNameOf(container));
@@ -61,7 +62,7 @@ class Databases {
   readonly user: VolumeUser;
   /** The databases of this run. */
   #chosen = databases;
-  #isRepairing = false;
+  #repairMs = 0;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -224,23 +225,18 @@ class Databases {
     await over;
   }
 
-  /** Repairs volumes as the manual says. Returns what the operator still waits for. */
-  #repair(): string | undefined {
-    const [volume] = this.user.toRepair;
-    if (volume === undefined) return undefined;
-    if (!this.#isRepairing) {
-      this.#isRepairing = true;
-      void this.user.create(volume).finally(() => {
-        this.#isRepairing = false;
-      });
-    }
-    return `volume ${volume.name} on ${volume.host.name} cannot be repaired`;
+  /** After the faults, repairs volumes as the manual says. The cluster may not converge before. */
+  repair(): void {
+    const { isCalm, nowMs } = this.#cluster;
+    if (!isCalm || nowMs < this.#repairMs) return;
+    this.#repairMs = nowMs + repairPeriodMs;
+    for (const volume of this.user.toRepair) void this.user.create(volume);
   }
 
   unsettled(): string | undefined {
     const cluster = this.#cluster;
-    const waiting = this.#repair();
-    if (waiting !== undefined) return waiting;
+    const [broken] = this.user.toRepair;
+    if (broken) return `volume ${broken.name} on ${broken.host.name} cannot be repaired`;
     for (const service of servicesNamed(cluster, databasePrefix)) {
       const [name, wanted] = [nameOf(service), service.spec?.replicated?.replicas];
       const running = runningContainers(cluster, name).length;
@@ -308,6 +304,7 @@ function start(cluster: SimCluster): Behaviour {
     check: () => {
       data.check();
       user.check();
+      all.repair();
     },
     unsettled: () => all.unsettled(),
     tearDown: () => all.tearDown(),
