@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { removeDurable, writeDurable } from '#lib/disk/durable';
+import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { isKeyOf } from '#lib/tls/verify';
 import { inClear, isSealed, type Secrets } from '../lock/sealing.ts';
@@ -54,7 +55,11 @@ export class IdentityFiles {
     const nextKeyPem = this.#opened(nextKey);
     if (rootCaPem === undefined) throw missing(this.#rootPath);
     if (nextKeyPem !== undefined && isKeyOf(nextKeyPem, certPem)) {
-      return await this.#finishRenewal({ rootCaPem, certPem, keyPem: nextKeyPem });
+      // A full or read-only disk must not stop the node. The next write or start moves the key.
+      await this.#moveKey(nextKeyPem).catch((error: unknown) => {
+        if (!isSystemError(error)) throw error;
+      });
+      return materialOf({ rootCaPem, certPem, keyPem: nextKeyPem }, this.directory);
     }
     if (keyPem === undefined) throw missing(this.#keyPath);
     return materialOf({ rootCaPem, certPem, keyPem }, this.directory);
@@ -72,7 +77,7 @@ export class IdentityFiles {
       await writeDurable(this.#disk, this.#rootPath, pem.rootCaPem);
       await writeDurable(this.#disk, this.#nextKeyPath, this.#sealed(pem.keyPem));
       await writeDurable(this.#disk, this.#certPath, pem.certPem);
-      await this.#finishRenewal(pem);
+      await this.#moveKey(pem.keyPem);
     });
   }
 
@@ -136,11 +141,6 @@ export class IdentityFiles {
   async #moveKey(keyPem: string): Promise<void> {
     await writeDurable(this.#disk, this.#keyPath, this.#sealed(keyPem));
     await removeDurable(this.#disk, this.#nextKeyPath);
-  }
-
-  async #finishRenewal(pem: MaterialPem): Promise<Material> {
-    await this.#moveKey(pem.keyPem);
-    return materialOf(pem, this.directory);
   }
 
   async #readText(path: string): Promise<string | undefined> {

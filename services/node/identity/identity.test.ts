@@ -252,6 +252,9 @@ suite('identity', () => {
     await writeFile(path('swarm-node.key.next'), fresh.material.keyPem);
     assert.deepEqual(await files.load(), cluster.manager);
     await writeFile(path('swarm-node.crt'), fresh.material.certPem);
+    await mkdir(path('swarm-node.key.tmp'));
+    assert.deepEqual(await files.load(), fresh.material, 'while the key cannot be written');
+    await rmdir(path('swarm-node.key.tmp'));
     assert.deepEqual(await files.load(), fresh.material);
     assert.equal(await readFile(path('swarm-node.key'), 'utf8'), fresh.material.keyPem);
     assert.deepEqual(await files.load(), fresh.material);
