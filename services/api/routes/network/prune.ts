@@ -1,6 +1,6 @@
 /** `POST /networks/prune`: removes unused networks of this node and of the swarm. */
 
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError } from '#lib/errors';
 import { RemoveNetworkRequest } from '#proto/gen/swarm';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import { emitPrune } from '../../events/prune-event.ts';
