@@ -80,7 +80,7 @@ test('renewal: keeps failing → a warning in the last fifth of the lifetime, no
   }
 });
 
-test('renewal: the certificate begins in the future → tried at once; a failure names the clock', async () => {
+test('renewal: the certificate begins in the future → a warning, before and after a failed attempt', async () => {
   const clock = new FakeClock(nowMs);
   const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
   const options = {
@@ -96,6 +96,7 @@ test('renewal: the certificate begins in the future → tried at once; a failure
   await clock.advanceAsync(120_000);
   assert.equal(renewer.warning, undefined);
   clock.jump(-dayMs);
+  assert.match(renewer.warning ?? '', /begins on /);
   await clock.advanceAsync(120_000);
   assert.match(renewer.warning ?? '', /begins on .*: check the clock of this machine/);
   await renewer.stop();

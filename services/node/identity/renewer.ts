@@ -101,12 +101,10 @@ export class CertificateRenewer {
     return this.#deps.clock.now() < this.#material.notBeforeMs;
   }
 
-  /** A warning that the certificate expires soon or is not valid yet, and renewals fail. */
+  /** A warning that the certificate is not valid yet, or expires soon and renewals fail. */
   get warning(): string | undefined {
     const { nodeId, notBeforeMs, notAfterMs } = this.#material;
-    if (this.isNotValidYet && this.#lastFailure !== undefined) {
-      return `WARNING: ${notValidYetText(this.#material)}`;
-    }
+    if (this.isNotValidYet) return `WARNING: ${notValidYetText(this.#material)}`;
     const leftMs = notAfterMs - this.#deps.clock.now();
     const isLate = leftMs > 0 && leftMs < (notAfterMs - notBeforeMs) * (1 - renewAfter.to);
     if (!isLate || this.#lastFailure === undefined) return undefined;
@@ -287,9 +285,10 @@ export class CertificateRenewer {
 
 function notValidYetText({ nodeId, notBeforeMs, role }: Material): string {
   const date = new Date(notBeforeMs).toISOString();
-  const text = `the certificate of node ${nodeId} begins on ${date}: check the clock of this machine`;
+  const advice = 'check the clock of this machine and that of the leader';
+  const text = `the certificate of node ${nodeId} begins on ${date}: ${advice}`;
   if (role !== NodeRole.MANAGER) return text;
-  return `${text}. If it is right and this is the only manager, run "docker swarm init --force-new-cluster"`;
+  return `${text}. If they are right and this is the only manager, run "docker swarm init --force-new-cluster"`;
 }
 
 function isSame(a: Material, b: Material): boolean {
