@@ -17,7 +17,6 @@ import type { LocalVolumes } from '#machine/volumes/volumes';
 import { AgentService, type CallNotice } from '#proto/gen/shoal';
 import type { Node, NodeDescription, Task } from '#proto/gen/swarm';
 import { AssignmentsMessageType } from '#proto/gen/swarm';
-import { isActive, isTerminal } from '#proto/model/task-state';
 import { managerCalls } from './calls/manager-calls.ts';
 import { Relay } from './calls/relay.ts';
 import { Describer } from './description/describer.ts';
@@ -29,13 +28,10 @@ import type { SessionState } from './session/session.ts';
 import { Session } from './session/session.ts';
 import { StartRetries } from './start-retries.ts';
 import { NodeTables } from './tables/tables.ts';
-import {
-  AttachmentExecutor,
-  connectionOf,
-  isAttachment,
-} from './task/executor/attachment-executor.ts';
+import { AttachmentExecutor, isAttachment } from './task/executor/attachment-executor.ts';
 import { containerIdOf } from './task/executor/container-request.ts';
 import { ContainerExecutor } from './task/executor/executor.ts';
+import { inUseBy } from './task/in-use.ts';
 import { runningTasks } from './task/running-tasks.ts';
 import type { AgentDeps, AgentOptions } from './types.ts';
 import { openBootMarker } from './worker/boot-marker.ts';
@@ -202,16 +198,7 @@ export class Agent {
       tasks: () => this.tasks(),
       hasAllTasks: () => this.#parts?.worker.isComplete === true,
       containerIdOf,
-      inUse: () => {
-        const tasks = this.tasks().filter(({ status }) => !isTerminal(status.state));
-        const attached = tasks.filter(
-          ({ task }) => isAttachment(task) && isActive(task.desiredState),
-        );
-        return {
-          containerIds: tasks.map(({ containerId }) => containerId),
-          links: attached.map(({ task }) => connectionOf(task)),
-        };
-      },
+      inUse: () => inUseBy(this.tasks()),
       health: (containerId) => this.#parts?.executor.health(containerId),
     };
   }

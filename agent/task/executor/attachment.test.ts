@@ -15,6 +15,7 @@ import {
   TaskState,
 } from '#proto/gen/swarm';
 import { image, Node, taskOf } from '../../worker/testing/node.ts';
+import { inUseBy } from '../in-use.ts';
 import { containerIdOf } from './container-request.ts';
 
 const container = containerIdOf('a');
@@ -117,6 +118,15 @@ test('attachment: removed while the agent was away → not taken over, but disco
     assert.equal(node.network.connected.size, 0);
     assert.equal(node.stateOf('a'), TaskState.RUNNING);
   }));
+
+test('attachment: its container is gone → the networks wait for its link, not for the container', () => {
+  const status = createTaskStatus({ state: TaskState.RUNNING });
+  const tasks = [taskOf('a'), attachmentOf('x', TaskState.RUNNING, 'gone')];
+  assert.deepEqual(inUseBy(tasks.map((task) => ({ task, status }))), {
+    containerIds: [container],
+    links: [{ containerId: 'gone', networkId: 'net-extra' }],
+  });
+});
 
 test('attachment: of a stopped container → REJECTED with the reason', () =>
   onNode(async (node) => {

@@ -88,9 +88,9 @@ export class Overlays {
       const isThere = this.#networks.get(link.networkId)?.has(link.containerId) === true;
       if (!isThere) this.#awaitedLinks.set(keyOfLink(link), link);
     }
-    this.#awaited = new Set(
-      containerIds.filter((id) => !this.#joined.has(shortId(id))).map(shortId),
-    );
+    // A container may have left since the caller listed it.
+    const isOpen = (id: string): boolean => !this.#joined.has(id) && !this.#detached.has(id);
+    this.#awaited = new Set(containerIds.map(shortId).filter(isOpen));
     this.#detached.clear();
     await this.#removeUnused();
   }
