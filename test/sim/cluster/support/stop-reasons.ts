@@ -184,12 +184,22 @@ function nodeReason({ task, place }: KnownTask, view: ReadTx): string | undefine
   return hasChanged ? 'the labels or the role of its node have changed' : undefined;
 }
 
+/** What a spec asks of a node's capacity. */
+function demandsOf(spec: Task['spec']): readonly number[] {
+  const { nanoCpus = 0, memoryBytes = 0 } = spec?.resources?.reservations ?? {};
+  return [nanoCpus, memoryBytes, spec?.placement?.maxReplicas ?? 0];
+}
+
 function serviceReason({ task, service: first }: KnownTask, view: ReadTx): string | undefined {
   const service = view.service.get(task.serviceId);
   if (service === undefined || first === undefined || service.pendingDelete) {
     return 'its service was removed';
   }
   if (isUpdated(first)(service)) return 'its service was updated';
+  // A task takes over a spec that its node satisfies. By the time the user returns to the first
+  // spec, other tasks may have taken the room.
+  const isMoved = !isDeepStrictEqual(demandsOf(task.spec), demandsOf(service.spec?.task));
+  if (isMoved) return 'its service was updated';
   const isOtherRun = task.jobIteration?.index !== service.jobStatus?.jobIteration?.index;
   if (isOtherRun) return 'its job has begun another run';
   const dependencies = service.spec?.annotations?.labels['shoal.depends-on'] ?? '';
