@@ -181,6 +181,8 @@ async function rebootAlone(cluster: SimCluster, random: Random): Promise<void> {
   const candidates = own();
   if (candidates.length === 0 || managers.length === 0) return;
   const { host, container, taskId } = pick(random, candidates);
+  const keyOf = (): string | undefined => host.daemon?.swarm?.node?.material.keyPem;
+  const key = keyOf();
   // A node saves a task and its secrets while the container starts, which needs a moment.
   await cluster.sleep(2_000);
   const task = cluster.view.task.get(taskId);
@@ -209,9 +211,11 @@ async function rebootAlone(cluster: SimCluster, random: Random): Promise<void> {
   stop();
   const faults = cluster.faultsSince(sinceMs, host).filter(({ kind }) => !harmless.has(kind));
   const isDisturbed = faults.length > 1 || nodeChangesSince(cluster, sinceMs).length > 0;
+  // Secrets are encrypted again a moment after a new key is saved: `docs/internals/security.md`.
+  const wasRenewed = (keyOf() ?? key) !== key;
   if (own().some((each) => each.taskId === taskId))
     cluster.count('secrets served without a manager');
-  else if (isAlone && !isDisturbed) {
+  else if (isAlone && !isDisturbed && !wasRenewed) {
     const facts = `${container.name} does not run on ${host.name}`;
     cluster.fail('a container starts again after a reboot without a manager', facts);
   }
