@@ -55,6 +55,8 @@ export class OverlayNetwork {
   readonly #joined = new Set<string>();
   /** The table of the running write, and whether the namespace exists after it. */
   #writing: { readonly version: number | undefined; readonly hasSandbox: boolean } | undefined;
+  /** Those of the last write. The table may be withdrawn before a container has its routes. */
+  #subnets: readonly string[] = [];
   /** The table version that the kernel has. */
   appliedVersion: number | undefined;
   hasSandbox: boolean;
@@ -118,11 +120,10 @@ export class OverlayNetwork {
 
   async #repairInside(id: string): Promise<string[]> {
     const endpoint = must(this.#endpoints.get(id), 'a joined container has an endpoint');
-    const subnets = this.#inputs.table()?.subnets ?? [];
     try {
       const snapshot = await this.#deps.kernel.read(endpoint.namespace);
       if (snapshot === undefined || !this.#joined.has(id)) return [];
-      const { steps, faults } = lossesInside(endpoint, subnets, snapshot);
+      const { steps, faults } = lossesInside(endpoint, this.#subnets, snapshot);
       if (faults.length > 0) await this.#deps.executor.submit(id, steps);
       return faults.map(asRepaired);
     } catch (error) {
@@ -132,10 +133,9 @@ export class OverlayNetwork {
   }
 
   async #configureContainer(endpoint: OverlayEndpoint): Promise<void> {
-    const subnets = this.#inputs.table()?.subnets ?? [];
     await this.#deps.executor.submit(
       shortId(endpoint.containerId),
-      planContainerSide(endpoint, subnets),
+      planContainerSide(endpoint, this.#subnets),
     );
   }
 
@@ -157,6 +157,7 @@ export class OverlayNetwork {
           'no manager has sent its table',
       );
     }
+    this.#subnets = table.subnets;
     const steps: NetworkStep[] = [
       {
         namespace: sandbox,

@@ -116,17 +116,18 @@ test('overlays: table of a found namespace arrives late → applied only after t
 });
 
 /** The network `one` with a container in the namespace `c1`. */
-async function withContainer(addresses = ['10.0.2.2']) {
+async function withContainer(addresses = ['10.0.2.2'], losesTable = false) {
   const kernel = new ModelKernel();
   await kernel.apply(undefined, [{ kind: 'add-namespace', name: 'c1' }]);
   await kernel.apply('c1', [loopbackUp]);
-  const table = { ...tableOf('one'), subnets: ['10.0.2.0/24', 'fd00::/64'] };
+  const tables = [{ ...tableOf('one'), subnets: ['10.0.2.0/24', 'fd00::/64'] }];
+  if (losesTable) kernel.onApplied = () => void tables.pop();
   const overlays = new Overlays(
     { nodeId: 'a', tunnelPort: 4789, namespacePrefix: prefix, hasConntrack: false },
     {
       kernel,
       executor: new NetworkExecutor({ kernel }),
-      tables: { table: () => table, tables: () => [table], onChange: () => () => undefined },
+      tables: { table: () => tables[0], tables: () => tables, onChange: () => () => undefined },
       clock: new FakeClock(),
       silentNodes: () => new Set(),
       wireguard: { ready: async () => undefined },
@@ -137,6 +138,12 @@ async function withContainer(addresses = ['10.0.2.2']) {
   const verify = async () => (await overlays.verify()).get('one');
   return { kernel, verify };
 }
+
+test('overlays: the table is withdrawn during an attach → the container gets its route', async () => {
+  const { kernel } = await withContainer(['10.0.2.2'], true);
+  const { routes = [] } = (await kernel.read('c1')) ?? {};
+  assert.ok(routes.some(({ destination }) => destination === '10.0.2.0/24'));
+});
 
 test('verify: a neighbour was deleted → reported and restored', async () => {
   const { kernel, verify } = await withContainer();
