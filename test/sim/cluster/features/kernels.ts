@@ -5,7 +5,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { NodeVerification } from '#proto/gen/shoal';
+import { TaskState } from '#proto/gen/swarm';
 import { parseDifferences } from '#proto/model/mesh/verification';
+import { observedState } from '#proto/model/task-state';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
@@ -19,6 +21,7 @@ import {
   guestOf,
   guestsOf,
   memberHosts,
+  type Place,
   tables,
 } from '../support/networks.ts';
 
@@ -65,7 +68,12 @@ class Kernels {
 
   check(): void {
     if (this.#checks++ % 8 !== 0) return;
-    for (const guest of guestsOf(this.#cluster)) this.#requireInterfaces(guest);
+    // `network connect` of a running container returns only when its attachment runs.
+    const isDue = ({ task }: Place): boolean =>
+      task.spec?.attachment === undefined || observedState(task) >= TaskState.RUNNING;
+    for (const guest of guestsOf(this.#cluster)) {
+      this.#requireInterfaces({ ...guest, places: guest.places.filter(isDue) });
+    }
   }
 
   #requireInterfaces(guest: Guest): void {
@@ -111,9 +119,10 @@ class Kernels {
     // A container whose node is down runs on, and its task may be wanted again.
     const isOfGuest = (need: Need): boolean =>
       !need.isMet() && guestsOf(cluster).some(({ namespace }) => namespace === need.namespace);
-    while (!isNotified(first) && host.kernel === kernel && deleted.some(isOfGuest)) {
+    while (host.kernel === kernel && deleted.some(isOfGuest)) {
       lost = deleted.filter(isOfGuest);
-      await this.#verify(host, random, missing);
+      if (isNotified(first)) await this.#awaitRepair(host, first, missing);
+      else await this.#verify(host, random, missing);
     }
     this.#damaged.delete(host);
   }
