@@ -6,7 +6,7 @@ import { ControlService, ListTasksRequest, ListTasksResponse, Task } from '#prot
 import { Connections } from './connections.ts';
 import { materialOf } from './identity/material.ts';
 
-test('connections: the node is promoted → calls use its new certificate', async () => {
+test('connections: the node is promoted, or replaces an invalid certificate → calls use its new certificate', async () => {
   const authority = new TestAuthority();
   const { server, address } = await startServer(authority, (each) => {
     each.handle(ControlService, {
@@ -14,8 +14,10 @@ test('connections: the node is promoted → calls use its new certificate', asyn
         ListTasksResponse.create({ tasks: [Task.create({ id: peer.role })] }),
     });
   });
-  const issue = (unit: string) =>
-    materialOf({ rootCaPem: authority.root.certPem, ...authority.issue({ unit }) }, organization);
+  const issue = (unit: string, period = {}) => {
+    const pem = authority.issue({ unit, ...period });
+    return materialOf({ rootCaPem: authority.root.certPem, ...pem }, organization);
+  };
   let material = issue('swarm-worker');
   const connections = new Connections(() => material, systemTransport);
   const role = async (): Promise<string | undefined> => {
@@ -24,6 +26,8 @@ test('connections: the node is promoted → calls use its new certificate', asyn
   };
   try {
     await assert.rejects(role(), /manager/);
+    material = issue('swarm-manager', { notBeforeMs: Date.now() + 3_600_000 });
+    await assert.rejects(role(), /in the future/);
     material = issue('swarm-manager');
     assert.equal(await role(), 'manager');
   } finally {

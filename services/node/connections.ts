@@ -1,7 +1,7 @@
 /**
  * Channels to other managers, one per address, shared by all clients. Each new connection uses the
- * node's current certificate. An open connection keeps the one it began with, so it is replaced
- * when the node has another role: managers answer some calls only to managers.
+ * node's current certificate. An open connection keeps the one it began with, so after a renewal
+ * new calls get a new channel: managers check the role and the validity period at each call.
  */
 import { ShoalError } from '#lib/errors';
 import type { ChannelOptions } from '#lib/rpc/channel';
@@ -11,7 +11,6 @@ import { streamWindowBytes } from '#lib/rpc/stream-window';
 import type { OpenChannel, Transport } from '#lib/rpc/transport';
 import type { Client } from '#lib/rpc/types';
 import { managerServerName } from '#manager/ca/node-certificate';
-import type { NodeRole } from '#proto/gen/swarm';
 import { clientTlsOf, type Material } from './identity/material.ts';
 
 /** More than any swarm has managers. The least recently used channel is closed for a new one. */
@@ -26,13 +25,18 @@ const messageBytesMax = 256 * 1024 * 1024;
 /** A transfer of gigabytes must not break because a busy machine stands still for some seconds. */
 const transferPingDeadlineMs = 20_000;
 
+interface Shared {
+  readonly channel: OpenChannel;
+  /** The node's certificate when the channel was opened. */
+  readonly certPem: string;
+  /** The channel of the certificate before. It stays open, so that a renewal ends no stream. */
+  readonly previous: OpenChannel | undefined;
+}
+
 export class Connections {
   readonly #material: () => Material;
   readonly #transport: Transport;
-  readonly #channels = new Map<
-    string,
-    { readonly channel: OpenChannel; readonly role: NodeRole }
-  >();
+  readonly #channels = new Map<string, Shared>();
   readonly #route: (address: string) => string;
   #closed = false;
 
@@ -80,7 +84,7 @@ export class Connections {
 
   close(): void {
     this.#closed = true;
-    for (const { channel } of this.#channels.values()) channel.close();
+    for (const shared of this.#channels.values()) closeShared(shared);
     this.#channels.clear();
   }
 
@@ -92,22 +96,27 @@ export class Connections {
       throw new ShoalError('unavailable', message);
     }
     const key = `${this.#route(address)} ${nodeId} ${JSON.stringify(options)}`;
-    const { role } = this.#material();
+    const { certPem } = this.#material();
     const known = this.#channels.get(key);
     this.#channels.delete(key);
-    if (known?.role === role) {
+    if (known?.certPem === certPem) {
       // Reinsert the channel: the first entry of the map is the least recently used one.
       this.#channels.set(key, known);
       return known.channel;
     }
-    known?.channel.close();
+    known?.previous?.close();
     const [oldest] = this.#channels;
     if (this.#channels.size >= channelsMax && oldest !== undefined) {
-      oldest[1].channel.close();
+      closeShared(oldest[1]);
       this.#channels.delete(oldest[0]);
     }
     const channel = this.open(address, nodeId, options);
-    this.#channels.set(key, { channel, role });
+    this.#channels.set(key, { channel, certPem, previous: known?.channel });
     return channel;
   }
+}
+
+function closeShared({ channel, previous }: Shared): void {
+  channel.close();
+  previous?.close();
 }
