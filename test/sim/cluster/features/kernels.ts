@@ -116,9 +116,13 @@ class Kernels {
     };
     if (isNotified(first)) await this.#awaitRepair(host, first, missing);
     else await this.#verify(host, random, missing);
-    // A container whose node is down runs on, and its task may be wanted again.
+    // A container whose node is down runs on, and its task may be wanted again. It may have left
+    // a network since, or have got a new link with another address from a restarted daemon.
     const isOfGuest = (need: Need): boolean =>
-      !need.isMet() && guestsOf(cluster).some(({ namespace }) => namespace === need.namespace);
+      !need.isMet() &&
+      guestsOf(cluster)
+        .filter(({ namespace }) => namespace === need.namespace)
+        .some((guest) => interfacesOf(cluster, guest).some(({ text }) => text === need.text));
     while (host.kernel === kernel && deleted.some(isOfGuest)) {
       lost = deleted.filter(isOfGuest);
       if (isNotified(first)) await this.#awaitRepair(host, first, missing);
