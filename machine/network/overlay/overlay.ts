@@ -59,6 +59,7 @@ export class OverlayNetwork {
   #subnets: readonly string[] = [];
   /** The table version that the kernel has. */
   appliedVersion: number | undefined;
+  /** Whether the namespace may exist. A write that fails may have created it. */
   hasSandbox: boolean;
 
   constructor(
@@ -158,6 +159,7 @@ export class OverlayNetwork {
       );
     }
     this.#subnets = table.subnets;
+    this.hasSandbox = true;
     const steps: NetworkStep[] = [
       {
         namespace: sandbox,

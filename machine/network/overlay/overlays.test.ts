@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ShoalError } from '#lib/errors';
 import { deferred } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createNetworkTable, createTableNode, type NetworkTable } from '#proto/gen/shoal';
@@ -136,13 +137,27 @@ async function withContainer(addresses = ['10.0.2.2'], losesTable = false) {
   const port = { containerId: 'c'.repeat(64), namespace: 'c1', device: 'eth1', addresses };
   await overlays.attach({ networkId: 'one', networkName: 'one', ...port });
   const verify = async () => (await overlays.verify()).get('one');
-  return { kernel, verify };
+  return { kernel, overlays, port, verify };
 }
 
 test('overlays: the table is withdrawn during an attach → the container gets its route', async () => {
   const { kernel } = await withContainer(['10.0.2.2'], true);
   const { routes = [] } = (await kernel.read('c1')) ?? {};
   assert.ok(routes.some(({ destination }) => destination === '10.0.2.0/24'));
+});
+
+test('overlays: the first attach fails halfway, the container leaves → no namespace stays', async () => {
+  const { kernel, overlays, port } = await withContainer();
+  await overlays.detach(port.containerId);
+  const names = () => kernel.listNamespaces(overlayNamespace(prefix, ''));
+  kernel.onApplied = ({ kind }) => {
+    if (kind === 'add-namespace') throw new ShoalError('unavailable', 'Cannot allocate memory');
+  };
+  await assert.rejects(overlays.attach({ networkId: 'one', networkName: 'one', ...port }));
+  kernel.onApplied = () => undefined;
+  assert.equal((await names()).size, 1);
+  await overlays.detach(port.containerId);
+  assert.equal((await names()).size, 0);
 });
 
 test('verify: a neighbour was deleted → reported and restored', async () => {
