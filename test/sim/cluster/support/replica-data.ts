@@ -2,6 +2,7 @@
  * The data of simulated databases. At its first start on a volume, a database writes a mark into it.
  * From then on its replica must find that mark, unless a user has asked for something else.
  */
+import { SetMap } from '#lib/collections';
 import { ShoalError } from '#lib/errors';
 import type { ContainerRequest, MountRequest } from '#machine/runtime/types';
 import type { Commit, ReadTx } from '#manager/store/types';
@@ -62,6 +63,8 @@ export class ReplicaData {
    * the managers know which task runs.
    */
   readonly #copies = new Map<string, readonly Copy[]>();
+  /** The tasks of each replica that may have run, for all that the managers know, since it settled. */
+  readonly #attempts = new SetMap<string, KnownTask>();
   readonly #marks: Mark[] = [];
 
   constructor(cluster: SimCluster) {
@@ -113,8 +116,12 @@ export class ReplicaData {
     if (task.nodeId !== '') known.constraints ??= task.spec?.placement?.constraints ?? [];
     known.task = task;
     this.#tasks.set(task.id, known);
+    const state = task.status?.state;
+    const hasBegun = state === TaskState.STARTING || state === TaskState.FAILED;
+    if (hasBegun && known.copy === undefined) this.#attempts.add(replica, known);
     if (known.copy !== undefined && this.#isOnlyTask(task, view)) {
       this.#copies.set(replica, [known.copy]);
+      for (const other of [...this.#attempts.get(replica)]) this.#attempts.delete(replica, other);
     }
   }
 
@@ -156,7 +163,13 @@ export class ReplicaData {
       cluster.count('databases that found their data again');
       return;
     }
-    const [reason] = copies.flatMap((copy) => this.#reasonToLeave(host, known, copy) ?? []);
+    // A replica stays where an earlier task has moved it, even if that container never started.
+    const movers = [known, ...this.#attempts.get(known.replica)].filter(
+      ({ task }) => task.nodeId === known.task.nodeId,
+    );
+    const [reason] = movers.flatMap((mover) =>
+      copies.flatMap((copy) => this.#reasonToLeave(host, mover, copy) ?? []),
+    );
     if (reason !== undefined) cluster.count(`databases without their data: ${reason}`);
     else {
       const facts = `${what}, but had ${last.text} on ${last.host.name}`;
