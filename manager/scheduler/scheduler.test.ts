@@ -43,6 +43,11 @@ function pendingTask(id: string, desiredState: TaskState = TaskState.RUNNING): T
   return Task.create({ id, serviceId: 's', specVersion: { index: 1 }, status, desiredState });
 }
 
+function reserving(memoryBytes: number): TaskSpec {
+  const reservations = Resources.create({ memoryBytes });
+  return TaskSpec.create({ resources: ResourceRequirements.create({ reservations }) });
+}
+
 describe('scheduler', () => {
   test('pending task → assigned in the same loop turn, with Swarm’s message', async () => {
     const { store, scheduler } = setUp();
@@ -108,10 +113,6 @@ describe('scheduler', () => {
 
   test('running task reduces its reservation → a pending task is assigned', async () => {
     const { store, scheduler } = setUp();
-    const reserving = (memoryBytes: number): TaskSpec => {
-      const reservations = Resources.create({ memoryBytes });
-      return TaskSpec.create({ resources: ResourceRequirements.create({ reservations }) });
-    };
     const running = TaskStatus.create({ state: TaskState.RUNNING });
     const large = { ...pendingTask('a'), nodeId: 'n', status: running, spec: reserving(7e9) };
     await store.update((tx) => {
@@ -188,6 +189,35 @@ describe('scheduler', () => {
     assert.equal(store.view.task.where('node', 'n').length, 200);
     await scheduler.stop();
   });
+});
+
+test('scheduler: a reservation grows by a change that is not committed yet → its room is not given out', async () => {
+  const clock = new FakeClock();
+  const { store, proposer } = createHeldStore(clock);
+  const scheduler = new Scheduler({ store, clock, log: nullLogger });
+  const status = TaskStatus.create({ state: TaskState.RUNNING });
+  scheduler.start();
+  const writes = [
+    store.update((tx) => {
+      tx.create('node', readyNode('n'));
+      tx.create('task', { ...pendingTask('a'), nodeId: 'n', status, spec: reserving(1e9) });
+      tx.create('task', { ...pendingTask('b'), spec: reserving(4e9) });
+    }),
+  ];
+  await settle();
+  writes.push(
+    store.update((tx) => {
+      tx.update('task', { ...(tx.task.get('a') ?? Task.create()), spec: reserving(7e9) });
+    }),
+  );
+  for (let turn = 0; turn < 4; turn++) {
+    await settle();
+    proposer.commit(1);
+    await clock.advanceAsync(100);
+  }
+  await Promise.all(writes);
+  assert.match(store.view.task.get('b')?.status?.err ?? '', /insufficient resources/);
+  await scheduler.stop();
 });
 
 test('scheduler: host access → waits for the policy and for a node that supports it', async () => {

@@ -12,6 +12,7 @@ import { probes } from '#lib/metrics/probes';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import {
+  type Node,
   NodeSpecAvailability,
   NodeStatusState,
   type Task,
@@ -22,7 +23,9 @@ import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/p
 import { timestampOfMs } from '#proto/model/time';
 import type { Decision } from './decision.ts';
 import { unmetConstraint } from './filters/constraint.ts';
+import { resourceFilter } from './filters/resource.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
+import { NodeInfo, occupies } from './node-info.ts';
 import { planSchedule } from './plan.ts';
 import { Portions } from './portions.ts';
 import { readHomes } from './volumes/homes.ts';
@@ -145,6 +148,7 @@ export class Scheduler implements Planner {
     if (unmet !== undefined) {
       throw new ShoalError('aborted', `node ${step.nodeId} no longer meets ${unmet}`);
     }
+    requireRoom(tx, task, node);
     tx.update('task', {
       ...task,
       nodeId: step.nodeId,
@@ -163,6 +167,19 @@ export class Scheduler implements Planner {
     const timestamp = timestampOfMs(this.#deps.clock.now());
     return { ...(task.status ?? TaskStatus.create()), timestamp, ...change };
   }
+}
+
+/**
+ * Throws `aborted` if the task's reservations no longer fit: since the plan, a task on the node may
+ * have taken over a spec with larger ones.
+ */
+function requireRoom(tx: WriteTx, task: Task, node: Node): void {
+  const filter = resourceFilter(task);
+  if (filter === undefined) return;
+  const info = new NodeInfo(node);
+  for (const other of tx.task.where('node', node.id)) if (occupies(other)) info.set(other);
+  if (filter.lacks(info) === undefined) return;
+  throw new ShoalError('aborted', `node ${node.id} no longer has room for task ${task.id}`);
 }
 
 /** Whether the task gets host access. Throws `aborted` if that was withdrawn since the plan. */
