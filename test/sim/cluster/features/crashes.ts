@@ -61,7 +61,9 @@ async function shutDown(host: SimHost): Promise<void> {
   const options = { limitMs: shutdownMs, graceMs: (id: string) => graces.get(id) };
   await stopContainers(options, { runtime: host.runtime, log: nullLogger });
   // A failing disk, or a power cut meanwhile, leaves the writes unsynced.
-  await Promise.allSettled([host.disk.memory.mount().syncFileSystem('/', 'all files')]);
+  const synced = Promise.allSettled([host.disk.memory.mount().syncFileSystem('/', 'all files')]);
+  // If another outage has started a daemon, the disk's delay runs in that process and dies with it.
+  await Promise.race([synced, host.daemon?.process.death ?? synced]);
   // Another outage may have started a daemon in this event, which must not die in mid-statement.
   await host.deps.world.scheduler.sleep(0);
   host.powerCut();
