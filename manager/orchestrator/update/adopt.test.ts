@@ -206,6 +206,25 @@ describe('adoption of a new spec', () => {
     });
   });
 
+  it('an old task is placed after its successor → the successor is kept', async () => {
+    await withCluster(2, async (cluster) => {
+      await cluster.createService('db', { replicas: 1, ...reserved(500) });
+      await cluster.step(() => false);
+      const old = must(cluster.tasks('db')[0], 'the slot has a task');
+      const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });
+      await cluster.updateService('db', { ...reserved(400), spec: { update } });
+      await cluster.step(({ id }) => id !== old.id);
+      await cluster.step(({ id }) => id !== old.id);
+      const successors = cluster.tasks('db').filter(({ id }) => id !== old.id);
+      assert.equal(successors.length, 1);
+      await cluster.run(5_000);
+      assert.deepEqual(
+        cluster.running('db').map(({ id }) => id),
+        successors.map(({ id }) => id),
+      );
+    });
+  });
+
   it('a new ingress port → tasks have it once it is allocated', async () => {
     await withCluster(2, async (cluster, ids) => {
       const before = ids();

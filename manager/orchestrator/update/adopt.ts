@@ -8,7 +8,7 @@ import { deepEqual } from '#proto/model/equal';
 import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
-import { compareAge } from '../slot.ts';
+import { activeTasks, compareAge } from '../slot.ts';
 import { hasEnded, isActive, specVersionOf } from '../task.ts';
 import { fitsEndpoint } from './dirty.ts';
 import type { SpecDifference } from './spec-comparer.ts';
@@ -19,9 +19,10 @@ export function adoptSpec(draft: Draft): void {
   const older = info.tasks.filter((task) => specVersionOf(task) !== version && !hasEnded(task));
   if (older.length === 0) return;
   const fit = new NodeFit(draft);
+  const overtaken = overtakenTasks(draft);
   for (const task of older) {
     const difference = draft.differenceOf(task);
-    if (!isActive(task) || !mayKeep(draft, fit, task, difference)) {
+    if (!isActive(task) || overtaken.has(task.id) || !mayKeep(draft, fit, task, difference)) {
       if (difference.withGrace !== task.spec) draft.adopt(task, { spec: difference.withGrace });
       continue;
     }
@@ -29,6 +30,20 @@ export function adoptSpec(draft: Draft): void {
     const endpoint = endpointFor(task, service);
     if (spec !== task.spec || endpoint !== task.endpoint) draft.adopt(task, { spec, endpoint });
   }
+}
+
+/**
+ * The ids of the tasks that do not run yet and whose slot has a task of the current spec. If they
+ * took over that spec, the update could stop the other task while its container starts.
+ */
+function overtakenTasks(draft: Draft): ReadonlySet<string> {
+  const version = specVersionOf(draft.service);
+  const tasks = draft
+    .slots()
+    .map(activeTasks)
+    .filter((active) => active.some((task) => specVersionOf(task) === version))
+    .flat();
+  return new Set(tasks.filter((it) => observedState(it) < TaskState.RUNNING).map(({ id }) => id));
 }
 
 function mayKeep(draft: Draft, fit: NodeFit, task: Task, difference: SpecDifference): boolean {
