@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '#lib/clock';
 import { organization, startServer, TestAuthority } from '#lib/rpc/testing/echo';
 import { systemTransport } from '#lib/rpc/transport';
 import { ControlService, ListTasksRequest, ListTasksResponse, Task } from '#proto/gen/swarm';
@@ -26,7 +27,7 @@ test('connections: the node is promoted, or replaces an invalid certificate → 
   };
   try {
     await assert.rejects(role(), /manager/);
-    material = issue('swarm-manager', { notBeforeMs: Date.now() + 3_600_000 });
+    material = issue('swarm-manager', { notBeforeMs: systemClock.now() + 3_600_000 });
     await assert.rejects(role(), /in the future/);
     material = issue('swarm-manager');
     assert.equal(await role(), 'manager');

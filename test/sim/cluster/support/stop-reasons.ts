@@ -197,7 +197,7 @@ function serviceReason({ task, service: first }: KnownTask, view: ReadTx): strin
   }
   if (isUpdated(first)(service)) return 'its service was updated';
   // A task takes over a spec that its node satisfies. By the time the user returns to the first
-  // spec, other tasks may have taken the room.
+  // spec, other tasks may have taken its capacity.
   const isMoved = !isDeepStrictEqual(demandsOf(task.spec), demandsOf(service.spec?.task));
   if (isMoved) return 'its service was updated';
   const isOtherRun = task.jobIteration?.index !== service.jobStatus?.jobIteration?.index;
