@@ -147,3 +147,34 @@ test('renewal: a leader whose clock is ahead signs for itself → valid once it 
   const { notBeforeMs } = await renewedAt(nowMs + 3 * dayMs, nowMs + 3 * dayMs);
   assert.ok(notBeforeMs <= nowMs);
 });
+
+test('renewal: requested during another → it follows, unless that one brings the role', async () => {
+  for (const [request, isRenewedAgain] of [
+    [(renewer: CertificateRenewer): void => renewer.renewNow(), true],
+    [(renewer: CertificateRenewer): void => renewer.setDesiredRole(NodeRole.WORKER), false],
+  ] as const) {
+    const clock = new FakeClock(nowMs);
+    const store = createTestStore(clock);
+    await store.update((tx) => {
+      tx.create('cluster', Cluster.create({ id: security.clusterId, rootCa: rootCaOf(security) }));
+      tx.create('node', Node.create({ id: 'n1', role: NodeRole.WORKER }));
+    });
+    const service = new CaService({ ...common, clock, store, leaderAddress: () => undefined });
+    const { clusterId: organization } = security;
+    const self = { role: 'manager', nodeId: 'n1', organization, address: '127.0.0.1' } as const;
+    const files = new IdentityFiles(new MemoryDisk().mount(), '/data');
+    let isAsked = false;
+    const managers = (): string[] => {
+      isAsked = true;
+      return [];
+    };
+    const renewer = new CertificateRenewer(material, { ...common, clock, files, managers });
+    const renewal = renewer.renewFrom(ownAuthority(service.nodeCaHandlers, self));
+    request(renewer);
+    await renewal;
+    renewer.start();
+    await clock.advanceAsync(5_000);
+    await renewer.stop();
+    assert.equal(isAsked, isRenewedAgain);
+  }
+});

@@ -71,6 +71,8 @@ export class CertificateRenewer {
   #renewAtMs: number;
   /** Earliest next attempt after a failure, on the monotonic clock. */
   #retryAtMs = 0;
+  /** Whether `renewNow` was called after the last renewal began. */
+  #isRequested = false;
   #desiredRole: NodeRole | undefined;
   #lastFailure: string | undefined;
   /** A root certificate that did not fit the current certificate; tried again with the next one. */
@@ -133,8 +135,16 @@ export class CertificateRenewer {
     await this.#running;
   }
 
-  /** Renews the certificate now. */
+  /**
+   * Renews the certificate now. A renewal that is under way is followed by another, because its
+   * certificate may already be signed, for example by a root that is now being replaced.
+   */
   renewNow(): void {
+    this.#isRequested = true;
+    this.#makeDue();
+  }
+
+  #makeDue(): void {
     this.#renewAtMs = atOnce;
     this.#retryAtMs = 0;
     this.#backoff.reset();
@@ -144,7 +154,7 @@ export class CertificateRenewer {
   /** Renews until the certificate has the role that the cluster assigned. */
   setDesiredRole(role: NodeRole): void {
     this.#desiredRole = role;
-    if (this.#material.role !== role) this.renewNow();
+    if (this.#material.role !== role) this.#makeDue();
   }
 
   /**
@@ -237,6 +247,7 @@ export class CertificateRenewer {
     issue: (request: CertificateRequest) => Promise<{ certPem: string; address: string }>,
   ): Promise<void> {
     const { nodeId } = this.#material;
+    this.#isRequested = false;
     const keyPem = generateKey();
     const { certPem, address } = await issue({
       csrPem: createCsr(keyPem, { commonName: nodeId }),
@@ -278,7 +289,7 @@ export class CertificateRenewer {
     const { clock, random } = this.#deps;
     const { notAfterMs } = this.#material;
     const nowMs = clock.now();
-    if (nowMs >= notAfterMs) return atOnce;
+    if (this.#isRequested || nowMs >= notAfterMs) return atOnce;
     return renewalTimeMs(notAfterMs, nowMs, random.fraction());
   }
 }
