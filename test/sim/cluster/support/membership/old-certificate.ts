@@ -9,16 +9,31 @@ import type { SimHost } from '../../host.ts';
 
 const options = { deadlineMs: 3_000 };
 
+type Change = 'demotion' | 'removal';
+
+/**
+ * Whether the leader has committed the change but has yet to apply it. A follower can apply it
+ * first, but users learn of it only from the leader, so for them it has not happened yet.
+ */
+function isStillApplying(leader: SimHost, nodeId: string, change: Change): boolean {
+  const manager = leader.daemon?.manager;
+  if (manager === undefined) return false;
+  const { commit, applied } = manager.raft.status();
+  const standing = change === 'demotion' ? 'worker' : 'removed';
+  return applied < commit && manager.standingOf(nodeId) !== standing;
+}
+
 /** Both calls need a majority, so a former leader that has missed the change cannot answer them. */
 export async function tryOldCertificate(
   cluster: SimCluster,
   host: SimHost,
   material: Material,
-  after: 'demotion' | 'removal',
+  after: Change,
 ): Promise<void> {
   const { leader } = cluster;
   const process = host.daemon?.process;
   if (leader === undefined || process === undefined) return;
+  if (isStillApplying(leader, material.nodeId, after)) return;
   const call = async (): Promise<void> => {
     const channel = cluster.stacks.transport(host.address, process).openChannel({
       address: `${leader.address}:2377`,
