@@ -224,6 +224,21 @@ describe('memory disk faults', () => {
     assert.ok([...outcomes].every((each) => 'basetail'.startsWith(each) && each.length >= 4));
   });
 
+  it('power cut after a durable write over unsynced bytes → the durable write survives', async () => {
+    for (let seed = 0; seed < 20; seed++) {
+      const disk = new MemoryDisk();
+      const mounted = disk.mount();
+      await mounted.makeDurableDirectory('/d');
+      const file = await mounted.open('/d/f', 'durable');
+      await mounted.syncDirectory('/d');
+      const loose = await mounted.open('/d/f', 'write');
+      await loose.write(0, text('--------'));
+      await file.write(0, text('kept'));
+      disk.powerCut(seededRandom(seed));
+      assert.match(await read(disk.mount(), '/d/f'), /^kept-*$/);
+    }
+  });
+
   it('power cut before the rename is synced → the old name or the new one', async () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {

@@ -80,7 +80,13 @@ export class MemoryInode {
   status: FileStatus;
   readonly #durable = new Content();
   #visible = new Content();
+  /** The changes that `#durable` lacks, in order. */
   #pending: Pending[] = [];
+  /**
+   * Synced changes stay pending behind an unsynced one. As in the page cache, an older write never
+   * lands on top of a newer one.
+   */
+  readonly #synced = new WeakSet<Pending>();
 
   constructor(permissions: number) {
     this.status = statusOf(permissions);
@@ -134,7 +140,7 @@ export class MemoryInode {
 
   powerCut(random: Random): void {
     for (const change of this.#pending) {
-      const fate = random.integer(3);
+      const fate = this.#synced.has(change) ? 1 : random.integer(3);
       if (fate === 0) continue;
       if (fate === 1 || change.kind === 'truncate') applyTo(this.#durable, change);
       else
@@ -148,8 +154,9 @@ export class MemoryInode {
   }
 
   #confirm(changes: readonly Pending[]): void {
-    const confirmed = new Set(changes);
-    for (const change of this.#pending) if (confirmed.has(change)) applyTo(this.#durable, change);
-    this.#pending = this.#pending.filter((change) => !confirmed.has(change));
+    for (const change of changes) this.#synced.add(change);
+    const unsynced = this.#pending.findIndex((change) => !this.#synced.has(change));
+    const count = unsynced === -1 ? this.#pending.length : unsynced;
+    for (const change of this.#pending.splice(0, count)) applyTo(this.#durable, change);
   }
 }
