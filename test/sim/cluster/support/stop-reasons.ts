@@ -1,7 +1,14 @@
 /** The reasons that the manual gives for ending the healthy container of a task. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Commit, ReadTx } from '#manager/store/types';
-import { NodeSpecAvailability, type Service, type Task, TaskState } from '#proto/gen/swarm';
+import {
+  NodeSpecAvailability,
+  NodeStatusState,
+  type Service,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { waitsForNode } from '#proto/model/node/conditions';
 import type { SimCluster } from '../cluster.ts';
 import { perObject } from './per-object.ts';
 import { taskIdOf } from './services.ts';
@@ -114,6 +121,7 @@ export class StopReasons {
       known.place ??= placeOf(view, object.nodeId);
       // The labels of the node may change back before an evicted task is retired.
       if (object.eviction !== '') known.reason ??= nodeReason(known, view);
+      if (wasWanted) known.reason ??= handBackReason(object, view);
       if (wasWanted && !isWanted(known) && known.reason === undefined) this.#open.add(known);
       if (wasWanted || !isWanted(known)) continue;
       this.#cluster.count('tasks kept by a node that returned');
@@ -154,6 +162,9 @@ export class StopReasons {
     if (others.some((other) => slotOf(other) === slotOf(task) && hasCompleted(other))) {
       return 'another task of its slot has completed';
     }
+    // A scheduled job is scaled within its run. Its slots count from 0.
+    const completions = spec?.replicatedJob?.totalCompletions ?? Number.POSITIVE_INFINITY;
+    if (task.slot >= completions) return 'its service was scaled down';
     const kept = others.filter(({ desiredState }) => desiredState < TaskState.REMOVE).map(slotOf);
     const slots = new Set(kept.filter((slot) => slot !== slotOf(task)));
     const replicas = spec?.replicated?.replicas ?? Number.POSITIVE_INFINITY;
@@ -172,6 +183,16 @@ function returnReason(known: KnownTask): string | undefined {
   if (!hadRival && !isRestarted && task.jobIteration === undefined) return undefined;
   const isLate = startedMs > returnedMs - registrationMsMax;
   return isLate ? 'it started only as its node returned' : undefined;
+}
+
+/**
+ * The managers take a task from a Ready node that says it cannot start it. If the node recovers
+ * before it learns of that, it starts the container and stops it later.
+ */
+function handBackReason(task: Task, view: ReadTx): string | undefined {
+  if (task.desiredState !== TaskState.REMOVE || !waitsForNode(task)) return undefined;
+  const isReady = view.node.get(task.nodeId)?.status?.state === NodeStatusState.READY;
+  return isReady ? 'its node had said that it could not start it' : undefined;
 }
 
 function nodeReason({ task, place }: KnownTask, view: ReadTx): string | undefined {
