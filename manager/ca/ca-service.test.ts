@@ -60,6 +60,16 @@ test('join: worker token → a node object with a worker certificate', async () 
   assert.deepEqual(Buffer.from(reply.certificate?.csr ?? []), csr);
 });
 
+test('join: a manager, while the clock of the leader is ahead → its certificate is valid now', async () => {
+  const fixture = await setUp();
+  const { store, security, clock } = fixture;
+  const nowMs = clock.now();
+  clock.jump(72 * hourMs);
+  const { nodeId } = await issue(fixture, security.joinTokens.manager);
+  const pem = Buffer.from(store.view.node.get(nodeId)?.certificate?.certificate ?? []).toString();
+  assert.ok(certificateInfo(pem).notBeforeMs <= nowMs);
+});
+
 test('join: manager token → a manager; wrong, rotated or malformed token → no node is created', async () => {
   const fixture = await setUp();
   const { store, security } = fixture;

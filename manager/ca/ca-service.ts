@@ -4,12 +4,11 @@
  * new one for the role in its object. Only the leader can write; followers name the leader.
  */
 import type { Clock } from '#lib/clock';
-import { isShoalError, ShoalError, unlessInvalid } from '#lib/errors';
+import { isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { CallContext, Handlers, Peer } from '#lib/rpc/types';
-import { certificateInfo } from '#lib/tls/certificate';
 import type { Objects, Store, WriteTx } from '#manager/store/types';
 import {
   type CAService as CaServiceDescription,
@@ -154,20 +153,14 @@ export class CaService {
         `node ${peer.nodeId} was removed from this cluster; let it leave and join again`,
       );
     }
-    const certificate = this.#sign(cluster, node.id, node.role, request.csr, startOf(node));
+    const certificate = this.#sign(cluster, node.id, node.role, request.csr);
     return tx.update('node', { ...node, certificate });
   }
 
-  #sign(
-    cluster: Cluster,
-    nodeId: string,
-    role: NodeRole,
-    csr: Uint8Array,
-    startMsMax?: number,
-  ): Certificate {
+  #sign(cluster: Cluster, nodeId: string, role: NodeRole, csr: Uint8Array): Certificate {
     const { clock, random } = this.#deps;
     const chainPem = issueNodeCertificate(
-      { nodeId, role, clusterId: cluster.id, startMsMax },
+      { nodeId, role, clusterId: cluster.id },
       textOf(csr),
       signerOf(cluster),
       nodeCertificateExpiryMs(cluster),
@@ -202,15 +195,6 @@ export class CaService {
     const details = leader === undefined ? {} : { leader };
     return new ShoalError('unavailable', message, { cause: error, details });
   }
-}
-
-/**
- * A manager's certificate keeps its start. A leader whose clock is ahead would otherwise sign one for
- * itself that is refused once the clock is right, also when it asks itself for another.
- */
-function startOf({ role, certificate }: Node): number | undefined {
-  if (role !== NodeRole.MANAGER || certificate === undefined) return undefined;
-  return unlessInvalid(() => certificateInfo(textOf(certificate.certificate)))?.notBeforeMs;
 }
 
 function clusterOf(clusters: readonly Cluster[]): Cluster {

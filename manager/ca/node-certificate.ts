@@ -42,8 +42,6 @@ export interface NodeIdentity {
   readonly nodeId: string;
   readonly role: NodeRole;
   readonly clusterId: string;
-  /** The certificate is valid from this time or earlier. */
-  readonly startMsMax?: number | undefined;
 }
 
 /**
@@ -62,6 +60,10 @@ export function issueNodeCertificate(
   const names = [unit, identity.nodeId];
   if (identity.role === NodeRole.MANAGER) names.push(caServerName);
   const lifetimeMs = Math.max(expiryMs, certificateExpiryMs.min);
+  const root = certificateInfo(signer.certPem);
+  // A manager's certificate begins with its signer. If it began by a clock that is ahead, no node
+  // would accept this manager, and as the leader it could not even ask itself for another one.
+  const startMsMax = identity.role === NodeRole.MANAGER ? root.notBeforeMs : nowMs;
   const leaf = issueLeaf(
     {
       subject: {
@@ -71,8 +73,8 @@ export function issueNodeCertificate(
       },
       names,
       publicKey: publicKeyOfCsr(csrPem),
-      notBeforeMs: Math.min(nowMs - backdateMs, identity.startMsMax ?? nowMs),
-      notAfterMs: Math.min(nowMs + lifetimeMs, certificateInfo(signer.certPem).notAfterMs),
+      notBeforeMs: Math.min(nowMs - backdateMs, startMsMax),
+      notAfterMs: Math.min(nowMs + lifetimeMs, root.notAfterMs),
     },
     signer,
     random,

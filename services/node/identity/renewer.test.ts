@@ -102,12 +102,12 @@ test('renewal: the certificate begins in the future → a warning, before and af
   await renewer.stop();
 });
 
-test('renewal: the clock of the CA is ahead → the node keeps its valid certificate', async () => {
+test('renewal: the clock of the CA is ahead → a worker keeps its valid certificate', async () => {
   const clock = new FakeClock(nowMs + 50 * dayMs);
   const store = createTestStore(clock);
   await store.update((tx) => {
     tx.create('cluster', Cluster.create({ id: security.clusterId, rootCa: rootCaOf(security) }));
-    tx.create('node', Node.create({ id: 'n1', role: NodeRole.MANAGER }));
+    tx.create('node', Node.create({ id: 'n1', role: NodeRole.WORKER }));
   });
   const service = new CaService({ ...common, clock, store, leaderAddress: () => undefined });
   const { clusterId: organization } = security;

@@ -4,13 +4,12 @@
  */
 import type { Random } from '#lib/random';
 import { NodeRole } from '#proto/gen/swarm';
-import { epochMs } from '../../../world/process.ts';
 import { pick } from '../../../world/world.ts';
 import type { SimCluster } from '../../cluster.ts';
 import { joinTokenOf } from '../../form.ts';
 import type { SimHost } from '../../host.ts';
 import { type NodeChangeKind, nodeChanges } from '../members.ts';
-import { certificateOf, infoOf } from './host-facts.ts';
+import { infoOf } from './host-facts.ts';
 import { changeNode, removeNode, type Target, taskLeftOn } from './node-commands.ts';
 import { tryOldCertificate } from './old-certificate.ts';
 import { insist, linger } from './patience.ts';
@@ -158,17 +157,8 @@ export class Operator {
     const stays = ({ nodeId, learner }: (typeof members)[number]): boolean =>
       !learner &&
       view.node.get(nodeId)?.spec?.desiredRole === NodeRole.MANAGER &&
-      this.#cluster.hostOf(nodeId)?.daemon?.swarm?.membership().error === '' &&
-      !this.#hasEarlyCertificate(nodeId);
+      this.#cluster.hostOf(nodeId)?.daemon?.swarm?.membership().error === '';
     return members.length >= 3 && members.every(stays);
-  }
-
-  /** Only the leader whose wrong clock has signed such a certificate accepts it. `info` warns. */
-  #hasEarlyCertificate(nodeId: string): boolean {
-    const host = this.#cluster.hostOf(nodeId);
-    const certificate = host && certificateOf(host);
-    if (certificate === undefined) return false;
-    return Date.parse(certificate.validFrom) > epochMs + this.#cluster.nowMs;
   }
 
   /** Returns whether the node is shown as a worker. */
