@@ -30,8 +30,10 @@ interface Report {
 export function changesTask(task: Task, status: TaskStatus): boolean {
   const known = task.status;
   if (known === undefined) return true;
-  // A node that has lost its record of a task may report another end for it.
-  if (status.state !== known.state) return status.state > known.state && !isTerminal(known.state);
+  // The first end is final. A node that has lost its record of a task reports the end again and
+  // knows less about it. A later write would also cancel the successor's restart delay.
+  if (isTerminal(known.state)) return false;
+  if (status.state !== known.state) return status.state > known.state;
   return (
     status.message !== known.message ||
     status.err !== known.err ||

@@ -17,6 +17,8 @@ describe('dispatcher', () => {
   test('status: a second end of a task → ignored', () => {
     const task = Task.create({ status: TaskStatus.create({ state: TaskState.SHUTDOWN }) });
     assert.equal(changesTask(task, TaskStatus.create({ state: TaskState.FAILED })), false);
+    const again = TaskStatus.create({ state: TaskState.SHUTDOWN, message: 'other details' });
+    assert.equal(changesTask(task, again), false);
   });
 
   test('status: for a task of another node → the whole report is refused', async () => {
