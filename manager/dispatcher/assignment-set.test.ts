@@ -178,6 +178,13 @@ describe('assignment set', () => {
     ]);
   });
 
+  test('config: deleted before this session → still removed behind its last task', () => {
+    const set = new AssignmentSet(nodeId);
+    set.complete([makeTask('a', TaskState.RUNNING, needing('c1'))], view);
+    set.update('a', makeTask('a', TaskState.FAILED, needing('c1')));
+    assert.deepEqual(set.incremental(view).flatMap(summary), ['remove config c1']);
+  });
+
   test('property: a node has exactly the secrets of its tasks that may still start', async () => {
     const ids = ['s1', 's2', 's3'] as const;
     const store = await storeWith(...ids);

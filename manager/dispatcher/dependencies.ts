@@ -54,8 +54,13 @@ function dependenciesOf(task: Task): Dependency[] {
 export class NodeDependencies {
   /** By task id: the dependencies of tasks that may still start a container. */
   readonly #needed = new Map<string, readonly Dependency[]>();
-  /** What the node has, by kind and id. */
-  readonly #sent = new Map<string, Dependency>();
+  /**
+   * What the node may have, by kind and id. It keeps what its tasks need from an earlier session,
+   * even an object that has been deleted since and cannot be sent again.
+   */
+  readonly #held = new Map<string, Dependency>();
+  /** The keys of `#held` that this session has sent. */
+  readonly #sent = new Set<string>();
   #hasChanges = false;
 
   get hasChanges(): boolean {
@@ -65,6 +70,7 @@ export class NodeDependencies {
   /** Forgets what the node has, before a complete set of assignments. */
   reset(tasks: readonly Task[]): void {
     this.#needed.clear();
+    this.#held.clear();
     this.#sent.clear();
     for (const task of tasks) this.update(task.id, task);
   }
@@ -90,6 +96,7 @@ export class NodeDependencies {
     const needed = new Map(
       [...this.#needed.values()].flat().map((each) => [`${each.kind} ${each.id}`, each]),
     );
+    for (const [key, dependency] of needed) this.#held.set(key, dependency);
     return { updates: this.#updates(view, needed), removals: this.#removals(needed) };
   }
 
@@ -105,7 +112,7 @@ export class NodeDependencies {
         this.#hasChanges = true;
         break;
       }
-      this.#sent.set(key, dependency);
+      this.#sent.add(key);
       const action = AssignmentChangeAssignmentAction.UPDATE;
       changes.push(AssignmentChange.create({ assignment: found.assignment, action }));
     }
@@ -114,8 +121,9 @@ export class NodeDependencies {
 
   #removals(needed: ReadonlyMap<string, Dependency>): AssignmentChange[] {
     const changes: AssignmentChange[] = [];
-    for (const [key, { kind, id }] of this.#sent) {
+    for (const [key, { kind, id }] of this.#held) {
       if (needed.has(key)) continue;
+      this.#held.delete(key);
       this.#sent.delete(key);
       const action = AssignmentChangeAssignmentAction.REMOVE;
       changes.push(AssignmentChange.create({ assignment: kinds[kind].remove(id), action }));
