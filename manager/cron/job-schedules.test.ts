@@ -96,6 +96,40 @@ test('scheduled job: scaled, updated, a node joins after the run → nothing sta
   }
 });
 
+async function scaleTo(cluster: TestCluster, totalCompletions: number): Promise<void> {
+  const replicatedJob = ReplicatedJob.create({ maxConcurrent: 2, totalCompletions });
+  await cluster.updateService('job', { spec: { replicatedJob } });
+  await cluster.run(5_000, 500);
+}
+
+test('scheduled job: scaled down and up within a run → a completed slot does not run again', async () => {
+  await withCluster(async (cluster) => {
+    cluster.behave = ({ slot }) => (slot === 1 ? 'completes' : 'healthy');
+    await cluster.createService('job', { spec: scheduled(jobs.replicated) });
+    await scaleTo(cluster, 2);
+    await cluster.run(hourMs, minuteMs);
+    await cluster.run(5_000, 500);
+    const ids = (): string[] => cluster.tasks('job').map(({ id }) => id);
+    const before = ids();
+    assert.equal(before.length, 2);
+    await scaleTo(cluster, 1);
+    await scaleTo(cluster, 2);
+    assert.deepEqual(ids().sort(), before.sort());
+  });
+});
+
+test('scheduled job: a running task is scaled away → the run ends without a failure', async () => {
+  await withCluster(async (cluster) => {
+    cluster.behave = ({ slot }) => (slot === 0 ? 'completes' : 'healthy');
+    await cluster.createService('job', { spec: scheduled(jobs.replicated) });
+    await cluster.run(hourMs, minuteMs);
+    await cluster.run(5_000, 500);
+    await scaleTo(cluster, 1);
+    const { schedule } = must(cluster.service('job').jobStatus, 'a job has a status');
+    assert.deepEqual([schedule?.completedTasks, schedule?.failedTasks], [1, 0]);
+  });
+});
+
 test('scheduled job: still running at the next due time → that run is skipped and said so', async () => {
   await withCluster(async (cluster) => {
     await cluster.createService('job', { spec: scheduled(jobs.replicated) });

@@ -63,7 +63,9 @@ function completedCount({ spec }: Service, tasks: readonly Task[]): number {
   const completed = tasks.filter((task) => observedState(task) === TaskState.COMPLETE);
   if (!isJob(spec)) return completed.length;
   const isGlobal = spec?.globalJob !== undefined;
-  return new Set(completed.map(({ slot, nodeId }) => (isGlobal ? nodeId : slot))).size;
+  const total = spec?.replicatedJob?.totalCompletions ?? Number.POSITIVE_INFINITY;
+  const wanted = completed.filter(({ slot }) => slot < total);
+  return new Set(wanted.map(({ slot, nodeId }) => (isGlobal ? nodeId : slot))).size;
 }
 
 /** Counting the tasks of these takes about a millisecond. */

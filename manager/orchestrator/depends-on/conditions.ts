@@ -62,7 +62,8 @@ function hasCompleted(service: Service, slots: readonly Slot[], nodeOf: NodeLook
   const mode = serviceModeOf(service.spec);
   if (mode === 'replicated') return completed.length >= desiredReplicas(service);
   if (mode === 'replicated-job') {
-    return completed.length >= (service.spec?.replicatedJob?.totalCompletions ?? 0);
+    const total = service.spec?.replicatedJob?.totalCompletions ?? 0;
+    return completed.filter(({ key }) => key.slot < total).length >= total;
   }
   const open = slots.filter((slot) => !completed.includes(slot)).flatMap(representatives);
   // No other node takes over the tasks of a node that is down or was drained.

@@ -42,12 +42,12 @@ export function restartSlot(draft: Draft, key: SlotKey, mayReplace: boolean): vo
 
 /**
  * Records the end of a scheduled job's run, after which nothing starts until the next one. `isTried`
- * says whether every slot has a task. A task on a lost node does not hold up the schedule.
+ * says whether each of `slots` has a task. A task on a lost node does not hold up the schedule.
  */
-export function finishRun(draft: Draft, isTried: boolean): void {
+export function finishRun(draft: Draft, isTried: boolean, slots: Slot[] = draft.slots()): void {
   const { service, info } = draft;
   if (!isTried || !isScheduled(service) || service.jobStatus === undefined) return;
-  const attempts = draft.slots().map((slot) => attemptsOf(draft, slot));
+  const attempts = slots.map((slot) => attemptsOf(draft, slot));
   const tried = attempts.filter((tasks) => tasks.length > 0);
   const open = tried.filter((tasks) => !tasks.some(isCompleted));
   const mayComplete = (task: Task): boolean =>

@@ -35,17 +35,24 @@ export function planReplicatedJob(info: PlanInput): Plan {
   const keys = draft.slots().map(({ key }) => key);
   replaceHeldTasks(draft, keys);
   for (const key of keys) startHeldTasks(draft, key);
-  const tried = draft.slots().filter((slot) => attemptsOf(draft, slot).length > 0);
-  finishRun(draft, job.maxConcurrent === 0 || tried.length >= job.totalCompletions);
+  const wanted = draft.slots().filter(({ key }) => key.slot < job.totalCompletions);
+  const tried = wanted.filter((slot) => attemptsOf(draft, slot).length > 0);
+  finishRun(draft, job.maxConcurrent === 0 || tried.length >= job.totalCompletions, wanted);
   return draft.finish();
 }
 
-/** Slots of earlier iterations, which wanted more completions. */
+/**
+ * Removes the slots above the wanted completions. A completed task stays until its run has ended:
+ * a scheduled job can be scaled up again within a run, and must not repeat that slot.
+ */
 function removeSurplusSlots(draft: Draft, { totalCompletions }: ReplicatedJob): void {
+  const { service } = draft;
+  const mustStay = (task: Task): boolean =>
+    isCompleted(task) && isOfIteration(service, task) && !isBetweenRuns(service);
   for (const { key, tasks } of draft.slots()) {
     if (key.slot < totalCompletions) continue;
-    const kept = tasks.filter((task) => task.desiredState < TaskState.REMOVE);
-    draft.setDesired(kept, TaskState.REMOVE);
+    const surplus = tasks.filter((task) => task.desiredState < TaskState.REMOVE && !mustStay(task));
+    draft.setDesired(surplus, TaskState.REMOVE);
   }
 }
 

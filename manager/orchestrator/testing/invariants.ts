@@ -74,7 +74,8 @@ function checkJob(service: Service, tasks: readonly Task[], commit: Commit): voi
   }
   if (replicatedJob === undefined) return;
   assert(mayRun.length <= replicatedJob.maxConcurrent, 'a job keeps MaxConcurrent');
-  assert(slots.length <= replicatedJob.totalCompletions, 'a job keeps TotalCompletions');
+  const isWanted = ({ key }: Slot): boolean => key.slot < replicatedJob.totalCompletions;
+  assert(mayRun.every(isWanted), 'a job keeps TotalCompletions');
 }
 
 function checkSlot({ tasks }: Slot, startsFirst: boolean): void {

@@ -30,6 +30,8 @@ export interface Attempt {
   isRunning: boolean;
   /** Set if the container has ended with a known code. */
   exitCode?: number;
+  /** Set if a user scaled its slot away before the leader knew of its end. Its result is void. */
+  isScaledAway?: boolean;
 }
 
 export interface JobRun {
@@ -185,7 +187,7 @@ export class JobRuns {
     if (task.slot >= mostOf(run, 'totalCompletions')) {
       cluster.fail('a job has no more completions than asked', `${describe(attempt)} is too many`);
     }
-    if (earlier.some((each) => stateOf(each) === TaskState.COMPLETE)) {
+    if (earlier.some((each) => stateOf(each) === TaskState.COMPLETE && !each.isScaledAway)) {
       cluster.fail('a finished job does not run again', `${describe(attempt)} is created`);
     }
     // An update, or a task that had to leave its node, may start the count of failures again.
@@ -207,6 +209,11 @@ export class JobRuns {
     const attempt = this.#attempts.get(task.id);
     if (attempt === undefined) return;
     const isNews = stateOf(attempt) !== task.status?.state;
+    const wanted = attempt.run.specs.map(({ replicatedJob }) => replicatedJob?.totalCompletions);
+    attempt.isScaledAway ||=
+      task.desiredState === TaskState.REMOVE &&
+      stateOf(attempt) !== TaskState.COMPLETE &&
+      wanted.some((total = Infinity) => task.slot >= total);
     attempt.task = task;
     attempt.run.changedMs = this.#cluster.nowMs;
     if (!isNews || stateOf(attempt) !== TaskState.COMPLETE) return;
@@ -235,7 +242,8 @@ export class JobRuns {
       (each) =>
         each.slot === attempt.slot &&
         each.exitCode === 0 &&
-        (each === attempt || !(this.#wasDisturbed(each) || this.wasLost(attempt))),
+        (each === attempt ||
+          !(each.isScaledAway || this.#wasDisturbed(each) || this.wasLost(attempt))),
     );
     if (done === undefined) return;
     const facts = `${describe(attempt)} starts after ${describe(done)} has completed`;
