@@ -16,7 +16,7 @@ import {
 } from '#proto/gen/shoal';
 import { ContainerNetworks } from './container-networks.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
-import { hostTable } from './names.ts';
+import { hostTable, overlayNamespace } from './names.ts';
 
 function endpoint(taskId: string, serviceId: string, state: EndpointState) {
   return createTableEndpoint({ taskId, serviceId, nodeId: 'a', addresses: ['10.0.1.2'], state });
@@ -64,6 +64,14 @@ const gateway: NetworkTable = createNetworkTable({
   ],
 });
 
+const overlay: NetworkTable = createNetworkTable({
+  networkId: 'back',
+  vni: 4098,
+  mtu: 1450,
+  subnets: ['10.0.2.0/24'],
+  nodes: gateway.nodes,
+});
+
 function bench(
   all: readonly NetworkTable[] = [front],
   deps: { readonly readProcNet?: () => Promise<string> } = {},
@@ -73,7 +81,7 @@ function bench(
   const drained = new Set<string>();
   const listeners = new Set<() => void>();
   const tables = {
-    table: () => front,
+    table: (id: string) => all.find(({ networkId }) => networkId === id),
     tables: () => all,
     onChange: (listener: (ids: readonly string[]) => void) => {
       const call = (): void => listener([]);
@@ -252,4 +260,19 @@ test('draining: cancelled → stops waiting at once', async () => {
   await settle();
   assert.ok(result.isOver);
   assert.equal(clock.pendingCount, 0);
+});
+
+test('connect: the container is detached meanwhile → nothing of it stays', async () => {
+  const { networks, kernel, clock } = bench([gateway, overlay]);
+  await networks.start();
+  const id = 'c'.repeat(64);
+  await networks.attach(id, { taskId: '', kind: 'own', networks: [], isInternal: false });
+  const network = { networkId: 'back', networkName: 'back', addresses: ['10.0.2.2'] };
+  await Promise.all([networks.connect(id, network), networks.detach(id)]);
+  assert.equal(networks.isConnected(id, 'back'), false);
+  assert.equal(networks.has(id), false);
+  assert.equal(kernel.namespaces.has(overlayNamespace('test-', 'back')), false);
+  const stopped = networks.stop();
+  await clock.advanceAsync(10_000);
+  await stopped;
 });

@@ -4,6 +4,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { KeyedMutex } from '#lib/keyed-mutex';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
@@ -58,6 +59,8 @@ export class ContainerNetworks {
   readonly #networking = new Map<string, ContainerNetworking>();
   /** By short container id: networks that were connected after the container got its own. */
   readonly #connections = new Map<string, readonly ContainerNetwork[]>();
+  /** Keeps `connect` and `detach` of a container apart; different owners call them. */
+  readonly #mutex = new KeyedMutex();
   #updateResolver: () => Promise<void> = async () => undefined;
   #stopWatching: () => void = () => undefined;
   #afterCheck: () => void = () => undefined;
@@ -176,27 +179,26 @@ export class ContainerNetworks {
    * Connects a running container to one more network. Idempotent. Throws `unavailable` while the
    * container is not attached yet, `failed_precondition` when it uses network `host` or `none`.
    */
-  async connect(containerId: string, network: ContainerNetwork): Promise<void> {
+  connect(containerId: string, network: ContainerNetwork): Promise<void> {
     const { networkId } = network;
-    const networking = this.#networking.get(shortId(containerId));
-    if (networking === undefined) {
-      const message = `container ${shortId(containerId)} is not attached to its networks yet`;
-      throw new ShoalError('unavailable', message);
-    }
-    if (networking.kind !== 'own') {
-      const { kind } = networking;
-      const message = `container ${shortId(containerId)} uses network ${kind} and cannot join others`;
-      throw new ShoalError('failed_precondition', message);
-    }
-    if (this.isConnected(containerId, networkId)) return;
-    const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
-    const device = connectedInterface(networkId);
-    // A failure leaves the interface: it may be from an earlier run and in use.
-    await this.#overlays.attach({ ...network, containerId, namespace, device });
-    const others = this.#connections.get(shortId(containerId)) ?? [];
-    this.#connections.set(shortId(containerId), [...others, network]);
-    await this.#overlays.linkSettled({ containerId, networkId });
-    await this.#attachmentsChanged();
+    const id = shortId(containerId);
+    return this.#mutex.run(id, async () => {
+      const { kind } = this.#networking.get(id) ?? {};
+      if (kind === undefined)
+        throw new ShoalError('unavailable', `container ${id} is not attached to its networks yet`);
+      if (kind !== 'own') {
+        const message = `container ${id} uses network ${kind} and cannot join others`;
+        throw new ShoalError('failed_precondition', message);
+      }
+      if (this.isConnected(containerId, networkId)) return;
+      const namespace = containerNamespace(this.#options.namespacePrefix, containerId);
+      const device = connectedInterface(networkId);
+      // A failure leaves the interface: it may be from an earlier run and in use.
+      await this.#overlays.attach({ ...network, containerId, namespace, device });
+      this.#connections.set(id, [...(this.#connections.get(id) ?? []), network]);
+      await this.#overlays.linkSettled({ containerId, networkId });
+      await this.#attachmentsChanged();
+    });
   }
 
   /** Disconnects the container from the network. Idempotent. */
@@ -257,25 +259,26 @@ export class ContainerNetworks {
   }
 
   /** Disconnects the container from all networks. Idempotent. */
-  async detach(containerId: string): Promise<void> {
-    const networking = this.#networking.get(shortId(containerId));
-    await this.#overlays.detach(containerId);
-    // For a container of an earlier run, only the kernel knows whether it has links on a LAN.
-    const mayBeOnLan = networking ? isOnLan(networking) : this.#gateway.has(containerId);
-    if (mayBeOnLan) await this.#lans.detach(containerId);
-    await this.#gateway.detach(containerId);
-    await this.#isolated.detach(containerId);
-    if (networking !== undefined) this.#deps.tables.forgetDrained(networking.taskId);
-    this.#networking.delete(shortId(containerId));
-    this.#connections.delete(shortId(containerId));
-    await this.#attachmentsChanged();
+  detach(containerId: string): Promise<void> {
+    return this.#mutex.run(shortId(containerId), async () => {
+      const networking = this.#networking.get(shortId(containerId));
+      await this.#overlays.detach(containerId);
+      // For a container of an earlier run, only the kernel knows whether it has links on a LAN.
+      const mayBeOnLan = networking ? isOnLan(networking) : this.#gateway.has(containerId);
+      if (mayBeOnLan) await this.#lans.detach(containerId);
+      await this.#gateway.detach(containerId);
+      await this.#isolated.detach(containerId);
+      if (networking !== undefined) this.#deps.tables.forgetDrained(networking.taskId);
+      this.#networking.delete(shortId(containerId));
+      this.#connections.delete(shortId(containerId));
+      await this.#attachmentsChanged();
+    });
   }
 
   #withConnections(containerId: string, networking: ContainerNetworking): ContainerNetworking {
     const connections = this.#connections.get(shortId(containerId)) ?? [];
-    return connections.length === 0
-      ? networking
-      : { ...networking, networks: [...networking.networks, ...connections] };
+    if (connections.length === 0) return networking;
+    return { ...networking, networks: [...networking.networks, ...connections] };
   }
 
   find(containerId: string): TaskAttachment | undefined {
