@@ -65,3 +65,15 @@ test('tables journal: reopened, and a write fails → the messages before and af
   await journal.append(second);
   assert.deepEqual(await journal.read(), [first, second]);
 });
+
+test('tables journal: ends with an incomplete message → later messages are read', async () => {
+  const disk = new MemoryDisk();
+  const journal = new TablesJournal(disk.mount(), path);
+  for (const message of messages) await journal.append(message);
+  await journal.close();
+  disk.place(path, disk.contentOf(path).subarray(0, -1));
+  const later = createTablesMessage({ gone: ['d'] });
+  await journal.append(later);
+  assert.deepEqual(await journal.read(), [...messages.slice(0, -1), later]);
+  await journal.close();
+});

@@ -33,7 +33,8 @@ export class TablesJournal {
   async read(): Promise<TablesMessage[]> {
     const paths = [this.#rotatedPath, this.#path];
     const parts = await Promise.all(paths.map((path) => this.#disk.read(path)));
-    return parts.flatMap((bytes) => (bytes === undefined ? [] : messagesIn(bytes)));
+    const bodies = parts.flatMap((bytes) => (bytes === undefined ? [] : bodiesIn(bytes)));
+    return bodies.map((body) => TablesMessage.decode(body));
   }
 
   append(message: TablesMessage): Promise<void> {
@@ -70,7 +71,10 @@ export class TablesJournal {
     await this.#disk.makeDirectory(dirname(this.#path), ownerOnly.directory);
     const file = await this.#disk.open(this.#path, 'write');
     try {
-      this.#bytes = await file.size();
+      // A power failure may leave an incomplete message, which would hide all later ones.
+      const bodies = bodiesIn((await this.#disk.read(this.#path)) ?? Buffer.alloc(0));
+      this.#bytes = bodies.reduce((sum, body) => sum + headBytes + body.length, 0);
+      if (this.#bytes < (await file.size())) await file.truncate(this.#bytes);
     } catch (error) {
       await file.close();
       throw error;
@@ -99,14 +103,14 @@ function framed(body: Uint8Array): Uint8Array {
 }
 
 /** Stops at the first incomplete message, which has not taken effect. */
-function messagesIn(bytes: Buffer): TablesMessage[] {
-  const messages: TablesMessage[] = [];
+function bodiesIn(bytes: Buffer): Buffer[] {
+  const bodies: Buffer[] = [];
   for (let at = 0; at + headBytes <= bytes.length; ) {
     const start = at + headBytes;
     at = start + bytes.readUInt32LE(at);
     const body = bytes.subarray(start, at);
     if (at > bytes.length || crc32(body) !== bytes.readUInt32LE(start - 4)) break;
-    messages.push(TablesMessage.decode(body));
+    bodies.push(body);
   }
-  return messages;
+  return bodies;
 }
