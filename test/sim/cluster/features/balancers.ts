@@ -31,6 +31,7 @@ import {
   withoutPrefix,
 } from '../support/networks.ts';
 import { nameOf } from '../support/services.ts';
+import { hasUsableCertificates } from '../support/silences.ts';
 
 /** The manual: a task stops when all nodes have dropped it, or after this time. */
 const drainMs = 10_000;
@@ -69,6 +70,31 @@ function watchRecoveryTime(cluster: SimCluster): () => number {
   return () => recoveryMs + periodMsMax;
 }
 
+/**
+ * A certificate from a wrong clock outlasts that fault. Until it is valid, its node can neither get
+ * tables nor report its tasks.
+ */
+class Lockouts {
+  readonly #cluster: SimCluster;
+  readonly #lastMs = new Map<SimHost, number>();
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+  }
+
+  sample(): void {
+    const cluster = this.#cluster;
+    for (const host of cluster.hosts) {
+      if (!hasUsableCertificates(cluster, host)) this.#lastMs.set(host, cluster.nowMs);
+    }
+  }
+
+  /** Whether one of the hosts has been locked out since `sinceMs`. */
+  since(sinceMs: number, ...hosts: readonly SimHost[]): boolean {
+    return hosts.some((host) => (this.#lastMs.get(host) ?? Number.NEGATIVE_INFINITY) >= sinceMs);
+  }
+}
+
 /** Returns whether a host has been a node that is not down for all the time since `sinceMs`. */
 function watchAbsences(cluster: SimCluster): (host: SimHost, sinceMs: number) => boolean {
   const isDown = (node: Node | undefined): boolean => node?.status?.state === NodeStatusState.DOWN;
@@ -104,7 +130,7 @@ function mayHaveLostTables(cluster: SimCluster, host: SimHost, sinceMs: number):
 }
 
 /** A container that the managers want to stop gets its signal only when no node sends to it. */
-function watchPlannedStops(cluster: SimCluster): void {
+function watchPlannedStops(cluster: SimCluster, lockouts: Lockouts): void {
   const toldAtMs = new Map<string, number>();
   const isWaitedFor = watchAbsences(cluster);
   const delayMs = watchRecoveryTime(cluster);
@@ -123,7 +149,8 @@ function watchPlannedStops(cluster: SimCluster): void {
     const fronts = frontsOf(service).filter(({ backendOf }) => backendOf(guest) !== undefined);
     if (fronts.length === 0) return;
     cluster.count('planned stops of backends');
-    if (cluster.nowMs - sinceMs >= drainMs && wasTroubled(cluster, sinceMs - delayMs())) return;
+    const isOverdue = cluster.nowMs - sinceMs >= drainMs;
+    if (isOverdue && wasTroubled(cluster, sinceMs - delayMs())) return;
     for (const other of cluster.hosts.filter((each) => isWaitedFor(each, sinceMs))) {
       const front = fronts.find(
         (it) =>
@@ -131,6 +158,7 @@ function watchPlannedStops(cluster: SimCluster): void {
           hasClients(cluster, other, it.namespace),
       );
       if (front === undefined || mayHaveLostTables(cluster, other, sinceMs)) continue;
+      if (isOverdue && lockouts.since(sinceMs - recoveryMs, other)) continue;
       const facts = `${host.name} stops ${request.name}, but ${other.name} sends ${front.key} to it`;
       cluster.fail('a task stops only after the balancers have dropped it', facts);
     }
@@ -144,7 +172,7 @@ function watchPlannedStops(cluster: SimCluster): void {
 }
 
 /** Returns a check that backends leave in time when their container ends or their host is lost. */
-function watchDeadBackends(cluster: SimCluster): () => void {
+function watchDeadBackends(cluster: SimCluster, lockouts: Lockouts): () => void {
   const { links } = cluster.world;
   /** The host on which each backend last ran. */
   const homes = new Map<string, SimHost>();
@@ -173,9 +201,10 @@ function watchDeadBackends(cluster: SimCluster): () => void {
         for (const each of backendsOn(host, { namespace, key })) {
           const backend = `${each.split(' ')[0]} in ${namespace}`;
           const state = `${host.name} sends ${key} to ${backend}`;
-          if (!alive.has(backend) && lasts(state, crashedMs) && isCalm)
-            cluster.fail('no balancer keeps a stopped task', state);
           const home = homes.get(backend) ?? host;
+          const isLate = !alive.has(backend) && lasts(state, crashedMs) && isCalm;
+          if (isLate && !lockouts.since(nowMs - recoveryMs, host, home))
+            cluster.fail('no balancer keeps a stopped task', state);
           if (!links.dark.has(home.address) || wasTroubled(cluster, nowMs - 1_000, host)) continue;
           cluster.count('backends on lost hosts');
           if (lasts(`${state} on ${home.name}`, silentMs))
@@ -299,11 +328,16 @@ function unsettled(cluster: SimCluster): string | undefined {
 }
 
 function start(cluster: SimCluster): Behaviour {
-  watchPlannedStops(cluster);
-  const checkBackends = watchDeadBackends(cluster);
+  const lockouts = new Lockouts(cluster);
+  watchPlannedStops(cluster, lockouts);
+  const checkBackends = watchDeadBackends(cluster, lockouts);
   let checks = 0;
   return {
-    check: () => void (checks++ % 4 === 0 && checkBackends()),
+    check: () => {
+      if (checks++ % 4 !== 0) return;
+      lockouts.sample();
+      checkBackends();
+    },
     unsettled: () => unsettled(cluster),
   };
 }

@@ -42,6 +42,13 @@ function isAccepted(cluster: SimCluster, owner: SimHost, judge: SimHost): boolea
   return material === undefined || (material.notBeforeMs <= nowMs && nowMs <= material.notAfterMs);
 }
 
+/** Whether the host and the leader accept each other's certificates. */
+export function hasUsableCertificates(cluster: SimCluster, host: SimHost): boolean {
+  const { leader } = cluster;
+  if (leader === undefined) return true;
+  return isAccepted(cluster, host, leader) && isAccepted(cluster, leader, host);
+}
+
 export class Silences {
   readonly #cluster: SimCluster;
   /** Those that no recorded fault shows. */
@@ -60,10 +67,8 @@ export class Silences {
     const { leader } = cluster;
     if (leader !== undefined) this.#sampleStranded(leader);
     for (const host of cluster.hosts) {
-      const isUsable =
-        leader === undefined ||
-        (isAccepted(cluster, host, leader) && isAccepted(cluster, leader, host));
-      if (!isUsable) this.#note(host, 'machine', 'a certificate that is not valid');
+      if (!hasUsableCertificates(cluster, host))
+        this.#note(host, 'machine', 'a certificate that is not valid');
       const isAgentless = host.daemon !== undefined && host.nodeId === '';
       if (isAgentless) this.#note(host, 'restart', 'a daemon without an agent');
       const agent = host.daemon?.swarm?.node?.agent;
