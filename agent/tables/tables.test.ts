@@ -92,7 +92,7 @@ test('node tables: a session → opens the stream, notifies listeners, sends a r
     assert.equal(tables.isConnected, false, 'nothing was heard yet');
     manager.pushTables(table);
     await bench.until('reported', () => manager.reports.length === 1);
-    assert.deepEqual(heard, [['n1']]);
+    assert.deepEqual(heard, [['n1'], []], 'the table, then the open stream');
     assert.equal(tables.table('n1')?.name, 'front');
     assert.ok(tables.isConnected);
     assert.deepEqual(manager.requests[0]?.lacks, ['nothing']);

@@ -195,6 +195,7 @@ export class NodeTables implements TableSource {
         this.#apply(message);
         if (this.#reports !== undefined) continue;
         this.#reports = new ReportSender(client);
+        this.#notify([]);
         this.#reporting.wake();
       }
       throw new ShoalError('unavailable', 'the manager ended the stream of network tables');

@@ -14,6 +14,8 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
+import { createTask, Endpoint, TaskState, TaskStatus } from '#proto/gen/swarm';
+import type { StoppingTask } from './attachment/draining.ts';
 import { ContainerNetworks } from './container-networks.ts';
 import { ModelKernel } from './kernel/testing/model-kernel.ts';
 import { hostTable, overlayNamespace } from './names.ts';
@@ -72,6 +74,8 @@ const overlay: NetworkTable = createNetworkTable({
   nodes: gateway.nodes,
 });
 
+const running = createTask({ status: TaskStatus.create({ state: TaskState.RUNNING }) });
+
 function bench(
   all: readonly NetworkTable[] = [front],
   deps: { readonly readProcNet?: () => Promise<string> } = {},
@@ -88,6 +92,7 @@ function bench(
       listeners.add(call);
       return () => listeners.delete(call);
     },
+    isConnected: false,
     isDrained: (taskId: string) => drained.has(taskId),
     forgetDrained: (taskId: string) => drained.delete(taskId),
     reportChanged: () => undefined,
@@ -125,9 +130,9 @@ function bench(
       ...deps,
     },
   );
-  const wait = (taskId: string, signal = new AbortController().signal, isRunning = false) => {
+  const wait = (taskId: string, signal = new AbortController().signal, task?: StoppingTask) => {
     const result = { isOver: false };
-    networks.waitForDrain(taskId, signal, isRunning).then(
+    networks.waitForDrain(taskId, signal, task).then(
       () => {
         result.isOver = true;
       },
@@ -138,7 +143,7 @@ function bench(
   const notify = (): void => {
     for (const listener of [...listeners]) listener();
   };
-  return { kernel, clock, drained, listeners, wait, notify, networks };
+  return { kernel, clock, drained, listeners, wait, notify, networks, tables };
 }
 
 test('start: reading the listeners takes long → the first rules contain the published ports', async () => {
@@ -243,13 +248,36 @@ test('draining: never a backend → does not wait', async () => {
 
 test('draining: the task runs, and this node’s table is behind → waits until it is drained', async () => {
   const { drained, wait, notify } = bench();
-  const result = wait('starting', undefined, true);
+  const result = wait('starting', undefined, running);
   await settle();
   assert.equal(result.isOver, false);
   drained.add('starting');
   notify();
   await settle();
   assert.equal(result.isOver, true);
+});
+
+test('draining: the saved tables are lost → a backend waits for new ones', async () => {
+  const all: NetworkTable[] = [];
+  const { drained, wait, notify, tables } = bench(all);
+  const virtualIps = [{ networkId: 'front', addr: '10.0.1.200/24' }];
+  const backend = { ...running, endpoint: Endpoint.create({ virtualIps }) };
+  const results = [
+    wait('no backend', undefined, running),
+    wait('removed', undefined, backend),
+    wait('serving', undefined, backend),
+  ];
+  const over = async (): Promise<boolean[]> => {
+    notify();
+    await settle();
+    return results.map(({ isOver }) => isOver);
+  };
+  assert.deepEqual(await over(), [true, false, false]);
+  all.push(front);
+  tables.isConnected = true;
+  assert.deepEqual(await over(), [true, true, false]);
+  drained.add('serving');
+  assert.deepEqual(await over(), [true, true, true]);
 });
 
 test('draining: cancelled → stops waiting at once', async () => {

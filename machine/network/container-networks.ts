@@ -8,7 +8,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { interfaceNameAt, isOnLan } from './attachment/container-networking.ts';
-import { waitForDrain } from './attachment/draining.ts';
+import { type StoppingTask, waitForDrain } from './attachment/draining.ts';
 import type {
   ContainerNetworksDeps,
   ContainerNetworksOptions,
@@ -352,8 +352,8 @@ export class ContainerNetworks {
   }
 
   /** Resolves when no node sends new connections to the task any more, or after a time limit. */
-  waitForDrain(taskId: string, signal: AbortSignal, isRunning = false): Promise<void> {
-    return waitForDrain(this.#deps, taskId, signal, isRunning);
+  waitForDrain(taskId: string, signal: AbortSignal, task?: StoppingTask): Promise<void> {
+    return waitForDrain(this.#deps, taskId, signal, task);
   }
 
   /** What the managers need to know about this node's networks. */

@@ -22,6 +22,8 @@ export interface NetworkTablesView {
 }
 
 export interface TableSource extends NetworkTablesView {
+  /** Whether the tables come from the leader now. `onChange` also fires when they begin to. */
+  readonly isConnected: boolean;
   /** Whether no node sends new connections to the task any more. */
   isDrained(taskId: string): boolean;
   /** Called when the task is gone. */
@@ -35,6 +37,7 @@ export const noTables: TableSource = {
   table: () => undefined,
   tables: () => [],
   onChange: () => () => undefined,
+  isConnected: false,
   isDrained: () => true,
   forgetDrained: () => undefined,
   reportChanged: () => undefined,

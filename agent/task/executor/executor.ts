@@ -242,8 +242,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   async shutdown(task: Task, signal: AbortSignal): Promise<void> {
     // Do not drain an ended or unhealthy container: managers do not know about its state yet.
     if (task.desiredState >= TaskState.SHUTDOWN) {
-      const isRunning = task.status?.state === TaskState.RUNNING;
-      await this.#deps.network.waitForDrain(task.id, signal, isRunning);
+      await this.#deps.network.waitForDrain(task.id, signal, task);
       if (signal.aborted) throw signal.reason;
     }
     await this.#deps.runtime.containers.stop(containerIdOf(task.id), stopGraceMs(task.spec));

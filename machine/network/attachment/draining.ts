@@ -3,6 +3,8 @@
 import type { Clock } from '#lib/clock';
 import type { NetworkTable } from '#proto/gen/shoal';
 import { EndpointState } from '#proto/gen/shoal';
+import { type Task, TaskState } from '#proto/gen/swarm';
+import { isMesh } from '#proto/model/network';
 import { type TableSource, waitForTables } from '../table-source.ts';
 
 /**
@@ -14,24 +16,34 @@ const drainMs = 10_000;
 
 export interface DrainDeps {
   readonly clock: Clock;
-  readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isDrained'>;
+  readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'isDrained'>;
 }
+
+export type StoppingTask = Pick<Task, 'status' | 'endpoint'>;
 
 /**
  * Resolves when no node sends new connections to the task any more: at once if none did, and after
  * `drainMs` in any case. During a change of the leader it keeps waiting, because other nodes may
- * not know yet. `isRunning` is the managers' view: other nodes may then have a newer table, in which
- * the task is ready.
+ * not know yet. `task` is the managers' view. It counts where this node's tables may be older than
+ * those of other nodes, or were lost.
  */
 export function waitForDrain(
   deps: DrainDeps,
   taskId: string,
   signal: AbortSignal,
-  isRunning = false,
+  task?: StoppingTask,
 ): Promise<void> {
   const { tables } = deps;
-  if (!isServing(tables.tables(), taskId, isRunning)) return Promise.resolve();
-  return waitForTables(deps, drainMs, () => tables.isDrained(taskId), signal);
+  const isRunning = task?.status?.state === TaskState.RUNNING;
+  const { virtualIps = [], ports = [] } = task?.endpoint ?? {};
+  const mayServe = isRunning && (virtualIps.length > 0 || ports.some(isMesh));
+  let hasServed = false;
+  const isDone = (): boolean => {
+    hasServed ||= isServing(tables.tables(), taskId, isRunning);
+    const mustWait = hasServed || (mayServe && !tables.isConnected);
+    return !mustWait || tables.isDrained(taskId);
+  };
+  return waitForTables(deps, drainMs, isDone, signal);
 }
 
 /** Whether nodes may send connections to the task, as a backend of an address or a port. */

@@ -90,6 +90,9 @@ class NodeAgent {
           table: (id) => tables.table(id),
           tables: () => tables.tables(),
           onChange: (listener) => tables.onChange(listener),
+          get isConnected() {
+            return tables.isConnected;
+          },
           isDrained: (id) => tables.isDrained(id),
           forgetDrained: (id) => tables.forgetDrained(id),
           reportChanged: () => this.#reportChanged(),
