@@ -35,6 +35,11 @@ packages_test() {
     mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack
 }
 
+# Only for a lab with Docker Engines: what the unpacked dockerd needs.
+packages_engine() {
+  printf '%s\n' iptables:iptables dmsetup:dmsetup tini-static:tini
+}
+
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
 packages_bench() {
   printf '%s\n' dockerd:docker.io dnsmasq:dnsmasq-base ethtool:ethtool \
@@ -73,6 +78,7 @@ ensure_packages() { packages_needed | install_missing; }
 ensure_node_packages() { packages_node | install_missing; }
 ensure_build_packages() { packages_build | install_missing && packages_buildah | install_missing; }
 ensure_test_packages() { packages_test | install_missing; }
+ensure_engine_packages() { packages_engine | install_missing; }
 ensure_bench_packages() { packages_bench | install_missing; }
 ensure_vm_packages() { packages_vm | install_missing; }
 

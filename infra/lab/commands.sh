@@ -10,17 +10,18 @@ remove_lab() {
 
 lab_exists() { state_is_ours || [[ -n $(cgroup_processes "$LAB_CGROUP") ]]; }
 
-# Sets MANAGERS, WORKERS, BARE and DISKS.
+# Sets MANAGERS, WORKERS, BARE, ENGINES and DISKS.
 parse_up() {
   local disk
-  MANAGERS=3 WORKERS=2 BARE=0 DISKS=()
+  MANAGERS=3 WORKERS=2 BARE=0 ENGINES=0 DISKS=()
   while (($# > 0)); do
     case $1 in
       --managers) MANAGERS=${2:-} ;;
       --workers) WORKERS=${2:-} ;;
       --disk) DISKS+=("${2:-}") ;;
-      --bare)
+      --bare | --docker)
         BARE=1
+        [[ $1 == --bare ]] || ENGINES=1
         shift
         continue ;;
       *) usage ;;
@@ -42,6 +43,7 @@ command_up() {
   lock_lab --exclusive
   state_require_ours_or_empty
   daemon_build
+  ((ENGINES == 0)) || engine_fetch
   lab_exists && step "removing the lab that is in $LAB_STATE"
   remove_lab
   step "booting the switch, $MANAGERS managers and $WORKERS workers in $LAB_STATE"
@@ -50,8 +52,12 @@ command_up() {
   hosts_create "$MANAGERS" "$WORKERS"
   disks_create "${DISKS[@]}"
   switch_start
-  for host in $(hosts_all); do start_host "$host"; done
+  for host in $(hosts_all); do
+    ((ENGINES == 0)) || engine_enable "$host"
+    start_host "$host"
+  done
   cluster_await_daemons
+  for host in $(hosts_all); do engine_await "$host" "$SOCKET_SECONDS"; done
   ((BARE == 1)) || cluster_form
   step "ready after $((SECONDS - began)) s"
   status_table
@@ -61,6 +67,7 @@ command_up() {
 start_host() {
   host_boot "$1"
   host_connect "$1"
+  engine_start "$1"
   daemon_start "$1"
 }
 
@@ -103,6 +110,7 @@ command_start() {
 
 command_power_off() {
   require_one_host "$@"
+  engine_note_disabled "$1"
   host_power_off "$1"
   say "$1: off"
 }
@@ -112,6 +120,7 @@ command_power_cut() {
   disk_exists "$1" ||
     die "host $1 has no disk of its own that could lose writes: start the lab with --disk SIZE"
   require_host_on "$1"
+  engine_note_disabled "$1"
   disk_cut_power "$1"
   say "$1: off, unsynced writes are lost"
 }

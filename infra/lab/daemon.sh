@@ -49,6 +49,7 @@ daemon_choose_flags() {
     --data-root "$dir/data" --exec-root /run/shoal --pidfile "$dir/shoald.pid"
     -H "unix://$(host_socket "$1")" --swarm-default-advertise-addr "$(host_address "$1")"
     --cgroup-parent "$LAB_CGROUP/$1" --log-level info)
+  [[ ! -e $dir/etc/shoal.json ]] || DAEMON_FLAGS+=(--config-file "$dir/etc/shoal.json")
   local -a extra
   read -ra extra <<<"${SHOALD_ARGS:-}"
   DAEMON_FLAGS+=("${extra[@]}")
@@ -77,12 +78,13 @@ sockets_are_held() {
 # sockets_hold HOST: opens the API sockets for programs and containers on the host. They stay open
 # while the daemon restarts. The daemon itself opens only HOST/docker.sock.
 sockets_hold() {
-  local dir
+  local dir paths=(/run/docker.sock /run/shoal/docker.sock)
   dir=$(host_dir "$1")
   sockets_are_held "$1" && return
+  [[ ! -e $dir/engine.enabled ]] || paths=(/run/shoal/docker.sock)
   mkdir -p "/proc/$(host_init_pid "$1")/root/run/shoal"
   host_launch "$1" "$dir/sockets.proc" "$dir/boot.log" "$LAB_DIR/sockets.pl" hold \
-    "$HELD_SOCKETS" /run/docker.sock /run/shoal/docker.sock
+    "$HELD_SOCKETS" "${paths[@]}"
   wait_until "$HOLDER_SECONDS" sockets_are_held "$1" ||
     die "the sockets of $1 could not be made: $(tail -n 5 "$dir/boot.log")"
 }
@@ -117,10 +119,11 @@ daemon_end() {
 daemon_stop() { daemon_end "$1" TERM "$STOP_SECONDS"; }
 daemon_kill() { daemon_end "$1" KILL "$KILL_SECONDS"; }
 
-daemon_answers() {
-  [[ -S $(host_socket "$1") && $(curl --silent --max-time 2 --unix-socket "$(host_socket "$1")" \
-    http://localhost/_ping 2>/dev/null) == OK ]]
+socket_answers() {
+  [[ -S $1 && $(curl --silent --max-time 2 --unix-socket "$1" http://localhost/_ping 2>/dev/null) == OK ]]
 }
+
+daemon_answers() { socket_answers "$(host_socket "$1")"; }
 
 daemon_answers_or_has_ended() { daemon_is_gone "$1" || daemon_answers "$1"; }
 

@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# Runs a Docker Engine beside the shoald of each host, as on a machine before a takeover. The Engine
+# has Docker's usual socket and HOST/engine.sock, and keeps its data in HOST/docker.
+
+ENGINE_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/docker-engine
+
+engine_is_enabled() { [[ -e $(host_dir "$1")/engine.enabled ]]; }
+engine_is_running() { process_alive "$(host_dir "$1")/engine.proc"; }
+
+# Unpacks the distribution's package once. To install it would add a service and replace the client.
+engine_fetch() {
+  local folder
+  [[ ! -d $ENGINE_CACHE ]] || return 0
+  ensure_engine_packages
+  mkdir -p "${ENGINE_CACHE%/*}"
+  folder=$(mktemp -d "$ENGINE_CACHE-XXXXXX")
+  (cd "$folder" && apt-get -qq -o APT::Sandbox::User=root download docker.io &&
+    dpkg-deb --extract docker.io_*.deb . && rm docker.io_*.deb) >&2 ||
+    { rm -rf -- "$folder" && die 'the package docker.io could not be fetched: run apt-get update'; }
+  # Another lab may have fetched it meanwhile.
+  mv --no-target-directory "$folder" "$ENGINE_CACHE" 2>/dev/null || rm -rf -- "$folder"
+}
+
+# engine_enable HOST: the host starts an Engine when it boots. Each daemon gets a daemon.json.
+engine_enable() {
+  local dir
+  dir=$(host_dir "$1")
+  printf '{"insecure-registries": ["%s:5000", "%s:5001"]}\n' "$SWITCH_ADDRESS" "$SWITCH_ADDRESS" \
+    >"$dir/etc/docker.json"
+  printf '{}\n' >"$dir/etc/shoal.json"
+  : >"$dir/engine.enabled"
+}
+
+# A host has no service manager, so an Engine that has ended before a power-off counts as disabled.
+engine_note_disabled() {
+  ! host_is_on "$1" || engine_is_running "$1" || rm -f "$(host_dir "$1")/engine.enabled"
+}
+
+# DOCKER_SERVICE_PREFER_OFFLINE_IMAGE keeps the Engine from asking a registry about images that it has.
+engine_start() {
+  local dir
+  engine_is_enabled "$1" || return 0
+  dir=$(host_dir "$1")
+  host_launch "$1" "$dir/engine.proc" "$dir/engine.log" env -i "HOME=$HOME" \
+    "PATH=$ENGINE_CACHE/usr/sbin:$ENGINE_CACHE/usr/bin:$PATH" DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 \
+    dockerd --config-file "$dir/etc/docker.json" --data-root "$dir/docker" \
+    -H unix:///run/docker.sock -H "unix://$dir/engine.sock" --storage-driver overlay2 \
+    --swarm-default-advertise-addr "$(host_address "$1")" --cgroup-parent "$LAB_CGROUP/$1/docker"
+}
+
+engine_answers() { socket_answers "$(host_dir "$1")/engine.sock"; }
+
+# engine_await HOST SECONDS
+engine_await() {
+  ! engine_is_enabled "$1" || wait_until "$2" engine_answers "$1" ||
+    die "the Engine on $1 does not answer:"$'\n'"$(tail -n 15 "$(host_dir "$1")/engine.log")"
+}
