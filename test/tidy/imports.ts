@@ -139,6 +139,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
+  'services/takeover': ['*'],
   'services/parse': ['lib', 'proto/model', 'services/api-types', 'node'],
   'services/service-spec': ['lib', 'proto/model', 'services/api-types', 'node'],
   test: ['*'],

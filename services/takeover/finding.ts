@@ -1,0 +1,22 @@
+/** What a takeover tells the operator about one object. */
+
+export interface Finding {
+  /** `blocks`: the object cannot move. `differs`: it moves, but behaves in another way. */
+  readonly severity: 'blocks' | 'differs';
+  readonly kind:
+    | 'swarm'
+    | 'node'
+    | 'service'
+    | 'network'
+    | 'secret'
+    | 'config'
+    | 'volume'
+    | 'image'
+    | 'container';
+  /** The name that the operator knows; empty for the swarm. */
+  readonly name: string;
+  /** The hostname, for a volume, image, container or network of one node. */
+  readonly node?: string;
+  readonly problem: string;
+  readonly remedy: string;
+}

@@ -1,0 +1,129 @@
+/**
+ * What a takeover asks of one node, whose shoald talks to the Docker Engine beside it. Requests and
+ * results travel as JSON. Every step can be interrupted and repeated.
+ */
+import type { Finding } from '../finding.ts';
+
+/** Reports a line of progress to the operator. */
+export type Progress = (text: string) => void;
+
+/** A container of Docker that is not a task. */
+export interface StandaloneContainer {
+  readonly id: string;
+  readonly name: string;
+  readonly isRunning: boolean;
+  /** The label of its Compose project; empty if it has none. */
+  readonly project: string;
+  /** As the container names it. */
+  readonly image: string;
+  readonly imageId: string;
+  readonly volumes: readonly string[];
+  /** The ids of its networks of the swarm. */
+  readonly swarmNetworks: readonly string[];
+  /** The names of its user-defined networks of this node. */
+  readonly localNetworks: readonly string[];
+  /** The ids of the containers whose namespaces, volumes or links it uses. */
+  readonly needs: readonly string[];
+  readonly ports: readonly PublishedPort[];
+  readonly stopTimeoutMs: number;
+}
+
+export interface PublishedPort {
+  readonly port: number;
+  readonly protocol: string;
+  readonly mode: 'ingress' | 'host';
+}
+
+export interface DockerImage {
+  readonly id: string;
+  /** Its tags and its `name@digest` references. */
+  readonly references: readonly string[];
+  readonly bytes: number;
+}
+
+/** A network of one node that holds the settings of a network of the swarm (`--config-only`). */
+export interface NetworkSettings {
+  readonly name: string;
+  readonly options: Readonly<Record<string, string>>;
+  readonly pools: readonly { subnet: string; range: string; gateway: string }[];
+}
+
+/** What the Engine of one node has, beside the objects of the swarm. */
+export interface Inventory {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly engineVersion: string;
+  readonly containers: readonly StandaloneContainer[];
+  readonly volumes: readonly { readonly name: string; readonly driver: string }[];
+  readonly images: readonly DockerImage[];
+  readonly networkSettings: readonly NetworkSettings[];
+  /** About its containers, volumes, plugins and daemon.json. */
+  readonly findings: readonly Finding[];
+}
+
+/** The part of a group that may run on one node. */
+export interface Members {
+  readonly serviceIds: readonly string[];
+  /** Docker's ids of stand-alone containers. */
+  readonly containerIds: readonly string[];
+}
+
+/** The names of the members' containers that have not ended, in each system. */
+export interface Running {
+  readonly docker: readonly string[];
+  readonly shoal: readonly string[];
+}
+
+/** How a stand-alone container was in Docker before its move. */
+export interface SavedContainer {
+  readonly id: string;
+  readonly name: string;
+  readonly isRunning: boolean;
+  readonly restartPolicy: { readonly Name: string; readonly MaximumRetryCount: number };
+}
+
+export interface Containers {
+  readonly containers: readonly SavedContainer[];
+}
+
+/** One comparison of what runs in Shoal with what ran in Docker. */
+export interface Comparison {
+  /** For example `volume db_data on w1`. */
+  readonly subject: string;
+  /** Empty if it is as expected. */
+  readonly problem: string;
+}
+
+export interface PrepareRequest {
+  /** References as services and containers name them. Those that the Engine lacks are left out. */
+  readonly images: readonly string[];
+}
+
+export interface ExamineRequest extends Containers {
+  readonly volumes: readonly string[];
+  readonly ports: readonly PublishedPort[];
+}
+
+export interface NodeSteps {
+  inventory(): Promise<Inventory>;
+  /** Copies these images into Shoal, and shares all volumes of the Engine in place. */
+  prepare(request: PrepareRequest, progress: Progress): Promise<void>;
+  /** Rejects if either system cannot tell. */
+  running(members: Members): Promise<Running>;
+  /** Changes nothing. */
+  describeContainers(request: Pick<Members, 'containerIds'>): Promise<Containers>;
+  /** Stops the containers in Docker, so that they stay stopped after a reboot. */
+  parkContainers(request: Containers): Promise<void>;
+  /** Creates them and their networks in Shoal, and starts those that ran. */
+  startContainers(request: Containers): Promise<void>;
+  /** Stops and removes them in Shoal. Their volumes stay. */
+  removeContainers(request: Containers): Promise<void>;
+  /** Gives them their restart policy back in Docker, and starts those that ran. */
+  resumeContainers(request: Containers): Promise<void>;
+  /** Whether the containers run, the volumes are Docker's directories, and the ports answer. */
+  examine(request: ExamineRequest): Promise<readonly Comparison[]>;
+  /** Disables the Engine, takes its socket and removes its leftovers. Returns notes for the operator. */
+  retire(request: Record<string, never>, progress: Progress): Promise<readonly string[]>;
+  /** Makes this node listen on the port that Docker's managers had. */
+  takePort(request: { readonly port: number }): Promise<void>;
+}
