@@ -34,6 +34,7 @@ export class Heartbeats {
   /** Cancels a heartbeat that got no answer. */
   readonly #late = new AbortController();
   #periodMs: number;
+  #crowdPeriodMs: number | undefined;
   #slowestMs = 0;
   #isStopping = false;
 
@@ -44,6 +45,11 @@ export class Heartbeats {
 
   get periodMs(): number {
     return this.#periodMs;
+  }
+
+  /** The period, as far as the size of the cluster explains it; undefined before an answer. */
+  get crowdPeriodMs(): number | undefined {
+    return this.#crowdPeriodMs;
   }
 
   /** Sends heartbeats until the signal aborts. Rejects if one is refused or not answered. */
@@ -80,8 +86,10 @@ export class Heartbeats {
     const { client, sessionId } = this.#deps;
     const answered = client
       .heartbeat(createHeartbeatRequest({ sessionId: sessionId() }), { signal })
-      .then(({ period }) => {
-        if (period !== undefined) this.#periodMs = Math.max(periodMsMin, msOfDuration(period));
+      .then(({ period, defaultPeriod }) => {
+        if (period === undefined) return true;
+        this.#periodMs = Math.max(periodMsMin, msOfDuration(period));
+        this.#crowdPeriodMs = Math.min(this.#periodMs, msOfDuration(defaultPeriod ?? period));
         return true;
       });
     const patienceMs = Math.max(answerMsMin, this.#periodMs, this.#slowestMs * slownessFactor);

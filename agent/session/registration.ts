@@ -84,6 +84,10 @@ export class Registration {
     return this.#heartbeats.periodMs;
   }
 
+  get crowdPeriodMs(): number | undefined {
+    return this.#heartbeats.crowdPeriodMs;
+  }
+
   /**
    * Registers, calls `onRegistered`, and serves until a failure or until `stop` aborts. Always
    * rejects, with the reason for the end.

@@ -396,6 +396,21 @@ test('session: a large cluster loses its leader → two quick retries, then rare
     assert.ok(connections.length > 5 && connections.length < 16, `${connections.length} attempts`);
   }));
 
+test('session: the user has set a long period in a small cluster → an attempt every 3 s', () =>
+  withSession(['m1'], async ({ clock, connections, last }) => {
+    last().onHeartbeat = async () => 5_000;
+    last().defaultPeriodMs = 1_000;
+    last().register();
+    await settle();
+    for (let round = 0; round < 10; round++) {
+      const before = connections.length;
+      last().sessions[0]?.fail(new ShoalError('unavailable', 'no leader'));
+      await settle();
+      await clock.advanceAsync(3_100);
+      assert.ok(connections.length > before, `no attempt in round ${round}`);
+    }
+  }));
+
 test('session: a large cluster → waits long for the leader, but not for a manager chosen at random', () =>
   withSession(['m1', 'm2'], async ({ clock, connections, last }) => {
     last().onHeartbeat = async () => 4_000;

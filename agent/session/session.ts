@@ -27,6 +27,7 @@ const retryCapMs = 3_000;
  * A leader registers 30 to 100 nodes per second, and each attempt that times out wastes a handshake.
  * So the nodes of a large cluster wait longer and spread their retries. They derive the extra time
  * from the heartbeat period, which grows with the cluster: none up to 250 nodes, 15 s with 1,000.
+ * A longer period that the user has set adds nothing: such pauses would outlast the leader's wait.
  */
 const queue = { spreadFromFailures: 3, basePeriodMs: 1_000, factor: 5, msMax: 20_000 };
 /** A manager that runs refuses an attempt sooner than this. */
@@ -81,6 +82,7 @@ export class Session {
   /** The manager at which the last attempt has failed; undefined after a registration. */
   #lastFailed: string | undefined;
   #periodMs = queue.basePeriodMs;
+  #crowdPeriodMs = queue.basePeriodMs;
   /** The leader knows that this daemon stops. Registering again would revoke that. */
   #isStopping = false;
   #wasRefused = false;
@@ -259,6 +261,7 @@ export class Session {
       return signal.aborted ? undefined : this.#afterFailure(address, error, isRegistered);
     } finally {
       this.#periodMs = registration.heartbeatPeriodMs;
+      this.#crowdPeriodMs = registration.crowdPeriodMs ?? this.#crowdPeriodMs;
       this.#registration = undefined;
       this.#client = undefined;
       if (isRegistered) this.#deps.listener.onDisconnected(this.#state.reason);
@@ -315,7 +318,7 @@ export class Session {
   }
 
   get #queueMs(): number {
-    const growthMs = Math.max(0, this.#periodMs - queue.basePeriodMs);
+    const growthMs = Math.max(0, this.#crowdPeriodMs - queue.basePeriodMs);
     return Math.min(queue.msMax, growthMs * queue.factor);
   }
 

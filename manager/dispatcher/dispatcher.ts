@@ -425,7 +425,8 @@ export class Dispatcher {
     const periodMs = this.#periodMs();
     this.#liveness.beat(session.nodeId, periodMs, this.#deps.clock.monotonic());
     if (request.stop !== undefined) await this.#handlePlannedStop(session, request.stop);
-    return HeartbeatResponse.create({ period: durationOfMs(periodMs) });
+    const defaultPeriod = durationOfMs(heartbeatPeriodMs(this.#liveness.size));
+    return HeartbeatResponse.create({ period: durationOfMs(periodMs), defaultPeriod });
   }
 
   /** Handles a planned stop of the daemon: its tasks wait for it, or are replaced at once. */

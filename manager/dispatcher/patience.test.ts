@@ -38,8 +38,8 @@ describe('dispatcher: the heartbeat setting', () => {
         tx.create('cluster', Cluster.create({ id: 'c', spec }));
       });
       const { value } = await first(session(hello, context('w1')));
-      const { period } = await heartbeat(HeartbeatRequest.create(value), context('w1'));
-      assert.equal(period?.seconds, seconds);
+      const answer = await heartbeat(HeartbeatRequest.create(value), context('w1'));
+      assert.deepEqual([answer.period?.seconds, answer.defaultPeriod?.seconds], [seconds, 1]);
       await clock.advanceAsync(seconds * 3_000 - 200);
       assert.equal(store.view.node.get('w1')?.status?.state, READY);
       await clock.advanceAsync(600);

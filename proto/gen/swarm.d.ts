@@ -3772,6 +3772,8 @@ export declare function writePlannedStop(message: PlannedStop, writer: Writer): 
 export interface HeartbeatResponse {
   /** Time until the next heartbeat. It grows with the number of nodes. After three missed heartbeats, the node is down. */
   readonly period: Duration | undefined;
+  /** The period for this number of nodes if the user had set none. It tells an agent whether it has to queue for a new leader. Without it, the agent goes by `period`. */
+  readonly defaultPeriod: Duration | undefined;
 }
 export declare const HeartbeatResponse: MessageType<HeartbeatResponse>;
 export declare function createHeartbeatResponse(init?: Partial<HeartbeatResponse>): HeartbeatResponse;

@@ -10678,10 +10678,11 @@ export function readPlannedStop(r, end) {
 export const PlannedStop = messageType('docker.swarmkit.v1.PlannedStop', createPlannedStop, writePlannedStop, readPlannedStop);
 
 export function createHeartbeatResponse(init) {
-  return { period: undefined, ...init };
+  return { period: undefined, defaultPeriod: undefined, ...init };
 }
 export function writeHeartbeatResponse(m, w) {
   if (m.period !== undefined) writeDuration(m.period, w.uint32(10).fork()).ldelim();
+  if (m.defaultPeriod !== undefined) writeDuration(m.defaultPeriod, w.uint32(8002).fork()).ldelim();
   return w;
 }
 export function readHeartbeatResponse(r, end) {
@@ -10691,6 +10692,10 @@ export function readHeartbeatResponse(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.period = readDuration(r, readEnd(r));
+        break;
+      }
+      case 1000: {
+        m.defaultPeriod = readDuration(r, readEnd(r));
         break;
       }
       default:

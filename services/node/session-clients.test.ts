@@ -53,7 +53,7 @@ describe('heartbeats on the connection of the session', () => {
   const beat = (sessionId: string): HeartbeatRequest => HeartbeatRequest.create({ sessionId });
   const answer = async ({ sessionId }: HeartbeatRequest): Promise<HeartbeatResponse> => {
     if (sessionId === 'unknown') throw new ShoalError('not_found', 'register first');
-    return { period: durationOfMs(Number(sessionId)) };
+    return { period: durationOfMs(Number(sessionId)), defaultPeriod: undefined };
   };
 
   async function connectSession(t: TestContext, handlers: Handlers<typeof DispatcherService>) {
@@ -76,7 +76,8 @@ describe('heartbeats on the connection of the session', () => {
     );
     const session = await connectSession(t, { heartbeats });
     for (let count = 1; count <= 2 * heartbeatsPerStream + 1; count++) {
-      assert.deepEqual(await session.heartbeat(beat(`${count}`)), { period: durationOfMs(count) });
+      const { period } = await session.heartbeat(beat(`${count}`));
+      assert.deepEqual(period, durationOfMs(count));
     }
     assert.equal(heartbeats.mock.callCount(), 3);
     await assert.rejects(session.heartbeat(beat('unknown')), /register first/);

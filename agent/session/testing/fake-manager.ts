@@ -29,6 +29,8 @@ export class FakeManager {
   isClosed = false;
   /** The period in the answer to a heartbeat. */
   onHeartbeat: () => Promise<number> = async () => 1_000;
+  /** Undefined for a manager of version 0.2.0. */
+  defaultPeriodMs: number | undefined;
 
   constructor(address: string) {
     this.address = address;
@@ -51,7 +53,10 @@ export class FakeManager {
       heartbeat: async ({ stop }) => {
         this.heartbeats++;
         if (stop !== undefined) this.stops.push(stop);
-        return createHeartbeatResponse({ period: durationOfMs(await this.onHeartbeat()) });
+        const period = durationOfMs(await this.onHeartbeat());
+        if (this.defaultPeriodMs === undefined) return createHeartbeatResponse({ period });
+        const defaultPeriod = durationOfMs(this.defaultPeriodMs);
+        return createHeartbeatResponse({ period, defaultPeriod });
       },
       updateTaskStatus: async ({ updates }) => {
         this.reports++;
