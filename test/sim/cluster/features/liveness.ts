@@ -42,6 +42,11 @@ class LivenessJudge {
   /** By node: when the store last showed it as ready, and since when it has been out of reach. */
   readonly #readyMs = new Map<string, number>();
   readonly #lostSinceMs = new Map<string, number>();
+  /**
+   * When each manager last took office, by its log. The samples miss a leader whose daemon stops,
+   * and cannot tell a registration that a leader has inherited from one that it has accepted.
+   */
+  readonly #electedMs = new Map<SimHost, number>();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -49,6 +54,7 @@ class LivenessJudge {
     this.#silences = new Silences(cluster);
     cluster.on('commit', (commit) => this.#onCommit(commit));
     cluster.on('log', (leader, _level, message, fields) => {
+      if (message === 'this manager leads the swarm') this.#electedMs.set(leader, cluster.nowMs);
       if (message !== 'node is down' || !('nodeId' in fields)) return;
       const nodeId = String(fields.nodeId);
       this.#objections.set(nodeId, this.#objectionTo(nodeId, leader));
@@ -114,9 +120,9 @@ class LivenessJudge {
     const [first] = silences;
     if (first === undefined) return `nothing keeps it from the leader ${leader.name}`;
     const periodMs = Math.min(...this.#periodsSince(first.fromMs));
-    const { sinceMs } = this.#leadership;
+    const sinceMs = this.#electedMs.get(leader) ?? 0;
     const ledMs = cluster.nowMs - sinceMs;
-    const isNew = leader === this.#leadership.host && (this.#readyMs.get(nodeId) ?? 0) <= sinceMs;
+    const isNew = (this.#readyMs.get(nodeId) ?? 0) <= sinceMs;
     if (isNew && ledMs < promised.newLeaderPeriods * periodMs - earlyMsMax) {
       return `${leader.name} has led for only ${seconds(ledMs)}`;
     }
@@ -124,7 +130,7 @@ class LivenessJudge {
     const dueMs = Math.min(
       ...this.#periodsSince(first.fromMs).flatMap((each) => causes.map((it) => waitMs(it, each))),
     );
-    const silentMs = cluster.nowMs - first.fromMs;
+    const silentMs = cluster.nowMs - this.#silences.unheardSinceMs(host, first);
     const story = [...new Set(silences.map(({ what }) => what))].join(', ');
     if (silentMs >= dueMs - earlyMsMax) return undefined;
     return `${seconds(silentMs)} after ${story}, but it has at least ${seconds(dueMs)}`;

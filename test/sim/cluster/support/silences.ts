@@ -55,6 +55,8 @@ export class Silences {
   readonly #sampled = new Map<SimHost, Silence[]>();
   /** The hosts that were away while the managers changed, and have not learnt of that since. */
   readonly #uninformed = new Set<SimHost>();
+  /** Since when the hosts that have no session have had none. */
+  readonly #searchingSinceMs = new Map<SimHost, number>();
   #sampledMs = 0;
 
   constructor(cluster: SimCluster) {
@@ -72,6 +74,8 @@ export class Silences {
       const isAgentless = host.daemon !== undefined && host.nodeId === '';
       if (isAgentless) this.#note(host, 'restart', 'a daemon without an agent');
       const agent = host.daemon?.swarm?.node?.agent;
+      if (agent?.session.manager !== undefined) this.#searchingSinceMs.delete(host);
+      else if (!this.#searchingSinceMs.has(host)) this.#searchingSinceMs.set(host, cluster.nowMs);
       const hasNotStarted = host.nodeId !== '' && !agent?.networks;
       const retryMs = agentRetryMsMax[agent?.problem === undefined ? 'atFirst' : 'inBackground'];
       const isKernelFailing = (): boolean =>
@@ -94,6 +98,15 @@ export class Silences {
       sinceMs = Math.min(sinceMs, silence.fromMs);
     }
     return lasting.sort((a, b) => a.fromMs - b.fromMs);
+  }
+
+  /**
+   * Since when no leader has heard from the host. That is before its silence if it was still
+   * looking for the leader then, for example after the leader had stalled.
+   */
+  unheardSinceMs(host: SimHost, { fromMs }: Silence): number {
+    const searchMs = fromMs - (this.#searchingSinceMs.get(host) ?? fromMs);
+    return fromMs - Math.min(returnMs, Math.max(0, searchMs));
   }
 
   /**
