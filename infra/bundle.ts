@@ -13,6 +13,7 @@ import { bundleOptions } from './bundle-options.ts';
 
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
+const programs = ['daemon', 'cli', 'resolver', 'output', 'takeover'];
 const licenseFile = /^(licen[cs]e|notice|copying)/i;
 
 /** Renames the new file into place, so that a program that starts meanwhile reads a whole file. */
@@ -41,7 +42,7 @@ function licenseOf(folder: string): string {
 const { outputFiles, metafile } = await build({
   ...bundleOptions,
   absWorkingDir: root,
-  entryPoints: ['daemon', 'cli', 'resolver', 'output'].map((name) => `services/${name}/main.ts`),
+  entryPoints: programs.map((name) => `services/${name}/main.ts`),
   outbase: root,
   outdir: dist,
   metafile: true,

@@ -69,7 +69,7 @@ add_native_binaries() {
 # fill_lib DIR: the programs, with the same layout as the npm package.
 fill_lib() {
   local program
-  for program in cli daemon output resolver; do
+  for program in cli daemon output resolver takeover; do
     mkdir -p "$1/dist/services/$program"
     # Without "#!/usr/bin/env node", because only infra/commands/ starts these files.
     sed '1s/^#!.*//' "$ROOT/dist/services/$program/main.js" >"$1/dist/services/$program/main.js"

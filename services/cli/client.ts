@@ -19,6 +19,11 @@ export class ApiError extends Error {
     super(message);
     this.status = status;
   }
+
+  /** Goes by the name, because the bundle of a takeover has its own copy of this class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof Error && value.name === 'ApiError';
+  }
 }
 
 /** Whether the daemon has answered with one of these HTTP statuses. */

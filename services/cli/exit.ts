@@ -11,6 +11,11 @@ export class Exit extends Error {
     super(`exit code ${code}`, cause === undefined ? undefined : { cause });
     this.code = code;
   }
+
+  /** Goes by the name, because the bundle of a takeover has its own copy of this class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof Error && value.name === 'Exit';
+  }
 }
 
 /** The exit code of a wait that Ctrl-C has ended, as a shell reports it for other programs. */

@@ -22,6 +22,7 @@ import { serviceCommand } from './commands/service/service.ts';
 import { stackCommand } from './commands/stack/stack.ts';
 import { initCommand, joinCommandOf, swarmCommand } from './commands/swarm.ts';
 import { systemCommands } from './commands/system.ts';
+import { takeoverCommand } from './commands/takeover/takeover.ts';
 import { userCommand } from './commands/user/user.ts';
 import { volumeCommand } from './commands/volume/volume.ts';
 import type { Environment } from './connection/contexts.ts';
@@ -71,6 +72,7 @@ export function makeProgram(version: string, env: Environment, context?: Context
   program.addCommand(dataCommand(shared, 'config'));
   program.addCommand(userCommand(shared));
   program.addCommand(clusterCommand(shared));
+  program.addCommand(takeoverCommand(shared));
   program.addCommand(dashboardCommand(shared));
   program.commandsGroup('Commands for this node:');
   const ofContainers = [

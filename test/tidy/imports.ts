@@ -191,7 +191,10 @@ function isPrivate(path: string, area: string): boolean {
   return face !== undefined && !face.test(path);
 }
 
-function checkOne(source: Source, { line, target }: Import): Finding | undefined {
+/** The command line loads this bundle on demand. An import of a value would copy it. */
+const takeoverBundle = 'services/takeover/main.ts';
+
+function checkOne(source: Source, { line, target, isType }: Import): Finding | undefined {
   const finding = (message: string): Finding => ({ path: source.path, line, message });
   const path = resolve(source, target);
   const area = areaOf(source.path);
@@ -214,6 +217,7 @@ function checkOne(source: Source, { line, target }: Import): Finding | undefined
     return finding(`leaving ${area} starts with #, not ${target}`);
   }
   if (source.isTest) return undefined;
+  if (area === 'services/cli' && path === takeoverBundle && isType) return undefined;
   if (!allowedFor(area).some((rule) => permits(rule, other))) {
     return finding(`${area} may not import ${other}`);
   }

@@ -1,0 +1,36 @@
+/** The flags that the commands of a takeover share. */
+import { Option } from 'commander';
+import { ShoalCommand } from '../../command.ts';
+
+export const defaultDockerHost = 'unix:///var/run/docker.sock';
+
+/** Where Docker is. Each is undefined unless the operator has given it. */
+export interface DockerFlags {
+  readonly dockerHost?: string;
+  readonly dockerRoot?: string;
+  readonly unlockKeyFile?: string;
+}
+
+export interface FormatFlags {
+  readonly format?: 'json';
+}
+
+/** Returns a command with `--docker-host` and `--docker-root`. */
+export function dockerCommand(name: string): ShoalCommand {
+  return new ShoalCommand(name)
+    .addOption(
+      new Option('--docker-host <url>', 'Socket of the Docker Engine on this machine').default(
+        undefined,
+        defaultDockerHost,
+      ),
+    )
+    .option('--docker-root <directory>', "Docker's data directory, if the Engine does not tell it");
+}
+
+export function unlockKeyOption(): Option {
+  return new Option('--unlock-key-file <file>', 'File with the unlock key of a locked swarm');
+}
+
+export function formatOption(): Option {
+  return new Option('--format <string>', 'Format output').choices(['json']);
+}

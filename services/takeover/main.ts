@@ -1,0 +1,5 @@
+/**
+ * The work of the commands that take over a Docker Swarm. It is a bundle of its own, which the
+ * command line loads on demand, so that other commands start without it.
+ */
+export {};
