@@ -12,6 +12,8 @@ export const declarations = {
   bind: 'int bind(int, const void *, unsigned int)',
   close: 'int close(int)',
   connect: 'int connect(int, const void *, unsigned int)',
+  dup2: 'int dup2(int, int)',
+  execve: 'int execve(const char *, const char **, const char **)',
   fcntl: 'int fcntl(int, int, long)',
   flock: 'int flock(int, int)',
   getsockopt: 'int getsockopt(int, int, int, void *, void *)',
@@ -28,10 +30,14 @@ export const declarations = {
   unshare: 'int unshare(int)',
 } as const;
 
+type TextList = readonly [...string[], null];
+
 /** A function with its arguments. A length must never exceed the buffer that it describes. */
 export type Call =
   | readonly ['bind' | 'connect', fd: number, address: Uint8Array, length: number]
   | readonly ['close', fd: number]
+  | readonly ['dup2', fd: number, target: number]
+  | readonly ['execve', path: string, args: TextList, environment: TextList]
   | readonly ['fcntl', fd: number, command: number, value: number]
   | readonly ['flock' | 'setns', fd: number, flags: number]
   | readonly ['getsockopt', fd: number, level: number, name: number, Int32Array, Int32Array]

@@ -199,6 +199,30 @@ export interface NetworkReports {
   verifications(networkId: string, signal: AbortSignal): Promise<VerificationsResponse>;
 }
 
+/** The settings of a Docker Engine that a takeover gives to this daemon. */
+export interface DockerSettings {
+  /** As the content of a daemon.json. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  /** The Engine's config file, which must not be changed; empty if it is unknown. */
+  readonly dockerFile: string;
+}
+
+/** A setting that was not taken over, or only in part. */
+export interface LeftSetting {
+  readonly key: string;
+  readonly reason: string;
+}
+
+export interface AdoptedSettings {
+  /** The daemon's config file. */
+  readonly path: string;
+  /** The keys that this request has written. */
+  readonly added: readonly string[];
+  readonly left: readonly LeftSetting[];
+  /** If false, the daemon restarts: repeat the request until it is true. */
+  readonly isInEffect: boolean;
+}
+
 export interface Backend {
   readonly swarm: Swarm;
   /** Images, events and features of the runtime. */
@@ -208,6 +232,7 @@ export interface Backend {
   /** Only with `--nats-url`. */
   readonly archive?: Archive | undefined;
   machine(): EngineInfo;
+  readonly adoptSettings?: (request: DockerSettings) => Promise<AdoptedSettings>;
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch'>;
   readonly disk?: NodeDisk;
   volumes(): Promise<readonly VolumeInfo[]>;

@@ -61,6 +61,7 @@ export interface DaemonDeps extends Pick<MachineDeps, 'environment'> {
   readonly onBroken: (error: unknown) => void;
   /** File descriptors of listening sockets that systemd keeps open across restarts. */
   readonly sockets: readonly number[];
+  readonly adoptSettings: NonNullable<Backend['adoptSettings']>;
 }
 
 /** What the daemon gives to all of its parts. */
@@ -97,7 +98,7 @@ export class Daemon {
    * Serves the API before it resumes the membership, so that a node with problems can report them.
    */
   async start(): Promise<void> {
-    const { clock, random, log, conditions, disk, diskWatch } = this.#deps;
+    const { clock, random, log, conditions, disk, diskWatch, adoptSettings } = this.#deps;
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
@@ -151,7 +152,7 @@ export class Daemon {
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },
       {
-        backend: { ...backend, archive: this.#archive, conditions, disk: diskWatch },
+        backend: { ...backend, archive: this.#archive, conditions, disk: diskWatch, adoptSettings },
         clock,
         random,
         log,

@@ -8,17 +8,19 @@ import { systemDisks } from '#lib/disk/space';
  */
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import { stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
 import { recordDaemon, resolverFiles } from '#machine/network/resolver/process/files';
-import { Daemon } from './daemon.ts';
+import { Daemon, type DaemonDeps } from './daemon.ts';
 import { claimDataRoot } from './process/data-format.ts';
 import { claimPidfile, releasePidfile } from './process/pidfile.ts';
+import { prepareRestart } from './process/restart.ts';
 import { askSystemd, ServiceManager, takeSockets } from './process/service-manager.ts';
 import { stopDaemon } from './process/stop-daemon.ts';
 import { loadSettings, type Settings } from './settings/load.ts';
-import { parseCommandLine } from './settings/options.ts';
+import { parseCommandLine, type Values } from './settings/options.ts';
 import { usage } from './settings/usage.ts';
 
 /** Exit code 1: the daemon failed to start, or hit a bug. Exit code 2: invalid options. */
@@ -36,7 +38,24 @@ function printValid({ path, notes }: Settings): void {
   process.stdout.write(`configuration OK${path === undefined ? '' : `: ${path}`}\n`);
 }
 
-async function run({ flags, path, notes }: Settings): Promise<void> {
+/** Serves one request of a takeover at a time, because each reads and writes the config file. */
+function settingsAdopter(
+  commandLine: Values,
+  values: Values,
+  restart: () => void,
+): DaemonDeps['adoptSettings'] {
+  const turns = new Limiter(1);
+  return (request) =>
+    turns.run(async () => {
+      const { adoptIntoFile } = await import('./settings/adopt-file.ts');
+      const running = { commandLine, values, environment: process.env };
+      const result = await adoptIntoFile(request, running, systemDisk);
+      if (!result.isInEffect) restart();
+      return result;
+    });
+}
+
+async function run(commandLine: Values, { flags, path, values, notes }: Settings): Promise<void> {
   const log = stderrLogger(flags.logLevel);
   if (path !== undefined) log.info('read the config file', { path });
   for (const note of notes) log.info(note);
@@ -57,22 +76,30 @@ async function run({ flags, path, notes }: Settings): Promise<void> {
   await claimPidfile(flags.pidfile, process.pid);
   await claimDataRoot(flags.dataRoot, await readVersion(), log);
   const system = { clock: systemClock, random: systemRandom, disk: systemDisk, disks: systemDisks };
-  const deps = { ...system, log, onBroken, sockets, environment: process.env };
-  const daemon = new Daemon(flags, deps);
   let stopping = false;
-  const stop = (signal: string): void => {
+  const exit = (): void => process.exit(0);
+  let afterStop = exit;
+  const stop = (reason: string, next: () => void): void => {
+    // A signal during a restart still ends the daemon.
+    afterStop = next;
     if (stopping) return;
     stopping = true;
-    log.info('stopping', { signal });
+    log.info('stopping', { reason });
     const deadline = systemClock.schedule(stopDeadlineMs, () =>
-      fail('stopping took too long')(signal),
+      fail('stopping took too long')(reason),
     );
     stopDaemon(flags, { daemon, manager, deadline })
       .then(() => releasePidfile(flags.pidfile))
-      .then(() => process.exit(0), fail('stopping failed'));
+      .then(() => afterStop())
+      .catch(fail('stopping failed'));
   };
-  process.on('SIGTERM', () => stop('SIGTERM'));
-  process.on('SIGINT', () => stop('SIGINT'));
+  const adoptSettings = settingsAdopter(commandLine, values, () => {
+    if (!stopping) stop('restart with new settings', prepareRestart(sockets));
+  });
+  const deps = { ...system, log, onBroken, sockets, adoptSettings, environment: process.env };
+  const daemon = new Daemon(flags, deps);
+  process.on('SIGTERM', () => stop('SIGTERM', exit));
+  process.on('SIGINT', () => stop('SIGINT', exit));
   // dockerd reloads its file on this signal, and scripts that send it must not end the daemon.
   process.on('SIGHUP', () => log.warn('settings are not reloaded: restart shoald to apply them'));
   await daemon.start();
@@ -84,7 +111,7 @@ try {
   if (given.help) process.stdout.write(usage);
   else if (given.version) process.stdout.write(`shoald version ${await readVersion()}\n`);
   else if (given.validate) printValid(await loadSettings(given, process.env));
-  else await run(await loadSettings(given, process.env));
+  else await run(given, await loadSettings(given, process.env));
 } catch (error) {
   process.stderr.write(`shoald: ${explain(error)}\n`);
   process.exit(isShoalError(error, 'invalid_argument') ? exitUsage : exitFailed);

@@ -31,6 +31,7 @@ import { networkRoutes } from './network/networks.ts';
 import { distributionRoutes } from './node/distribution.ts';
 import { loginRoutes } from './node/login.ts';
 import { systemRoutes } from './node/system.ts';
+import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { unsupportedRoutes } from './unsupported.ts';
@@ -68,4 +69,5 @@ export const routeTable: Routes = withAudit([
   ...networkRoutes,
   ...diskUsageRoutes,
   ...loginRoutes,
+  ...takeoverSettingsRoutes,
 ]);

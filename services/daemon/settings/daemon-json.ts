@@ -1,8 +1,10 @@
 /** Converts the text of a daemon.json to the values of options, and judges its other keys. Pure. */
 import { isShoalError, type ShoalError } from '#lib/errors';
-import { isObject } from '#lib/objects';
+import { type Fields, isObject } from '#lib/objects';
 import { jsonProblem } from '#lib/text/json-problem';
 import { nearestWord } from '#lib/text/nearest-word';
+import { parsePairs } from '#lib/text/units';
+import { parseUlimit } from '#services/parse/ulimit';
 import { type GivenOptions, unusable } from './option-reader.ts';
 import { isOptionName, type OptionName, options, type Values } from './options.ts';
 import { otherKeys } from './other-keys.ts';
@@ -12,7 +14,7 @@ export interface ConfigFile extends Required<GivenOptions> {
   readonly ignored: Readonly<Record<string, string>>;
 }
 
-type Value = NonNullable<Values[OptionName]>;
+export type Value = NonNullable<Values[OptionName]>;
 type Convert = (value: unknown) => Value;
 type Entry = readonly [key: string, value: unknown];
 
@@ -135,7 +137,8 @@ function unknownKey(key: string): ShoalError {
   return unusable(`unknown option: ${nearest ? `did you mean "${nearest}"?` : 'remove it'}`);
 }
 
-function parseObject(text: string, path: string): object {
+/** Throws `invalid_argument` unless the text is a JSON object or empty. */
+export function parseObject(text: string, path: string): Fields {
   let json: unknown;
   try {
     json = JSON.parse(text.trim() === '' ? '{}' : text);
@@ -171,11 +174,15 @@ function optionsOf(key: string, value: unknown): readonly (readonly [OptionName,
 
 /** Throws `invalid_argument` unless the text is a JSON object or empty. Other problems are returned. */
 export function parseConfigFile(text: string, path: string): ConfigFile {
+  return configOf(parseObject(text, path), path);
+}
+
+export function configOf(json: Fields, path: string): ConfigFile {
   const values: Values = {};
   const keys: Partial<Record<OptionName, string>> = {};
   const ignored: Record<string, string> = {};
   const problems: string[] = [];
-  for (const [key, value] of Object.entries(parseObject(text, path))) {
+  for (const [key, value] of Object.entries(json)) {
     const rule = Object.hasOwn(otherKeys, key) ? otherKeys[key] : undefined;
     if (isEmpty(value) && knownKeys.includes(key)) continue;
     try {
@@ -193,6 +200,43 @@ export function parseConfigFile(text: string, path: string): ConfigFile {
     }
   }
   return { values, keys, ignored, problems, path };
+}
+
+/** The usual key of an option in the file. */
+export function keyOf(name: OptionName): string {
+  return [...plurals].find(([, option]) => option === name)?.[0] ?? name;
+}
+
+/** The reverse of `converters`, for valid values. */
+function fileValueOf(name: OptionName, value: Value): unknown {
+  if (typeof value !== 'object') return converters[name] === number ? Number(value) : value;
+  if (name === 'log-opt') return parsePairs(value);
+  if (name === 'default-ulimit') {
+    return Object.fromEntries(value.map(parseUlimit).map((limit) => [limit.Name, limit]));
+  }
+  if (name === 'default-address-pool') {
+    const all = value.map((pool) => parsePairs(pool.toLowerCase().split(',')));
+    return all.map(({ base, size }) => ({ base, size: Number(size) }));
+  }
+  if (name !== 'default-network-opt') return value;
+  const drivers = new Map<string, object>();
+  for (const item of value) {
+    const [driver = '', ...pair] = item.split('=');
+    drivers.set(driver, { ...drivers.get(driver), ...parsePairs([pair.join('=')]) });
+  }
+  return Object.fromEntries(drivers);
+}
+
+/** Returns the content of a file with these options set. An option keeps the key that it has. */
+export function withOptions(json: Fields, values: Values): Fields {
+  const { keys } = configOf(json, '');
+  const result: Record<string, unknown> = { ...json };
+  for (const [name, value] of Object.entries(values)) {
+    if (!isOptionName(name)) continue;
+    if (!proxyKeys.includes(name)) result[keys[name] ?? keyOf(name)] = fileValueOf(name, value);
+    else result.proxies = { ...(isObject(result.proxies) && result.proxies), [name]: value };
+  }
+  return result;
 }
 
 /**

@@ -15,7 +15,7 @@ export interface ConfigPaths {
   readonly docker: string;
 }
 
-const usualPaths: ConfigPaths = {
+export const usualPaths: ConfigPaths = {
   own: '/etc/shoal/daemon.json',
   docker: '/etc/docker/daemon.json',
 };
@@ -24,12 +24,23 @@ export interface Settings {
   readonly flags: Flags;
   /** The config file that was read; undefined for none. */
   readonly path: string | undefined;
+  /** The options of the command line and of the file. */
+  readonly values: Values;
   /** What the operator should know: one sentence for each setting that has no effect. */
   readonly notes: readonly string[];
 }
 
 /** Docker's port for the API without TLS. */
 const plainPort = 2375;
+
+const readFile = (name: string): string => decodeText(readFileSync(name), name);
+
+/** Why the daemon would not start with these values; empty if it would. */
+export function problemsOf(values: Values): readonly string[] {
+  const read = new OptionReader({ values });
+  flagsOf(read, { environment: {}, readFile });
+  return read.problems;
+}
 
 /** Throws `invalid_argument` with all problems of the options. */
 export async function loadSettings(
@@ -40,8 +51,8 @@ export async function loadSettings(
   const named = commandLine['config-file'];
   const path = typeof named === 'string' ? named : [paths.own].find(existsSync);
   const file = path === undefined ? undefined : parseConfigFile(await readConfigFile(path), path);
-  const read = new OptionReader(file ? mergeOptions(commandLine, file) : { values: commandLine });
-  const readFile = (name: string): string => decodeText(readFileSync(name), name);
+  const given = file ? mergeOptions(commandLine, file) : { values: commandLine };
+  const read = new OptionReader(given);
   const flags = flagsOf(read, { environment, readFile });
   checkPaths(read, flags);
   read.finish();
@@ -54,5 +65,5 @@ export async function loadSettings(
   if (flags.network?.addresses.some(({ port }) => port === plainPort)) {
     notes.push(`port ${plainPort} takes only clients with TLS and a certificate, unlike dockerd's`);
   }
-  return { flags, path, notes };
+  return { flags, path, values: given.values, notes };
 }

@@ -81,6 +81,10 @@ export class OptionReader {
     return key === undefined ? `--${name}` : `"${key}"`;
   }
 
+  get problems(): readonly string[] {
+    return this.#problems;
+  }
+
   /** Throws `invalid_argument` with all problems, if there are any. */
   finish(): void {
     const problems = this.#problems;

@@ -1,0 +1,62 @@
+/** Gives the shoald of this machine the settings of the Docker Engine beside it. */
+import { type Clock, sleep, within } from '#lib/clock';
+import { messageOf, ShoalError } from '#lib/errors';
+import type { AdoptedSettings, DockerSettings } from '#services/api/backend';
+import { ApiError, type Client } from '#services/cli/client';
+import { problemsOf } from '#services/daemon/settings/load';
+import type { Finding } from '../../finding.ts';
+import type { Progress } from '../steps.ts';
+import { readEngineSettings } from './engine-settings.ts';
+import { leftFinding, translateSettings } from './translate.ts';
+
+/** shoald stops within 20 s, and starts within a few seconds even on a busy machine. */
+const restartDeadlineMs = 90_000;
+const pollMs = 100;
+
+/** Returns when the daemon runs with the settings. It restarts itself if it must. */
+export async function applySettings(
+  shoal: Pick<Client, 'post'>,
+  body: DockerSettings,
+  clock: Clock,
+  progress: Progress,
+): Promise<AdoptedSettings> {
+  const send = (): Promise<AdoptedSettings> => shoal.post('/shoal/v1/takeover/settings', { body });
+  const first = await send();
+  if (first.isInEffect) return first;
+  if (first.added.length > 0) progress(`added to ${first.path}: ${first.added.join(', ')}`);
+  progress('restarting shoald with the settings of Docker; containers keep running');
+  const deadline = clock.monotonic() + restartDeadlineMs;
+  let reason = 'it does not answer';
+  while (clock.monotonic() < deadline) {
+    await sleep(clock, pollMs);
+    try {
+      const answer = await within(clock, deadline - clock.monotonic(), send());
+      if (answer?.isInEffect) return answer;
+      if (answer !== undefined) reason = 'it still has its former settings';
+    } catch (error) {
+      if (error instanceof ApiError && error.status < 500) throw error;
+      reason = messageOf(error);
+    }
+  }
+  throw new ShoalError(
+    'deadline_exceeded',
+    `shoald has not restarted with ${first.path} after ${restartDeadlineMs / 1000} s: ${reason}: ` +
+      'read its log, start it, and repeat this command',
+  );
+}
+
+/**
+ * Call this outside shoald, before the node enters the swarm. Returns the settings for which shoald
+ * keeps a value of its own.
+ */
+export async function adoptSettings(
+  { engine, shoal }: { readonly engine: Client; readonly shoal: Client },
+  clock: Clock,
+  progress: Progress,
+): Promise<readonly Finding[]> {
+  const found = await readEngineSettings(engine);
+  const { settings } = translateSettings(found, problemsOf);
+  const body = { settings, dockerFile: found.path };
+  const { left } = await applySettings(shoal, body, clock, progress);
+  return left.map((each) => leftFinding(found.info.Name, each));
+}

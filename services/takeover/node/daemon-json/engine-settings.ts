@@ -1,0 +1,100 @@
+/** Reads the settings of the Docker Engine on this machine: `info`, flags, file and environment. */
+import { readdir, readFile, readlink, realpath, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { isSystemError } from '#lib/disk/problem';
+import { isShoalError, messageOf, unlessMissing } from '#lib/errors';
+import type { Fields } from '#lib/objects';
+import { parsePairs } from '#lib/text/units';
+import type { Client } from '#services/cli/client';
+import { readConfigFile } from '#services/daemon/process/config-file';
+import { proxiesOf } from '#services/daemon/settings/adopt-file';
+import { parseObject } from '#services/daemon/settings/daemon-json';
+import { problemsOf, usualPaths } from '#services/daemon/settings/load';
+import type { Finding } from '../../finding.ts';
+import { parseDockerdFlags } from './dockerd-flags.ts';
+import { type EngineSettings, type SettingsInfo, translateSettings } from './translate.ts';
+
+export interface FoundSettings extends EngineSettings {
+  /** The Engine's config file; empty if it is unknown. */
+  readonly path: string;
+}
+
+export interface SystemPaths {
+  readonly proc: string;
+  /** The file that dockerd reads without `--config-file`. */
+  readonly configFile: string;
+}
+
+type ProcessSettings = Omit<FoundSettings, 'info'>;
+
+const systemPaths: SystemPaths = { proc: '/proc', configFile: usualPaths.docker };
+
+async function wordsOf(path: string): Promise<string[]> {
+  return (await readFile(path, 'utf8')).split('\0').slice(0, -1);
+}
+
+/** The folders below /proc of all processes named dockerd. */
+async function findEngines(proc: string): Promise<string[]> {
+  const found: string[] = [];
+  for (const pid of (await readdir(proc)).filter((name) => /^\d+$/.test(name))) {
+    const name = await unlessMissing(readFile(join(proc, pid, 'comm'), 'utf8'), 'ESRCH');
+    if (name?.trim() === 'dockerd') found.push(join(proc, pid));
+  }
+  return found;
+}
+
+/** Reads the files as the process sees them: an Engine in a container has others than this node. */
+async function readProcess(folder: string, usualFile: string): Promise<ProcessSettings> {
+  const flags = parseDockerdFlags((await wordsOf(join(folder, 'cmdline'))).slice(1));
+  let found: ProcessSettings = { settings: flags.settings, proxies: {}, path: '', problem: '' };
+  try {
+    const path = resolve(await readlink(join(folder, 'cwd')), flags.configFile ?? usualFile);
+    const proxies = proxiesOf(parsePairs(await wordsOf(join(folder, 'environ'))));
+    found = { ...found, path, proxies };
+    const seen = join(folder, 'root', path);
+    if (flags.configFile === undefined && !(await unlessMissing(stat(seen)))) return found;
+    const file: Fields = parseObject(await readConfigFile(seen), path);
+    return { ...found, settings: { ...file, ...flags.settings } };
+  } catch (error) {
+    if (!isSystemError(error) && !isShoalError(error, 'invalid_argument')) throw error;
+    return { ...found, problem: messageOf(error) };
+  }
+}
+
+/** With `userns-remap`, the directory in `info` is one below the data root. */
+async function hasRoot({ settings }: ProcessSettings, { DockerRootDir }: SettingsInfo) {
+  const named = String(settings['data-root'] || settings.graph || '/var/lib/docker');
+  const real = (await unlessMissing(realpath(named), 'EACCES')) ?? resolve(named);
+  return [DockerRootDir, DockerRootDir.replace(/\/\d+\.\d+$/, '')].includes(real);
+}
+
+/** Whether the process has the same root directory as this one. */
+async function isOnHost(folder: string): Promise<boolean> {
+  const [own, its] = [await stat('/'), await unlessMissing(stat(join(folder, 'root')), 'EACCES')];
+  return its === undefined || (own.dev === its.dev && own.ino === its.ino);
+}
+
+export async function readEngineSettings(
+  engine: Pick<Client, 'get'>,
+  { proc, configFile }: SystemPaths = systemPaths,
+): Promise<FoundSettings> {
+  const info = await engine.get<SettingsInfo>('/info');
+  const candidates: (ProcessSettings & { readonly isOnHost: boolean })[] = [];
+  for (const folder of await findEngines(proc)) {
+    const found = await unlessMissing(readProcess(folder, configFile), 'ESRCH');
+    // A file that cannot be read may name the data root.
+    if (found === undefined || (found.problem === '' && !(await hasRoot(found, info)))) continue;
+    candidates.push({ ...found, isOnHost: await isOnHost(folder) });
+  }
+  // Engines in containers, as for CI, have the usual data root too.
+  const rankOf = (each: (typeof candidates)[number]): number =>
+    (each.isOnHost ? 0 : 2) + (each.problem === '' ? 0 : 1);
+  const [best] = candidates.sort((a, b) => rankOf(a) - rankOf(b));
+  const problem = `no process dockerd on this machine has the data root ${info.DockerRootDir}`;
+  return { info, ...(best ?? { settings: {}, proxies: {}, path: '', problem }) };
+}
+
+/** Reports the settings of the Engine that Shoal would not take over. Changes nothing. */
+export async function settingsFindings(engine: Client): Promise<Finding[]> {
+  return [...translateSettings(await readEngineSettings(engine), problemsOf).findings];
+}
