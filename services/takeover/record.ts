@@ -1,5 +1,5 @@
 /** The progress of a takeover, which Shoal's store keeps, so that every command can be repeated. */
-import type { SavedContainer } from './node/steps.ts';
+import type { PublishedPort, SavedContainer } from './node/steps.ts';
 import type { Group } from './plan/types.ts';
 
 export interface TakeoverRecord {
@@ -16,6 +16,23 @@ export type GroupPhase =
   | 'leaving-shoal'
   | 'entering-docker';
 
+/** By slot: the id of the node that has the data of this replica. */
+export type Homes = Readonly<Record<string, string>>;
+
+/** How a group ran in Docker. A move and an undo are judged against this. */
+export interface Baseline {
+  /** By service id: how many replicas ran steadily. */
+  readonly running: Readonly<Record<string, number>>;
+  /** The services that had done their work. They are not parked, because that runs them again. */
+  readonly finished: readonly string[];
+  /** The nodes that had or could get its containers. */
+  readonly nodeIds: readonly string[];
+  /** By node id: the ports of its stand-alone containers. */
+  readonly containerPorts: Readonly<Record<string, readonly PublishedPort[]>>;
+  /** The ports that did not answer, such as `80/tcp`. */
+  readonly closedPorts: readonly string[];
+}
+
 export interface GroupRecord {
   readonly group: Group;
   readonly phase: GroupPhase;
@@ -23,6 +40,9 @@ export interface GroupRecord {
   readonly specs: Readonly<Record<string, string>>;
   /** By node id. */
   readonly containers: Readonly<Record<string, readonly SavedContainer[]>>;
+  /** By service id, for the replicated services whose volumes exist on one node only. */
+  readonly homes: Readonly<Record<string, Homes>>;
+  readonly baseline: Baseline;
 }
 
 export interface Versioned<Value> {
