@@ -174,6 +174,11 @@ export class Client {
     return { output: await this.#accept(answer), input: undefined };
   }
 
+  /** Ends all connections. Requests that still wait fail. */
+  close(): void {
+    this.#agent.destroy();
+  }
+
   async #accept(answer: IncomingMessage): Promise<IncomingMessage> {
     const status = answer.statusCode ?? 0;
     const note = answer.headers[staleHeader];

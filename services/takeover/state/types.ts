@@ -20,4 +20,6 @@ export interface DockerState {
   readonly member: DockerMember;
   /** The objects as Docker stores them. `version` is the index of the last entry of the log. */
   readonly store: StoreSnapshot;
+  /** The log ends in an incomplete record, as during a write, after a crash or in a partial copy. */
+  readonly isCut?: boolean;
 }

@@ -1,0 +1,188 @@
+/** Finds Docker's Engine, folder and unlock key, and reads a state that the Engine's API confirms. */
+import { join, resolve } from 'node:path';
+import { isShoalError, ShoalError } from '#lib/errors';
+import { parseUnlockKey } from '#proto/model/unlock-key';
+import type { Client } from '#services/cli/client';
+import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/takeover/flags';
+import type { Context } from '#services/cli/context';
+import { answerOf, connectEngine } from '../engine.ts';
+import { differences, type Listed, type Listing } from '../state/differences.ts';
+import { isLocked } from '../state/read-member.ts';
+import { readDockerState } from '../state/read-state.ts';
+import type { DockerState } from '../state/types.ts';
+import { askUnlockKey } from './unlock-key.ts';
+
+export const defaultDockerRoot = '/var/lib/docker';
+/** A follower's folder is usually a few milliseconds behind the API. */
+const readsMax = 5;
+const pauseMs = 300;
+const differencesMax = 3;
+
+export interface Source {
+  readonly state: DockerState;
+  /** Undefined if no Engine runs; the state is then not compared with the API. */
+  readonly engine: Client | undefined;
+  readonly dockerRoot: string;
+  readonly dockerHost: string;
+  /** Undefined if the swarm is not locked. */
+  readonly unlockKey: Uint8Array | undefined;
+}
+
+export interface SourceOptions {
+  /**
+   * For the commands after `start`. They take the unlock key from the Engine and never ask, and
+   * accept any manager, because Docker may have elected another leader.
+   */
+  readonly isStarted?: boolean;
+  /** Opens the Engine; for tests. */
+  readonly connect?: (host: string) => Promise<Client>;
+}
+
+interface InfoJson {
+  readonly DockerRootDir?: string;
+  readonly Swarm?: {
+    readonly NodeID: string;
+    readonly LocalNodeState: string;
+    readonly ControlAvailable: boolean;
+    readonly Error?: string;
+  };
+}
+
+interface ObjectJson {
+  readonly ID: string;
+  readonly Version: { readonly Index: number };
+  readonly Spec: { readonly Name?: string };
+}
+
+interface NodeJson extends ObjectJson {
+  readonly Description?: { readonly Hostname?: string };
+  readonly ManagerStatus?: { readonly Leader?: boolean };
+}
+
+function refused(why: string): ShoalError {
+  return new ShoalError('failed_precondition', why);
+}
+
+function hostnameOf({ ID, Description }: NodeJson): string {
+  return Description?.Hostname ?? ID;
+}
+
+/** Returns the id of the Engine's node. Throws unless it is a running manager. */
+function managerIdOf({ Swarm }: InfoJson, host: string): string {
+  const engine = `the Docker Engine at ${host}`;
+  const state = Swarm?.LocalNodeState ?? 'inactive';
+  if (Swarm === undefined || state === 'inactive') {
+    throw refused(`${engine} is not part of a swarm: run this on the leader of Docker's swarm`);
+  }
+  if (state === 'locked') throw refused(`${engine} is locked: run \`docker swarm unlock\` first`);
+  if (state !== 'active') {
+    const why = Swarm.Error ? ` (${Swarm.Error})` : '';
+    throw refused(`the swarm of ${engine} is in the state ${state}${why}: repair it first`);
+  }
+  if (Swarm.ControlAvailable) return Swarm.NodeID;
+  throw refused(`${engine} is a worker: run this on the leader, which \`docker node ls\` shows`);
+}
+
+async function requireLeader(engine: Client, nodeId: string): Promise<void> {
+  const nodes = await answerOf(engine, engine.get<NodeJson[]>('/nodes'));
+  const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader === true);
+  if (leader?.ID === nodeId) return;
+  const remedy = leader ? `run this on ${hostnameOf(leader)}` : 'wait until the swarm has one';
+  throw refused(`this manager is not the leader of Docker's swarm: ${remedy}`);
+}
+
+async function listingOf(engine: Client): Promise<Listing> {
+  const byId = (objects: readonly NodeJson[]): Map<string, Listed> =>
+    new Map(
+      objects.map((each) => {
+        return [each.ID, { name: each.Spec.Name || hostnameOf(each), version: each.Version.Index }];
+      }),
+    );
+  const list = (path: string): Promise<Map<string, Listed>> =>
+    engine.get<ObjectJson[]>(path).then(byId);
+  const [swarm, node, service, secret, config, networks] = await Promise.all([
+    engine.get<ObjectJson>('/swarm').then((one) => byId([one])),
+    list('/nodes'),
+    list('/services'),
+    list('/secrets'),
+    list('/configs'),
+    engine.get<{ Id: string; Name: string }[]>('/networks'),
+  ]);
+  const network = new Map(networks.map(({ Id, Name }) => [Id, { name: Name, version: 0 }]));
+  return { swarm, node, service, secret, config, network };
+}
+
+/** Reads the folder again until it agrees with the API. */
+async function confirmedState(
+  context: Context,
+  engine: Client,
+  nodeId: string,
+  swarmDir: string,
+  unlockKey: Uint8Array | undefined,
+): Promise<DockerState> {
+  let before: Listing | undefined;
+  for (let read = 1; ; read++) {
+    const state = await readDockerState(swarmDir, unlockKey);
+    if (state.member.nodeId !== nodeId) {
+      const what = `${swarmDir} belongs to the node ${state.member.nodeId}`;
+      const remedy = 'give --docker-root and --docker-host of the same Engine';
+      throw refused(`${what}, but the Engine at ${engine.host} is the node ${nodeId}: ${remedy}`);
+    }
+    const after = await answerOf(engine, listingOf(engine));
+    const found = differences(state.store, before ?? after, after);
+    if (found.length === 0) return state;
+    if (read === readsMax) {
+      const what = `${swarmDir} does not agree with the Engine's API`;
+      const remedy = "check that it is the Engine's own folder and not a copy, then try again";
+      throw refused(`${what} (${found.slice(0, differencesMax).join(', ')}): ${remedy}`);
+    }
+    before = after;
+    await context.sleep(pauseMs, new AbortController().signal);
+  }
+}
+
+async function keyOfEngine(engine: Client, swarmDir: string): Promise<Uint8Array | undefined> {
+  if (!(await isLocked(swarmDir))) return undefined;
+  const { UnlockKey } = await answerOf(
+    engine,
+    engine.get<{ UnlockKey: string }>('/swarm/unlockkey'),
+  );
+  return UnlockKey === '' ? undefined : parseUnlockKey(UnlockKey);
+}
+
+async function readWithoutEngine(
+  context: Context,
+  flags: DockerFlags,
+  dockerHost: string,
+): Promise<Source> {
+  const dockerRoot = resolve(flags.dockerRoot ?? defaultDockerRoot);
+  const swarmDir = join(dockerRoot, 'swarm');
+  const unlockKey = await askUnlockKey(context, swarmDir, flags.unlockKeyFile);
+  const state = await readDockerState(swarmDir, unlockKey);
+  context.note(`No Docker Engine runs at ${dockerHost}, so ${swarmDir} may be out of date.\n`);
+  return { state, engine: undefined, dockerRoot, dockerHost, unlockKey };
+}
+
+/** Changes nothing. Throws if this is not Docker's leader, or if the folder cannot be used. */
+export async function readSource(
+  context: Context,
+  flags: DockerFlags,
+  { isStarted = false, connect = connectEngine }: SourceOptions = {},
+): Promise<Source> {
+  const dockerHost = flags.dockerHost ?? defaultDockerHost;
+  const engine = await connect(dockerHost).catch((error: unknown) => {
+    if (isStarted || !isShoalError(error, 'unavailable')) throw error;
+    return undefined;
+  });
+  if (engine === undefined) return readWithoutEngine(context, flags, dockerHost);
+  const info = await answerOf(engine, engine.get<InfoJson>('/info'));
+  const nodeId = managerIdOf(info, dockerHost);
+  if (!isStarted) await requireLeader(engine, nodeId);
+  const dockerRoot = resolve(flags.dockerRoot ?? (info.DockerRootDir || defaultDockerRoot));
+  const swarmDir = join(dockerRoot, 'swarm');
+  const unlockKey = isStarted
+    ? await keyOfEngine(engine, swarmDir)
+    : await askUnlockKey(context, swarmDir, flags.unlockKeyFile);
+  const state = await confirmedState(context, engine, nodeId, swarmDir, unlockKey);
+  return { state, engine, dockerRoot, dockerHost, unlockKey };
+}
