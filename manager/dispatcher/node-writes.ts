@@ -12,6 +12,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { isDockerVersion } from '#proto/model/engine-version';
 import { restartMsMax, tasksThatFit } from '#proto/model/limits';
 import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
 import { validateNodeDescription } from '#proto/model/validate/node-description';
@@ -25,6 +26,18 @@ export function mustGetNode(tx: { node: { get(id: string): Node | undefined } },
   return node;
 }
 
+/**
+ * After a takeover, the Docker Engine of a node has the same id as its shoald. If the Engine is
+ * started again, it must not take the session and run a second copy of each task.
+ */
+function refuseReplacedEngine(node: Node, description: NodeDescription | undefined): void {
+  if (node.description?.networkTables !== true || description === undefined) return;
+  if (description.networkTables || !isDockerVersion(description.engine?.engineVersion ?? ''))
+    return;
+  const message = `shoald has taken over node ${node.id}: stop and disable its Docker Engine`;
+  throw new ShoalError('failed_precondition', message);
+}
+
 /** Marks the node as ready at this address and stores its description. */
 export function registerNode(
   tx: WriteTx,
@@ -34,6 +47,7 @@ export function registerNode(
 ): void {
   const node = mustGetNode(tx, nodeId);
   validateNodeDescription(description, node.description);
+  refuseReplacedEngine(node, description);
   const status = NodeStatus.create({ state: NodeStatusState.READY, addr });
   tx.update('node', { ...node, description: description ?? node.description, status });
 }
