@@ -142,7 +142,9 @@ export class Manager {
       random,
       store: this.store,
       nodeId: options.nodeId,
-      address: options.address,
+      get address(): string {
+        return options.address;
+      },
       readTcpTable: deps.readTcpTable,
       notifyOwnAgent: (notice) => deps.notifyOwnAgent(notice),
       notify: (request, callOptions) => this.#notifyNode(request, callOptions),

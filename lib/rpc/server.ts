@@ -42,6 +42,7 @@ export class RpcServer {
   readonly #server: grpc.Server;
   readonly #routes: Routes;
   readonly #tlsListeners = new Set<TlsListener>();
+  readonly #listening = new Map<number, TlsListener>();
   /** Connections that were handed over to grpc-js. */
   readonly #served = new Set<Socket>();
 
@@ -73,7 +74,14 @@ export class RpcServer {
     });
     const port = await listener.listen(options);
     this.#tlsListeners.add(listener);
+    this.#listening.set(port, listener);
     return port;
+  }
+
+  /** Frees the port. Its connections stay open until they end or the server stops. */
+  stopListening(port: number): void {
+    void this.#listening.get(port)?.close();
+    this.#listening.delete(port);
   }
 
   /**

@@ -7,7 +7,10 @@ import type { CallChannel } from './client-call.ts';
 import { RpcServer, type RpcServerDeps, type RpcServerOptions } from './server.ts';
 
 export type OpenChannel = CallChannel & { close(): void };
-export type Server = Pick<RpcServer, 'handle' | 'listenTls' | 'updateTls' | 'stop'>;
+export type Server = Pick<
+  RpcServer,
+  'handle' | 'listenTls' | 'stopListening' | 'updateTls' | 'stop'
+>;
 
 export interface Transport {
   /** The channel connects with its first call. */

@@ -190,7 +190,10 @@ export interface Cipher {
 export interface RaftOptions {
   readonly clusterId: string;
   readonly nodeId: string;
-  /** `host:port` at which the other members reach this node. */
+  /**
+   * `host:port` at which the other members reach this node. It may be a getter: the leader records
+   * a new address without a restart.
+   */
   readonly address: string;
   /** Contains `wal/` and `snapshots/`. No other node may use it. */
   readonly directory: string;

@@ -132,7 +132,13 @@ export class Driver {
       onDurable: (responses) => this.#inbox.addDurable(responses),
       onFailure,
     });
-    const self = { clusterId, raftId: identity.raftId, address: options.address };
+    const self = {
+      clusterId,
+      raftId: identity.raftId,
+      get address(): string {
+        return options.address;
+      },
+    };
     this.transport = new Transport(self, membership, deps, {
       onMessages: (messages) => this.#inbox.addMessages(messages),
       onUnreachable: (raftId) => this.#inbox.addUnreachable(raftId),

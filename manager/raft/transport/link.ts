@@ -54,6 +54,9 @@ export interface LinkDeps {
 
 export class Link {
   readonly #self: LinkOptions;
+  readonly #firstAddress: string;
+  /** Whether this member's address has changed since the link was made. */
+  #hasMoved = false;
   readonly #deps: LinkDeps;
   readonly #queue = new PeerQueue();
   readonly #backoff: Backoff;
@@ -73,6 +76,7 @@ export class Link {
 
   constructor(self: LinkOptions, member: MemberRecord, deps: LinkDeps) {
     this.#self = self;
+    this.#firstAddress = self.address;
     this.#member = member;
     this.#deps = deps;
     this.#backoff = new Backoff(redial, deps.random);
@@ -304,7 +308,16 @@ export class Link {
   #batch(messages: readonly Message[]): PeerBatch {
     const { clusterId, raftId } = this.#self;
     const to = this.#member.raftId;
-    return createPeerBatch({ clusterId, from: raftId, to, messages: messages.map(toWire) });
+    // An open stream began with the former address.
+    this.#hasMoved ||= this.#self.address !== this.#firstAddress;
+    const address = this.#hasMoved ? this.#self.address : '';
+    return createPeerBatch({
+      clusterId,
+      from: raftId,
+      to,
+      address,
+      messages: messages.map(toWire),
+    });
   }
 
   /** Closes the streams and stops connecting. */

@@ -37,7 +37,7 @@ export class SimServer implements Server {
   readonly #paths = new Set<string>();
   readonly #accepted = new Map<Socket, Accepted>();
   #tls: ServerTls | undefined;
-  #unbind: (() => void) | undefined;
+  readonly #unbind = new Map<number, () => void>();
 
   constructor(options: RpcServerOptions, deps: SimServerDeps) {
     this.#routes = new Routes(options.rules, deps);
@@ -55,8 +55,13 @@ export class SimServer implements Server {
 
   async listenTls({ port }: { readonly port: number }, tls: ServerTls): Promise<number> {
     this.#tls = tls;
-    this.#unbind = this.#deps.bind(port, this);
+    this.#unbind.set(port, this.#deps.bind(port, this));
     return port;
+  }
+
+  stopListening(port: number): void {
+    this.#unbind.get(port)?.();
+    this.#unbind.delete(port);
   }
 
   updateTls(tls: ServerTls): void {
@@ -69,7 +74,7 @@ export class SimServer implements Server {
   }
 
   async stop(deadlineMs: number): Promise<void> {
-    this.#unbind?.();
+    for (const port of [...this.#unbind.keys()]) this.stopListening(port);
     await this.#routes.stop(() => this.#drained(this.#deps.clock, deadlineMs));
     for (const socket of this.#accepted.keys()) socket.close('the server has stopped');
   }
