@@ -103,6 +103,22 @@ export interface RestoreRequest {
   readonly passphrase: string;
 }
 
+export interface TakeoverRequest
+  extends Pick<InitRequest, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'> {
+  /** Of this machine's Docker Engine. It is never saved. */
+  readonly identity: {
+    readonly rootCaPem: string;
+    readonly certPem: string;
+    readonly keyPem: string;
+  };
+  readonly dockerHost: string;
+  readonly dockerRoot: string;
+  /** The manager to join. With `state`: the addresses at which no Shoal manager may run yet. */
+  readonly managers: readonly string[];
+  /** The encoded `StoreSnapshot`, for the first manager. */
+  readonly state?: Uint8Array;
+}
+
 export interface Swarm {
   membership(): SwarmMembership;
   /** Returns the node id. Fails with `unavailable` if the node is already in a swarm. */
@@ -154,6 +170,13 @@ export interface Swarm {
    * file or the passphrase cannot be used.
    */
   restore(request: RestoreRequest): Promise<string>;
+  /**
+   * Enters the swarm of this machine's Docker Engine with the Engine's node id, and waits until the
+   * node is Ready. Can be repeated. Fails with `failed_precondition` if the node is another member.
+   */
+  enterTakeover(request: TakeoverRequest): Promise<void>;
+  /** Changes the port that this node listens on and advertises, durably and without a restart. */
+  takePort(port: number): Promise<void>;
 }
 
 /** Facts about the machine for `docker info` and `docker version`. */

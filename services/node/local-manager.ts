@@ -6,7 +6,7 @@
 import type { ImageCalls } from '#agent/images/image-calls';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
-import { isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { keepHeapTight } from '#lib/memory/collector';
 import type { Random } from '#lib/random';
@@ -26,6 +26,7 @@ import { type Material, serverTlsOf } from './identity/material.ts';
 import { LockReconciler } from './lock/lock-reconciler.ts';
 import type { LockSettings, NodeLock } from './lock/node-lock.ts';
 import { RaftKeys } from './lock/raft-keys.ts';
+import { ManagerPorts } from './manager-ports.ts';
 import type { Paths } from './paths.ts';
 
 /** Time for running requests to finish when the daemon stops. */
@@ -43,6 +44,7 @@ export interface LocalManagerOptions {
   readonly paths: Paths;
   readonly listenAddr: string;
   readonly advertiseAddr: string;
+  readonly formerPort?: number | undefined;
 }
 
 export interface LocalManagerDeps {
@@ -78,15 +80,31 @@ export class LocalManager {
   readonly self: Peer;
   /** The control service of the cluster; the leader answers, on whichever node it runs. */
   readonly control: Client<typeof ControlService>;
+  readonly ports: ManagerPorts;
   readonly #server: Server;
   readonly #lockReconciler: LockReconciler;
 
   private constructor(options: LocalManagerOptions, deps: LocalManagerDeps, raftKeys: RaftKeys) {
     const { clock, random, log, connections, transport } = deps;
     const { clusterId, nodeId } = deps.material();
-    const { advertiseAddr: address, paths } = options;
+    const { advertiseAddr, listenAddr, paths } = options;
+    const rules = {
+      organization: clusterId,
+      standingOf: (id: string) => this.manager.standingOf(id),
+    };
+    this.#server = transport.createServer({ rules }, { clock, log });
+    const ports = new ManagerPorts(
+      { host: parseHostPort(listenAddr).host, advertiseAddr },
+      { server: this.#server, material: deps.material },
+    );
+    this.ports = ports;
     this.manager = new Manager(
-      { ...deps.raftLimits, clusterId, nodeId, address, directory: paths.raft },
+      {
+        ...{ ...deps.raftLimits, clusterId, nodeId, directory: paths.raft },
+        get address(): string {
+          return ports.advertiseAddr;
+        },
+      },
       {
         disk: deps.disk,
         clock,
@@ -120,11 +138,6 @@ export class LocalManager {
       connect: (target) => connections.client(ControlService, target),
       self: this.self,
     });
-    const rules = {
-      organization: clusterId,
-      standingOf: (id: string) => this.manager.standingOf(id),
-    };
-    this.#server = transport.createServer({ rules }, { clock, log });
     this.manager.serve(this.#server);
     this.#lockReconciler = new LockReconciler({
       ...deps,
@@ -146,8 +159,14 @@ export class LocalManager {
     const { disk, random, lock: secrets } = deps;
     const raftKeys = await RaftKeys.open(options.paths.raftKey, { disk, random, secrets });
     const started = new LocalManager(options, deps, raftKeys);
-    const { host, port } = parseHostPort(options.listenAddr);
-    await started.#server.listenTls({ host, port }, serverTlsOf(deps.material()));
+    await started.ports.open(parseHostPort(options.listenAddr).port);
+    if (options.formerPort !== undefined) {
+      await started.ports.open(options.formerPort).catch((error: unknown) => {
+        deps.log.warn('nodes that know only the former port cannot reach this manager', {
+          reason: explain(error),
+        });
+      });
+    }
     try {
       await started.manager.start(mode);
     } catch (error) {
@@ -228,7 +247,7 @@ export async function joinRaftGroup(
  */
 export async function fetchLockSettings(
   addresses: () => readonly string[],
-  deps: LocalManagerDeps,
+  deps: Pick<LocalManagerDeps, 'clock' | 'random' | 'connections'>,
   signal: AbortSignal,
 ): Promise<LockSettings> {
   const purpose = 'learn whether managers are locked';

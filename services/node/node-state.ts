@@ -25,6 +25,8 @@ export interface NodeState {
   readonly advertiseAddr: string;
   readonly advertiseOrigin: AdvertiseOrigin;
   readonly dataPathAddr: string;
+  /** A port on which the manager also listens, until all nodes know its present one. */
+  readonly formerPort?: number | undefined;
   /** Id of this node in the Raft group; 0 for a worker, and until a new manager has joined. */
   readonly raftId: number;
   readonly managers: readonly KnownManager[];
@@ -82,6 +84,7 @@ export function parseNodeState(text: string, path: string): NodeState {
     advertiseAddr: textOf('advertiseAddr'),
     advertiseOrigin: originOf(json.advertiseOrigin),
     dataPathAddr: textOf('dataPathAddr'),
+    ...(Number.isSafeInteger(json.formerPort) && { formerPort: json.formerPort as number }),
     raftId: json.raftId as number,
     managers: json.managers as KnownManager[],
   };

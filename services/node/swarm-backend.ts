@@ -28,20 +28,25 @@ import type {
   RestoreRequest,
   Swarm,
   SwarmMembership,
+  TakeoverRequest,
 } from '#services/api/backend';
 import { formatHostPort, parseHostPort } from './address.ts';
 import { bootstrapIdentity } from './identity/bootstrap.ts';
 import { joinCluster } from './identity/join.ts';
+import type { Material } from './identity/material.ts';
 import type { LocalManager } from './local-manager.ts';
+import type { LockSettings } from './lock/node-lock.ts';
+import { AddressMove } from './membership/address-move.ts';
 import { AddressWatch } from './membership/address-watch.ts';
 import { availabilityOf } from './membership/availability.ts';
+import { awaitActive, awaitLeadership } from './membership/await-active.ts';
 import { MembershipChanges } from './membership/changes.ts';
-import { describeMember, describeNonMember, isVoter } from './membership/describe.ts';
+import { describeMember, describeNonMember } from './membership/describe.ts';
 import { initialSpec, withOwnRoot } from './membership/initial-spec.ts';
 import { useLateFeatures } from './membership/late-features.ts';
 import { refuseManagerLeave } from './membership/leave-refusal.ts';
 import { newNodeState } from './membership/new-state.ts';
-import { currentHost, withAdvertiseAddress, withHost } from './membership/own-address.ts';
+import { withAdvertiseAddress } from './membership/own-address.ts';
 import { leaveUnfinished, removeMembership, removeSwarm } from './membership/remove-membership.ts';
 import { readMembership } from './membership/saved-membership.ts';
 import { type NodeState, readNodeState, writeNodeState } from './node-state.ts';
@@ -51,6 +56,7 @@ import { openBackup } from './recovery/backup-file.ts';
 import { refuseNeedlessRestart } from './recovery/force-new-cluster.ts';
 import { restoredState } from './recovery/restored-state.ts';
 import { SwarmNode, type SwarmNodeDeps, type SwarmNodeOptions } from './swarm-node.ts';
+import { confirmEntry, prepareEntry } from './takeover/entry.ts';
 import {
   alreadyInSwarm,
   isWorkerText,
@@ -58,10 +64,7 @@ import {
   lockedSwarm,
   notInSwarm,
 } from './texts.ts';
-import { waitUntil } from './wait-until.ts';
 
-/** The docker client waits this long for a join, which then continues in the background. */
-const activeDeadlineMs = 20_000;
 /** How long the agent retries a failed start when the daemon resumes its membership. */
 const resumePatienceMs = 30_000;
 
@@ -80,6 +83,7 @@ export class SwarmBackend implements Swarm {
   #node: SwarmNode | undefined;
   readonly #changes: MembershipChanges;
   readonly #addressWatch: AddressWatch;
+  readonly #addressMove: AddressMove;
   /** Why the saved membership could not be resumed; empty if it was. */
   #problem = '';
 
@@ -89,6 +93,7 @@ export class SwarmBackend implements Swarm {
     this.#changes = new MembershipChanges(deps.clock, () => this.#settleNetworks());
     const follow = (): Promise<void> =>
       this.#followAddress().then(() => useLateFeatures(this.#node, this.#changes, deps));
+    this.#addressMove = new AddressMove(options, deps);
     this.#addressWatch = new AddressWatch({ ...deps, follow });
   }
 
@@ -144,8 +149,7 @@ export class SwarmBackend implements Swarm {
     const saved = await readMembership(this.#options.paths, this.#deps);
     if (saved === undefined) return;
     const { state, material } = saved;
-    const now = this.#withNewAddress(state, material.nodeId);
-    if (now.advertiseAddr !== state.advertiseAddr) await this.#saveNewAddress(now);
+    const now = await this.#addressMove.apply(state, material.nodeId);
     this.#node = new SwarmNode(this.#options, now, material, this.#deps);
     await this.#node.start(resumePatienceMs);
   }
@@ -283,11 +287,6 @@ export class SwarmBackend implements Swarm {
     });
   }
 
-  #awaitLeadership({ manager }: LocalManager): Promise<void> {
-    const leading = (): boolean => manager.raft.status().isLeader;
-    return waitUntil(this.#deps.clock, activeDeadlineMs, 'leading the swarm', leading);
-  }
-
   /**
    * Starts a cluster with this node as its only manager and saves the membership. On failure
    * nothing is left on disk. A cluster with autolock is locked before it writes its first secret.
@@ -302,7 +301,7 @@ export class SwarmBackend implements Swarm {
       const version = cluster.meta?.version?.index ?? 0;
       await lock.applySettings({ unlockKey: unlockKeyOf(cluster), version }, undefined);
       const local = await node.startFirstManager(from.state);
-      await this.#awaitLeadership(local);
+      await awaitLeadership(local, this.#deps.clock);
       await from.create?.(local);
       await files.save(node.material);
       await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, node.state);
@@ -313,7 +312,7 @@ export class SwarmBackend implements Swarm {
     }
     this.#node = node;
     await node.start();
-    await this.#awaitActive(node);
+    await awaitActive(node, this.#deps.clock);
   }
 
   /** An encrypted backup of the cluster's current state. Managers only. */
@@ -350,7 +349,6 @@ export class SwarmBackend implements Swarm {
       }
       const addresses = request.remoteAddrs.map((text) => formatHostPort(parseHostPort(text)));
       const state = this.#newState(request);
-      const { files } = this.#deps;
       const options = {
         addresses,
         token: request.joinToken,
@@ -359,14 +357,57 @@ export class SwarmBackend implements Swarm {
         signal: new AbortController().signal,
       };
       const material = await joinCluster(options, this.#deps);
-      const managers = addresses.map((addr) => ({ nodeId: '', addr }));
-      const joined = { ...state, managers };
-      await files.save(material);
+      await this.#startMember(state, addresses, material);
+    });
+  }
+
+  /** Saves the membership of a node that has joined, and starts the node. On failure nothing is saved. */
+  async #startMember(
+    state: NodeState,
+    addresses: readonly string[],
+    material: Material,
+    lock?: LockSettings,
+  ): Promise<void> {
+    const joined = { ...state, managers: addresses.map((addr) => ({ nodeId: '', addr })) };
+    try {
+      if (lock !== undefined) await this.#deps.lock.applySettings(lock, undefined);
+      await this.#deps.files.save(material);
       await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, joined);
-      const node = new SwarmNode(this.#options, joined, material, this.#deps);
-      this.#node = node;
-      await node.start();
-      await this.#awaitActive(node);
+    } catch (error) {
+      await removeMembership(this.#options.paths, this.#deps).catch((cause: unknown) => {
+        this.#deps.log.warn('files of the failed join stay', { reason: explain(cause) });
+      });
+      throw error;
+    }
+    const node = new SwarmNode(this.#options, joined, material, this.#deps);
+    this.#node = node;
+    await node.start();
+    await awaitActive(node, this.#deps.clock);
+  }
+
+  enterTakeover(request: TakeoverRequest): Promise<void> {
+    return this.#changes.run(async () => {
+      const { dataRoot } = this.#options.paths;
+      if (this.#node !== undefined) {
+        await confirmEntry(request, this.#node.material, dataRoot, this.#deps.disk);
+        return awaitActive(this.#node, this.#deps.clock);
+      }
+      this.#refuseWhenMember();
+      const state = this.#newState(request);
+      const entry = await prepareEntry(request, dataRoot, this.#deps);
+      const { material } = entry;
+      if (entry.kind === 'join')
+        return this.#startMember(state, [entry.address], material, entry.lock);
+      const managers = [{ nodeId: material.nodeId, addr: state.advertiseAddr }];
+      const node = new SwarmNode(this.#options, { ...state, managers }, material, this.#deps);
+      await this.#startCluster(node, entry.cluster, { state: entry.chunks });
+    });
+  }
+
+  takePort(port: number): Promise<void> {
+    return this.#changes.run(async () => {
+      if (this.#node === undefined) throw new ShoalError('unavailable', this.#noControlReason());
+      await this.#node.portChange.take(port, this.#node.isManager);
     });
   }
 
@@ -384,13 +425,13 @@ export class SwarmBackend implements Swarm {
     const alone = new SwarmNode(this.#options, { ...moved, managers }, node.material, this.#deps);
     this.#node = alone;
     try {
-      await this.#awaitLeadership(await alone.restartManagerAlone());
+      await awaitLeadership(await alone.restartManagerAlone(), this.#deps.clock);
       await alone.renewExpired();
       await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, alone.state);
     } finally {
       await alone.start();
     }
-    await this.#awaitActive(alone);
+    await awaitActive(alone, this.#deps.clock);
     return nodeId;
   }
 
@@ -399,65 +440,14 @@ export class SwarmBackend implements Swarm {
     const node = this.#node;
     if (node === undefined || this.#changes.isRunning || this.#changes.isStarting) return;
     const { nodeId } = node.material;
-    if (this.#withCurrentHost(node.state, nodeId).advertiseAddr === node.state.advertiseAddr)
-      return;
+    if (!this.#addressMove.isDue(node.state)) return;
     await this.#changes.run(async () => {
       await node.stop();
       // The role of the node may have changed before it stopped: read the state again.
-      const state = this.#withNewAddress(node.state, nodeId);
-      await this.#saveNewAddress(state);
+      const state = await this.#addressMove.apply(node.state, nodeId);
       this.#node = new SwarmNode(this.#options, state, node.material, this.#deps);
       await this.#node.start();
     });
-  }
-
-  /** `state` with the address that this machine has now. */
-  #withCurrentHost(state: NodeState, nodeId: string): NodeState {
-    const host = currentHost(
-      state,
-      this.#options.defaultAdvertiseAddr,
-      this.#deps.networkInterfaces(),
-    );
-    return withHost(state, nodeId, host);
-  }
-
-  /** Like `#withCurrentHost`, and logs a change of address. */
-  #withNewAddress(state: NodeState, nodeId: string): NodeState {
-    const moved = this.#withCurrentHost(state, nodeId);
-    const { advertiseAddr: from } = state;
-    if (moved.advertiseAddr !== from) {
-      const to = moved.advertiseAddr;
-      this.#deps.log.warn('this machine has another address, which the node announces now', {
-        from,
-        to,
-      });
-    }
-    return moved;
-  }
-
-  /** A full disk must not stop the node: the next start detects the new address again. */
-  async #saveNewAddress(state: NodeState): Promise<void> {
-    try {
-      await writeNodeState(this.#deps.disk, this.#options.paths.nodeState, state);
-    } catch (error) {
-      if (!isShoalError(error)) throw error;
-      this.#deps.log.warn('the new address was not saved', { reason: explain(error) });
-    }
-  }
-
-  /** Waits until the role of the node is in effect and the leader has a session with it. */
-  async #awaitActive(node: SwarmNode): Promise<void> {
-    await node.settled();
-    if (node.problem !== '') throw new ShoalError('unavailable', node.problem);
-    // A new manager counts toward the majority only as a voter. Until then the operator must not be
-    // told that it joined, or may stop another manager too early.
-    await waitUntil(this.#deps.clock, activeDeadlineMs, 'becoming a voter', () => isVoter(node));
-    await waitUntil(
-      this.#deps.clock,
-      activeDeadlineMs,
-      'the first session with the leader',
-      () => node.agent.session.manager !== undefined,
-    );
   }
 
   leave(force: boolean): Promise<void> {

@@ -54,6 +54,7 @@ import { type KnownManager, type NodeState, NodeStateFile, tunnelAddressOf } fro
 import type { Paths } from './paths.ts';
 import { ManagerResumer } from './recovery/manager-resumer.ts';
 import { sessionClients } from './session-clients.ts';
+import { PortChange } from './takeover/port-change.ts';
 
 /** The leader waits up to 10 s for the nodes. */
 const verificationsDeadlineMs = 15_000;
@@ -90,6 +91,7 @@ export interface SwarmNodeDeps extends DefaultsDeps, Pick<LocalManagerDeps, 'raf
 
 export class SwarmNode {
   readonly images: ManagerImages;
+  readonly portChange: PortChange;
   readonly #options: SwarmNodeOptions;
   readonly #deps: SwarmNodeDeps;
   readonly #renewer: CertificateRenewer;
@@ -110,6 +112,8 @@ export class SwarmNode {
     this.#options = options;
     this.#file = new NodeStateFile(deps.disk, options.paths.nodeState, state);
     this.#deps = deps;
+    const localManager = (): LocalManager | undefined => this.#localManager;
+    this.portChange = new PortChange({ ...deps, file: this.#file, localManager });
     this.#renewer = new CertificateRenewer(material, {
       ...deps,
       managers: () => this.#addresses(),
@@ -126,7 +130,7 @@ export class SwarmNode {
       ...deps,
       connections: this.#connections,
       addresses: () => this.#addresses(),
-      localManager: () => this.#localManager,
+      localManager,
     });
     this.#agent = this.#makeAgent(material.nodeId);
     this.#resumer = new ManagerResumer(options.paths.raft, {
@@ -254,6 +258,7 @@ export class SwarmNode {
   /** Starts the manager, if the node is one, and the agent. Neither waits for the other. */
   async start(agentPatienceMs = 0): Promise<void> {
     this.#renewer.start();
+    this.portChange.watch();
     // A full disk may have refused the list of managers.
     this.#unwatch = this.#deps.conditions?.watch(({ hasEnded }) => {
       if (!hasEnded) return;
@@ -276,6 +281,7 @@ export class SwarmNode {
   /** Stops all parts of the node; containers keep running. */
   async stop(): Promise<void> {
     this.#unwatch?.();
+    this.portChange.stop();
     await this.#roles.stop();
     await this.#agent.stop();
     await this.#localManager?.stop();
@@ -478,9 +484,7 @@ export class SwarmNode {
   async #startManager(mode: StartMode): Promise<LocalManager> {
     await this.#stopManager();
     const { paths } = this.#options;
-    const { listenAddr, advertiseAddr } = this.state;
-    const options = { paths, listenAddr, advertiseAddr };
-    const local = await LocalManager.start(options, this.#managerDeps(), mode);
+    const local = await LocalManager.start({ ...this.state, paths }, this.#managerDeps(), mode);
     this.#localManager = local;
     return local;
   }

@@ -10,6 +10,7 @@ import { nodeRoutes } from './cluster/nodes.ts';
 import { secretAndConfigRoutes } from './cluster/secrets-and-configs.ts';
 import { serviceRoutes } from './cluster/services.ts';
 import { swarmRoutes } from './cluster/swarm.ts';
+import { takeoverMemberRoutes } from './cluster/takeover-member.ts';
 import { taskRoutes } from './cluster/tasks.ts';
 import { userRoutes } from './cluster/users.ts';
 import { clusterVolumeRoutes } from './cluster/volumes.ts';
@@ -41,6 +42,7 @@ export const routeTable: Routes = withAudit([
   ...unsupportedRoutes,
   ...swarmRoutes,
   ...backupRoutes,
+  ...takeoverMemberRoutes,
   ...userRoutes,
   ...nodeRoutes,
   ...serviceRoutes,

@@ -239,6 +239,8 @@ export class FakeBackend implements Backend {
     cluster: () => this.store.view.cluster.get(clusterId),
     backup: () => reject('no backup'),
     restore: () => reject('no backup'),
+    enterTakeover: () => reject('no takeover'),
+    takePort: () => reject('no takeover'),
     unlockKey: async () => {
       this.swarm.control();
       const cluster = this.store.view.cluster.get(clusterId);

@@ -10,6 +10,7 @@ import { taskIdLabel } from '#proto/model/task-name';
 import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';
+import { takeoverFilePath } from '../takeover/settings-file.ts';
 
 export const leaveUnfinished =
   'this node has not finished leaving its swarm: run "docker swarm leave" again; with --force it ' +
@@ -52,6 +53,7 @@ export async function removeMembership(
     }
   };
   for (const path of [...first, ...folders]) await disk.removeTree(path);
+  await disk.remove(takeoverFilePath(dataRoot));
   await lock.remove();
   await sync();
   await disk.removeTree(swarm);

@@ -1,6 +1,6 @@
 /**
- * Prepares the state of a restored cluster: the cluster of the backup, plus a new manager node for
- * this machine with an identity signed by the cluster's own root. Pure.
+ * Prepares the state of a restored or taken-over cluster, and an identity for its first manager,
+ * signed by the cluster's own root. Pure.
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
@@ -13,17 +13,19 @@ import {
   NodeSpec,
   NodeSpecAvailability,
   NodeSpecMembership,
+  NodeStatus,
+  NodeStatusState,
   StoreSnapshot,
   Version,
 } from '#proto/gen/swarm';
 import { timestampOfMs } from '#proto/model/time';
-import { bootstrapIdentity } from '../identity/bootstrap.ts';
+import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
 import type { Material } from '../identity/material.ts';
 
 export interface Restored {
   readonly cluster: Cluster;
   readonly material: Material;
-  /** The store's snapshot, plus the new node. */
+  /** The store's snapshot, with the node of this machine. */
   readonly chunks: readonly Uint8Array[];
 }
 
@@ -36,7 +38,17 @@ function clusterOf({ clusters }: StoreSnapshot): Cluster {
   );
 }
 
-/** Throws `failed_precondition` if the backup does not contain the root key. */
+/** Throws `failed_precondition` if the cluster does not contain the root key. */
+function identityIn(cluster: Cluster, nodeId: string, nowMs: number, random: Random): Bootstrapped {
+  const { certPem: rootCaPem, keyPem: rootKeyPem, intermediatesPem } = signerOf(cluster);
+  const security = { clusterId: cluster.id, rootCaPem, rootKeyPem };
+  const expiryMs = nodeCertificateExpiryMs(cluster);
+  const identity = bootstrapIdentity(security, nodeId, nowMs, random, expiryMs, intermediatesPem);
+  const trusted = textOf(cluster.rootCa?.caCert ?? new Uint8Array(0));
+  return { ...identity, material: { ...identity.material, rootCaPem: trusted } };
+}
+
+/** The state of a backup, plus a new manager node for this machine. */
 export function restoredState(
   state: Uint8Array,
   nodeId: string,
@@ -45,10 +57,7 @@ export function restoredState(
 ): Restored {
   const snapshot = StoreSnapshot.decode(state);
   const cluster = clusterOf(snapshot);
-  const { certPem: rootCaPem, keyPem: rootKeyPem, intermediatesPem } = signerOf(cluster);
-  const security = { clusterId: cluster.id, rootCaPem, rootKeyPem };
-  const expiryMs = nodeCertificateExpiryMs(cluster);
-  const identity = bootstrapIdentity(security, nodeId, nowMs, random, expiryMs, intermediatesPem);
+  const { material, certificate } = identityIn(cluster, nodeId, nowMs, random);
   const { version } = snapshot;
   const now = timestampOfMs(nowMs);
   const node = Node.create({
@@ -59,7 +68,7 @@ export function restoredState(
       updatedAt: now,
     }),
     role: NodeRole.MANAGER,
-    certificate: identity.certificate,
+    certificate,
     spec: NodeSpec.create({
       desiredRole: NodeRole.MANAGER,
       membership: NodeSpecMembership.ACCEPTED,
@@ -67,7 +76,45 @@ export function restoredState(
     }),
   });
   const added = StoreSnapshot.encode(StoreSnapshot.create({ version, nodes: [node] }));
-  const trusted = textOf(cluster.rootCa?.caCert ?? new Uint8Array(0));
-  const material = { ...identity.material, rootCaPem: trusted };
   return { cluster, material, chunks: [state, added] };
+}
+
+function decode(state: Uint8Array): StoreSnapshot {
+  try {
+    return StoreSnapshot.decode(state);
+  } catch (cause) {
+    throw new ShoalError('invalid_argument', 'the state is not a snapshot of a store', { cause });
+  }
+}
+
+/**
+ * The state of a Docker Swarm, in which this machine stays the manager that its Engine is. Each
+ * node is down until its shoald has joined, so that it gets no task before.
+ */
+export function takenOverState(
+  state: Uint8Array,
+  { nodeId, clusterId }: Pick<Material, 'nodeId' | 'clusterId'>,
+  nowMs: number,
+  random: Random,
+): Restored {
+  const snapshot = decode(state);
+  const [cluster] = snapshot.clusters;
+  const own = snapshot.nodes.find(({ id }) => id === nodeId);
+  const isManager = own?.role === NodeRole.MANAGER && own.spec?.desiredRole === NodeRole.MANAGER;
+  if (cluster?.id !== clusterId || !isManager) {
+    const message = `the state does not have node ${nodeId} as a manager of swarm ${clusterId}`;
+    throw new ShoalError('invalid_argument', message);
+  }
+  const { material, certificate } = identityIn(cluster, nodeId, nowMs, random);
+  const nodes = snapshot.nodes.map((node) => ({
+    ...node,
+    certificate: node === own ? certificate : node.certificate,
+    managerStatus: undefined,
+    status: NodeStatus.create({
+      state: NodeStatusState.DOWN,
+      message: 'it has not joined the takeover yet',
+      addr: node.status?.addr ?? '',
+    }),
+  }));
+  return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes })] };
 }
