@@ -76,6 +76,7 @@ export class ContainerNetworks {
     this.#changeMonitor = new ChangeMonitor(options, {
       ...deps,
       isInUse: (namespace) => this.#isInUse(namespace),
+      onNodeEvent: deps.dockerFirewall?.notice,
       check: () => this.#verifier.check().finally(() => this.#afterCheck()),
     });
     this.#gateway = new NodeNetwork(options, {
@@ -143,6 +144,7 @@ export class ContainerNetworks {
     this.#reconcileLoop.start();
     this.#verifier.start();
     this.#changeMonitor.start();
+    this.#deps.dockerFirewall?.start(() => this.#reconcileLoop.wake());
   }
 
   async stop(): Promise<void> {
@@ -150,7 +152,7 @@ export class ContainerNetworks {
     this.#changeMonitor.stop();
     this.#probes.stop();
     await Promise.all([this.#reconcileLoop.stop(), this.#verifier.stop()]);
-    await this.#wireguard.stop();
+    await Promise.all([this.#wireguard.stop(), this.#deps.dockerFirewall?.stop()]);
     await this.#routing?.remove();
   }
 
@@ -472,11 +474,11 @@ export class ContainerNetworks {
     } finally {
       this.#deps.tables.reportChanged();
     }
-    return this.#deps.clock.now() + reconcilePeriodMs;
+    return this.#deps.clock.now() + (this.#mesh.eagerPeriodMs ?? reconcilePeriodMs);
   }
 
   async #writeChanges(): Promise<void> {
-    const isMeshDue = this.#mesh.reconciler.isDirty || (await this.#mesh.hasOtherListeners());
+    const isMeshDue = this.#mesh.isOutdated || (await this.#mesh.hasOtherListeners());
     // Wait for both even if one fails.
     const work = [
       this.#reconcileOverlays(),

@@ -351,6 +351,8 @@ export class Networks {
 
   async #startProbe(): Promise<ProbeReport> {
     await this.#probe?.stop();
+    // First, or the probe would warn about a policy that our packets are about to pass.
+    await this.#deps.dockerFirewall?.update();
     this.#probe = new NodeProbe(this.#options, this.#deps);
     return this.#probe.start(this.#lateReport);
   }

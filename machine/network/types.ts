@@ -79,6 +79,8 @@ export interface GatewayMesh {
   /** Addresses of the nodes that may send tunnel packets to this one. */
   readonly peers: readonly string[];
   readonly tunnelPort: number;
+  /** The node's VXLAN ids, if it shares the port with a Docker Engine, which has other peers. */
+  readonly ownVnis?: readonly number[] | undefined;
   /** MTU of the containers' links. It fits the tunnel, which answers of the mesh go through. */
   readonly mtuBytes: number;
 }

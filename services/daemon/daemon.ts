@@ -24,7 +24,8 @@ import { NodeConditions } from '#machine/conditions/node-conditions';
 import { Reserve } from '#machine/conditions/reserve';
 import { type Machine, type MachineDeps, openMachine } from '#machine/machine';
 import { runCommand, startDetached } from '#machine/network/command';
-import { openKernel } from '#machine/network/kernel/open';
+import { DockerFirewall } from '#machine/network/firewall/docker-firewall';
+import { hasChain, openKernel } from '#machine/network/kernel/open';
 import { openProbe } from '#machine/network/mesh/probe-socket';
 import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
@@ -84,10 +85,12 @@ export class Daemon {
     const conditions = new NodeConditions(deps);
     const reserve = new Reserve(`${flags.dataRoot}/reserve`, deps);
     const diskWatch = new DiskWatch(flags, { ...deps, reserve, conditions });
+    const kernel = openKernel({ netnsDirectory }, { run: runCommand });
     this.#deps = {
       ...deps,
       ...{ conditions, diskWatch, runCommand, startDetached, openProbe, hostname },
-      kernel: openKernel({ netnsDirectory }, { run: runCommand }),
+      kernel,
+      dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
       placeResolver: resolverOnHost(resolverProcessOf(flags.execRoot)),

@@ -8,6 +8,7 @@ import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
 import type { Runtime } from '../../runtime/types.ts';
 import type { RunCommand, StartDetached } from '../command.ts';
+import type { DockerFirewall } from '../firewall/docker-firewall.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { ReadProcNet } from '../listeners.ts';
 import type { OpenProbe } from '../mesh/prober.ts';
@@ -45,6 +46,8 @@ export interface ContainerNetworksDeps extends DefaultsDeps {
   readonly openProbe: OpenProbe;
   /** The machine's schedule; without it, these networks have one of their own. */
   readonly repairs?: RepairSchedule;
+  /** Absent where no Docker Engine can be, as on a simulated machine. */
+  readonly dockerFirewall?: DockerFirewall;
   readonly conditions?: Pick<NodeConditions, 'set'>;
 }
 

@@ -103,7 +103,7 @@ function patternOf(name: string): string {
 }
 
 /** Comments are quoted, with backslashes before quotes. */
-function wordsOf(line: string): string[] {
+export function wordsOf(line: string): string[] {
   return [...line.matchAll(/"((?:[^"\\]|\\.)*)"|(\S+)/g)].map(
     ([, quoted, plain]) => quoted ?? plain ?? '',
   );

@@ -24,7 +24,7 @@ function bench(init: Partial<GatewayDeps> = {}, namespaces: readonly string[] = 
     },
   });
   const gateway = new Gateway(
-    { ...settings, hasIpv6: false },
+    { ...settings, hasIpv6: false, hasConntrack: true },
     {
       kernel,
       log: nullLogger,
@@ -47,6 +47,19 @@ test('gateway: new node → limits the DNS queries of each container, once', asy
     rules[0] ?? '',
     /update @askers \{ ip saddr limit rate over 5000\/second burst 5000 packets \} drop$/,
   );
+});
+
+test('gateway: a UDP port is published, then withdrawn → its flows are deleted each time', async () => {
+  let state = desired;
+  const { gateway, lines } = bench({ desired: () => state });
+  const forgotten = async (): Promise<string[]> => {
+    await gateway.change();
+    return lines.splice(0).filter((line) => line.startsWith('forget'));
+  };
+  assert.deepEqual(await forgotten(), ['forget udp ports 5353']);
+  assert.deepEqual(await forgotten(), []);
+  state = { ...desired, endpoints: [] };
+  assert.deepEqual(await forgotten(), ['forget udp ports 5353']);
 });
 
 test('gateway: a container attaches, also after a restart → the kernel is not read', async () => {

@@ -8,12 +8,20 @@ import { deepEqual } from '#proto/model/equal';
 import type { Differences } from '#proto/model/mesh/verification';
 import type { DefaultsDeps } from '../../containers/defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
-import { sandboxName, shortId, shortIdOfLink, shortIdOfNamespace } from '../names.ts';
+import {
+  sandboxName,
+  shortId,
+  shortIdOfLink,
+  shortIdOfNamespace,
+  uplinkAddress,
+  uplinkAddress6,
+} from '../names.ts';
 import type { Desired } from '../sandbox/desired.ts';
 import { KernelReader } from '../sandbox/kernel-reader.ts';
 import { type KernelDeps, Reconciler, removeOnce } from '../sandbox/reconciler.ts';
 import type { Known } from '../sandbox/write.ts';
 import type { AddressPair, DesiredGateway, Endpoint } from '../types.ts';
+import { UdpFlows } from '../udp-flows.ts';
 import { gatewayParts, gatewayRemoval, ownership } from './desired.ts';
 import {
   assumedEndpoint,
@@ -30,6 +38,8 @@ export const containersPerRound = 16;
 export interface GatewayOptions extends EndpointSettings {
   /** Whether the node's kernel supports IPv6 (see the probe). */
   readonly hasIpv6: boolean;
+  /** Whether the kernel can delete tracked connections (see the probe). */
+  readonly hasConntrack?: boolean;
 }
 
 export interface GatewayDeps extends ExecutorDeps, DefaultsDeps {
@@ -47,6 +57,7 @@ export class Gateway {
   readonly #deps: GatewayDeps;
   readonly #kernel: KernelDeps;
   readonly #reconciler: Reconciler;
+  readonly #udpFlows: UdpFlows;
   #sandboxReady: Promise<void> | undefined;
   #nextContainer = 0;
   #last: { readonly desired: DesiredGateway; readonly parts: Desired } | undefined;
@@ -55,6 +66,7 @@ export class Gateway {
     this.#options = options;
     this.#deps = deps;
     this.#kernel = { kernel: deps.kernel, executor: new NetworkExecutor(deps) };
+    this.#udpFlows = new UdpFlows(deps);
     this.#reconciler = new Reconciler(
       {
         name: 'sandbox',
@@ -62,6 +74,7 @@ export class Gateway {
         desired: () => this.#parts(),
         written: async ({ replaced }) => {
           if (replaced.some(({ namespace }) => namespace !== undefined)) await this.#limitQueries();
+          await this.#followUdpPorts();
         },
       },
       this.#kernel,
@@ -158,6 +171,23 @@ export class Gateway {
     const parts = endpointParts(endpoint, { ...this.#options, mtuBytes }, assumed !== undefined);
     const options = { name: shortId(endpoint.containerId), ownership };
     return new Reconciler({ ...options, desired: () => parts, assumed }, this.#kernel).change();
+  }
+
+  async #followUdpPorts(): Promise<void> {
+    if (!this.#options.hasConntrack || this.#last === undefined) return;
+    const { endpoints, mesh } = this.#last.desired;
+    const isUdp = ({ protocol }: { readonly protocol: string }): boolean => protocol === 'udp';
+    const owners = endpoints.filter(({ ports }) => ports.some(isUdp));
+    await this.#udpFlows.follow(
+      [
+        ...owners.flatMap(({ ports }) => ports.filter(isUdp).map((port) => port.publishedPort)),
+        ...(mesh?.ports.filter(isUdp).map(({ port }) => port) ?? []),
+      ],
+      [
+        ...[uplinkAddress, uplinkAddress6],
+        ...owners.flatMap(({ address: { v4, v6 } }) => (v6 === undefined ? [v4] : [v4, v6])),
+      ],
+    );
   }
 
   /** Only logs a failure: names must be resolved even if nftables lacks its module for limits. */

@@ -143,6 +143,9 @@ test('gateway rules: table of the mesh known → its ports, its peers, and the n
   ]) {
     assert.ok(tables.includes(line), line);
   }
+  // Beside a Docker Engine, strangers may send to its tunnels.
+  const shared = render({ ...joined, mesh: { ...mesh, ownVnis: [9000, 9001] } });
+  assert.ok(shared.includes('ip saddr != @tunnel_peers @th,96,24 { 9000, 9001 } drop'));
 });
 
 test('gateway rules: node with IPv6 → second tables with the same chains', () => {

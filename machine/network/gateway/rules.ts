@@ -176,13 +176,17 @@ function spoofingRules(mesh: GatewayMesh | undefined, { name }: Family): string[
   return [`iifname "${hostLink}" udp dport ${mesh.tunnelPort} ${name} daddr @tunnel_peers drop`];
 }
 
+/** The id in a VXLAN header, which follows the UDP header. */
+const vxlanId = '@th,96,24';
+
 /** Accepts tunnel packets from nodes of the cluster only. */
 function inputChain(mesh: GatewayMesh | undefined, { name }: Family): Chains {
   if (mesh === undefined) return {};
+  const ids = mesh.ownVnis === undefined ? '' : `${vxlanId} { ${mesh.ownVnis.join(', ')} } `;
   return {
     input: [
       'type filter hook input priority 0; policy accept;',
-      `udp dport ${mesh.tunnelPort} ${name} saddr != @tunnel_peers drop`,
+      `udp dport ${mesh.tunnelPort} ${name} saddr != @tunnel_peers ${ids}drop`,
     ],
   };
 }

@@ -57,6 +57,8 @@ export function describeOperation(operation: Operation): string {
       return operation.changes.map(describeTableChange).join('\n');
     case 'delete-flows':
       return `forget ${operation.addresses.join(' ')}`;
+    case 'delete-udp-flows':
+      return `forget udp ports ${operation.ports.join(' ')}`;
     case 'check-flows':
       return 'count tracked connections';
   }

@@ -13,10 +13,12 @@ import {
   message,
   nested,
 } from '#lib/linux/netlink-format';
+import type { UdpFlowFilter } from './operations.ts';
 
 const command = { get: 0x101, delete: 0x102, count: 0x105 } as const;
 const cta = { original: 1, reply: 2, id: 12, zone: 18, filter: 25 } as const;
-const tuple = { ip: 1, source4: 1, source6: 3 } as const;
+const tuple = { ip: 1, source4: 1, destination4: 2, source6: 3, destination6: 4 } as const;
+const transport = { attribute: 2, protocol: 1, destinationPort: 3, udp: 17 } as const;
 const filter = { replyFields: 2, source: 1 } as const;
 const headerBytes = 4;
 
@@ -40,8 +42,41 @@ export async function deleteFlows(
       const { failures } = await socket.send(targets.map(flush), 'slow');
       if (failures.length === 0) return;
     }
-    await deleteListed(socket, new Set(targets.map((target) => target.toString('hex'))));
+    const sources = hexSet(addresses);
+    await deleteListed(socket, (entry) => sources.has(replySource(entry)));
   });
+}
+
+/** Errors: `SystemError`. */
+export async function deleteUdpFlows(
+  netnsPath: string | undefined,
+  flows: UdpFlowFilter,
+): Promise<void> {
+  if (!hasFlows(netnsPath)) return;
+  const ports = new Set(flows.ports);
+  const [addresses, spared] = [hexSet(flows.addresses), hexSet(flows.spared)];
+  const isChosen = (entry: Attributes): boolean => {
+    const original = entry.nested(cta.original);
+    const [ip, ends] = [original.nested(tuple.ip), original.nested(transport.attribute)];
+    const destination = ip.bytes(tuple.destination4) ?? ip.bytes(tuple.destination6);
+    return (
+      ends.bytes(transport.protocol)?.[0] === transport.udp &&
+      ports.has(ends.bytes(transport.destinationPort)?.readUInt16BE() ?? 0) &&
+      addresses.has(destination?.toString('hex') ?? '') &&
+      !spared.has(replySource(entry))
+    );
+  };
+  await withNetlink('netfilter', netnsPath, (socket) => deleteListed(socket, isChosen));
+}
+
+function hexSet(addresses: readonly string[]): ReadonlySet<string> {
+  return new Set(addresses.flatMap((text) => addressBytes(text)?.toString('hex') ?? []));
+}
+
+/** In hexadecimal. */
+function replySource(entry: Attributes): string {
+  const reply = entry.nested(cta.reply).nested(tuple.ip);
+  return (reply.bytes(tuple.source4) ?? reply.bytes(tuple.source6))?.toString('hex') ?? '';
 }
 
 /** Errors: `SystemError` if the kernel has no netlink interface for tracked connections. */
@@ -75,17 +110,13 @@ function flush(address: Buffer): Buffer {
   return message(command.delete, 0, header(inet), reply, nested(cta.filter, fields));
 }
 
-/** `targets` are addresses in hexadecimal. */
-async function deleteListed(socket: NetlinkSocket, targets: ReadonlySet<string>): Promise<void> {
+async function deleteListed(
+  socket: NetlinkSocket,
+  isChosen: (entry: Attributes) => boolean,
+): Promise<void> {
   // One request for all families, so that the kernel walks its table once.
-  const listed = await socket.dump(
-    message(command.get, dumpFlag, header(0)),
-    'slow',
-    ({ body }) => {
-      const reply = new Attributes(body, headerBytes).nested(cta.reply).nested(tuple.ip);
-      const source = reply.bytes(tuple.source4) ?? reply.bytes(tuple.source6);
-      return targets.has(source?.toString('hex') ?? '');
-    },
+  const listed = await socket.dump(message(command.get, dumpFlag, header(0)), 'slow', ({ body }) =>
+    isChosen(new Attributes(body, headerBytes)),
   );
   for (let at = 0; at < listed.length; at += deletionsPerBatchMax) {
     const batch = listed.slice(at, at + deletionsPerBatchMax).map(({ body }) => deletion(body));

@@ -16,7 +16,7 @@ import { openSocket, type SocketAddress } from '#lib/linux/sockets';
 import { type CommandResult, type RunCommand, requireFinished } from '../command.ts';
 import { Batches } from './batches.ts';
 import { describeOperation } from './describe.ts';
-import { checkFlows, deleteFlows } from './flows.ts';
+import { checkFlows, deleteFlows, deleteUdpFlows } from './flows.ts';
 import type { Kernel } from './kernel.ts';
 import type { NamespaceName, Snapshot } from './objects.ts';
 import {
@@ -28,7 +28,7 @@ import {
 } from './operations.ts';
 import { readNamespace } from './read.ts';
 import { deleteLinks, sendRouting } from './routing.ts';
-import { encodeTableQuery, encodeTransaction } from './table-messages.ts';
+import { encodeChainQuery, encodeTableQuery, encodeTransaction } from './table-messages.ts';
 import { createWatch, type Watch } from './watch.ts';
 
 /** Runs of `nft` at the same time. More would only wait for the same kernel lock. */
@@ -153,6 +153,8 @@ class LinuxKernel implements Kernel {
         return this.#limiter.run(() => this.#writeTables(path, operation.text));
       case 'delete-flows':
         return this.#flows.add(path ?? '', operation.addresses);
+      case 'delete-udp-flows':
+        return deleteUdpFlows(path, operation);
       case 'check-flows':
         return checkFlows(path);
     }
@@ -186,10 +188,18 @@ async function unlessMissing<T>(what: string, read: () => Promise<T>): Promise<T
 }
 
 /** False if the table exists, or if that is unknown. */
-async function lacksTable(path: string | undefined, table: TableName): Promise<boolean> {
+function lacksTable(path: string | undefined, table: TableName): Promise<boolean> {
+  return findsNothing(path, encodeTableQuery(table));
+}
+
+/** Whether the node's own namespace has this chain of nftables. True if that is unknown. */
+export async function hasChain(family: string, name: string, chain: string): Promise<boolean> {
+  return !(await findsNothing(undefined, encodeChainQuery({ family, name }, chain)));
+}
+
+async function findsNothing(path: string | undefined, query: Buffer): Promise<boolean> {
   try {
-    const query = [encodeTableQuery(table)];
-    const { failures } = await withNetlink('netfilter', path, (socket) => socket.send(query));
+    const { failures } = await withNetlink('netfilter', path, (socket) => socket.send([query]));
     for (const { errno } of failures) throw new SystemError('find a table', errno);
     return false;
   } catch (error) {

@@ -95,6 +95,14 @@ export type TableChange = { readonly table: TableName } & (
     }
 );
 
+/** The conntrack entries of UDP packets that were sent to one of the ports at one of the addresses. */
+export interface UdpFlowFilter {
+  readonly ports: readonly number[];
+  readonly addresses: readonly string[];
+  /** Entries whose replies come from one of these addresses do not count. */
+  readonly spared: readonly string[];
+}
+
 export type Operation =
   | RoutingOperation
   /** Creates a namespace, or with `pid` gives a name to that of a process. */
@@ -109,6 +117,7 @@ export type Operation =
   | { readonly kind: 'change-tables'; readonly changes: readonly TableChange[] }
   /** Deletes the conntrack entries of connections to addresses that have no owner any more. */
   | { readonly kind: 'delete-flows'; readonly addresses: readonly string[] }
+  | ({ readonly kind: 'delete-udp-flows' } & UdpFlowFilter)
   /** Changes nothing, and fails if the kernel cannot delete conntrack entries. */
   | { readonly kind: 'check-flows' };
 

@@ -23,6 +23,7 @@ const command = {
   getTable: 1,
   deleteTable: 2,
   newChain: 3,
+  getChain: 4,
   deleteChain: 5,
   newRule: 6,
   deleteRules: 8,
@@ -65,6 +66,11 @@ export function encodeTransaction(changes: readonly TableChange[]): Transaction 
 /** The kernel answers with the table, or with an error if it does not exist. */
 export function encodeTableQuery({ family, name }: TableName): Buffer {
   return tableMessage(family, command.getTable, 0, fields(name));
+}
+
+/** Like `encodeTableQuery`, for a chain. */
+export function encodeChainQuery({ family, name }: TableName, chain: string): Buffer {
+  return tableMessage(family, command.getChain, 0, fields(name, undefined, chain));
 }
 
 function tableMessage(family: string, type: number, flags: number, ...parts: Buffer[]): Buffer {

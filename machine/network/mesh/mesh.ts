@@ -24,6 +24,8 @@ import { desiredMesh, meshPorts, meshTable } from './desired.ts';
 
 /** Listing the node's sockets costs more than a change of an overlay, so not each change does it. */
 const listenersPeriodMs = 10_000;
+/** Each Docker Engine closes a port that moves to Shoal when it hears of the change. */
+const handover = { periodMs: 250, lengthMs: 30_000 } as const;
 
 /** The other links of the sandbox belong to the gateway network, which works without a tunnel. */
 const ownership: Ownership = { ownsDevice: (name) => /^vx\d+$/.test(name), ownsLoopback: false };
@@ -40,6 +42,7 @@ export interface NodeMeshDeps extends KernelDeps {
   readonly readProcNet: ReadProcNet;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly dockerFirewall?: { readonly isPresent: boolean } | undefined;
   silentNodes(): ReadonlySet<string>;
 }
 
@@ -50,6 +53,8 @@ export class NodeMesh {
   #portsInUse: readonly string[] = [];
   #unreachable: readonly string[] = [];
   #nextLookMs = 0;
+  #eagerEndMs = 0;
+  #writtenVnis: readonly number[] | undefined;
   /** The table of the running write. */
   #writing: NetworkTable | undefined;
   /** The table that the kernel has. */
@@ -75,6 +80,17 @@ export class NodeMesh {
   /** Published ports that this node cannot answer and nodes that it cannot reach. */
   get warnings(): readonly string[] {
     return [...this.#portsInUse, ...this.#unreachable];
+  }
+
+  /** Whether the kernel lacks a change of the tables. */
+  get isOutdated(): boolean {
+    return this.reconciler.isDirty || String(this.#writtenVnis) !== String(this.#ownVnis());
+  }
+
+  /** How soon to call `hasOtherListeners` again, if an Engine may be about to give up a port. */
+  get eagerPeriodMs(): number | undefined {
+    const isEager = this.#portsInUse.length > 0 && this.#deps.clock.monotonic() < this.#eagerEndMs;
+    return isEager ? handover.periodMs : undefined;
   }
 
   /** The table of the gateway network; undefined until a manager has sent it. */
@@ -103,7 +119,7 @@ export class NodeMesh {
     const { table } = this;
     if (table === undefined || meshPorts(table).length === 0) return false;
     const nowMs = this.#deps.clock.monotonic();
-    if (nowMs < this.#nextLookMs) return false;
+    if (nowMs < this.#nextLookMs && this.eagerPeriodMs === undefined) return false;
     this.#nextLookMs = nowMs + listenersPeriodMs;
     const { taken } = splitPorts(table, await listListeners(this.#deps.readProcNet));
     return taken.join('\n') !== this.#portsInUse.join('\n');
@@ -150,6 +166,7 @@ export class NodeMesh {
     // To list sockets, the kernel walks a table that all namespaces share.
     const hasPorts = table.services.some(({ ports }) => ports.length > 0);
     const listeners = hasPorts ? await listListeners(this.#deps.readProcNet) : [];
+    this.#writtenVnis = this.#ownVnis();
     await network.setMesh({
       nodeAddress: own.address,
       subnets: table.subnets.filter((subnet) => !subnet.includes(':')),
@@ -158,6 +175,7 @@ export class NodeMesh {
         (address) => address !== '',
       ),
       tunnelPort: table.tunnelPort || this.#options.tunnelPort,
+      ownVnis: this.#writtenVnis,
       mtuBytes: table.mtu,
     });
     const silentNodes = this.#deps.silentNodes();
@@ -167,11 +185,22 @@ export class NodeMesh {
     return [{ ...part, backends: backendsOf(table, silentNodes) }];
   }
 
+  /** Undefined unless the node shares its tunnel port with a Docker Engine. */
+  #ownVnis(): number[] | undefined {
+    if (this.#deps.dockerFirewall?.isPresent !== true) return undefined;
+    const vnis = this.#deps.tables.tables().flatMap(({ vni }) => (vni === 0 ? [] : vni));
+    return vnis.length === 0 ? undefined : vnis.sort((a, b) => a - b);
+  }
+
   /** Leaves used ports to their processes. Taking the port of sshd would lock people out. */
   #freePorts(table: NetworkTable, listeners: readonly HostListener[]): readonly MeshPort[] {
     const { free, taken } = splitPorts(table, listeners);
     for (const warning of taken) {
-      if (!this.#portsInUse.includes(warning)) this.#deps.log.warn(warning);
+      if (this.#portsInUse.includes(warning)) continue;
+      this.#deps.log.warn(warning);
+      if (this.#deps.dockerFirewall?.isPresent === true) {
+        this.#eagerEndMs = this.#deps.clock.monotonic() + handover.lengthMs;
+      }
     }
     this.#portsInUse = taken;
     return free;

@@ -20,6 +20,8 @@ export interface KernelWatchDeps {
   /** Whether a container or an overlay with containers uses the namespace of this name. */
   isInUse(namespace: string): boolean;
   onChange(change: Change): void;
+  /** Gets each event of the node's own namespace, also those about other programs' tables. */
+  readonly onNodeEvent?: ((event: KernelEvent) => void) | undefined;
 }
 
 export class KernelWatch {
@@ -89,6 +91,7 @@ export class KernelWatch {
   }
 
   #receive(namespace: NamespaceName, event: KernelEvent): void {
+    if (namespace === undefined) this.#deps.onNodeEvent?.(event);
     if (event.kind === 'failed') {
       // Without the node's watch, the end of a sandbox would go unnoticed.
       for (const each of this.#running.keys()) this.#end(each);

@@ -5,8 +5,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { after, afterEach, before, test } from 'node:test';
+import { systemClock } from '#lib/clock';
+import { nullLogger } from '#lib/log';
 import type { RunCommand } from '#machine/network/command';
 import { runCommand } from '#machine/network/command';
+import { DockerFirewall } from '#machine/network/firewall/docker-firewall';
 import { probeNetwork } from '#machine/network/probe/probe';
 import { must, netnsDirectory, prefix, probeDepsIn } from './fake-hosts.ts';
 
@@ -128,3 +131,27 @@ test('firewall: legacy iptables, invisible to nft → found', legacyOptions, asy
     assert.deepEqual(await findWarnings(), []);
   }
 });
+
+for (const [variant, own] of Object.entries({ nft: compatOptions, legacy: legacyOptions })) {
+  test(`firewall: Docker's rules in iptables-${variant} → containers pass`, own, async () => {
+    const programs = [`iptables-${variant}`, `ip6tables-${variant}`];
+    const rules = '-F; -P FORWARD DROP; -N DOCKER-USER; -I FORWARD -j DOCKER-USER'.split('; ');
+    for (const program of programs) {
+      for (const rule of rules) await mustInside(program, ...rule.split(' '));
+    }
+    const changes: string[] = [];
+    const firewall = new DockerFirewall({
+      ...{ ...probeDepsIn(netns), clock: systemClock, log: nullLogger },
+      hasChain: async (_, table) => variant === 'nft' && table === 'filter',
+      runCommand: (program, args, input) => {
+        if (input !== '') changes.push(program.replace('-restore', ''));
+        return inside(program, args, input);
+      },
+    });
+    assert.equal((await findWarnings()).length, 2);
+    await firewall.update();
+    await firewall.update();
+    assert.deepEqual(changes, programs);
+    assert.deepEqual(await findWarnings(), []);
+  });
+}

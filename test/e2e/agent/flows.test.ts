@@ -69,3 +69,21 @@ test(
     assert.deepEqual(await flowBackends(), ['10.0.1.8', '10.0.1.9', 'fd00::9']);
   },
 );
+
+test('flows: a UDP port gets an owner → only its stale entries deleted', options, async () => {
+  await conntrack('-F');
+  await conntrack('-F', '-f', 'ipv6');
+  await addFlow('10.0.1.51', '10.0.1.1', ['-p', 'udp']);
+  await addFlow('10.0.1.52', '10.0.1.2', ['-p', 'udp']);
+  await addFlow('10.0.1.53', '10.0.1.3', ['-p', 'tcp', '--state', 'ESTABLISHED']);
+  await addFlow('fd00::51', 'fd00::1', ['-p', 'udp']);
+  const forget = (port: number, ...addresses: readonly string[]): Promise<void> =>
+    kernel.apply(netns, [
+      { kind: 'delete-udp-flows', ports: [port], addresses, spared: ['10.0.1.2'] },
+    ]);
+  await forget(81, '10.0.1.200', 'fd00::200');
+  await forget(80, '10.0.1.201');
+  assert.equal((await flowBackends()).length, 4);
+  await forget(80, '10.0.1.200', 'fd00::200');
+  assert.deepEqual(await flowBackends(), ['10.0.1.2', '10.0.1.3']);
+});
