@@ -17,6 +17,8 @@ export interface Finding {
   readonly name: string;
   /** The hostname, for a volume, image, container or network of one node. */
   readonly node?: string;
+  /** The id of that node. `convertState` adds it to the findings of an inventory. */
+  readonly nodeId?: string;
   readonly problem: string;
   readonly remedy: string;
 }

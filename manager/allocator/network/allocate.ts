@@ -55,7 +55,7 @@ export function allocateNetwork(view: ReadTx, network: Network, releases: Releas
 }
 
 /** Each node gets a block of the gateway network and assigns addresses of it to its containers. */
-function gatewayIpam(): IPAMOptions {
+export function gatewayIpam(): IPAMOptions {
   const family = IPAMConfigAddressFamily.IPV4;
   return IPAMOptions.create({ configs: [IPAMConfig.create({ family, subnet: gatewayPool })] });
 }

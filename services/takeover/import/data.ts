@@ -1,0 +1,36 @@
+/** Checks secrets, configs and cluster volumes, which need no conversion. */
+import type { Config, Secret, Volume } from '#proto/gen/swarm';
+import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
+import type { Finding } from '../finding.ts';
+import { blocks, refusals, subjectOf } from './findings.ts';
+import { labelFindings } from './labels.ts';
+
+const replace = 'Create another one, update its services to that, and remove this one';
+
+export function secretFindings(secret: Secret): Finding[] {
+  const { spec, internal } = secret;
+  if (internal) return [];
+  const subject = subjectOf('secret', secret);
+  const driver = spec?.driver?.name ?? '';
+  if (driver !== '') {
+    const problem = `Its value comes from the plugin ${driver}, and Shoal has no plugins`;
+    return [blocks(subject, problem, 'Replace it with a secret that holds the value itself')];
+  }
+  return [
+    ...refusals(subject, replace, [() => validateSecretSpec(spec)]),
+    ...labelFindings(subject, 'secret', spec?.annotations?.labels),
+  ];
+}
+
+export function configFindings(config: Config): Finding[] {
+  const subject = subjectOf('config', config);
+  return [
+    ...refusals(subject, replace, [() => validateConfigSpec(config.spec)]),
+    ...labelFindings(subject, 'config', config.spec?.annotations?.labels),
+  ];
+}
+
+export function clusterVolumeFinding(volume: Volume): Finding {
+  const remedy = 'Copy its data to a local or NFS volume, and remove it';
+  return blocks(subjectOf('volume', volume), 'Shoal has no cluster volumes (CSI)', remedy);
+}

@@ -1,0 +1,43 @@
+/** Finds the mounts of a service that have other contents after its move. */
+import { isSocketPath } from '#machine/volumes/node-paths';
+import { type Mount, MountType, type Service, type TaskSpec } from '#proto/gen/swarm';
+import { isJob } from '#proto/model/revision/iteration';
+import type { Finding } from '../finding.ts';
+import { differs, subjectOf } from './findings.ts';
+
+/** Directories that every node has, and in which applications keep no data. */
+const systemPath = /^\/(dev|proc|sys|run|tmp|var\/run|etc\/(localtime|timezone))(\/|$)|^\/$/;
+const dockerPath = /^\/var\/lib\/docker(\/containers(\/.*)?|\/)?$/;
+
+function bindsOf(spec: TaskSpec | undefined): Mount[] {
+  return (spec?.container?.mounts ?? []).filter(({ type }) => type === MountType.BIND);
+}
+
+/** The bind mounts in which tasks may keep data. */
+export function dataBinds(spec: TaskSpec | undefined): Mount[] {
+  return bindsOf(spec).filter(({ readonly, source }) => !readonly && !systemPath.test(source));
+}
+
+export function watchesEngine(spec: TaskSpec | undefined): boolean {
+  return bindsOf(spec).some(({ source }) => isSocketPath(source));
+}
+
+export function* mountFindings(service: Service): Generator<Finding> {
+  const subject = subjectOf('service', service);
+  const task = service.spec?.task;
+  if (watchesEngine(task)) {
+    const problem =
+      'It mounts docker.sock, so it sees only the containers of the system it runs in';
+    yield differs(subject, problem, 'Move it soon after the services that it watches');
+  }
+  if (bindsOf(task).some(({ source }) => dockerPath.test(source))) {
+    const problem = "It reads Docker's data directory, which has no containers or logs of Shoal";
+    yield differs(subject, problem, 'Collect logs through the API or with a log driver');
+  }
+  const isAnonymous = ({ type, source }: Mount): boolean =>
+    type === MountType.VOLUME && source === '';
+  if (!isJob(service.spec) && task?.container?.mounts.some(isAnonymous)) {
+    const problem = 'Its tasks have a volume without a name, which Docker deletes with each task';
+    yield differs(subject, problem, 'If you need the data, copy it to a named volume first');
+  }
+}

@@ -1,0 +1,58 @@
+/** Converts nodes. Each is down until its shoald joins, so that no task is sent to it before. */
+import { ipBlockHas, requireIpv4Block } from '#lib/ip/ip-block';
+import { addressesOfNode } from '#manager/allocator/address/node-addresses';
+import { gatewayPool } from '#manager/allocator/limits';
+import { type Node, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
+import { validateNodeSpec } from '#proto/model/validate/node';
+import type { Finding } from '../finding.ts';
+import { blocks, type Converted, differs, hostnameOf, refusals } from './findings.ts';
+import { labelFindings } from './labels.ts';
+
+const gatewayBlock = requireIpv4Block(gatewayPool);
+
+export function isDown({ status }: Node): boolean {
+  return status?.state === NodeStatusState.DOWN;
+}
+
+export function isLinux({ description }: Node): boolean {
+  return (description?.platform?.os || 'linux') === 'linux';
+}
+
+function* findingsOf(node: Node): Generator<Finding> {
+  const subject = { kind: 'node', name: hostnameOf(node) } as const;
+  const { spec, description } = node;
+  if (!isLinux(node)) {
+    const problem = `It runs ${description?.platform?.os}, and Shoal runs on Linux only`;
+    yield blocks(subject, problem, 'Drain the node and remove it from the swarm');
+  }
+  if (addressesOfNode(node).some((ip) => ipBlockHas(gatewayBlock, ip))) {
+    const problem = `Its address is in ${gatewayPool}, which Shoal uses for containers`;
+    yield blocks(subject, problem, 'Replace it with a node that has an address outside that range');
+  }
+  if (isDown(node)) {
+    const remedy = 'Start the node, or remove it with `docker node rm`';
+    yield differs(subject, 'It is down, so it cannot join Shoal or tell what it runs', remedy);
+  }
+  yield* refusals(subject, 'Change it with `docker node update`', [
+    () => validateNodeSpec(spec, spec),
+  ]);
+  yield* labelFindings(subject, 'node', spec?.annotations?.labels);
+}
+
+/** The description stays until shoald sends its own: managers remove nodes that have none. */
+export function convertNode(node: Node): Converted<Node> {
+  const status = NodeStatus.create({
+    state: NodeStatusState.DOWN,
+    message: 'the node has not joined Shoal yet',
+    addr: node.status?.addr ?? '',
+  });
+  const object = {
+    ...node,
+    status,
+    // It has the address of Docker's manager, which trusts Shoal's certificates.
+    managerStatus: undefined,
+    attachment: undefined,
+    attachments: [],
+  };
+  return { object, findings: [...findingsOf(node)] };
+}

@@ -1,0 +1,174 @@
+/** Asks the scheduler's filters whether Shoal would start the tasks that run in Docker. */
+import { describeNode } from '#agent/description/node-description';
+import { placementCheck } from '#manager/orchestrator/placement';
+import { pluginFilter } from '#manager/scheduler/filters/plugin';
+import { NodeInfo } from '#manager/scheduler/node-info';
+import { Pipeline } from '#manager/scheduler/pipeline';
+import { namesOn } from '#manager/scheduler/volumes/places';
+import type { ReadTx } from '#manager/store/types';
+import {
+  NetworkAttachment,
+  Node,
+  NodeSpecAvailability,
+  NodeStatus,
+  NodeStatusState,
+  type Service,
+  Task,
+  TaskState,
+} from '#proto/gen/swarm';
+import { logDrivers } from '#proto/model/logging/log-driver';
+import { attachmentsOf } from '#proto/model/network';
+import { isJob } from '#proto/model/revision/iteration';
+import { isActive, observedState } from '#proto/model/task-state';
+import { namedVolumeMounts } from '#proto/model/volumes/mounts';
+import type { Finding } from '../finding.ts';
+import { blocks, differs, hostnameOf, subjectOf } from './findings.ts';
+import { dataBinds } from './mounts.ts';
+import { isDown, isLinux } from './nodes.ts';
+import { isGlobal, type Replica } from './replicas.ts';
+
+/** Returns Docker's node as the scheduler will see it once its shoald has joined. */
+function onceJoined(node: Node): NodeInfo {
+  const { hostname = '', platform, resources, engine } = node.description ?? {};
+  const { architecture: machine = '', os = '' } = platform ?? {};
+  const described = describeNode(
+    { hostname, machine, os, processors: 0, memoryBytes: 0 },
+    { version: '', labels: engine?.labels ?? {} },
+    { canEncrypt: true, hasMacvlan: true },
+  );
+  const state = isDown(node) ? NodeStatusState.DOWN : NodeStatusState.READY;
+  const status = NodeStatus.create({ state, addr: node.status?.addr ?? '' });
+  const description = { ...described, resources, cgroupVersion: 2 };
+  return new NodeInfo({ ...node, status, description });
+}
+
+/** By id. */
+export type JoinedNodes = ReadonlyMap<string, NodeInfo>;
+
+export function joinedNodes(nodes: readonly Node[]): JoinedNodes {
+  return new Map(nodes.filter(isLinux).map((node) => [node.id, onceJoined(node)]));
+}
+
+const anyNode = onceJoined(Node.create());
+
+function taskOf({ id, spec, endpoint }: Service, view: ReadTx): Task {
+  const networks = attachmentsOf(spec?.task, spec).map(({ target }) =>
+    NetworkAttachment.create({ network: view.network.get(target) }),
+  );
+  const logDriver = spec?.task?.logDriver ?? view.cluster.all()[0]?.spec?.taskDefaults?.logDriver;
+  const serviceAnnotations = spec?.annotations;
+  const parts = { spec: spec?.task, serviceAnnotations, endpoint, networks, logDriver };
+  return Task.create({ id, serviceId: id, ...parts });
+}
+
+/** The findings of networks cover their drivers. */
+export function pluginFindings(service: Service, view: ReadTx): Finding[] {
+  const lacking = pluginFilter({ ...taskOf(service, view), networks: [] })?.lacks(anyNode);
+  if (lacking === undefined) return [];
+  const remedy = lacking.startsWith('log')
+    ? `Choose another with \`docker service update --log-driver\`: ${logDrivers.join(', ')}`
+    : 'Copy the data to a volume of the driver local, which also mounts NFS and CIFS shares';
+  return [blocks(subjectOf('service', service), `Shoal has no ${lacking}`, remedy)];
+}
+
+function runningTaskOf({ slot }: Replica): Task | undefined {
+  return slot.tasks.findLast(
+    (task) => isActive(task.desiredState) && observedState(task) === TaskState.RUNNING,
+  );
+}
+
+interface Placing {
+  readonly service: Service;
+  readonly task: Task;
+  readonly pipeline: Pipeline;
+  readonly nodes: JoinedNodes;
+}
+
+/** For a replica that can run on one node only: that of its data, or its own in a global service. */
+function* tiedFindings(placing: Placing, replica: Replica): Generator<Finding> {
+  const { service, task, pipeline, nodes } = placing;
+  const running = runningTaskOf(replica);
+  const [place] = replica.volumes.places;
+  // A global service has no task on a node that it has left.
+  const info = nodes.get((isGlobal(service) ? running?.nodeId : place?.nodeId) ?? '');
+  const reason = info && pipeline.awaited(info, task);
+  if (info === undefined || reason === undefined) return;
+  const subject = subjectOf('service', service);
+  const node = `the node ${hostnameOf(info.node)}, ${reason}`;
+  const remedy = 'Make that node ready and active (`docker node ls`), or remove it from the swarm';
+  const problem = isGlobal(service)
+    ? `Shoal would start no task on ${node}`
+    : `Shoal would wait for its volume on ${node}`;
+  yield blocks(subject, problem, remedy);
+}
+
+/** For replicas that run in Docker and may start on any node. */
+function* looseFindings(placing: Placing): Generator<Finding> {
+  const { service, pipeline, nodes } = placing;
+  const subject = subjectOf('service', service);
+  const suitable: NodeInfo[] = [];
+  for (const info of nodes.values()) {
+    if (pipeline.passes(info)) suitable.push(info);
+    if (suitable.length > 1) break;
+  }
+  if (suitable.length === 0) {
+    const problem = `Shoal would not start its tasks again: ${pipeline.explain()}`;
+    yield blocks(subject, problem, 'Make a suitable node active, or change the placement');
+  }
+  if (suitable.length > 1 && dataBinds(service.spec?.task).length > 0) {
+    const problem = 'It writes to a bind mount, and its tasks may start on other nodes than now';
+    const remedy = 'Unless all nodes share that directory, add a constraint such as node.hostname';
+    yield differs(subject, problem, remedy);
+  }
+}
+
+/** Docker leaves gaps in the numbers when it scales a service down. */
+function* gapFindings({ service, task }: Placing, moved: Replica): Generator<Finding> {
+  const subject = subjectOf('service', service);
+  const [from, to] = [moved.slot.key.slot, moved.number];
+  const sources = namedVolumeMounts(task.spec).map(({ source }) => source);
+  const namesIn = (slot: number): string => namesOn({ ...task, slot }, sources).join();
+  const gap = `The numbers of its replicas have a gap, so replica ${from} would become ${to}`;
+  const remedy = `Close the gap: scale the service to at least ${from} replicas`;
+  if (namesIn(from) !== namesIn(to)) {
+    yield blocks(subject, `${gap} and mount another volume`, remedy);
+  } else if (JSON.stringify(task.spec).includes('.Task.Slot')) {
+    yield differs(subject, `${gap}, which changes {{.Task.Slot}}`, remedy);
+  }
+}
+
+/** Docker's global jobs leave out the nodes that joined, or were away, while they ran. */
+function* lateNodeFindings(placing: Placing, replicas: readonly Replica[]): Generator<Finding> {
+  const { service, nodes } = placing;
+  const tried = new Set(replicas.map(({ slot }) => slot.key.nodeId));
+  const fits = placementCheck(service.spec?.task?.placement);
+  const isLate = ({ id, node }: NodeInfo): boolean =>
+    !tried.has(id) && node.spec?.availability === NodeSpecAvailability.ACTIVE && fits(node);
+  if (![...nodes.values()].some(isLate)) return;
+  const problem = 'Shoal runs this job on the nodes where it has not run yet';
+  yield differs(subjectOf('service', service), problem, 'Remove the job unless you want that');
+}
+
+/** Leaves out what keeps tasks pending in Docker as well. */
+export function* placementFindings(
+  service: Service,
+  replicas: readonly Replica[],
+  view: ReadTx,
+  nodes: JoinedNodes,
+): Generator<Finding> {
+  const task = taskOf(service, view);
+  const placing = { service, task, pipeline: new Pipeline(task), nodes };
+  if (isJob(service.spec)) {
+    if (isGlobal(service)) yield* lateNodeFindings(placing, replicas);
+    return;
+  }
+  const live = replicas.filter(({ ended }) => ended.length === 0);
+  for (const replica of live) yield* tiedFindings(placing, replica);
+  if (isGlobal(service)) return;
+  const isLoose = (replica: Replica): boolean =>
+    replica.volumes.places.length === 0 && runningTaskOf(replica) !== undefined;
+  if (live.some(isLoose)) yield* looseFindings(placing);
+  const moved = live.filter(({ slot, number }) => slot.key.slot !== number);
+  const [last] = moved.sort((a, b) => b.slot.key.slot - a.slot.key.slot);
+  if (last !== undefined) yield* gapFindings(placing, last);
+}

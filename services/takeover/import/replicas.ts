@@ -1,0 +1,122 @@
+/**
+ * Reads from Docker's tasks what Shoal must know about each replica: whether it has ended for good,
+ * and where its data is. All other replicas get new tasks, because Shoal cannot adopt a container.
+ */
+import { freeNumbers } from '#manager/orchestrator/replicated/scale';
+import { shouldRestart } from '#manager/orchestrator/restart/policy';
+import { groupSlots, type Slot } from '#manager/orchestrator/slot';
+import { learn } from '#manager/scheduler/volumes/learn';
+import type { ReadTx } from '#manager/store/types';
+import {
+  Endpoint,
+  ReplicaVolumes,
+  Resource,
+  type Service,
+  type Task,
+  TaskState,
+  TaskStatus,
+} from '#proto/gen/swarm';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { replicaVolumesId, replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { nameOf } from './findings.ts';
+
+export interface Replica {
+  /** Its slot in Docker. */
+  readonly slot: Slot;
+  /** The number of its slot in Shoal, which leaves no gaps; 0 in a global service. */
+  readonly number: number;
+  /** The ended tasks that keep Shoal from running it again. Empty if it gets a new task. */
+  readonly ended: readonly Task[];
+  readonly volumes: ReplicaVolumes;
+}
+
+export function isGlobal({ spec }: Service): boolean {
+  return serviceModeOf(spec).startsWith('global');
+}
+
+/** Gives the task the current spec, because Shoal would replace an outdated one. */
+function asEnded(service: Service, task: Task): Task {
+  const { spec, specVersion } = service;
+  const status = task.status ?? TaskStatus.create();
+  const isDone = isJob(spec) && status.state === TaskState.COMPLETE;
+  const state = isTerminal(status.state) ? status.state : TaskState.SHUTDOWN;
+  return {
+    ...task,
+    spec: spec?.task,
+    specVersion,
+    desiredState: isDone ? TaskState.COMPLETE : TaskState.SHUTDOWN,
+    status: { ...status, state, portStatus: undefined },
+    endpoint: Endpoint.create({ spec: spec?.endpoint }),
+    networks: [],
+    volumes: [],
+    assignedGenericResources: [],
+  };
+}
+
+function endedTasksOf(service: Service, { key, tasks }: Slot): Task[] {
+  if (isJob(service.spec)) {
+    return tasks
+      .filter((task) => isOfIteration(service, task) && observedState(task) === TaskState.COMPLETE)
+      .map((task) => asEnded(service, task));
+  }
+  const isLive = (task: Task): boolean =>
+    isActive(task.desiredState) && !isTerminal(observedState(task));
+  const last = tasks.at(-1);
+  if (last === undefined || tasks.some(isLive)) return [];
+  // The restart policy counts the attempts of one revision.
+  const attempts = tasks.filter((task) => task.specVersion?.index === last.specVersion?.index);
+  const ended = attempts.map((task) => asEnded(service, task));
+  // The policy needs the present time only for tasks that have not ended.
+  return shouldRestart(asEnded(service, last), { key, tasks: ended }, 0) ? [] : ended;
+}
+
+/** Maps each slot that gets a new task to the number that Shoal's orchestrator will give it. */
+function closeGaps(ended: readonly number[], live: readonly number[]): Map<number, number> {
+  const [wanted, present] = [new Set(freeNumbers(new Set(ended), live.length)), new Set(live)];
+  const gaps = [...wanted].filter((number) => !present.has(number));
+  const beyond = live.filter((number) => !wanted.has(number)).sort((a, b) => a - b);
+  return new Map(beyond.map((number, at) => [number, gaps[at] ?? number]));
+}
+
+/** `service` is converted, `tasks` are Docker's, and `view` has the nodes. */
+export function replicasOfService(
+  service: Service,
+  tasks: readonly Task[],
+  view: ReadTx,
+): Replica[] {
+  const kept = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
+  const slots = [...groupSlots(kept, isGlobal(service) ? 'by-node' : 'by-number').values()]
+    .filter(({ key }) => !isGlobal(service) || view.node.get(key.nodeId) !== undefined)
+    .map((slot) => ({ slot, ended: endedTasksOf(service, slot) }));
+  const numbersOf = (some: typeof slots): number[] => some.map(({ slot }) => slot.key.slot);
+  const hasEnded = slots.filter(({ ended }) => ended.length > 0);
+  const live = slots.filter(({ ended }) => ended.length === 0);
+  const moved =
+    serviceModeOf(service.spec) === 'replicated'
+      ? closeGaps(numbersOf(hasEnded), numbersOf(live))
+      : new Map<number, number>();
+  const serviceName = nameOf(service).toLowerCase();
+  return slots.map(({ slot, ended }) => {
+    const number = moved.get(slot.key.slot) ?? slot.key.slot;
+    const replica = isGlobal(service) ? slot.key.nodeId : String(number);
+    const empty = ReplicaVolumes.create({ serviceName, replica });
+    const learned = learn(empty, slot.tasks, (id) => view.node.get(id));
+    return { slot, number, ended, volumes: { ...learned, formerTaskIds: [] } };
+  });
+}
+
+/** The resources by which the scheduler sends each replica to the node that has its data. */
+export function placeResources({ meta }: Service, replicas: readonly Replica[]): Resource[] {
+  return replicas
+    .filter(({ volumes }) => volumes.places.length > 0)
+    .map(({ volumes }) =>
+      Resource.create({
+        id: replicaVolumesId(volumes),
+        kind: replicaVolumesKind,
+        meta,
+        payload: { type_url: '', value: new Uint8Array(ReplicaVolumes.encode(volumes)) },
+      }),
+    );
+}

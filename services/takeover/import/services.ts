@@ -1,0 +1,118 @@
+/** Converts services, and runs the checks that Shoal's managers run for a new one. */
+import { isShoalError } from '#lib/errors';
+import { refuseAgainstPolicy } from '#manager/control/policy';
+import { refuseOverCapacity } from '#manager/control/service/capacity';
+import { withNetworkIds } from '#manager/control/service/networks';
+import { refuseTunnelPorts } from '#manager/control/service/ports';
+import { refuseMissingData } from '#manager/control/service/references';
+import { refuseUnsupported } from '#manager/control/service/supported';
+import { isPaused, isUnderWay } from '#manager/orchestrator/update/status';
+import type { ReadTx } from '#manager/store/types';
+import { type Service, ServiceSpec, type Task, TaskState } from '#proto/gen/swarm';
+import { driverOf, overlayDriver } from '#proto/model/network';
+import { makesSameContainer } from '#proto/model/revision/container-identity';
+import { isJob } from '#proto/model/revision/iteration';
+import { isActive, isTerminal, observedState } from '#proto/model/task-state';
+import { refuseNew } from '#proto/model/validate/common';
+import { validateServiceSpec } from '#proto/model/validate/service';
+import { unsupportedSettings } from '#proto/model/validate/unsupported';
+import { serviceWarnings } from '#proto/model/validate/warnings';
+import { serviceSpec } from '#services/api/convert/spec/service-spec';
+import type { Finding } from '../finding.ts';
+import { blocks, differs, refusals, subjectOf } from './findings.ts';
+import { labelFindings } from './labels.ts';
+
+/**
+ * Returns the spec as Shoal's API would store it. Docker stores some absent values as zeros, and
+ * the next deployment of the same file would count as a change.
+ */
+function asShoalStores(spec: ServiceSpec | undefined): ServiceSpec | undefined {
+  const pullOptions = spec?.task?.container?.pullOptions;
+  if (spec?.task?.container === undefined) return spec;
+  try {
+    const stored = serviceSpec.decode(serviceSpec.encode(spec), '');
+    const { task } = stored;
+    if (task?.container === undefined) return spec;
+    // The API's JSON has no registry login.
+    return { ...stored, task: { ...task, container: { ...task.container, pullOptions } } };
+  } catch (error) {
+    // The validation reports what is wrong.
+    if (isShoalError(error)) return spec;
+    throw error;
+  }
+}
+
+/** `view` has the converted networks. */
+export function convertService(service: Service, view: ReadTx): Service {
+  const { endpoint } = service;
+  const virtualIps = (endpoint?.virtualIps ?? []).filter(({ networkId, addr }) => {
+    const spec = view.network.get(networkId)?.spec;
+    return addr !== '' && spec?.ingress === false && driverOf(spec) === overlayDriver;
+  });
+  return {
+    ...service,
+    spec: asShoalStores(service.spec),
+    previousSpec: asShoalStores(service.previousSpec),
+    endpoint: endpoint && { ...endpoint, virtualIps },
+    // Shoal starts all tasks with the current spec, so no update remains to be done.
+    updateStatus: isUnderWay(service) || isPaused(service) ? undefined : service.updateStatus,
+  };
+}
+
+/** `view` has no services, because some checks would go through all of them for each one. */
+export function specFindings(service: Service, view: ReadTx): Finding[] {
+  const subject = subjectOf('service', service);
+  const spec = service.spec ?? ServiceSpec.create();
+  const { task, annotations } = spec;
+  if (task?.container === undefined) {
+    const problem = 'It installs a plugin on the nodes, and Shoal has no plugins';
+    return [blocks(subject, problem, 'Remove the service')];
+  }
+  const { container } = task;
+  const refused = refusals(subject, 'Change the service in Docker', [
+    // With the spec as its own predecessor, labels are judged below.
+    () => validateServiceSpec(spec, spec),
+    () => refuseNew(unsupportedSettings('TaskTemplate.ContainerSpec', container)),
+    () => refuseUnsupported(spec),
+    () => refuseTunnelPorts(view, spec),
+    () => refuseMissingData(view, spec),
+    () => withNetworkIds(view, spec),
+    () => refuseOverCapacity(view, {}, spec),
+  ]);
+  const remedy = 'Remove the labels shoal.* from its containers; add them again after the move';
+  refused.push(...refusals(subject, remedy, [() => refuseAgainstPolicy(view, spec)]));
+  if (refused.length > 0) return refused;
+  // Warnings about these three parts are true of Docker, too.
+  const rest = { ...task, placement: undefined, restart: undefined, resources: undefined };
+  return [
+    ...serviceWarnings({ ...spec, task: rest }).map((warning) =>
+      differs(subject, `In Shoal, ${warning}`, 'Check that you do not need it'),
+    ),
+    ...labelFindings(subject, 'service', annotations?.labels),
+    ...labelFindings(subject, 'container', container.labels),
+  ];
+}
+
+/** `service` and `tasks` are Docker's. */
+export function progressFindings(service: Service, tasks: readonly Task[]): Finding[] {
+  const subject = subjectOf('service', service);
+  const current = tasks.filter(
+    (task) => isActive(task.desiredState) && !isTerminal(observedState(task)),
+  );
+  if (isJob(service.spec) && current.length > 0) {
+    const problem = 'The job has not finished; a task that is interrupted runs again in Shoal';
+    return [differs(subject, problem, 'Let it finish before its group moves')];
+  }
+  if (isUnderWay(service)) {
+    return [differs(subject, 'An update is under way', 'Let it finish before its group moves')];
+  }
+  const wanted = service.spec?.task;
+  const isOutdated = (task: Task): boolean =>
+    observedState(task) === TaskState.RUNNING &&
+    task.spec !== undefined &&
+    wanted !== undefined &&
+    !makesSameContainer(task.spec, wanted);
+  if (!isPaused(service) || !current.some(isOutdated)) return [];
+  const problem = 'Its last update failed, and Shoal would give the failed spec to all tasks';
+  return [blocks(subject, problem, 'Run `docker service rollback`, or complete the update')];
+}

@@ -1,0 +1,34 @@
+/** Tells which findings keep a group from moving. */
+import type { Finding } from '../finding.ts';
+import type { Group } from './types.ts';
+
+function concerns(group: Group, { kind, name, nodeId }: Finding): boolean {
+  const isHere = (one: { readonly nodeId: string }): boolean =>
+    nodeId === undefined || one.nodeId === nodeId;
+  switch (kind) {
+    case 'swarm':
+    case 'node':
+      return true;
+    case 'service':
+      return group.services.some((service) => service.name === name);
+    case 'container':
+      return group.containers.some((one) => one.name === name && isHere(one));
+    case 'volume':
+      return group.volumes.some((one) => one.name === name && isHere(one));
+    case 'network':
+      return (
+        group.networks.includes(name) && (nodeId === undefined || group.containers.some(isHere))
+      );
+    case 'image':
+      return group.images.includes(name);
+    // The services that use them have findings of their own.
+    case 'secret':
+    case 'config':
+      return false;
+  }
+}
+
+/** Findings about the swarm or a node block every group. */
+export function blockersOf(group: Group, findings: readonly Finding[]): Finding[] {
+  return findings.filter((finding) => finding.severity === 'blocks' && concerns(group, finding));
+}
