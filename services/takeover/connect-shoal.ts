@@ -1,0 +1,20 @@
+/** Connects to the shoald of this machine, where DOCKER_HOST may still name Docker's socket. */
+import { Client } from '#services/cli/client';
+import { defaultHost } from '#services/cli/connection/endpoint';
+import type { Context } from '#services/cli/context';
+
+async function isShoal(client: Client): Promise<boolean> {
+  const version = await client.get<{ Platform?: { Name?: string } } | undefined>('/version');
+  return version?.Platform?.Name === 'Shoal';
+}
+
+/** Returns the command's own client, or one for Shoal's default socket if that leads to Docker. */
+export async function connectShoal(context: Context): Promise<Client> {
+  const chosen = context.client();
+  if (await isShoal(chosen)) return chosen;
+  if (chosen.host === context.variable('DOCKER_HOST') && chosen.host.startsWith('unix://')) {
+    const standard = new Client(defaultHost);
+    if (await isShoal(standard)) return standard;
+  }
+  throw new Error(`${chosen.host} is not a shoald: name Shoal's socket, as in -H ${defaultHost}`);
+}
