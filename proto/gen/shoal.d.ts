@@ -402,6 +402,28 @@ export declare function createNodeEvent(init?: Partial<NodeEvent>): NodeEvent;
 export declare function readNodeEvent(reader: Reader, end: number): NodeEvent;
 export declare function writeNodeEvent(message: NodeEvent, writer: Writer): Writer;
 
+export interface RunTakeoverStepRequest {
+  /** A method of `NodeSteps` in services/takeover/node/steps.ts. */
+  readonly step: string;
+  /** Its request, as JSON. */
+  readonly request: Uint8Array;
+}
+export declare const RunTakeoverStepRequest: MessageType<RunTakeoverStepRequest>;
+export declare function createRunTakeoverStepRequest(init?: Partial<RunTakeoverStepRequest>): RunTakeoverStepRequest;
+export declare function readRunTakeoverStepRequest(reader: Reader, end: number): RunTakeoverStepRequest;
+export declare function writeRunTakeoverStepRequest(message: RunTakeoverStepRequest, writer: Writer): Writer;
+
+export interface RunTakeoverStepResponse {
+  /** A line for the operator. */
+  readonly progress: string;
+  /** The next part of the result, which is JSON. The result is complete when the call ends. */
+  readonly result: Uint8Array;
+}
+export declare const RunTakeoverStepResponse: MessageType<RunTakeoverStepResponse>;
+export declare function createRunTakeoverStepResponse(init?: Partial<RunTakeoverStepResponse>): RunTakeoverStepResponse;
+export declare function readRunTakeoverStepResponse(reader: Reader, end: number): RunTakeoverStepResponse;
+export declare function writeRunTakeoverStepResponse(message: RunTakeoverStepResponse, writer: Writer): Writer;
+
 export interface ResolveImageRequest {
   readonly reference: string;
 }
@@ -1021,6 +1043,7 @@ export declare const AgentService: {
     readonly findImage: Method<FindImageRequest, NodeImage, false, false>;
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;
+    readonly runTakeoverStep: Method<RunTakeoverStepRequest, RunTakeoverStepResponse, false, true>;
   };
 };
 

@@ -1231,6 +1231,64 @@ export function readNodeEvent(r, end) {
 }
 export const NodeEvent = messageType('shoal.v1.NodeEvent', createNodeEvent, writeNodeEvent, readNodeEvent);
 
+export function createRunTakeoverStepRequest(init) {
+  return { step: '', request: emptyBytes, ...init };
+}
+export function writeRunTakeoverStepRequest(m, w) {
+  if (m.step !== '') w.uint32(10).string(m.step);
+  if (m.request.length > 0) w.uint32(18).bytes(m.request);
+  return w;
+}
+export function readRunTakeoverStepRequest(r, end) {
+  const m = createRunTakeoverStepRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.step = r.string();
+        break;
+      }
+      case 2: {
+        m.request = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RunTakeoverStepRequest = messageType('shoal.v1.RunTakeoverStepRequest', createRunTakeoverStepRequest, writeRunTakeoverStepRequest, readRunTakeoverStepRequest);
+
+export function createRunTakeoverStepResponse(init) {
+  return { progress: '', result: emptyBytes, ...init };
+}
+export function writeRunTakeoverStepResponse(m, w) {
+  if (m.progress !== '') w.uint32(10).string(m.progress);
+  if (m.result.length > 0) w.uint32(18).bytes(m.result);
+  return w;
+}
+export function readRunTakeoverStepResponse(r, end) {
+  const m = createRunTakeoverStepResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.progress = r.string();
+        break;
+      }
+      case 2: {
+        m.result = readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RunTakeoverStepResponse = messageType('shoal.v1.RunTakeoverStepResponse', createRunTakeoverStepResponse, writeRunTakeoverStepResponse, readRunTakeoverStepResponse);
+
 export function createResolveImageRequest(init) {
   return { reference: '', ...init };
 }
@@ -3145,6 +3203,14 @@ export const AgentService = {
       response: VerifyNetworksResponse,
       requestStream: false,
       responseStream: false,
+      roles: ["manager"],
+    },
+    runTakeoverStep: {
+      path: '/shoal.v1.Agent/RunTakeoverStep',
+      request: RunTakeoverStepRequest,
+      response: RunTakeoverStepResponse,
+      requestStream: false,
+      responseStream: true,
       roles: ["manager"],
     },
   },

@@ -282,6 +282,8 @@ export interface Backend {
    * is a manager. Calls to a node that cannot answer fail within ten seconds.
    */
   agentOf(nodeId: string): Client<typeof AgentService>;
+  /** Runs steps of a takeover on this node, with or without a manager. */
+  readonly takeoverSteps?: Pick<Client<typeof AgentService>, 'runTakeoverStep'>;
   /** Looks for an image on all nodes. Undefined unless this node is a manager with a leader. */
   resolveImage(name: string, signal: AbortSignal): Promise<ImageLocation | undefined>;
   /** The ids of the images that no service names. Rejects unless the leader answers. */

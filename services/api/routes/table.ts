@@ -33,6 +33,7 @@ import { distributionRoutes } from './node/distribution.ts';
 import { loginRoutes } from './node/login.ts';
 import { systemRoutes } from './node/system.ts';
 import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
+import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { unsupportedRoutes } from './unsupported.ts';
@@ -52,6 +53,7 @@ export const routeTable: Routes = withAudit([
   ...archiveRoutes,
   ...clusterVolumeRoutes,
   ...volumeArchiveRoutes,
+  ...takeoverStepRoutes,
   ...secretAndConfigRoutes,
   ...dryRunRoutes,
   ...imageRoutes,

@@ -41,6 +41,13 @@ export interface DockerImage {
   readonly bytes: number;
 }
 
+export interface InventoryVolume {
+  readonly name: string;
+  readonly driver: string;
+  /** Whether only this node has its data. If absent, that is so for the driver `local`. */
+  readonly isNodeBound?: boolean;
+}
+
 /** A network of one node that holds the settings of a network of the swarm (`--config-only`). */
 export interface NetworkSettings {
   readonly name: string;
@@ -54,7 +61,7 @@ export interface Inventory {
   readonly hostname: string;
   readonly engineVersion: string;
   readonly containers: readonly StandaloneContainer[];
-  readonly volumes: readonly { readonly name: string; readonly driver: string }[];
+  readonly volumes: readonly InventoryVolume[];
   readonly images: readonly DockerImage[];
   readonly networkSettings: readonly NetworkSettings[];
   /** About its containers, volumes, plugins and daemon.json. */

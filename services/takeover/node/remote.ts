@@ -1,0 +1,47 @@
+/** The steps of any node, as a command reaches them through the shoald on its own machine. */
+import { type ErrorCode, httpStatusOf } from '#lib/errors';
+import { ApiError, type Client, linesOf, path } from '#services/cli/client';
+import type { NodeSteps, Progress } from './steps.ts';
+
+interface Line<Result> {
+  readonly progress?: string;
+  readonly result?: Result;
+  readonly error?: string;
+  readonly code?: ErrorCode;
+}
+
+/**
+ * `nodeId` is a full id, or empty for the node of `client`. A worker reaches only itself. A step
+ * that fails, or whose node does not answer, rejects with an `ApiError`.
+ */
+export function remoteSteps(client: Client, nodeId: string): NodeSteps {
+  async function run<Result>(
+    step: keyof NodeSteps,
+    body: object,
+    progress?: Progress,
+  ): Promise<Result> {
+    const options = { query: { node: nodeId }, body };
+    const answer = await client.open('POST', path`/shoal/v1/takeover/steps/${step}`, options);
+    let last: Line<Result> = {};
+    for await (const text of linesOf(answer)) {
+      last = JSON.parse(text);
+      if (last.progress !== undefined) progress?.(last.progress);
+    }
+    if (last.result !== undefined) return (last.result ?? undefined) as Result;
+    const message = last.error ?? `shoald stopped before the end of the step ${step}: try again`;
+    throw new ApiError(httpStatusOf(last.code ?? 'unavailable'), message);
+  }
+  return {
+    inventory: () => run('inventory', {}),
+    prepare: (request, progress) => run('prepare', request, progress),
+    running: (request) => run('running', request),
+    describeContainers: (request) => run('describeContainers', request),
+    parkContainers: (request) => run('parkContainers', request),
+    startContainers: (request) => run('startContainers', request),
+    removeContainers: (request) => run('removeContainers', request),
+    resumeContainers: (request) => run('resumeContainers', request),
+    examine: (request) => run('examine', request),
+    retire: (request, progress) => run('retire', request, progress),
+    takePort: (request) => run('takePort', request),
+  };
+}
