@@ -32,6 +32,7 @@ import type { NodeCalls } from './relay/node-calls.ts';
 import { Rebalancer } from './scheduler/rebalance/rebalancer.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { actingAs, type Store } from './store/types.ts';
+import { createHoldKeeper } from './takeover/holds.ts';
 
 /** Swarm's weight for a manager in the list that agents get. All managers have the same. */
 const managerWeight = 10;
@@ -105,6 +106,7 @@ export class Leader {
       new RootRotation(as('ca')),
       new UnseenNodes(as('ca')),
       createHistorySweeper(as('history')),
+      createHoldKeeper(as('takeover')),
     ];
   }
 

@@ -3,12 +3,14 @@
  * nodes, networks, services and tasks. Tasks that have theirs become PENDING, which hands them to
  * `manager/scheduler/scheduler.ts`. Runs on the leader, reacts to commits, and writes in batches.
  */
+
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { LeaderLoop, type Planner } from '#manager/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/store/types';
 import { TaskState } from '#proto/gen/swarm';
+import { isTakingOver } from '#proto/model/takeover';
 import { AddressAllocator } from './address/address-allocator.ts';
 import { AddressIndex } from './address/address-index.ts';
 import { addressesOfNodes } from './address/node-addresses.ts';
@@ -126,6 +128,7 @@ export class Allocator implements Planner {
       // Services may use the new networks in the same transaction.
       for (const network of tx.network.all()) index.addNetwork(network);
     }
+    if (isTakingOver(tx)) this.#reserveImported(tx, index);
     for (const serviceId of this.#worklist.services) {
       if (writesLeft <= 0) return;
       this.#worklist.services.delete(serviceId);
@@ -133,6 +136,14 @@ export class Allocator implements Planner {
     }
     if (this.#worklist.tasks) this.#worklist.tasks = this.#allocateTasks(tx, writesLeft, allocator);
     this.#quarantineEndMs = Math.min(this.#quarantineEndMs, allocator.wakeAtMs);
+  }
+
+  /** A takeover writes services with Docker's addresses, and the index has only committed ones. */
+  #reserveImported(tx: WriteTx, index: AddressIndex): void {
+    const { view } = this.#deps.store;
+    for (const service of tx.service.all()) {
+      if (service.isHeld && service !== view.service.get(service.id)) index.takeService(service);
+    }
   }
 
   #allocateNodes(tx: WriteTx, writesLeft: number): number {

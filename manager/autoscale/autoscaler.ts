@@ -62,7 +62,7 @@ export class Autoscaler extends ReconcileLoop {
   /** Starts over if the policy has changed. A user who has just set it sees its effect at once. */
   #track(service: Service, isEager: boolean): void {
     const serviceId = service.id;
-    const policy = activeScalePolicy(service.spec);
+    const policy = service.isHeld ? undefined : activeScalePolicy(service.spec);
     if (deepEqual(policy, this.#tracked.get(serviceId)?.policy)) return;
     this.#tracked.delete(serviceId);
     if (policy === undefined) return;
@@ -98,8 +98,9 @@ export class Autoscaler extends ReconcileLoop {
     const isWritten = await store.update((tx) => {
       const service = tx.service.get(serviceId);
       const isSame = service !== undefined && deepEqual(service.specVersion, seen.specVersion);
-      if (isSame) tx.update('service', { ...service, autoscale });
-      return isSame;
+      if (!isSame || service.isHeld) return false;
+      tx.update('service', { ...service, autoscale });
+      return true;
     });
     if (!isWritten) return;
     const { replicas: to, reason, problem } = autoscale;

@@ -1,4 +1,5 @@
 /** The cluster object: settings, root certificate, join tokens and autolock. */
+
 import { ShoalError } from '#lib/errors';
 import {
   CAConfig,
@@ -23,6 +24,7 @@ import { matchesFilters } from './filters.ts';
 import { refuseUnenforceablePolicy, withStoredPolicy } from './policy.ts';
 import { redactCluster } from './redact.ts';
 import { requireId, requireObject, requireVersion } from './request.ts';
+import { refuseRootRotation } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 type ClusterMethods = 'getCluster' | 'listClusters' | 'updateCluster';
@@ -69,6 +71,8 @@ function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): Promis
     const requested = spec.caConfig ?? stored;
     refuseExternalCaChange(stored, requested);
     const authority = cluster.rootCa && deps.updateRootCa(cluster.rootCa, stored, requested);
+    const isRotation = authority?.rootRotation !== undefined && authority !== cluster.rootCa;
+    if (isRotation) refuseRootRotation(tx);
     const caConfig = withoutReplacedRoot(requested, authority !== cluster.rootCa);
     const newSpec = storedSpec(spec, cluster.spec, caConfig);
     return tx.update('cluster', {

@@ -18,6 +18,7 @@ import { historyHandlers } from './service/history.ts';
 import { rebalanceHandlers } from './service/rebalance.ts';
 import { serviceHandlers } from './service/services.ts';
 import { updateService } from './service/update.ts';
+import { takeoverHandlers } from './takeover/handlers.ts';
 import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
@@ -47,6 +48,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(clusterHandlers),
     ...group(dataHandlers),
     ...group(userHandlers),
+    ...group(takeoverHandlers),
     ...group(unimplementedHandlers),
   };
 }

@@ -2,6 +2,7 @@
  * Overlay networks. The transaction that creates a network also chooses its VNI and subnets, so a
  * network that cannot get them is refused at once.
  */
+
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { ReadTx, WriteTx } from '#manager/store/types';
@@ -12,6 +13,7 @@ import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { validateNetworkSpec } from '#proto/model/validate/network';
 import { matchesAnnotations } from './filters.ts';
 import { requireObject } from './request.ts';
+import { refuseUsedByHeld } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
 type NetworkMethods = 'getNetwork' | 'listNetworks' | 'createNetwork' | 'removeNetwork';
@@ -100,6 +102,7 @@ const servicesNamedMax = 10;
 function refuseUsedByServices(view: ReadTx, network: Network): void {
   const services = view.service.where('network', network.id);
   if (services.length === 0) return;
+  refuseUsedByHeld('network', network, services);
   const names = services
     .slice(0, servicesNamedMax)
     .map(({ id, spec }) => spec?.annotations?.name ?? id)

@@ -204,7 +204,8 @@ export function serviceOf(
   hasEndpoints: boolean,
 ): TableService | undefined {
   const service = view.service.get(serviceId);
-  if (service === undefined) return undefined;
+  // Docker still answers the ports of a held service.
+  if (service === undefined || service.isHeld) return undefined;
   const { spec, endpoint } = service;
   const common = {
     serviceId,

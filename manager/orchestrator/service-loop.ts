@@ -2,6 +2,7 @@
  * The orchestrator of one service mode. For each affected service it makes a plan and writes it in
  * the same transaction. Steps that do not fit are checked again and written in the next ones.
  */
+
 import type { Clock } from '#lib/clock';
 import { newId } from '#lib/ids';
 import type { Logger } from '#lib/log';
@@ -17,6 +18,7 @@ import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
 import { Dependents } from './depends-on/dependents.ts';
 import { planGlobal } from './global/plan.ts';
+import { planHeldService } from './held-service.ts';
 import { planGlobalJob } from './jobs/global-job.ts';
 import { planReplicatedJob } from './jobs/replicated-job.ts';
 import { tasksPerRoundMax } from './limits.ts';
@@ -57,11 +59,14 @@ interface PendingPlan {
   readonly replicas: number;
   /** Of a job. */
   readonly iteration: number | undefined;
+  readonly isHeld: boolean;
   readonly plan: Plan;
   readonly next: number;
 }
 
-function isCurrent({ specVersion, replicas, iteration }: PendingPlan, service: Service): boolean {
+function isCurrent(pending: PendingPlan, service: Service): boolean {
+  const { specVersion, replicas, iteration, isHeld } = pending;
+  if (service.isHeld !== isHeld) return false;
   const isSameSpec =
     specVersionOf(service) === specVersion && desiredReplicas(service) === replicas;
   return isSameSpec && service.jobStatus?.jobIteration?.index === iteration;
@@ -169,7 +174,7 @@ export class ServiceLoop implements Planner {
       if (serviceModeOf(service.spec) !== this.#mode) continue;
       const info = this.#info(tx, service);
       this.#tasksLeft -= info.tasks.length + 1;
-      const plan = modeRules[this.#mode].plan(info);
+      const plan = service.isHeld ? planHeldService(info) : modeRules[this.#mode].plan(info);
       this.#queue.setDeadline(serviceId, plan.wakeAtMs);
       this.#dependents.set(serviceId, plan.waitsFor);
       room -= this.#write(
@@ -179,6 +184,7 @@ export class ServiceLoop implements Planner {
           specVersion: specVersionOf(service),
           replicas: desiredReplicas(service),
           iteration: service.jobStatus?.jobIteration?.index,
+          isHeld: service.isHeld,
           plan,
           next: 0,
         },

@@ -2709,6 +2709,12 @@ export interface Service {
   readonly autoscale: AutoscaleStatus | undefined;
   /** Shoal only. Set once the service has been rebalanced. */
   readonly rebalance: RebalanceStatus | undefined;
+  /** Shoal only. The service still runs in the Docker Swarm that is being taken over. It keeps its addresses and ports, but has no live task and is in no table of a network. */
+  readonly isHeld: boolean;
+  /** Shoal only. The slots that had volumes in Docker. New replicas get these numbers first. */
+  readonly dockerSlots: readonly number[];
+  /** Shoal only. The tasks that have ended in Docker and are not restarted, unless the service is a job. The hold keeps them, so that their slots do not run again. */
+  readonly dockerTaskIds: readonly string[];
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
@@ -3563,6 +3569,151 @@ export declare function createSnapshot(init?: Partial<Snapshot>): Snapshot;
 export declare function readSnapshot(reader: Reader, end: number): Snapshot;
 export declare function writeSnapshot(message: Snapshot, writer: Writer): Writer;
 
+/** The takeover as a whole. */
+export interface Takeover {
+  /** `moving`, `finishing` or `finished`. */
+  readonly phase: string;
+  /** The record of `shoal takeover`, as JSON. Managers do not read it. */
+  readonly details: string;
+  /** That of the resource; not stored in the payload. In a write, the version that the caller has read, or 0 for a new record. */
+  readonly version: number;
+}
+export declare const Takeover: MessageType<Takeover>;
+export declare function createTakeover(init?: Partial<Takeover>): Takeover;
+export declare function readTakeover(reader: Reader, end: number): Takeover;
+export declare function writeTakeover(message: Takeover, writer: Writer): Writer;
+
+/** A group of services that has begun to move. A group without a record runs in Docker. */
+export interface TakeoverGroup {
+  readonly name: string;
+  /** The services are released in `entering-shoal` and `shoal`, and held in `leaving-docker`, `leaving-shoal` and `entering-docker`. */
+  readonly phase: string;
+  readonly serviceIds: readonly string[];
+  /** Names or ids. */
+  readonly networks: readonly string[];
+  /** The record of `shoal takeover`, as deflated JSON. It can exceed a log entry, so it is stored in resources of its own, whose ids contain `details_digest`. */
+  readonly details: Uint8Array;
+  readonly detailsDigest: string;
+  /** As in `Takeover`. */
+  readonly version: number;
+}
+export declare const TakeoverGroup: MessageType<TakeoverGroup>;
+export declare function createTakeoverGroup(init?: Partial<TakeoverGroup>): TakeoverGroup;
+export declare function readTakeoverGroup(reader: Reader, end: number): TakeoverGroup;
+export declare function writeTakeoverGroup(message: TakeoverGroup, writer: Writer): Writer;
+
+/** What Docker last said about one object. It tells a change in Docker from a change in Shoal. */
+export interface TakeoverOrigin {
+  /** Of the fields that Shoal has taken. Empty if it never took the object. */
+  readonly digest: string;
+  /** Only for a node. */
+  readonly nodeSpec: NodeSpec | undefined;
+  /** Why Shoal could not take Docker's present object. */
+  readonly problem: string;
+  /** Docker has removed the object, and Shoal still used it then. */
+  readonly isGone: boolean;
+  /** Only for the cluster: the version of the newest state that was brought in. */
+  readonly dockerVersion: number;
+}
+export declare const TakeoverOrigin: MessageType<TakeoverOrigin>;
+export declare function createTakeoverOrigin(init?: Partial<TakeoverOrigin>): TakeoverOrigin;
+export declare function readTakeoverOrigin(reader: Reader, end: number): TakeoverOrigin;
+export declare function writeTakeoverOrigin(message: TakeoverOrigin, writer: Writer): Writer;
+
+export interface GetTakeoverRequest {
+}
+export declare const GetTakeoverRequest: MessageType<GetTakeoverRequest>;
+export declare function createGetTakeoverRequest(init?: Partial<GetTakeoverRequest>): GetTakeoverRequest;
+export declare function readGetTakeoverRequest(reader: Reader, end: number): GetTakeoverRequest;
+export declare function writeGetTakeoverRequest(message: GetTakeoverRequest, writer: Writer): Writer;
+
+export interface GetTakeoverResponse {
+  /** Absent if the swarm was not taken over. */
+  readonly takeover: Takeover | undefined;
+  readonly groups: readonly TakeoverGroup[];
+  readonly heldServiceIds: readonly string[];
+}
+export declare const GetTakeoverResponse: MessageType<GetTakeoverResponse>;
+export declare function createGetTakeoverResponse(init?: Partial<GetTakeoverResponse>): GetTakeoverResponse;
+export declare function readGetTakeoverResponse(reader: Reader, end: number): GetTakeoverResponse;
+export declare function writeGetTakeoverResponse(message: GetTakeoverResponse, writer: Writer): Writer;
+
+export interface SaveTakeoverRequest {
+  readonly takeover: Takeover | undefined;
+}
+export declare const SaveTakeoverRequest: MessageType<SaveTakeoverRequest>;
+export declare function createSaveTakeoverRequest(init?: Partial<SaveTakeoverRequest>): SaveTakeoverRequest;
+export declare function readSaveTakeoverRequest(reader: Reader, end: number): SaveTakeoverRequest;
+export declare function writeSaveTakeoverRequest(message: SaveTakeoverRequest, writer: Writer): Writer;
+
+export interface SaveTakeoverGroupRequest {
+  readonly group: TakeoverGroup | undefined;
+}
+export declare const SaveTakeoverGroupRequest: MessageType<SaveTakeoverGroupRequest>;
+export declare function createSaveTakeoverGroupRequest(init?: Partial<SaveTakeoverGroupRequest>): SaveTakeoverGroupRequest;
+export declare function readSaveTakeoverGroupRequest(reader: Reader, end: number): SaveTakeoverGroupRequest;
+export declare function writeSaveTakeoverGroupRequest(message: SaveTakeoverGroupRequest, writer: Writer): Writer;
+
+export interface SaveTakeoverResponse {
+  readonly version: number;
+}
+export declare const SaveTakeoverResponse: MessageType<SaveTakeoverResponse>;
+export declare function createSaveTakeoverResponse(init?: Partial<SaveTakeoverResponse>): SaveTakeoverResponse;
+export declare function readSaveTakeoverResponse(reader: Reader, end: number): SaveTakeoverResponse;
+export declare function writeSaveTakeoverResponse(message: SaveTakeoverResponse, writer: Writer): Writer;
+
+export interface RemoveTakeoverGroupRequest {
+  readonly name: string;
+  readonly version: number;
+}
+export declare const RemoveTakeoverGroupRequest: MessageType<RemoveTakeoverGroupRequest>;
+export declare function createRemoveTakeoverGroupRequest(init?: Partial<RemoveTakeoverGroupRequest>): RemoveTakeoverGroupRequest;
+export declare function readRemoveTakeoverGroupRequest(reader: Reader, end: number): RemoveTakeoverGroupRequest;
+export declare function writeRemoveTakeoverGroupRequest(message: RemoveTakeoverGroupRequest, writer: Writer): Writer;
+
+export interface RemoveTakeoverGroupResponse {
+}
+export declare const RemoveTakeoverGroupResponse: MessageType<RemoveTakeoverGroupResponse>;
+export declare function createRemoveTakeoverGroupResponse(init?: Partial<RemoveTakeoverGroupResponse>): RemoveTakeoverGroupResponse;
+export declare function readRemoveTakeoverGroupResponse(reader: Reader, end: number): RemoveTakeoverGroupResponse;
+export declare function writeRemoveTakeoverGroupResponse(message: RemoveTakeoverGroupResponse, writer: Writer): Writer;
+
+/** A part of Docker's converted state. The whole state can exceed a message. */
+export interface TakeoverPart {
+  readonly clusterId: string;
+  /** Each part has the version of the whole state. Objects come after those that they refer to. */
+  readonly objects: StoreSnapshot | undefined;
+  /** Only in the first part: all of Docker's services, networks, secrets and configs. */
+  readonly allIds: readonly string[];
+  readonly isFirst: boolean;
+  /** The objects of this part that services use which still run in Docker. */
+  readonly neededIds: readonly string[];
+}
+export declare const TakeoverPart: MessageType<TakeoverPart>;
+export declare function createTakeoverPart(init?: Partial<TakeoverPart>): TakeoverPart;
+export declare function readTakeoverPart(reader: Reader, end: number): TakeoverPart;
+export declare function writeTakeoverPart(message: TakeoverPart, writer: Writer): Writer;
+
+/** What Shoal has made of one of Docker's objects. */
+export interface TakeoverResult {
+  /** For example `secret db_password`. */
+  readonly subject: string;
+  /** Empty if the object is as in Docker. */
+  readonly problem: string;
+}
+export declare const TakeoverResult: MessageType<TakeoverResult>;
+export declare function createTakeoverResult(init?: Partial<TakeoverResult>): TakeoverResult;
+export declare function readTakeoverResult(reader: Reader, end: number): TakeoverResult;
+export declare function writeTakeoverResult(message: TakeoverResult, writer: Writer): Writer;
+
+export interface TakeoverResults {
+  readonly results: readonly TakeoverResult[];
+}
+export declare const TakeoverResults: MessageType<TakeoverResults>;
+export declare function createTakeoverResults(init?: Partial<TakeoverResults>): TakeoverResults;
+export declare function readTakeoverResults(reader: Reader, end: number): TakeoverResults;
+export declare function writeTakeoverResults(message: TakeoverResults, writer: Writer): Writer;
+
 export interface UserSpec {
   readonly name: string;
   /** `viewer`, `operator` or `admin`. */
@@ -4213,6 +4364,12 @@ export declare const ControlService: {
     readonly updateVolume: Method<UpdateVolumeRequest, UpdateVolumeResponse, false, false>;
     readonly listVolumes: Method<ListVolumesRequest, ListVolumesResponse, false, false>;
     readonly removeVolume: Method<RemoveVolumeRequest, RemoveVolumeResponse, false, false>;
+    readonly getTakeover: Method<GetTakeoverRequest, GetTakeoverResponse, false, false>;
+    readonly saveTakeover: Method<SaveTakeoverRequest, SaveTakeoverResponse, false, false>;
+    readonly saveTakeoverGroup: Method<SaveTakeoverGroupRequest, SaveTakeoverResponse, false, false>;
+    readonly removeTakeoverGroup: Method<RemoveTakeoverGroupRequest, RemoveTakeoverGroupResponse, false, false>;
+    readonly syncTakeover: Method<TakeoverPart, TakeoverResults, false, false>;
+    readonly compareTakeover: Method<TakeoverPart, TakeoverResults, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;
   };
 };

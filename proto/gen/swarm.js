@@ -7426,7 +7426,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7442,6 +7442,13 @@ export function writeService(m, w) {
   if (m.dependenciesMet !== undefined) writeDependenciesMet(m.dependenciesMet, w.uint32(8002).fork()).ldelim();
   if (m.autoscale !== undefined) writeAutoscaleStatus(m.autoscale, w.uint32(8082).fork()).ldelim();
   if (m.rebalance !== undefined) writeRebalanceStatus(m.rebalance, w.uint32(8090).fork()).ldelim();
+  if (m.isHeld !== false) w.uint32(8160).bool(m.isHeld);
+  if (m.dockerSlots.length > 0) {
+    w.uint32(8170).fork();
+    for (const v of m.dockerSlots) writeUint64(w, v);
+    w.ldelim();
+  }
+  for (const v of m.dockerTaskIds) w.uint32(8178).string(v);
   return w;
 }
 export function readService(r, end) {
@@ -7499,6 +7506,21 @@ export function readService(r, end) {
       }
       case 1011: {
         m.rebalance = readRebalanceStatus(r, readEnd(r));
+        break;
+      }
+      case 1020: {
+        m.isHeld = r.bool();
+        break;
+      }
+      case 1021: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.dockerSlots.push(readUint64(r));
+        } else m.dockerSlots.push(readUint64(r));
+        break;
+      }
+      case 1022: {
+        m.dockerTaskIds.push(r.string());
         break;
       }
       default:
@@ -10092,6 +10114,408 @@ export function readSnapshot(r, end) {
 }
 export const Snapshot = messageType('docker.swarmkit.v1.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
 
+export function createTakeover(init) {
+  return { phase: '', details: '', version: 0, ...init };
+}
+export function writeTakeover(m, w) {
+  if (m.phase !== '') w.uint32(10).string(m.phase);
+  if (m.details !== '') w.uint32(18).string(m.details);
+  if (m.version !== 0) writeUint64(w.uint32(24), m.version);
+  return w;
+}
+export function readTakeover(r, end) {
+  const m = createTakeover();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.phase = r.string();
+        break;
+      }
+      case 2: {
+        m.details = r.string();
+        break;
+      }
+      case 3: {
+        m.version = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Takeover = messageType('docker.swarmkit.v1.Takeover', createTakeover, writeTakeover, readTakeover);
+
+export function createTakeoverGroup(init) {
+  return { name: '', phase: '', serviceIds: [], networks: [], details: emptyBytes, detailsDigest: '', version: 0, ...init };
+}
+export function writeTakeoverGroup(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.phase !== '') w.uint32(18).string(m.phase);
+  for (const v of m.serviceIds) w.uint32(26).string(v);
+  for (const v of m.networks) w.uint32(34).string(v);
+  if (m.details.length > 0) w.uint32(42).bytes(m.details);
+  if (m.detailsDigest !== '') w.uint32(50).string(m.detailsDigest);
+  if (m.version !== 0) writeUint64(w.uint32(56), m.version);
+  return w;
+}
+export function readTakeoverGroup(r, end) {
+  const m = createTakeoverGroup();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.phase = r.string();
+        break;
+      }
+      case 3: {
+        m.serviceIds.push(r.string());
+        break;
+      }
+      case 4: {
+        m.networks.push(r.string());
+        break;
+      }
+      case 5: {
+        m.details = readBytes(r);
+        break;
+      }
+      case 6: {
+        m.detailsDigest = r.string();
+        break;
+      }
+      case 7: {
+        m.version = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TakeoverGroup = messageType('docker.swarmkit.v1.TakeoverGroup', createTakeoverGroup, writeTakeoverGroup, readTakeoverGroup);
+
+export function createTakeoverOrigin(init) {
+  return { digest: '', nodeSpec: undefined, problem: '', isGone: false, dockerVersion: 0, ...init };
+}
+export function writeTakeoverOrigin(m, w) {
+  if (m.digest !== '') w.uint32(10).string(m.digest);
+  if (m.nodeSpec !== undefined) writeNodeSpec(m.nodeSpec, w.uint32(18).fork()).ldelim();
+  if (m.problem !== '') w.uint32(26).string(m.problem);
+  if (m.isGone !== false) w.uint32(32).bool(m.isGone);
+  if (m.dockerVersion !== 0) writeUint64(w.uint32(40), m.dockerVersion);
+  return w;
+}
+export function readTakeoverOrigin(r, end) {
+  const m = createTakeoverOrigin();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.digest = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeSpec = readNodeSpec(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.problem = r.string();
+        break;
+      }
+      case 4: {
+        m.isGone = r.bool();
+        break;
+      }
+      case 5: {
+        m.dockerVersion = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TakeoverOrigin = messageType('docker.swarmkit.v1.TakeoverOrigin', createTakeoverOrigin, writeTakeoverOrigin, readTakeoverOrigin);
+
+export function createGetTakeoverRequest(init) {
+  return { ...init };
+}
+export function writeGetTakeoverRequest(m, w) {
+  return w;
+}
+export function readGetTakeoverRequest(r, end) {
+  const m = createGetTakeoverRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetTakeoverRequest = messageType('docker.swarmkit.v1.GetTakeoverRequest', createGetTakeoverRequest, writeGetTakeoverRequest, readGetTakeoverRequest);
+
+export function createGetTakeoverResponse(init) {
+  return { takeover: undefined, groups: [], heldServiceIds: [], ...init };
+}
+export function writeGetTakeoverResponse(m, w) {
+  if (m.takeover !== undefined) writeTakeover(m.takeover, w.uint32(10).fork()).ldelim();
+  for (const v of m.groups) writeTakeoverGroup(v, w.uint32(18).fork()).ldelim();
+  for (const v of m.heldServiceIds) w.uint32(26).string(v);
+  return w;
+}
+export function readGetTakeoverResponse(r, end) {
+  const m = createGetTakeoverResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.takeover = readTakeover(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.groups.push(readTakeoverGroup(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.heldServiceIds.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetTakeoverResponse = messageType('docker.swarmkit.v1.GetTakeoverResponse', createGetTakeoverResponse, writeGetTakeoverResponse, readGetTakeoverResponse);
+
+export function createSaveTakeoverRequest(init) {
+  return { takeover: undefined, ...init };
+}
+export function writeSaveTakeoverRequest(m, w) {
+  if (m.takeover !== undefined) writeTakeover(m.takeover, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readSaveTakeoverRequest(r, end) {
+  const m = createSaveTakeoverRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.takeover = readTakeover(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SaveTakeoverRequest = messageType('docker.swarmkit.v1.SaveTakeoverRequest', createSaveTakeoverRequest, writeSaveTakeoverRequest, readSaveTakeoverRequest);
+
+export function createSaveTakeoverGroupRequest(init) {
+  return { group: undefined, ...init };
+}
+export function writeSaveTakeoverGroupRequest(m, w) {
+  if (m.group !== undefined) writeTakeoverGroup(m.group, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readSaveTakeoverGroupRequest(r, end) {
+  const m = createSaveTakeoverGroupRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.group = readTakeoverGroup(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SaveTakeoverGroupRequest = messageType('docker.swarmkit.v1.SaveTakeoverGroupRequest', createSaveTakeoverGroupRequest, writeSaveTakeoverGroupRequest, readSaveTakeoverGroupRequest);
+
+export function createSaveTakeoverResponse(init) {
+  return { version: 0, ...init };
+}
+export function writeSaveTakeoverResponse(m, w) {
+  if (m.version !== 0) writeUint64(w.uint32(8), m.version);
+  return w;
+}
+export function readSaveTakeoverResponse(r, end) {
+  const m = createSaveTakeoverResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.version = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const SaveTakeoverResponse = messageType('docker.swarmkit.v1.SaveTakeoverResponse', createSaveTakeoverResponse, writeSaveTakeoverResponse, readSaveTakeoverResponse);
+
+export function createRemoveTakeoverGroupRequest(init) {
+  return { name: '', version: 0, ...init };
+}
+export function writeRemoveTakeoverGroupRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.version !== 0) writeUint64(w.uint32(16), m.version);
+  return w;
+}
+export function readRemoveTakeoverGroupRequest(r, end) {
+  const m = createRemoveTakeoverGroupRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.version = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveTakeoverGroupRequest = messageType('docker.swarmkit.v1.RemoveTakeoverGroupRequest', createRemoveTakeoverGroupRequest, writeRemoveTakeoverGroupRequest, readRemoveTakeoverGroupRequest);
+
+export function createRemoveTakeoverGroupResponse(init) {
+  return { ...init };
+}
+export function writeRemoveTakeoverGroupResponse(m, w) {
+  return w;
+}
+export function readRemoveTakeoverGroupResponse(r, end) {
+  const m = createRemoveTakeoverGroupResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveTakeoverGroupResponse = messageType('docker.swarmkit.v1.RemoveTakeoverGroupResponse', createRemoveTakeoverGroupResponse, writeRemoveTakeoverGroupResponse, readRemoveTakeoverGroupResponse);
+
+export function createTakeoverPart(init) {
+  return { clusterId: '', objects: undefined, allIds: [], isFirst: false, neededIds: [], ...init };
+}
+export function writeTakeoverPart(m, w) {
+  if (m.clusterId !== '') w.uint32(10).string(m.clusterId);
+  if (m.objects !== undefined) writeStoreSnapshot(m.objects, w.uint32(18).fork()).ldelim();
+  for (const v of m.allIds) w.uint32(26).string(v);
+  if (m.isFirst !== false) w.uint32(32).bool(m.isFirst);
+  for (const v of m.neededIds) w.uint32(42).string(v);
+  return w;
+}
+export function readTakeoverPart(r, end) {
+  const m = createTakeoverPart();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.clusterId = r.string();
+        break;
+      }
+      case 2: {
+        m.objects = readStoreSnapshot(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.allIds.push(r.string());
+        break;
+      }
+      case 4: {
+        m.isFirst = r.bool();
+        break;
+      }
+      case 5: {
+        m.neededIds.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TakeoverPart = messageType('docker.swarmkit.v1.TakeoverPart', createTakeoverPart, writeTakeoverPart, readTakeoverPart);
+
+export function createTakeoverResult(init) {
+  return { subject: '', problem: '', ...init };
+}
+export function writeTakeoverResult(m, w) {
+  if (m.subject !== '') w.uint32(10).string(m.subject);
+  if (m.problem !== '') w.uint32(18).string(m.problem);
+  return w;
+}
+export function readTakeoverResult(r, end) {
+  const m = createTakeoverResult();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.subject = r.string();
+        break;
+      }
+      case 2: {
+        m.problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TakeoverResult = messageType('docker.swarmkit.v1.TakeoverResult', createTakeoverResult, writeTakeoverResult, readTakeoverResult);
+
+export function createTakeoverResults(init) {
+  return { results: [], ...init };
+}
+export function writeTakeoverResults(m, w) {
+  for (const v of m.results) writeTakeoverResult(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readTakeoverResults(r, end) {
+  const m = createTakeoverResults();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.results.push(readTakeoverResult(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TakeoverResults = messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
+
 export function createUserSpec(init) {
   return { name: '', role: '', stacks: [], shared: [], ...init };
 }
@@ -12318,6 +12742,56 @@ export const ControlService = {
       requestStream: false,
       responseStream: false,
       roles: ["manager"],
+    },
+    getTakeover: {
+      path: '/docker.swarmkit.v1.Control/GetTakeover',
+      request: GetTakeoverRequest,
+      response: GetTakeoverResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    saveTakeover: {
+      path: '/docker.swarmkit.v1.Control/SaveTakeover',
+      request: SaveTakeoverRequest,
+      response: SaveTakeoverResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    saveTakeoverGroup: {
+      path: '/docker.swarmkit.v1.Control/SaveTakeoverGroup',
+      request: SaveTakeoverGroupRequest,
+      response: SaveTakeoverResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    removeTakeoverGroup: {
+      path: '/docker.swarmkit.v1.Control/RemoveTakeoverGroup',
+      request: RemoveTakeoverGroupRequest,
+      response: RemoveTakeoverGroupResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    syncTakeover: {
+      path: '/docker.swarmkit.v1.Control/SyncTakeover',
+      request: TakeoverPart,
+      response: TakeoverResults,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    compareTakeover: {
+      path: '/docker.swarmkit.v1.Control/CompareTakeover',
+      request: TakeoverPart,
+      response: TakeoverResults,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
     },
     recordAudit: {
       path: '/docker.swarmkit.v1.Control/RecordAudit',

@@ -158,7 +158,7 @@ const managerPart = [
 
 /** Functions over a view of the store that a part of the manager borrows from other parts. */
 const borrowed: Readonly<Record<string, readonly string[]>> = {
-  'manager/control': ['manager/explain', 'manager/history'],
+  'manager/control': ['manager/explain', 'manager/history', 'manager/takeover'],
   'manager/explain': ['manager/history', 'manager/orchestrator', 'manager/scheduler'],
   'manager/orchestrator': ['manager/history'],
 };

@@ -32,7 +32,7 @@ export class AddressIndex {
       for (const network of view.network.all()) index.addNetwork(network);
     }
     for (const view of views) {
-      for (const service of view.service.all()) index.#takeService(service);
+      for (const service of view.service.all()) index.takeService(service);
       for (const task of view.task.all()) {
         if (hasAddresses(task)) index.#takeTask(task);
       }
@@ -92,7 +92,8 @@ export class AddressIndex {
     );
   }
 
-  #takeService({ id, endpoint }: Service): void {
+  /** Reserves the addresses and ports that the service has. */
+  takeService({ id, endpoint }: Service): void {
     for (const { networkId, addr } of endpoint?.virtualIps ?? []) {
       this.take(networkId, hostOf(addr), id);
     }
@@ -111,7 +112,7 @@ export class AddressIndex {
       const key = portKey(port);
       if (!keptPorts.has(key) && this.#ports.get(key) === service.id) this.#ports.delete(key);
     }
-    if (!isGone) this.#takeService(service);
+    if (!isGone) this.takeService(service);
   }
 
   #takeTask({ id, networks }: Task): void {

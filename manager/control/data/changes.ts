@@ -1,8 +1,10 @@
 /** What secrets and configs have in common: services refer to them, and only their labels change. */
+
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/store/types';
 import type { Annotations, Driver } from '#proto/gen/swarm';
 import { validateLabels } from '#proto/model/validate/common';
+import { refuseUsedByHeld } from '../takeover/refusals.ts';
 
 export type DataKind = 'secret' | 'config';
 
@@ -35,10 +37,9 @@ export function refuseUsed(
   kind: DataKind,
   { id, spec }: { readonly id: string; readonly spec?: DataSpec | undefined },
 ): void {
-  const names = view.service
-    .where(kind, id)
-    .map((service) => service.spec?.annotations?.name ?? service.id)
-    .sort();
+  const users = view.service.where(kind, id);
+  refuseUsedByHeld(kind, { id, spec }, users);
+  const names = users.map((service) => service.spec?.annotations?.name ?? service.id).sort();
   if (names.length === 0) return;
   const services = names.length === 1 ? 'service' : 'services';
   const name = spec?.annotations?.name ?? id;

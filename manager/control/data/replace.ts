@@ -3,7 +3,7 @@
  * their previous specs can use it until they have moved to the new one.
  */
 import { ShoalError } from '#lib/errors';
-import type { Objects, TableView, WriteTx } from '#manager/store/types';
+import type { Objects, ReadTx, TableView, WriteTx } from '#manager/store/types';
 import { deepEqual } from '#proto/model/equal';
 import {
   answersTo,
@@ -63,13 +63,23 @@ export function replaceData<K extends DataKind>(
     if (deepEqual(holder.spec?.annotations?.labels, labels)) return holder;
     return tx.update(kind, withAnnotations(holder, name, labels));
   }
-  const oldLabels = { ...holder.spec?.annotations?.labels, [settings.versionOf.name]: name };
-  tx.update(kind, withAnnotations(holder, freeVersionName(tx[kind], name), oldLabels));
+  tx.update(kind, asReplaced(tx, kind, holder));
   const bytes = (holder.spec?.data.length ?? 0) + (next.spec?.data.length ?? 0);
   return bytes > dataBytesPerTransactionMax ? undefined : tx.create(kind, next);
 }
 
-function withAnnotations<K extends DataKind>(
+/** Returns the object as a replaced version, which leaves its name to another one. */
+export function asReplaced<K extends DataKind>(
+  view: ReadTx,
+  kind: K,
+  object: Objects[K],
+): Objects[K] {
+  const name = object.spec?.annotations?.name ?? '';
+  const labels = { ...object.spec?.annotations?.labels, [settings.versionOf.name]: name };
+  return withAnnotations(object, freeVersionName(view[kind], name), labels);
+}
+
+export function withAnnotations<K extends DataKind>(
   object: Objects[K],
   name: string,
   labels: Readonly<Record<string, string>>,

@@ -89,7 +89,7 @@ function updateNode(deps: ControlDeps, request: UpdateNodeRequest): Promise<Node
 }
 
 /** Counts managers by desired role, so that two concurrent demotions cannot remove the last two. */
-function refuseDemotion(id: string, nodes: readonly Node[], membership: Membership): void {
+export function refuseDemotion(id: string, nodes: readonly Node[], membership: Membership): void {
   const managers = nodes.filter(({ spec }) => spec?.desiredRole === NodeRole.MANAGER);
   if (managers.length <= 1) throw lastManager(id);
   refuseQuorumLoss(id, membership);

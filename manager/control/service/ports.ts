@@ -48,12 +48,12 @@ export function refuseTunnelPorts(view: ReadTx, spec: ServiceSpec): void {
 }
 
 /** Both the requested ports and the allocated ones. */
-function portsOf({ spec, endpoint }: Service): readonly PortConfig[] {
+export function portsOf({ spec, endpoint }: Service): readonly PortConfig[] {
   const ports = [...(spec?.endpoint?.ports ?? []), ...(endpoint?.ports ?? [])];
   return ports.filter(({ publishedPort }) => publishedPort !== 0);
 }
 
-function areInConflict(left: PortConfig, right: PortConfig): boolean {
+export function areInConflict(left: PortConfig, right: PortConfig): boolean {
   const { HOST } = PortConfigPublishMode;
   if (left.publishMode === HOST && right.publishMode === HOST) return false;
   return left.publishedPort === right.publishedPort && left.protocol === right.protocol;

@@ -1,4 +1,5 @@
 /** Starts, cancels and previews the rebalancing of a service. Its spec and revision stay as they are. */
+
 import { ShoalError } from '#lib/errors';
 import {
   type RebalanceServiceRequest,
@@ -15,6 +16,7 @@ import {
 } from '#proto/model/scaling/rebalance';
 import { invalid } from '#proto/model/validate/common';
 import { requireStored } from '../request.ts';
+import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 /** Each move looks at every node, and the leader does nothing else meanwhile. */
@@ -47,6 +49,7 @@ function refusal({ spec }: Service, reason: string): ShoalError {
 }
 
 function refuseImmovable(service: Service): void {
+  refuseHeld(service, 'change');
   const objection = rebalanceObjection(service);
   if (objection !== undefined) throw refusal(service, `cannot be rebalanced: ${objection}`);
 }

@@ -25,6 +25,7 @@ import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireStored } from '../request.ts';
+import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
@@ -68,6 +69,7 @@ export function serviceHandlers(deps: ControlDeps): Pick<ControlHandlers, Servic
     removeService: async ({ serviceId }) => {
       const id = requireId('service', serviceId);
       await store.update((tx) => {
+        refuseHeld(tx.service.get(id), 'remove');
         tx.remove('service', id);
         removeRevisions(tx, id);
       });

@@ -29,6 +29,7 @@ import { validateServiceSpec } from '#proto/model/validate/service';
 import { refuseAgainstPolicy } from '../policy.ts';
 import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
+import { refuseHeld } from '../takeover/refusals.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
@@ -68,6 +69,7 @@ async function replaceSpec(
   await awaitVolumeReports(deps, spec, stored?.spec);
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
+    refuseHeld(service, 'change');
     refuseIdentityChange(service, spec);
     refuseUnsupported(spec, service.spec);
     refuseMissingData(tx, spec);
@@ -110,6 +112,7 @@ function rollBack(
 ): Promise<Service> {
   return deps.store.update((tx) => {
     const service = requireStored(tx, 'service', id);
+    refuseHeld(service, 'change');
     const { previousSpec } = service;
     if (previousSpec === undefined) {
       const message = `service ${id} does not have a previous spec: it was never updated`;

@@ -47,7 +47,11 @@ function scale(draft: Draft): SlotKey[] {
     if (!keptSlots.has(slot)) removeSlot(draft, slot);
   }
   const numbers = new Set(kept.map(({ key }) => key.slot));
-  const added = freeNumbers(numbers, Math.max(0, replicas - kept.length));
+  const added = freeNumbers(
+    numbers,
+    Math.max(0, replicas - kept.length),
+    draft.service.dockerSlots,
+  );
   for (const number of added) {
     const key = { slot: number, nodeId: '' };
     const desired = firstDesiredState(draft.slotAt(key), draft.info, 0);

@@ -40,11 +40,15 @@ function isRunning(slot: Slot): boolean {
   return slot.tasks.some((task) => observedState(task) === TaskState.RUNNING);
 }
 
-/** The lowest `count` slot numbers that are not in `taken`. Numbers start at 1. */
-export function freeNumbers(taken: ReadonlySet<number>, count: number): number[] {
-  const free: number[] = [];
-  for (let number = 1; free.length < count; number++) {
-    if (!taken.has(number)) free.push(number);
+/** `count` slot numbers that are not in `taken`: the preferred ones, then the lowest from 1. */
+export function freeNumbers(
+  taken: ReadonlySet<number>,
+  count: number,
+  preferred: readonly number[] = [],
+): number[] {
+  const free = new Set(preferred.filter((number) => !taken.has(number)).slice(0, count));
+  for (let number = 1; free.size < count; number++) {
+    if (!taken.has(number)) free.add(number);
   }
-  return free;
+  return [...free];
 }

@@ -71,6 +71,7 @@ function planLostTask(
 
 function isWanted(view: ReadTx, service: Service, task: Task): boolean {
   if (task.desiredState !== TaskState.SHUTDOWN || hasEnded(task)) return false;
+  if (service.isHeld) return false;
   if (service.pendingDelete || !isOfIteration(service, task)) return false;
   return !mustDrain(view.node.get(task.nodeId));
 }

@@ -91,6 +91,7 @@ export function serviceJson(service: Service, status?: ServiceStatus) {
           },
         }),
     ...(jobStatus === undefined ? {} : { JobStatus: jobStatusJson(service, jobStatus) }),
+    ...(service.isHeld ? { RunsInDocker: true } : {}),
     ...ifSet('AutoscaleStatus', autoscaleJson(service)),
     ...ifSet('RebalanceStatus', service.rebalance && rebalanceJson(service.rebalance)),
   };

@@ -23,6 +23,9 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
   'PUT /shoal/v1/volumes/{name}/archive': ['volume', 'restore'],
   'POST /shoal/v1/cluster/backup': ['cluster', 'backup'],
   'POST /shoal/v1/cluster/restore': ['cluster', 'restore'],
+  'GET /shoal/v1/takeover': ['takeover', 'read'],
+  'POST /shoal/v1/takeover/sync': ['takeover', 'sync'],
+  'POST /shoal/v1/takeover/compare': ['takeover', 'compare'],
   'GET /swarm/unlockkey': ['cluster', 'read-unlock-key'],
 };
 

@@ -36,6 +36,7 @@ import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
 import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
+import { takeoverRecordRoutes } from './takeover/records.ts';
 import { unsupportedRoutes } from './unsupported.ts';
 
 export const routeTable: Routes = withAudit([
@@ -44,6 +45,7 @@ export const routeTable: Routes = withAudit([
   ...swarmRoutes,
   ...backupRoutes,
   ...takeoverMemberRoutes,
+  ...takeoverRecordRoutes,
   ...userRoutes,
   ...nodeRoutes,
   ...serviceRoutes,

@@ -1,0 +1,60 @@
+/** Takes what Docker's tasks have left: the results of jobs, and the places of volumes. */
+import { originOf } from '#manager/takeover/origins';
+import { ReplicaVolumes, type Resource, type Task, TaskState } from '#proto/gen/swarm';
+import { deepEqual } from '#proto/model/equal';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { isReleasedIn } from '#proto/model/takeover';
+import { isTerminal, observedState } from '#proto/model/task-state';
+import {
+  replicaVolumesId,
+  replicaVolumesKind,
+  replicaVolumesOf,
+} from '#proto/model/volumes/replica-volumes';
+import { reportedRemoval } from '#proto/model/volumes/report';
+import { putResource } from '#proto/model/volumes/resources';
+import { followsDocker, type Scope } from './scope.ts';
+
+/** An ended task keeps its slot from running again. */
+export function syncTask(scope: Scope, docker: Task): void {
+  const { tx } = scope;
+  const service = tx.service.get(docker.serviceId);
+  if (service === undefined || !followsDocker(scope, service)) return;
+  if (!isJob(service.spec) && !service.dockerTaskIds.includes(docker.id)) return;
+  if (originOf(tx, service.id).problem !== '') return;
+  if (!isTerminal(observedState(docker)) || !isOfIteration(service, docker)) return;
+  if (docker.desiredState >= TaskState.REMOVE) return;
+  const stored = tx.task.get(docker.id);
+  if (stored === undefined) tx.create('task', docker);
+  else if (stored.serviceId === service.id && stored.desiredState === TaskState.REMOVE) {
+    tx.update('task', { ...stored, desiredState: docker.desiredState });
+  }
+}
+
+/** While a service is held, its newest data is where Docker has last run it. */
+export function syncPlaces({ tx, groups }: Scope, resource: Resource): void {
+  if (resource.kind !== replicaVolumesKind) return;
+  const docker = replicaVolumesOf(resource);
+  const [service] = tx.service.where('name', docker.serviceName);
+  if (service?.isHeld !== true || docker.places.length === 0) return;
+  if (isReleasedIn(groups.get(service.id)?.phase ?? '')) return;
+  const id = replicaVolumesId(docker);
+  const stored = tx.resource.get(id);
+  if (stored !== undefined && deepEqual(factsOf(replicaVolumesOf(stored)), factsOf(docker))) return;
+  // To remove a shared volume in Shoal only removes a link, so Docker still has the data.
+  const places = docker.places.map((place) => ({
+    ...place,
+    outdatedRemoval: reportedRemoval(tx.node.get(place.nodeId), place.name),
+  }));
+  // The ended tasks of an earlier stay in Shoal must not move the replica back.
+  const formerTaskIds = tx.task
+    .where('service', service.id)
+    .filter(({ slot, nodeId }) => docker.replica === String(slot) && nodeId !== places[0]?.nodeId)
+    .map((task) => task.id);
+  const record = ReplicaVolumes.encode({ ...docker, places, formerTaskIds });
+  putResource(tx, { id, kind: replicaVolumesKind }, record);
+}
+
+/** Leaves out what the leader adds from the reports of nodes. */
+function factsOf({ places, constraints, maxReplicas }: ReplicaVolumes): unknown {
+  return [places.map(({ name, nodeId, state }) => [name, nodeId, state]), constraints, maxReplicas];
+}

@@ -1,0 +1,30 @@
+/**
+ * Plans a service that still runs in Docker: it has no live task, whatever its mode. Its tasks are
+ * removed as if it were scaled to zero, so after its release no restart policy counts them.
+ */
+import { TaskState } from '#proto/gen/swarm';
+import { isJob, isOfIteration } from '#proto/model/revision/iteration';
+import { serviceModeOf } from '#proto/model/spec-defaults';
+import { Draft } from './draft.ts';
+import { isCompleted } from './jobs/iteration.ts';
+import type { Plan, PlanInput } from './plan.ts';
+import { hasEnded, isActive } from './task.ts';
+
+export function planHeldService(info: PlanInput): Plan {
+  const { service } = info;
+  const isGlobal = serviceModeOf(service.spec).startsWith('global');
+  const draft = new Draft(info, isGlobal ? 'by-node' : 'by-number');
+  const endedInDocker = new Set(service.dockerTaskIds);
+  for (const { tasks } of draft.slots()) {
+    const present = tasks.filter((task) => task.desiredState < TaskState.REMOVE);
+    const run = isJob(service.spec) ? present.filter((task) => isOfIteration(service, task)) : [];
+    // A job's slot keeps its result. An interrupted one loses all attempts, and begins again.
+    const isOver = run.some(isCompleted) || run.every((task) => hasEnded(task) || !isActive(task));
+    const results = new Set(isOver ? run.filter(hasEnded) : []);
+    draft.setDesired(
+      present.filter((task) => !results.has(task) && !endedInDocker.has(task.id)),
+      TaskState.REMOVE,
+    );
+  }
+  return draft.finish();
+}

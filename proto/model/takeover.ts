@@ -1,0 +1,135 @@
+/**
+ * The takeover of a Docker Swarm, as the store has it. A held service still runs in Docker. Shoal
+ * reserves its addresses and ports, and runs no task of it.
+ */
+
+import { groupBy } from '#lib/collections';
+import {
+  type Resource,
+  type Service,
+  type ServiceSpec,
+  type StoreSnapshot,
+  Takeover,
+  type TakeoverGroup,
+} from '#proto/gen/swarm';
+import { attachmentsOf } from './network.ts';
+import { isJob } from './revision/iteration.ts';
+import { serviceModeOf } from './spec-defaults.ts';
+import { invalid, validateCount, validateLine } from './validate/common.ts';
+import { replicaVolumesKind, replicaVolumesOf } from './volumes/replica-volumes.ts';
+
+/** The kind and the id of the takeover's resource. */
+export const takeoverKind = 'shoal.takeover';
+
+const takeoverPhases: readonly string[] = ['moving', 'finishing', 'finished'];
+const groupPhases: readonly string[] = [
+  'leaving-docker',
+  'entering-shoal',
+  'shoal',
+  'leaving-shoal',
+  'entering-docker',
+];
+
+const takeoverDetailsBytesMax = 64 * 1024;
+/** The deflated specs of a group travel in one call of 4 MiB, with the ids of its members. */
+const groupDetailsBytesMax = 3 * 1024 * 1024;
+const groupMembersMax = 5_000;
+const groupNameLengthMax = 255;
+const memberLengthMax = 64;
+
+function validatePhase(phase: string, known: readonly string[]): void {
+  if (!known.includes(phase)) throw invalid('phase', `the phase must be ${known.join(', or ')}`);
+}
+
+export function validateTakeover({ phase, details }: Takeover): void {
+  validatePhase(phase, takeoverPhases);
+  if (details.length <= takeoverDetailsBytesMax) return;
+  throw invalid('takeover', `the record is larger than ${takeoverDetailsBytesMax} bytes`);
+}
+
+export function validateGroup({ name, phase, serviceIds, networks, details }: TakeoverGroup): void {
+  validatePhase(phase, groupPhases);
+  if (name === '' || name.length > groupNameLengthMax || /\p{Cs}/u.test(name)) {
+    throw invalid('group.name', `a group needs a name of 1 to ${groupNameLengthMax} characters`);
+  }
+  validateLine('group.name', 'the name', name);
+  for (const [path, list] of Object.entries({ services: serviceIds, networks })) {
+    validateCount(`group.${path}`, list, groupMembersMax);
+    if (list.every(({ length }) => length > 0 && length <= memberLengthMax)) continue;
+    throw invalid(`group.${path}`, `an entry needs an id of 1 to ${memberLengthMax} characters`);
+  }
+  if (details.length <= groupDetailsBytesMax) return;
+  throw invalid(
+    'specs',
+    `the compressed specs of group ${name} are larger than ${groupDetailsBytesMax} bytes: ` +
+      'move large values from environments into configs',
+  );
+}
+
+interface View {
+  readonly resource: { get(id: string): Resource | undefined };
+}
+
+export function takeoverOf(view: View): Takeover | undefined {
+  const resource = view.resource.get(takeoverKind);
+  if (resource?.payload === undefined) return undefined;
+  return {
+    ...Takeover.decode(resource.payload.value),
+    version: resource.meta?.version?.index ?? 0,
+  };
+}
+
+/** Whether Docker may still run beside Shoal. */
+export function isTakingOver(view: View): boolean {
+  const takeover = takeoverOf(view);
+  return takeover !== undefined && takeover.phase !== 'finished';
+}
+
+/** Whether Shoal runs the services of a group in this phase. */
+export function isReleasedIn(phase: string): boolean {
+  return phase === 'entering-shoal' || phase === 'shoal';
+}
+
+export interface Reference {
+  readonly table: 'network' | 'secret' | 'config';
+  readonly id: string;
+}
+
+export function referencesOf(spec: ServiceSpec | undefined): Reference[] {
+  const { secrets = [], configs = [] } = spec?.task?.container ?? {};
+  return [
+    ...attachmentsOf(spec?.task, spec).map(
+      ({ target: id }): Reference => ({ table: 'network', id }),
+    ),
+    ...secrets.map(({ secretId: id }): Reference => ({ table: 'secret', id })),
+    ...configs.map(({ configId: id }): Reference => ({ table: 'config', id })),
+  ];
+}
+
+/** Their ids must fit into the service. The slots of any further ones run once more. */
+const endedTasksMax = 10_000;
+
+/**
+ * The services of Docker's state, each with its ended tasks and the slots that have data. Docker
+ * leaves gaps in the numbers of slots when it scales down.
+ */
+export function withDockerFacts({ services, tasks, resources }: StoreSnapshot): Service[] {
+  const records = resources.filter(({ kind }) => kind === replicaVolumesKind).map(replicaVolumesOf);
+  const byService = groupBy(records, ({ serviceName }) => serviceName);
+  const tasksByService = groupBy(tasks, ({ serviceId }) => serviceId);
+  return services.map((given) => {
+    const ended = isJob(given.spec) ? [] : (tasksByService.get(given.id) ?? []);
+    const dockerTaskIds = ended
+      .map(({ id }) => id)
+      .sort()
+      .slice(0, endedTasksMax);
+    const service = { ...given, dockerTaskIds };
+    if (serviceModeOf(service.spec) !== 'replicated') return { ...service, dockerSlots: [] };
+    const own = byService.get(service.spec?.annotations?.name.toLowerCase() ?? '') ?? [];
+    const dockerSlots = own
+      .map(({ replica }) => Number(replica))
+      .filter((slot) => Number.isSafeInteger(slot) && slot > 0)
+      .sort((a, b) => a - b);
+    return { ...service, dockerSlots };
+  });
+}
