@@ -34,8 +34,6 @@ export interface SourceOptions {
    * accept any manager, because Docker may have elected another leader.
    */
   readonly isStarted?: boolean;
-  /** Opens the Engine; for tests. */
-  readonly connect?: (host: string) => Promise<Client>;
 }
 
 interface InfoJson {
@@ -167,10 +165,10 @@ async function readWithoutEngine(
 export async function readSource(
   context: Context,
   flags: DockerFlags,
-  { isStarted = false, connect = connectEngine }: SourceOptions = {},
+  { isStarted = false }: SourceOptions = {},
 ): Promise<Source> {
   const dockerHost = flags.dockerHost ?? defaultDockerHost;
-  const engine = await connect(dockerHost).catch((error: unknown) => {
+  const engine = await connectEngine(dockerHost).catch((error: unknown) => {
     if (isStarted || !isShoalError(error, 'unavailable')) throw error;
     return undefined;
   });

@@ -67,7 +67,9 @@ export class Folder {
 
   /** Returns the files of the log or the snapshots, the oldest first, without temporary files. */
   async numbered(directory: string, extension: 'wal' | 'snap'): Promise<NumberedFile[]> {
-    const all = await this.#explained(directory, () => this.#disk.list(this.pathOf(directory)));
+    const list = (): Promise<string[] | undefined> =>
+      unlessMissing(this.#disk.list(this.pathOf(directory)), 'ENOTDIR');
+    const all = (await this.#explained(directory, list)) ?? [];
     return all.flatMap((name) => {
       const [, order = '', index = '', ending] =
         /^([\da-f]{16})-([\da-f]{16})\.(\w+)$/.exec(name) ?? [];

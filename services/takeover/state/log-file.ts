@@ -101,6 +101,14 @@ function isPartlyWritten(frame: Uint8Array, offset: number, dataEnd: number): bo
   return false;
 }
 
+/** Whether the written bytes of a frame end before its head does. */
+function isHeadOpen(written: Uint8Array, length: number | undefined): boolean {
+  if (written.length <= lengthBytes) return true;
+  // A tag and the last byte of a varint lack the top bit, so a whole head has six such bytes.
+  const ended = written.subarray(lengthBytes).filter((byte) => byte < 0x80).length;
+  return length !== undefined && ended < 6;
+}
+
 export class LogFile {
   /** The checksum of all records so far; undefined before the first seed. */
   checksum: number | undefined;
@@ -153,8 +161,9 @@ export class LogFile {
     if (head === undefined) {
       // Zeros, or the end of the file, may have taken the place of any part of the head.
       const written = start.findLastIndex((byte) => byte !== 0) + 1;
-      const isCut = written < lengthBytes + 4 || isHeadOpen(start.subarray(0, written), length);
-      if (isCut) return { kind: 'cut', next: offset + written };
+      if (isHeadOpen(start.subarray(0, written), length)) {
+        return { kind: 'cut', next: offset + written };
+      }
       return { kind: 'damaged', why: 'the length or the head of a record is wrong' };
     }
     if (head.dataEnd > recordBytesMax) {
@@ -200,11 +209,4 @@ export class LogFile {
     const start = offset - this.#chunkOffset;
     return this.#chunk.subarray(start, start + length);
   }
-}
-
-/** Whether the written bytes of a frame end before its head does. */
-function isHeadOpen(written: Uint8Array, length: number | undefined): boolean {
-  // A tag and the last byte of a varint lack the top bit, so a whole head has six such bytes.
-  const ended = written.subarray(lengthBytes).filter((byte) => byte < 0x80).length;
-  return length !== undefined && ended < 6;
 }

@@ -14,13 +14,13 @@ import {
   readResource,
   readSecret,
   readService,
-  readTask,
   readVolume,
   StoreActionKind,
   type StoreSnapshot,
 } from '#proto/gen/swarm';
 import { objectsMax, sizeText, stateBytesMax } from './limits.ts';
 import { decoded, tooLarge, unknownFeature } from './problems.ts';
+import { taskReader } from './task-reader.ts';
 import { decodeStrictly, fieldOf, fieldsOf, noBytes } from './wire.ts';
 
 /** The kinds of objects, each with its field in a snapshot and in an action of the log. */
@@ -60,7 +60,7 @@ interface Action {
 
 interface Named {
   readonly id: string;
-  readonly spec?: (object & { readonly annotations?: Annotations | undefined }) | undefined;
+  readonly spec?: { readonly annotations: Annotations | undefined } | undefined;
   readonly description?: { readonly hostname: string } | string | undefined;
 }
 
@@ -141,25 +141,27 @@ export class Objects {
    */
   decode(version: number, place: string): StoreSnapshot {
     const unknown: string[] = [];
-    const all = <T extends Named>(kind: Kind, read: (reader: Reader, end: number) => T): T[] =>
+    const each = <T>(kind: Kind, decode: (bytes: Uint8Array) => T): T[] =>
       [...this.#table(kind)]
         .sort(([left], [right]) => (left < right ? -1 : 1))
         .map(([id, bytes]) => {
+          // protobufjs reads the strings of a Buffer faster.
           const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-          const { value, unknownPath } = decoded(`${kind} ${printable(id, 100)} in ${place}`, () =>
-            decodeStrictly(view, read, ignoredFields[kind] ?? []),
-          );
-          if (unknownPath !== undefined && kind !== 'task') {
-            unknown.push(`${kind} ${nameOf(value)} has the field ${unknownPath.join('.')}`);
-          }
-          return value;
+          return decoded(`${kind} ${printable(id, 100)} in ${place}`, () => decode(view));
         });
+    const all = <T extends Named>(kind: Kind, read: (reader: Reader, end: number) => T): T[] =>
+      each(kind, (bytes) => {
+        const { value, unknownPath } = decodeStrictly(bytes, read, ignoredFields[kind] ?? []);
+        const field = unknownPath?.join('.');
+        if (field !== undefined) unknown.push(`${kind} ${nameOf(value)} has the field ${field}`);
+        return value;
+      });
     const store: StoreSnapshot = {
       clusters: all('cluster', readCluster),
       nodes: all('node', readNode),
       services: all('service', readService),
       networks: all('network', readNetwork),
-      tasks: all('task', readTask),
+      tasks: each('task', taskReader()),
       secrets: all('secret', readSecret),
       configs: all('config', readConfig),
       resources: all('resource', readResource),

@@ -71,7 +71,8 @@ async function readAfter(
   return { store: objects.decode(replay.finish(folder.pathOf(names.log)), folder.path), isCut };
 }
 
-async function readContent(folder: Folder, keys: readonly Uint8Array[]): Promise<Content> {
+/** Reads the snapshot and the log. */
+export async function readContent(folder: Folder, keys: readonly Uint8Array[]): Promise<Content> {
   const { newest, cutPath } = await readSnapshots(folder, keys);
   try {
     return await readAfter(folder, newest, keys);

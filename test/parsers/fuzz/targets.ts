@@ -11,6 +11,8 @@ import { parseFilters } from '#services/api/http/filters';
 import { parseDotEnv } from '#services/compose/document/dot-env';
 import { loadProject } from '#services/compose/testing/compose-project';
 import { parseEnvFile } from '#services/parse/env-file';
+import { problemOf } from '#services/takeover/state/problems';
+import { readScriptedLog } from './docker-log.ts';
 
 /** A piece is repeated. A pair opens and closes as often, around other pieces. */
 export type Piece = string | readonly [open: string, close: string];
@@ -198,6 +200,18 @@ export const targets: readonly Target[] = [
     workMax: 1_000_000,
     parse: (text) => new CronExpression(text, 'Europe/Berlin').next(0),
     isRefusal: (error) => isPlainError(error) && error.message.includes('is not a cron expression'),
+  },
+  {
+    name: "Docker's log",
+    start: '',
+    pieces: [
+      ...['create#N ', 'create#N update#P commit ', 'remove#P ', 'commit ', 'back ', 'file '],
+      ...['snapshot ', 'many#N ', 'nested#N ', 'noise#N ', 'flip#N ', 'cut#N ', 'length#N '],
+    ],
+    lengthMax: 2_000,
+    workMax: 10_000_000,
+    parse: readScriptedLog,
+    isRefusal: (error) => problemOf(error) !== undefined,
   },
 ];
 
