@@ -42,13 +42,17 @@ export function requireFinished(program: string, result: CommandResult): Command
 }
 
 /** Runs a program with the given standard input. Run time and output are limited. */
-export const runCommand: RunCommand = async (program, args, input) => {
-  try {
-    return await resultOf(program, start(program, args, input));
-  } catch (cause) {
-    throw cannotRun(program, cause);
-  }
-};
+export const runCommand: RunCommand = runCommandWithin(commandDeadlineMs);
+
+export function runCommandWithin(deadlineMs: number): RunCommand {
+  return async (program, args, input) => {
+    try {
+      return await resultOf(program, start(program, args, input), deadlineMs);
+    } catch (cause) {
+      throw cannotRun(program, cause);
+    }
+  };
+}
 
 /**
  * The input is a file, because `nft`, `wg` and `mount` open /dev/stdin, which fails for the socket
@@ -68,7 +72,11 @@ function start(program: string, args: readonly string[], input: string): ChildPr
   }
 }
 
-function resultOf(program: string, child: ChildProcess): Promise<CommandResult> {
+function resultOf(
+  program: string,
+  child: ChildProcess,
+  deadlineMs: number,
+): Promise<CommandResult> {
   const streams = [child.stdout, child.stderr];
   const kill = (): void => {
     child.kill('SIGKILL');
@@ -85,7 +93,7 @@ function resultOf(program: string, child: ChildProcess): Promise<CommandResult> 
     });
     return chunks;
   });
-  const timer = systemClock.schedule(commandDeadlineMs, kill);
+  const timer = systemClock.schedule(deadlineMs, kill);
   return new Promise<CommandResult>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => {
