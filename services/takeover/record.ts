@@ -6,6 +6,8 @@ export interface TakeoverRecord {
   readonly phase: 'moving' | 'finishing' | 'finished';
   /** The node whose Engine and state folder the commands use. */
   readonly nodeId: string;
+  /** From the phase `finishing` on: by id, the nodes with an Engine, and the port that each takes. */
+  readonly ports?: Readonly<Record<string, number>>;
 }
 
 /** Each phase is saved before its work begins. A group without a record runs in Docker. */
