@@ -57,8 +57,9 @@ export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
     level: 'problem',
     message:
       `port ${port}/${protocol} is in use, probably by the swarm of a Docker Engine: this node ` +
-      'cannot join',
-    fix: 'DOCKER_HOST=unix:///run/docker.sock docker swarm leave',
+      'cannot join another swarm. To keep that swarm, take it over from its leader; to give it ' +
+      'up, run `docker swarm leave`',
+    fix: 'shoal takeover check',
   }));
   if (machine.isDockerRunning) {
     findings.push({
@@ -66,7 +67,8 @@ export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
       level: 'advice',
       message:
         'a Docker Engine runs and keeps /run/docker.sock: use shoal, or the docker client with ' +
-        'DOCKER_HOST=unix:///run/shoal/docker.sock; without the engine, shoald serves both sockets',
+        'DOCKER_HOST=unix:///run/shoal/docker.sock; without the engine, shoald serves both ' +
+        'sockets. In a takeover, leave the engine to `shoal takeover finish`',
       fix: 'systemctl disable --now docker.service docker.socket && systemctl restart shoald',
     });
   }
