@@ -53,7 +53,7 @@ describe('the state folder of a real Engine', () => {
   test('tasks with equal parts → they share them, and decode as with the generated codec', () =>
     withSample('plain', async ({ swarmDir }) => {
       const { tasks } = (await readDockerState(swarmDir, undefined)).store;
-      const [first, second] = tasks.filter(({ slot }) => slot === 0);
+      const [first, second] = tasks.filter((task) => task.serviceAnnotations?.name === 'web');
       assert.ok(first?.spec !== undefined && first.spec === second?.spec);
       assert.equal(first.networks[0]?.network?.spec?.annotations?.name, 'back');
       assert.equal(first.networks[0]?.network, second.networks[0]?.network);
