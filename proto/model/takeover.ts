@@ -14,9 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { attachmentsOf } from './network.ts';
 import { isJob } from './revision/iteration.ts';
-import { serviceModeOf } from './spec-defaults.ts';
 import { invalid, validateCount, validateLine } from './validate/common.ts';
-import { replicaVolumesKind, replicaVolumesOf } from './volumes/replica-volumes.ts';
 
 /** The kind and the id of the takeover's resource. */
 export const takeoverKind = 'shoal.takeover';
@@ -109,13 +107,8 @@ export function referencesOf(spec: ServiceSpec | undefined): Reference[] {
 /** Their ids must fit into the service. The slots of any further ones run once more. */
 const endedTasksMax = 10_000;
 
-/**
- * The services of Docker's state, each with its ended tasks and the slots that have data. Docker
- * leaves gaps in the numbers of slots when it scales down.
- */
-export function withDockerFacts({ services, tasks, resources }: StoreSnapshot): Service[] {
-  const records = resources.filter(({ kind }) => kind === replicaVolumesKind).map(replicaVolumesOf);
-  const byService = groupBy(records, ({ serviceName }) => serviceName);
+/** The services of Docker's state, each with its ended tasks. */
+export function withDockerFacts({ services, tasks }: StoreSnapshot): Service[] {
   const tasksByService = groupBy(tasks, ({ serviceId }) => serviceId);
   return services.map((given) => {
     const ended = isJob(given.spec) ? [] : (tasksByService.get(given.id) ?? []);
@@ -123,13 +116,6 @@ export function withDockerFacts({ services, tasks, resources }: StoreSnapshot): 
       .map(({ id }) => id)
       .sort()
       .slice(0, endedTasksMax);
-    const service = { ...given, dockerTaskIds };
-    if (serviceModeOf(service.spec) !== 'replicated') return { ...service, dockerSlots: [] };
-    const own = byService.get(service.spec?.annotations?.name.toLowerCase() ?? '') ?? [];
-    const dockerSlots = own
-      .map(({ replica }) => Number(replica))
-      .filter((slot) => Number.isSafeInteger(slot) && slot > 0)
-      .sort((a, b) => a - b);
-    return { ...service, dockerSlots };
+    return { ...given, dockerTaskIds };
   });
 }

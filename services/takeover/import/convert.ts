@@ -14,7 +14,7 @@ import { mountFindings } from './mounts.ts';
 import { convertNetworks } from './networks.ts';
 import { convertNode } from './nodes.ts';
 import { type JoinedNodes, joinedNodes, placementFindings, pluginFindings } from './placement.ts';
-import { placeResources, replicasOfService } from './replicas.ts';
+import { placeResources, replicasOfService, slotNumbers } from './replicas.ts';
 import { convertService, progressFindings, specFindings } from './services.ts';
 import { viewOf } from './view.ts';
 
@@ -81,8 +81,12 @@ function importService(
         ...(isCutOff ? [] : placementFindings(object, replicas, view, nodes)),
         ...mountFindings(object),
       ];
-  const ended = replicas.flatMap((replica) => replica.ended);
-  return { object, findings, tasks: ended, resources: placeResources(object, replicas) };
+  return {
+    object: { ...object, dockerSlots: slotNumbers(object, replicas) },
+    findings,
+    tasks: replicas.flatMap(({ ended }) => ended),
+    resources: placeResources(object, replicas),
+  };
 }
 
 function objectsOf<T>(converted: readonly Converted<T>[]): T[] {

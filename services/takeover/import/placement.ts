@@ -4,7 +4,6 @@ import { placementCheck } from '#manager/orchestrator/placement';
 import { pluginFilter } from '#manager/scheduler/filters/plugin';
 import { NodeInfo } from '#manager/scheduler/node-info';
 import { Pipeline } from '#manager/scheduler/pipeline';
-import { namesOn } from '#manager/scheduler/volumes/places';
 import type { ReadTx } from '#manager/store/types';
 import {
   NetworkAttachment,
@@ -20,7 +19,6 @@ import { logDrivers } from '#proto/model/logging/log-driver';
 import { attachmentsOf } from '#proto/model/network';
 import { isJob } from '#proto/model/revision/iteration';
 import { isActive, observedState } from '#proto/model/task-state';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import type { Finding } from '../finding.ts';
 import { blocks, differs, hostnameOf, subjectOf } from './findings.ts';
 import { dataBinds } from './mounts.ts';
@@ -122,21 +120,6 @@ function* looseFindings(placing: Placing): Generator<Finding> {
   }
 }
 
-/** Docker leaves gaps in the numbers when it scales a service down. */
-function* gapFindings({ service, task }: Placing, moved: Replica): Generator<Finding> {
-  const subject = subjectOf('service', service);
-  const [from, to] = [moved.slot.key.slot, moved.number];
-  const sources = namedVolumeMounts(task.spec).map(({ source }) => source);
-  const namesIn = (slot: number): string => namesOn({ ...task, slot }, sources).join();
-  const gap = `The numbers of its replicas have a gap, so replica ${from} would become ${to}`;
-  const remedy = `Close the gap: scale the service to at least ${from} replicas`;
-  if (namesIn(from) !== namesIn(to)) {
-    yield blocks(subject, `${gap} and mount another volume`, remedy);
-  } else if (JSON.stringify(task.spec).includes('.Task.Slot')) {
-    yield differs(subject, `${gap}, which changes {{.Task.Slot}}`, remedy);
-  }
-}
-
 /** Docker's global jobs leave out the nodes that joined, or were away, while they ran. */
 function* lateNodeFindings(placing: Placing, replicas: readonly Replica[]): Generator<Finding> {
   const { service, nodes } = placing;
@@ -168,7 +151,4 @@ export function* placementFindings(
   const isLoose = (replica: Replica): boolean =>
     replica.volumes.places.length === 0 && runningTaskOf(replica) !== undefined;
   if (live.some(isLoose)) yield* looseFindings(placing);
-  const moved = live.filter(({ slot, number }) => slot.key.slot !== number);
-  const [last] = moved.sort((a, b) => b.slot.key.slot - a.slot.key.slot);
-  if (last !== undefined) yield* gapFindings(placing, last);
 }

@@ -2,9 +2,8 @@
  * Reads from Docker's tasks what Shoal must know about each replica: whether it has ended for good,
  * and where its data is. All other replicas get new tasks, because Shoal cannot adopt a container.
  */
-import { freeNumbers } from '#manager/orchestrator/replicated/scale';
 import { shouldRestart } from '#manager/orchestrator/restart/policy';
-import { groupSlots, type Slot } from '#manager/orchestrator/slot';
+import { groupSlots, type Slot, slotKeyText } from '#manager/orchestrator/slot';
 import { learn } from '#manager/scheduler/volumes/learn';
 import type { ReadTx } from '#manager/store/types';
 import {
@@ -23,10 +22,7 @@ import { replicaVolumesId, replicaVolumesKind } from '#proto/model/volumes/repli
 import { nameOf } from './findings.ts';
 
 export interface Replica {
-  /** Its slot in Docker. */
   readonly slot: Slot;
-  /** The number of its slot in Shoal, which leaves no gaps; 0 in a global service. */
-  readonly number: number;
   /** The ended tasks that keep Shoal from running it again. Empty if it gets a new task. */
   readonly ended: readonly Task[];
   readonly volumes: ReplicaVolumes;
@@ -72,14 +68,6 @@ function endedTasksOf(service: Service, { key, tasks }: Slot): Task[] {
   return shouldRestart(asEnded(service, last), { key, tasks: ended }, 0) ? [] : ended;
 }
 
-/** Maps each slot that gets a new task to the number that Shoal's orchestrator will give it. */
-function closeGaps(ended: readonly number[], live: readonly number[]): Map<number, number> {
-  const [wanted, present] = [new Set(freeNumbers(new Set(ended), live.length)), new Set(live)];
-  const gaps = [...wanted].filter((number) => !present.has(number));
-  const beyond = live.filter((number) => !wanted.has(number)).sort((a, b) => a - b);
-  return new Map(beyond.map((number, at) => [number, gaps[at] ?? number]));
-}
-
 /** `service` is converted, `tasks` are Docker's, and `view` has the nodes. */
 export function replicasOfService(
   service: Service,
@@ -87,24 +75,16 @@ export function replicasOfService(
   view: ReadTx,
 ): Replica[] {
   const kept = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
-  const slots = [...groupSlots(kept, isGlobal(service) ? 'by-node' : 'by-number').values()]
-    .filter(({ key }) => !isGlobal(service) || view.node.get(key.nodeId) !== undefined)
-    .map((slot) => ({ slot, ended: endedTasksOf(service, slot) }));
-  const numbersOf = (some: typeof slots): number[] => some.map(({ slot }) => slot.key.slot);
-  const hasEnded = slots.filter(({ ended }) => ended.length > 0);
-  const live = slots.filter(({ ended }) => ended.length === 0);
-  const moved =
-    serviceModeOf(service.spec) === 'replicated'
-      ? closeGaps(numbersOf(hasEnded), numbersOf(live))
-      : new Map<number, number>();
+  const slots = groupSlots(kept, isGlobal(service) ? 'by-node' : 'by-number').values();
   const serviceName = nameOf(service).toLowerCase();
-  return slots.map(({ slot, ended }) => {
-    const number = moved.get(slot.key.slot) ?? slot.key.slot;
-    const replica = isGlobal(service) ? slot.key.nodeId : String(number);
-    const empty = ReplicaVolumes.create({ serviceName, replica });
-    const learned = learn(empty, slot.tasks, (id) => view.node.get(id));
-    return { slot, number, ended, volumes: { ...learned, formerTaskIds: [] } };
-  });
+  return [...slots]
+    .filter(({ key }) => !isGlobal(service) || view.node.get(key.nodeId) !== undefined)
+    .map((slot) => {
+      const empty = ReplicaVolumes.create({ serviceName, replica: slotKeyText(slot.key) });
+      const learned = learn(empty, slot.tasks, (id) => view.node.get(id));
+      const volumes = { ...learned, formerTaskIds: [] };
+      return { slot, ended: endedTasksOf(service, slot), volumes };
+    });
 }
 
 /** The resources by which the scheduler sends each replica to the node that has its data. */
@@ -119,4 +99,10 @@ export function placeResources({ meta }: Service, replicas: readonly Replica[]):
         payload: { type_url: '', value: new Uint8Array(ReplicaVolumes.encode(volumes)) },
       }),
     );
+}
+
+/** Docker leaves gaps when it scales down, and volumes and host names may have these numbers. */
+export function slotNumbers({ spec }: Service, replicas: readonly Replica[]): number[] {
+  if (serviceModeOf(spec) !== 'replicated') return [];
+  return replicas.map(({ slot }) => slot.key.slot).sort((a, b) => a - b);
 }
