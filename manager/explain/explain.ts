@@ -27,6 +27,7 @@ import { serviceModeOf } from '#proto/model/spec-defaults';
 import { rfc3339, timestampOfMs } from '#proto/model/time';
 import {
   type Finding,
+  hint,
   listedMax,
   nodeName,
   type Scope,
@@ -42,6 +43,7 @@ export async function explainService(
   scope: Scope,
   counts: Counts,
 ): Promise<GetServiceExplanationResponse> {
+  if (scope.service.isHeld) return explainHold(scope);
   const slots = wantedSlots(scope);
   const general = [explainUpdate(scope), skippedNodes(scope, slots)];
   const all = [
@@ -53,6 +55,16 @@ export async function explainService(
     summary: summaryOf(scope.service, counts, slots.length) + cut,
     problems: all.slice(0, listedMax).map((explained) => problemOf(scope, explained)),
   };
+}
+
+function explainHold(scope: Scope): GetServiceExplanationResponse {
+  const finding: Finding = {
+    kind: 'takeover',
+    needsAction: false,
+    reason: 'Shoal is taking over the swarm, and starts the tasks when their group moves',
+    hints: [hint('Find the group of the service', 'takeover', 'status')],
+  };
+  return { summary: 'still runs in Docker', problems: [problemOf(scope, { finding, tasks: [] })] };
 }
 
 function isGlobal({ spec }: Service): boolean {

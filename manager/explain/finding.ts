@@ -31,6 +31,7 @@ export interface Finding {
     | 'ended'
     | 'starting'
     | 'update'
+    | 'takeover'
     | 'nodes';
   readonly needsAction: boolean;
   readonly reason: string;

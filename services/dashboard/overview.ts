@@ -46,6 +46,8 @@ export interface ServiceRow extends StackedRow {
   readonly Uses: readonly string[];
   readonly UpdateState: string;
   readonly UpdateMessage: string;
+  /** Set while a takeover has not moved the service to Shoal. */
+  readonly RunsInDocker?: true;
 }
 
 export interface TaskRow {

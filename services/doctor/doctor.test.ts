@@ -46,6 +46,7 @@ const faults: readonly (readonly [fault: Partial<Machine>, finding: string])[] =
   [builder('buildah version 1.23.1 ('), 'advice builds need buildah 1.28 or newer'],
   [builder('buildah version 1.39.3 ('), 'advice this version of buildah does not start'],
   [{ isDockerRunning: true }, 'advice a Docker Engine runs'],
+  [{ isDockerRunning: true, isInTakeover: true }, 'advice Shoal is taking over the swarm'],
   [{ shellProxy: 'http://proxy:3128' }, 'advice this shell uses the proxy http://proxy:3128'],
   [
     { links: [{ name: 'eth0', mtuBytes: 1_400, addresses: ['192.0.2.1'] }] },

@@ -63,6 +63,8 @@ export interface Entrance {
   readonly links: readonly Link[];
   readonly listeners: readonly Listener[];
   readonly isDockerRunning: boolean;
+  /** Whether the node has entered the swarm of its Docker Engine. Unknown before a join. */
+  readonly isInTakeover?: boolean;
 }
 
 /** Facts that need no daemon. */

@@ -24,10 +24,16 @@ export function syncTask(scope: Scope, docker: Task): void {
   if (!isTerminal(observedState(docker)) || !isOfIteration(service, docker)) return;
   if (docker.desiredState >= TaskState.REMOVE) return;
   const stored = tx.task.get(docker.id);
-  if (stored === undefined) tx.create('task', docker);
-  else if (stored.serviceId === service.id && stored.desiredState === TaskState.REMOVE) {
-    tx.update('task', { ...stored, desiredState: docker.desiredState });
+  // Shoal numbers the revisions of the service itself.
+  const task = { ...docker, specVersion: service.specVersion };
+  if (stored === undefined) tx.create('task', task);
+  else if (stored.serviceId === service.id && isOutdated(stored, task)) {
+    tx.update('task', { ...task, meta: stored.meta });
   }
+}
+
+function isOutdated(stored: Task, { specVersion }: Task): boolean {
+  return stored.desiredState === TaskState.REMOVE || !deepEqual(stored.specVersion, specVersion);
 }
 
 /** While a service is held, its newest data is where Docker has last run it. */

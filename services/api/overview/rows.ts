@@ -102,6 +102,7 @@ function serviceRow(service: Service): ServiceRow {
     Uses: [...uses],
     UpdateState: updateStateText(updateStatus),
     UpdateMessage: updateStatus?.message ?? '',
+    ...(service.isHeld ? { RunsInDocker: true } : {}),
   };
 }
 

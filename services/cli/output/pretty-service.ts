@@ -230,6 +230,7 @@ export function renderService(service: ServiceJson, nowMs: number): string {
     modeLines(service),
     autoscaling(service, nowMs),
     rebalancing(service, nowMs),
+    service.RunsInDocker ? lines([['Takeover', 'still runs in Docker']]) : '',
     schedule(service, nowMs),
     updateStatus(service, nowMs),
     placement(service),

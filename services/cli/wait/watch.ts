@@ -64,6 +64,7 @@ export class Watch {
 
   judge(seen: Observation, nowMs: number): Verdict {
     const { service } = seen;
+    if (service.RunsInDocker) return this.#inDocker();
     const schedule = service.JobStatus?.Schedule;
     if (schedule !== undefined && this.#goal.startsRun !== true) {
       return { kind: 'done', line: `Job ${service.ID} ${nextRunText(schedule)}` };
@@ -81,6 +82,14 @@ export class Watch {
     const moves = standing.count > this.#countMax || (standing.isBusy && !this.#failures.hasLoop);
     this.#countMax = Math.max(this.#countMax, standing.count);
     return { kind: 'waiting', line, problem: news.loop ?? standing.obstacle, moves, held };
+  }
+
+  /** Shoal cannot see the tasks, so it must not report a success. It does not wait for them. */
+  #inDocker(): Verdict {
+    const line = 'the service still runs in Docker';
+    if (this.#goal.isDependency === true) return { kind: 'done', line };
+    const advice = '"shoal takeover status" shows its group, and "shoal takeover move" moves it';
+    return { kind: 'failed', line, problem: { what: line, reason: '', advice } };
   }
 
   #arrive({ service, tasks }: Observation, line: string): Verdict {

@@ -63,7 +63,7 @@ function countsOf(cluster: Cluster, service: ServiceRow, all: readonly TaskRow[]
     if (service.Replicas === null && (isFailure || isWanted(task))) nodes.add(task.NodeID);
     if (task.State === 'complete') completed.add(slot);
   }
-  const desired = service.Replicas ?? nodes.size;
+  const desired = service.RunsInDocker ? 0 : (service.Replicas ?? nodes.size);
   return {
     desired,
     running: up.size,
@@ -89,6 +89,7 @@ function judgeJob(
 }
 
 function judge(service: ServiceRow, counts: Counts): Health {
+  if (service.RunsInDocker) return { label: 'In Docker', tone: 'idle' };
   if (isJob(service)) return judgeJob(service, counts);
   const { desired, running, starting, error } = counts;
   const rollout = rollouts.get(service.UpdateState);

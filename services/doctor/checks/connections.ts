@@ -61,7 +61,12 @@ export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
       'up, run `docker swarm leave`',
     fix: 'shoal takeover check',
   }));
-  if (machine.isDockerRunning) {
+  if (machine.isDockerRunning && machine.isInTakeover === true) {
+    const message =
+      'Shoal is taking over the swarm of the Docker Engine, which still runs the services that ' +
+      'have not moved: keep it running until "shoal takeover finish"';
+    findings.push({ topic, level: 'advice', message, fix: 'shoal takeover status' });
+  } else if (machine.isDockerRunning) {
     findings.push({
       topic,
       level: 'advice',

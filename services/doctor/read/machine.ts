@@ -1,4 +1,5 @@
 /** Reads the facts about this machine that need no daemon. Changes nothing. */
+
 import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
@@ -13,6 +14,7 @@ import { openKernel } from '#machine/network/kernel/open';
 import { hostLink } from '#machine/network/names';
 import { describeUnanswered, probeNetwork } from '#machine/network/probe/probe';
 import { netnsDirectory } from '#services/node/paths';
+import { takeoverFilePath } from '#services/node/takeover/settings-file';
 import type { Disk, Entrance, Link, Machine } from '../types.ts';
 import { readBuilder } from './builder.ts';
 import { parseListeners } from './listeners.ts';
@@ -108,6 +110,7 @@ export async function readMachine(
   const { HTTPS_PROXY, https_proxy } = environment;
   return {
     ...entrance,
+    isInTakeover: existsSync(takeoverFilePath(dataRoot)),
     missingPrograms: await missingPrograms(run),
     controllers: node.info.controllers,
     hasSeccomp: node.info.hasSeccomp,

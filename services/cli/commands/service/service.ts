@@ -30,6 +30,7 @@ function modeOf({ Spec }: ServiceJson): string {
 
 /** For jobs, the docker client adds the completions and leaves out the limit per node. */
 function replicasOf(service: ServiceJson): string {
+  if (service.RunsInDocker) return 'in Docker';
   const { ServiceStatus, Spec, AutoscaleStatus: auto } = service;
   const { RunningTasks = 0, DesiredTasks = 0, CompletedTasks = 0 } = ServiceStatus ?? {};
   if (isJob(service)) {
@@ -84,6 +85,11 @@ async function ps(context: Context, names: readonly string[], flags: TaskFlags):
     const service = await client.get<ServiceJson>(path`/services/${name}`);
     const filters = [`service=${service.ID}`, ...(flags.filter ?? [])];
     const found = await client.list<TaskJson>('/tasks', filters);
+    if (service.RunsInDocker) {
+      if (flags.quiet !== true)
+        context.note(`${name}: still runs in Docker, which lists its tasks\n`);
+      return found;
+    }
     const problem = service.AutoscaleStatus?.Problem;
     if (problem && flags.quiet !== true) context.note(`${name}: autoscaling: ${problem}\n`);
     const schedule = service.JobStatus?.Schedule;

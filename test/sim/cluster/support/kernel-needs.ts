@@ -178,7 +178,9 @@ function gatewayNeeds(cluster: SimCluster, host: SimHost, own: Node): Need[] {
     const isPeer = other !== undefined && other !== host && gatewaySubnet !== '';
     return isPeer ? gateway.path(gatewaySubnet, other) : [];
   });
-  const ports = view.service.all().flatMap(({ endpoint }) => portsOf(endpoint, 'INGRESS'));
+  const ports = view.service
+    .all()
+    .flatMap(({ endpoint, isHeld }) => (isHeld ? [] : portsOf(endpoint, 'INGRESS')));
   return [
     ...[node.link('up0', 'tunnel'), node.route(own.gatewaySubnet, 'up0')],
     ...[node.table(tables.node), node.table({ ...tables.node, family: 'ip6' })],

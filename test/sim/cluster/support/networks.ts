@@ -131,7 +131,8 @@ export function isServing(task: Task | undefined): boolean {
   return task?.desiredState === TaskState.RUNNING && task.status?.state === TaskState.RUNNING;
 }
 
-export const frontsOf = perObject(({ id, endpoint }: Service): readonly Front[] => {
+export const frontsOf = perObject(({ id, endpoint, isHeld }: Service): readonly Front[] => {
+  if (isHeld) return [];
   const virtual = (endpoint?.virtualIps ?? []).map(({ networkId, addr }): Front => {
     const fits = (place: Place): boolean =>
       place.task.serviceId === id &&

@@ -216,6 +216,7 @@ function serviceReason({ task, service: first }: KnownTask, view: ReadTx): strin
   if (service === undefined || first === undefined || service.pendingDelete) {
     return 'its service was removed';
   }
+  if (service.isHeld) return 'its service has returned to Docker';
   if (isUpdated(first)(service)) return 'its service was updated';
   // A task takes over a spec that its node satisfies. By the time the user returns to the first
   // spec, other tasks may have taken its capacity.

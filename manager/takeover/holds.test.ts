@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { nullLogger } from '#lib/log';
+import { context, createFixture } from '#manager/control/testing/fixture';
+import { decide } from '#manager/cron/decide';
+import { serviceOf } from '#manager/network-tables/entries';
+import { DataCluster } from '#manager/scheduler/volumes/testing/data-cluster';
+import {
+  Endpoint,
+  Network,
+  NetworkSpec,
+  PortConfig,
+  ReplicaVolumes,
+  Resource,
+  Service,
+  ServiceSpec,
+  StoreSnapshot,
+  Takeover,
+  TakeoverGroup,
+  TakeoverPart,
+  VolumePlace,
+} from '#proto/gen/swarm';
+import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { putGroup } from './groups.ts';
+import { applyHolds, createHoldKeeper } from './holds.ts';
+
+const ports = [PortConfig.create({ targetPort: 80, publishedPort: 8080 })];
+const group = (phase: string, serviceIds: readonly string[]): TakeoverGroup =>
+  TakeoverGroup.create({ name: 'app', phase, serviceIds });
+
+test('holds: the old leader wrote only the record → the new one releases all, also large services', async () => {
+  const { store, clock } = createFixture();
+  const ids = Array.from({ length: 120 }, (_, index) => `s${index}`);
+  for (const [index, id] of ids.entries()) {
+    const labels = { large: 'x'.repeat(index < 20 ? 100_000 : 1) };
+    const spec = ServiceSpec.create({ annotations: { name: id, labels, indices: [] } });
+    await store.update((tx) => tx.create('service', Service.create({ id, spec, isHeld: true })));
+  }
+  await store.update((tx) => putGroup(tx, group('entering-shoal', ids)));
+  const keeper = createHoldKeeper({ store, clock, log: nullLogger });
+  const released = new Promise<void>((resolve) =>
+    store.watch(() => store.view.service.all().every(({ isHeld }) => !isHeld) && resolve()),
+  );
+  keeper.start();
+  await released;
+  await keeper.stop();
+  assert.equal(clock.pendingCount, 0);
+});
+
+test('holds: a held job with a schedule and a port → no run, no port, and no missed run later', async () => {
+  const { store, clock } = createFixture();
+  const annotations = { name: 'job', labels: { 'shoal.schedule': '* * * * *' }, indices: [] };
+  const spec = ServiceSpec.create({ annotations, globalJob: {} });
+  const endpoint = Endpoint.create({ ports });
+  const service = Service.create({ id: 'job', spec, endpoint, isHeld: true });
+  await store.update((tx) => tx.create('service', service));
+  const gateway = Network.create({ spec: NetworkSpec.create({ ingress: true }) });
+  const state = () => ({
+    decision: decide(must(store.view.service.get('job'), 'it exists'), clock.now(), 0).kind,
+    ports: serviceOf(store.view, gateway, 'job', false)?.ports.length,
+  });
+  clock.advance(600_000);
+  assert.deepEqual(state(), { decision: 'wait', ports: undefined });
+  await store.update((tx) => putGroup(tx, group('shoal', ['job'])));
+  await applyHolds({ store, clock });
+  assert.deepEqual(state(), { decision: 'wait', ports: 1 });
+  clock.advance(60_000);
+  assert.equal(state().decision, 'run');
+});
+
+test('holds: Docker runs the replica elsewhere between two moves → it follows its data', async (t) => {
+  const cluster = await DataCluster.start();
+  t.after(() => cluster.stop());
+  const { store, clock } = cluster;
+  const { control } = createFixture({ store, clock });
+  await control.saveTakeover({ takeover: Takeover.create({ phase: 'moving' }) }, context);
+  await cluster.deploy();
+  await cluster.run();
+  const ids = store.view.service.all().map(({ id }) => id);
+  const enter = async (phase: string): Promise<void> => {
+    await store.update((tx) => putGroup(tx, group(phase, ids)));
+    await applyHolds({ store, clock });
+    await cluster.run();
+  };
+  for (const nodeId of ['c', 'b', undefined]) {
+    await enter('leaving-shoal');
+    assert.deepEqual(cluster.wanted(), []);
+    // A parked service has no tasks, so its state has no places.
+    const places = nodeId ? [VolumePlace.create({ name: 'db', nodeId, hostname: nodeId })] : [];
+    if (nodeId) cluster.host(nodeId).volumes.set('db', 99);
+    const record = ReplicaVolumes.create({ serviceName: 'db', replica: '1', places });
+    const payload = { type_url: '', value: ReplicaVolumes.encode(record) };
+    const resources = [Resource.create({ kind: replicaVolumesKind, payload })];
+    const objects = StoreSnapshot.create({ resources });
+    await control.syncTakeover(TakeoverPart.create({ clusterId: 'c', objects }), context);
+    await enter('entering-shoal');
+    assert.deepEqual(
+      cluster.wanted().map((task) => task.nodeId),
+      [nodeId ?? 'b'],
+    );
+    assert.equal(cluster.starts.at(-1)?.volume, 99);
+  }
+  assert.deepEqual(cluster.resets, []);
+});
