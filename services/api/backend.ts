@@ -272,7 +272,7 @@ export interface Backend {
   /** The networks that users have created on this node alone. */
   readonly bridges: Pick<
     Bridges,
-    'list' | 'find' | 'create' | 'remove' | 'activeEndpoints' | 'onEvent'
+    'list' | 'find' | 'plan' | 'create' | 'remove' | 'activeEndpoints' | 'onEvent'
   >;
   readonly attachments: NetworkAttachments;
   /** Rejects with `unavailable` unless this node is a manager. */

@@ -195,17 +195,20 @@ export class Standalone {
   async create(request: StandaloneRequest): Promise<string> {
     const { runtime, random } = this.#deps;
     if (request.name !== '') checkName(request.name);
-    const image = await requireImage(runtime, request.image);
+    const image = await requireImage(runtime, request.original?.imageId ?? request.image);
     if (this.#reconciler.records.all().length + this.#reservedNames.size >= containersMax) {
       const message = `this node has ${containersMax} standalone containers: remove some first`;
       throw new ShoalError('resource_exhausted', message);
     }
     const place = withBridges(request.place, this.#deps.bridges);
     place.networks.forEach(refuseBridgeSettings);
-    const id = Buffer.from(random.bytes(32)).toString('hex');
+    const id = request.original?.id ?? Buffer.from(random.bytes(32)).toString('hex');
     return this.#withName(id, request.name, async (name) => {
       const record = recordOf(id, name, { ...request, place }, this.#options);
       await this.#mutex.run(id, async () => {
+        if (request.original && (this.has(id) || (await runtime.containers.inspect(id)))) {
+          throw new ShoalError('already_exists', `a container with the id ${id} exists already`);
+        }
         await this.#reconciler.records.add(record);
         try {
           await createContainer(record, request, image, this.#options, this.#deps);

@@ -78,6 +78,8 @@ export function needsSwarm({ networks }: Pick<NetworkSettings, 'networks'>): boo
 export interface StandaloneRequest extends ContainerSettings {
   /** Empty to have one generated. */
   readonly name: string;
+  /** For a container that replaces one of a Docker Engine: the ids of that one and its image. */
+  readonly original?: { readonly id: string; readonly imageId: string };
   readonly hasTerminal: boolean;
   /** Whether the main process has an input for clients that attach. */
   readonly hasInput: boolean;

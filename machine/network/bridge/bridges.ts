@@ -19,6 +19,8 @@ import type { BridgeEvent, BridgeNetwork, EndpointRequest, Sandboxes } from './t
 /** Time between two comparisons with the kernel. A failed change causes one at once. */
 const repairPeriodMs = 300_000;
 
+type Origin = Pick<BridgeNetwork, 'isTakenOver'>;
+
 export interface BridgesDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -85,12 +87,19 @@ export class Bridges {
     return endpoints.filter(({ containerId }) => this.#deps.isUp(containerId));
   }
 
-  create(spec: NetworkSpec): Promise<BridgeNetwork> {
-    const { records, sandboxes, random, clock } = this.#deps;
+  /** Returns the network that `create` would make, or throws its refusal. */
+  async plan(spec: NetworkSpec, origin: Origin = {}): Promise<BridgeNetwork> {
+    const { random, clock } = this.#deps;
+    const node = { ...(await this.#deps.readNode()), networks: this.list() };
+    const id = Buffer.from(random.bytes(32)).toString('hex');
+    return newNetwork(spec, { id, createdAtMs: clock.now(), ...origin }, node);
+  }
+
+  create(spec: NetworkSpec, origin: Origin = {}): Promise<BridgeNetwork> {
+    const { records, sandboxes } = this.#deps;
     return this.#mutex.run('', async () => {
-      const node = { ...(await this.#deps.readNode()), networks: this.list() };
-      const id = Buffer.from(random.bytes(32)).toString('hex');
-      const network = newNetwork(spec, { id, createdAtMs: clock.now() }, node);
+      const network = await this.plan(spec, origin);
+      const { id } = network;
       await this.#mutex.run(id, async () => {
         await records.add(network);
         try {

@@ -2,6 +2,7 @@
  * Computes what the kernel needs for a bridge network: a namespace with a Linux bridge, whose ports
  * lead to the containers and to the node, and the other ends of these links. Pure.
  */
+import { formatIpBlock, ipBlockSize } from '#lib/ip/ip-block';
 import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import { localTable, type Snapshot } from '../kernel/objects.ts';
 import { loopbackUp, type Operation } from '../kernel/operations.ts';
@@ -11,7 +12,7 @@ import { type NftMap, type NftTable, renderTable } from '../sandbox/nft-table.ts
 import { setSysctls } from '../sandbox/plan.ts';
 import { canonicalIp, type LinkState } from '../sandbox/state.ts';
 import type { NetworkStep } from '../types.ts';
-import { withPrefixes } from './endpoints.ts';
+import { requireBlock, withPrefixes } from './endpoints.ts';
 import { requestedSysctls, settingsOf } from './options.ts';
 import type { BridgeEndpoint, BridgeNetwork, InterfaceSettings } from './types.ts';
 
@@ -44,6 +45,22 @@ function addAddress(address: string, device: string, isLinkLocal = false): Opera
   return { kind: 'replace-address', device, address, hasBroadcast: true, isLinkLocal };
 }
 
+/**
+ * The two halves of each subnet that Docker's bridge has too. Routes to them win over Docker's in
+ * whichever order the daemons start, and vanish with the link, which gives Docker its network back.
+ */
+function overridingBlocks({ isTakenOver, pools }: BridgeNetwork): string[] {
+  return (isTakenOver ? pools : []).flatMap(({ subnet }) => {
+    const block = requireBlock(subnet);
+    const lower = { ...block, prefix: block.prefix + 1 };
+    return [lower, { ...lower, first: lower.first + ipBlockSize(lower) }].map(formatIpBlock);
+  });
+}
+
+function addRoute(destination: string, device: string): Operation {
+  return { kind: 'replace-route', destination, device };
+}
+
 /** The group comes first: the node's rules know the link by it. All steps can be repeated. */
 export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
   const { nodeDevice } = settingsOf(network);
@@ -52,6 +69,7 @@ export function planNodeSide(network: BridgeNetwork): NetworkStep[] {
   const operations: Operation[] = [
     { kind: 'set-link', name: nodeDevice, group, isUp: true },
     ...withPrefixes(network, gateways).map((address) => addAddress(address, nodeDevice)),
+    ...overridingBlocks(network).map((block) => addRoute(block, nodeDevice)),
   ];
   return [{ namespace: undefined, operations }];
 }
@@ -66,7 +84,8 @@ export function planNodeRepair(
     ({ device, address }) => `${device} ${address.split('/')[0]}`,
   );
   const isUp = node.links.some((link) => link.name === nodeDevice && link.isUp);
-  const unrouted = network.pools.filter(({ subnet }) => {
+  const subnets = [...network.pools.map(({ subnet }) => subnet), ...overridingBlocks(network)];
+  const unrouted = subnets.filter((subnet) => {
     const [start = '', length] = subnet.split('/');
     return !node.routes.some(
       ({ destination }) => destination === `${canonicalIp(start)}/${length}`,
@@ -77,11 +96,9 @@ export function planNodeRepair(
     ...network.pools
       .map(({ gateway }) => `${nodeDevice} ${canonicalIp(gateway)}`)
       .flatMap((text) => (addresses.includes(text) ? [] : `missing address ${text}`)),
-    ...unrouted.map(({ subnet }) => `missing route ${subnet} dev ${nodeDevice}`),
+    ...unrouted.map((subnet) => `missing route ${subnet} dev ${nodeDevice}`),
   ];
-  const operations = unrouted.map(
-    ({ subnet }): Operation => ({ kind: 'replace-route', destination: subnet, device: nodeDevice }),
-  );
+  const operations = unrouted.map((subnet) => addRoute(subnet, nodeDevice));
   const routes = operations.length === 0 ? [] : [{ namespace: undefined, operations }];
   return { faults, steps: faults.length === 0 ? [] : [...planNodeSide(network), ...routes] };
 }

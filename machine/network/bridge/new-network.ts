@@ -45,9 +45,11 @@ export interface NodeFacts {
 
 export function newNetwork(
   spec: NetworkSpec,
-  { id, createdAtMs }: Pick<BridgeNetwork, 'id' | 'createdAtMs'>,
-  node: NodeFacts,
+  origin: Pick<BridgeNetwork, 'id' | 'createdAtMs' | 'isTakenOver'>,
+  facts: NodeFacts,
 ): BridgeNetwork {
+  const { id } = origin;
+  const node = origin.isTakenOver ? withoutRoutesOf(spec, facts) : facts;
   const { name = '', labels = {} } = spec.annotations ?? {};
   const options = spec.driverConfig?.options ?? {};
   checkName(name, node.networks);
@@ -62,9 +64,8 @@ export function newNetwork(
   }
   const families: readonly IpFamily[] = spec.ipv6Enabled ? [4, 6] : [4];
   const network: BridgeNetwork = {
-    id,
+    ...origin,
     name,
-    createdAtMs,
     isInternal: spec.internal,
     isAttachable: spec.attachable,
     labels,
@@ -78,6 +79,19 @@ export function newNetwork(
   if (nodeDevice !== hostLink && !isTaken) return network;
   const message = `network ${name}: the interface name ${nodeDevice} is taken: choose another`;
   throw new ShoalError('already_exists', message);
+}
+
+/** Leaves out the routes to Docker's bridge, which have exactly the network's subnets. */
+function withoutRoutesOf({ ipam }: NetworkSpec, node: NodeFacts): NodeFacts {
+  const canonical = (text: string): string[] => blockOf(text).map(formatIpBlock);
+  const subnets = (ipam?.configs ?? []).flatMap(({ subnet }) => canonical(subnet));
+  const routes = node.host.routes.filter(
+    ({ destination, via, device }) =>
+      via !== undefined ||
+      device === hostLink ||
+      !canonical(destination).some((subnet) => subnets.includes(subnet)),
+  );
+  return { ...node, host: { ...node.host, routes } };
 }
 
 function checkName(name: string, others: readonly BridgeNetwork[]): void {

@@ -11,7 +11,7 @@ import { containerInterface, shortId } from '../names.ts';
 import type { BridgeNetwork, InterfaceSettings } from './types.ts';
 
 const prefix = 'com.docker.network.';
-const nameOption = `${prefix}bridge.name`;
+export const nameOption = `${prefix}bridge.name`;
 export const iccOption = `${prefix}bridge.enable_icc`;
 export const hostIpOption = `${prefix}bridge.host_binding_ipv4`;
 const deviceOption = `${prefix}endpoint.ifname`;

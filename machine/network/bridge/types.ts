@@ -24,6 +24,8 @@ export interface BridgeNetwork {
   /** The IPv4 subnet, followed by the IPv6 subnet if there is one. */
   readonly pools: readonly BridgePool[];
   readonly endpoints: readonly BridgeEndpoint[];
+  /** Whether it replaces a network of a Docker Engine, whose idle bridge has the same subnets. */
+  readonly isTakenOver?: true;
 }
 
 /** Optional settings of a container's interface. */

@@ -32,6 +32,7 @@ import { networkRoutes } from './network/networks.ts';
 import { distributionRoutes } from './node/distribution.ts';
 import { loginRoutes } from './node/login.ts';
 import { systemRoutes } from './node/system.ts';
+import { takeoverContainerRoutes } from './node/takeover-containers.ts';
 import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
 import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
@@ -76,4 +77,5 @@ export const routeTable: Routes = withAudit([
   ...diskUsageRoutes,
   ...loginRoutes,
   ...takeoverSettingsRoutes,
+  ...takeoverContainerRoutes,
 ]);

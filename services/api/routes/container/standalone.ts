@@ -5,6 +5,7 @@
 
 import { ShoalError, unlessMissing } from '#lib/errors';
 import type { StandaloneContainers } from '#machine/containers/containers';
+import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import { ignoredLimits } from '#machine/oci/limits';
 import type { ContainerInfo } from '#machine/runtime/types';
 import type { Backend } from '../../backend.ts';
@@ -67,13 +68,17 @@ function emptyBindings(host: Reader): readonly string[] {
   return [`an empty list of port bindings is deprecated: give ${ports.join(', ')} the list [{}]`];
 }
 
-async function create({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
+export async function createContainer(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  origin: Pick<StandaloneRequest, 'original'> = {},
+): Promise<Answer> {
   const body = await requiredJson(request, containerJsonLimits);
-  const image = await backend.runtime.images.find(imageNameOf(body));
+  const image = await backend.runtime.images.find(origin.original?.imageId ?? imageNameOf(body));
   const { cgroupVersion, defaults } = backend.machine();
   const peers = await findPeers(backend, body);
   const context = { image, cgroupVersion, peers, defaults };
-  const wanted = createRequestOf(body, request.text('name'), context);
+  const wanted = { ...createRequestOf(body, request.text('name'), context), ...origin };
   await checkPlatform(backend, wanted.image, request.text('platform'));
   const { features } = backend.runtime;
   const host = new Reader(body, '').object('HostConfig');
@@ -137,7 +142,7 @@ async function prune(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
 const of = (action: string): string => `/containers/{id}/${action}`;
 
 export const standaloneRoutes: Routes = [
-  route('POST', '/containers/create', create, { role: 'admin' }),
+  route('POST', '/containers/create', createContainer, { role: 'admin' }),
   route('POST', '/containers/prune', prune, { role: 'admin' }),
   route('POST', of('start'), start, { role: 'admin' }),
   route('POST', of('restart'), restart, { role: 'admin' }),
