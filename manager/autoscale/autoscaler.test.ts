@@ -90,6 +90,17 @@ async function start(
 }
 
 describe('the autoscaler', () => {
+  test('the service runs in Docker → it is not scaled', async () => {
+    const cluster = await start(2, { query: 'queue', target: '1' });
+    cluster.queryValue = 9;
+    await cluster.store.update((tx) =>
+      tx.update('service', { ...cluster.service('web'), isHeld: true }),
+    );
+    const held = cluster.service('web');
+    await cluster.after(60);
+    assert.equal(cluster.service('web'), held);
+  });
+
   test('the load rises and falls → tasks follow, and the spec stays', async () => {
     const cluster = await start(2);
     const { spec, specVersion } = cluster.service('web');

@@ -2,12 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
+import { seededRandom } from '#lib/random';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { Allocator } from '#manager/allocator/allocator';
+import { Releases } from '#manager/allocator/releases';
 import { context, createFixture } from '#manager/control/testing/fixture';
 import { decide } from '#manager/cron/decide';
 import { serviceOf } from '#manager/network-tables/entries';
 import { DataCluster } from '#manager/scheduler/volumes/testing/data-cluster';
+import { createHeldStore } from '#manager/store/testing/test-store';
 import {
   Endpoint,
+  EndpointSpec,
   Network,
   NetworkSpec,
   PortConfig,
@@ -21,7 +27,9 @@ import {
   TakeoverPart,
   VolumePlace,
 } from '#proto/gen/swarm';
+import { takeoverKind } from '#proto/model/takeover';
 import { replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import { putResource } from '#proto/model/volumes/resources';
 import { putGroup } from './groups.ts';
 import { applyHolds, createHoldKeeper } from './holds.ts';
 
@@ -67,6 +75,37 @@ test('holds: a held job with a schedule and a port → no run, no port, and no m
   assert.deepEqual(state(), { decision: 'wait', ports: 1 });
   clock.advance(60_000);
   assert.equal(state().decision, 'run');
+});
+
+test('holds: a sync is not committed yet → the allocator does not give out its port', async (t) => {
+  const clock = new FakeClock();
+  const { store, proposer } = createHeldStore(clock);
+  const port = PortConfig.create({ targetPort: 80 });
+  const spec = ServiceSpec.create({ endpoint: EndpointSpec.create({ ports: [port] }) });
+  const commit = async (count?: number): Promise<void> => {
+    await clock.advanceAsync(0);
+    proposer.commit(count);
+    await clock.advanceAsync(0);
+  };
+  const takeover = Takeover.encode(Takeover.create({ phase: 'moving' }));
+  void store.update((tx) => putResource(tx, { id: takeoverKind, kind: takeoverKind }, takeover));
+  const releases = new Releases(() => clock.now());
+  const deps = { store, clock, releases, random: seededRandom(1), log: nullLogger };
+  const allocator = new Allocator({}, deps);
+  allocator.start();
+  t.after(() => allocator.stop());
+  for (let round = 0; round < 3; round++) await commit();
+  void store.update((tx) => tx.create('service', Service.create({ id: 'own', spec })));
+  await commit(0);
+  const endpoint = Endpoint.create({
+    spec: spec.endpoint,
+    ports: [{ ...port, publishedPort: 30_000 }],
+  });
+  const held = Service.create({ id: 'held', spec, endpoint, isHeld: true });
+  void store.update((tx) => tx.create('service', held));
+  await commit(1);
+  for (let round = 0; round < 3; round++) await commit();
+  assert.equal(store.view.service.get('own')?.endpoint?.ports[0]?.publishedPort, 30_001);
 });
 
 test('holds: Docker runs the replica elsewhere between two moves → it follows its data', async (t) => {

@@ -1,4 +1,5 @@
 /** The client, the routes and the control API of a takeover together. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
@@ -43,6 +44,8 @@ import { Harness } from '#services/api/testing/harness';
 import { clusterId, makeNode, workerId } from '#services/api/testing/objects';
 import { Client } from '#services/cli/client';
 import { shoal as cli } from '#services/cli/testing/shoal';
+import { Observer } from '#services/cli/wait/observe';
+import { Watch } from '#services/cli/wait/watch';
 import type { GroupPhase, GroupRecord } from './record.ts';
 import { ShoalTakeover } from './shoal.ts';
 
@@ -270,6 +273,25 @@ test('sync: Shoal has given out a subnet, a VNI or a port → renumbered, or onl
   await run('service rm own');
   await sync({ ...app, networks: [front, chosen], services });
   await enter(['web', 'b'], 'leaving-docker');
+});
+
+test('sync: Docker chooses the number of a port → Shoal has the same', async (t) => {
+  const { sync, store } = await start(t);
+  const port = PortConfig.create({ targetPort: 80 });
+  const asked = EndpointSpec.create({ ports: [port] });
+  const spec = ServiceSpec.create({ ...service('web').spec, endpoint: asked });
+  await sync({ services: [Service.create({ id: 'web', spec })] });
+  const endpoint = Endpoint.create({ spec: asked, ports: [{ ...port, publishedPort: 30_004 }] });
+  await sync({ services: [Service.create({ id: 'web', spec, endpoint })] });
+  assert.deepEqual(store.view.service.get('web')?.endpoint, endpoint);
+});
+
+test('waiting: the group returns to Docker meanwhile → no success, and the reason', async (t) => {
+  const { harness, sync } = await start(t);
+  await sync(app);
+  const observer = new Observer(new Client(`unix://${harness.socketPath}`));
+  const { kind, problem } = new Watch({}, false).judge(await observer.observe('web'), 0);
+  assert.deepEqual([kind, problem?.what], ['failed', 'the service still runs in Docker']);
 });
 
 test('sync: a node changes in both systems → both changes stay; a new node → created', async (t) => {

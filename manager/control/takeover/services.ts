@@ -44,8 +44,22 @@ export function syncService(scope: Scope, docker: Service): void {
     tx.create('service', asHeld({ ...service, endpoint: endpointOf(tx, docker, undefined) }));
     return;
   }
-  const next = { ...(isSameSpec ? stored : withSpec(tx, stored, docker)), ...progress };
+  const next = {
+    ...(isSameSpec ? withPorts(tx, stored, docker) : withSpec(tx, stored, docker)),
+    ...progress,
+  };
   if (!deepEqual(next, stored)) tx.update('service', next);
+}
+
+/** Docker may choose the number of a port after Shoal has read the spec, or choose it again. */
+function withPorts(view: ReadTx, stored: Service, docker: Service): Service {
+  const ports = docker.endpoint?.ports ?? [];
+  if (deepEqual(ports, stored.endpoint?.ports ?? [])) return stored;
+  const endpoint = endpointOf(view, docker, stored);
+  const isComplete =
+    deepEqual(endpoint?.spec, stored.spec?.endpoint) &&
+    endpoint?.ports.length === stored.spec?.endpoint?.ports.length;
+  return isComplete ? { ...stored, endpoint } : stored;
 }
 
 /** Docker's previous spec is not taken: after an undo it is the parked one. */
