@@ -1,0 +1,83 @@
+/**
+ * Runs `shoal` on another machine through the user's ssh client, and installs it there first if
+ * asked. One connection does everything, so that ssh asks for a password at most once.
+ */
+import { createReadStream } from 'node:fs';
+import { access } from 'node:fs/promises';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+
+export interface SshFlags {
+  readonly package?: string;
+  readonly sshOption: readonly string[];
+}
+
+export interface RemoteCommand {
+  /** Shell variables of one line each. They may be secret. */
+  readonly values: Readonly<Record<string, string>>;
+  /** A line of shell without single quotes. `$sudo` makes a program run as root. */
+  readonly line: string;
+}
+
+export function withSshOptions(command: ShoalCommand): ShoalCommand {
+  return command
+    .option('--package <file>', 'Package to install there: a .deb, or a .tgz of npm')
+    .listOption('--ssh-option <list>', 'Option for ssh, as in its configuration file');
+}
+
+/**
+ * The values come on standard input, a line each, and the package after them: other users of that
+ * machine could read arguments. No single quotes, because the script is one quoted word for
+ * whatever shell the user has there.
+ */
+function scriptOf({ values, line }: RemoteCommand): string {
+  const reads = [...Object.keys(values), 'kind'].map((name) => `read -r ${name}`);
+  return `set -euf
+PATH=$PATH:/usr/local/bin:/usr/sbin:/sbin
+${reads.join('; ')}
+sudo=
+[ "$(id -u)" = 0 ] || sudo="sudo -n"
+folder=$(mktemp -d)
+trap "rm -rf $folder" EXIT
+cat >"$folder/shoal.$kind"
+case $kind in
+  deb) $sudo env DEBIAN_FRONTEND=noninteractive apt-get install --yes "$folder/shoal.deb" </dev/null ;;
+  tgz) $sudo npm install --global "$folder/shoal.tgz" </dev/null; $sudo shoal-setup </dev/null ;;
+esac
+command -v shoal >/dev/null || {
+  echo "Shoal is not installed there: add --package FILE" >&2
+  exit 1
+}
+if [ -d /run/systemd/system ]; then
+  $sudo systemctl enable --now shoald.socket shoald-docker.socket shoald.service
+fi
+${line}
+`;
+}
+
+/** Returns `deb` or `tgz`, or nothing without a package. Throws if the file cannot be used. */
+export async function packageKind(path: string | undefined): Promise<string> {
+  if (path === undefined) return '';
+  const [, kind] = /\.(deb|tgz)$/.exec(path) ?? [];
+  if (kind === undefined) throw new Error(`${path} is neither a .deb nor a .tgz package`);
+  await access(path);
+  return kind;
+}
+
+async function* inputOf(lines: readonly string[], path: string | undefined) {
+  yield Buffer.from(`${lines.join('\n')}\n`);
+  if (path !== undefined) yield* createReadStream(path) as AsyncIterable<Uint8Array>;
+}
+
+/** Returns whether the command has succeeded. Its output goes to the user's terminal. */
+export async function runThroughSsh(
+  context: Context,
+  target: string,
+  command: RemoteCommand,
+  flags: SshFlags,
+): Promise<boolean> {
+  const lines = [...Object.values(command.values), await packageKind(flags.package)];
+  const options = flags.sshOption.flatMap((option) => ['-o', option]);
+  const args = [...options, '--', target, `sh -c '${scriptOf(command)}'`];
+  return (await context.runWith('ssh', args, inputOf(lines, flags.package))) === 0;
+}
