@@ -8,6 +8,7 @@ import {
   Cluster,
   ClusterSpec,
   DispatcherConfig,
+  EngineDescription,
   HeartbeatRequest,
   Node,
   NodeRole,
@@ -47,6 +48,19 @@ describe('dispatcher: the heartbeat setting', () => {
       dispatcher.stop();
     });
   }
+});
+
+test('dispatcher: the Docker Engine of a node that shoald has taken over → refused', async () => {
+  const { store, dispatcher, session } = setUp();
+  const engine = EngineDescription.create({ engineVersion: '20.10.24' });
+  const ofEngine = { ...hello, description: { ...description, networkTables: false, engine } };
+  await store.update((tx) => tx.create('node', Node.create({ id: 'w1' })));
+  dispatcher.start();
+  await first(session(ofEngine, context('w1')));
+  await first(session(hello, context('w1')));
+  await assert.rejects(first(session(ofEngine, context('w1'))), /disable its Docker Engine/);
+  assert.deepEqual(store.view.node.get('w1')?.description, description);
+  dispatcher.stop();
 });
 
 describe('dispatcher: the period is shortened from 60 s to 1 s', () => {

@@ -13,8 +13,6 @@ import {
   NodeSpec,
   NodeSpecAvailability,
   NodeSpecMembership,
-  NodeStatus,
-  NodeStatusState,
   StoreSnapshot,
   Version,
 } from '#proto/gen/swarm';
@@ -87,10 +85,7 @@ function decode(state: Uint8Array): StoreSnapshot {
   }
 }
 
-/**
- * The state of a Docker Swarm, in which this machine stays the manager that its Engine is. Each
- * node is down until its shoald has joined, so that it gets no task before.
- */
+/** The converted state of a Docker Swarm, in which this machine stays the manager that it is. */
 export function takenOverState(
   state: Uint8Array,
   { nodeId, clusterId }: Pick<Material, 'nodeId' | 'clusterId'>,
@@ -106,15 +101,6 @@ export function takenOverState(
     throw new ShoalError('invalid_argument', message);
   }
   const { material, certificate } = identityIn(cluster, nodeId, nowMs, random);
-  const nodes = snapshot.nodes.map((node) => ({
-    ...node,
-    certificate: node === own ? certificate : node.certificate,
-    managerStatus: undefined,
-    status: NodeStatus.create({
-      state: NodeStatusState.DOWN,
-      message: 'it has not joined the takeover yet',
-      addr: node.status?.addr ?? '',
-    }),
-  }));
+  const nodes = snapshot.nodes.map((node) => (node === own ? { ...node, certificate } : node));
   return { cluster, material, chunks: [StoreSnapshot.encode({ ...snapshot, nodes })] };
 }

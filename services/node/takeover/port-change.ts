@@ -3,7 +3,7 @@
  * until all nodes know the new one, because a node that was away has only the former addresses.
  */
 import type { Clock, Timer } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, messageOf, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { heartbeatPeriodMs, hungMsMax, missesMax } from '#manager/dispatcher/limits';
 import type { RaftStatus } from '#manager/raft/types';
@@ -86,7 +86,10 @@ export class PortChange {
       const message = `cannot take port ${port}: some nodes may still know only port ${formerPort}`;
       throw new ShoalError('failed_precondition', `${message}; wait until all nodes are Ready`);
     }
-    await local?.ports.open(port);
+    await local?.ports.open(port).catch((cause: unknown) => {
+      const message = `${messageOf(cause)}: stop the program that has the port, such as Docker's Engine`;
+      throw new ShoalError('unavailable', message, { cause });
+    });
     try {
       await file.save(next);
     } catch (error) {
