@@ -3683,7 +3683,7 @@ export interface TakeoverPart {
   readonly clusterId: string;
   /** Each part has the version of the whole state. Objects come after those that they refer to. */
   readonly objects: StoreSnapshot | undefined;
-  /** Only in the first part: all of Docker's services, networks, secrets and configs. */
+  /** Only in the first part: all of Docker's nodes, services, networks, secrets and configs. */
   readonly allIds: readonly string[];
   readonly isFirst: boolean;
   /** The objects of this part that services use which still run in Docker. */

@@ -294,7 +294,7 @@ test('waiting: the group returns to Docker meanwhile → no success, and the rea
   assert.deepEqual([kind, problem?.what], ['failed', 'the service still runs in Docker']);
 });
 
-test('sync: a node changes in both systems → both changes stay; a new node → created', async (t) => {
+test('sync: a node changes in both systems → both changes stay; a node comes and goes → Shoal follows', async (t) => {
   const { sync, store, run } = await start(t);
   const worker = makeNode(workerId, 'w1', NodeRole.WORKER);
   const labelled = (labels: object): Node => ({
@@ -310,6 +310,9 @@ test('sync: a node changes in both systems → both changes stay; a new node →
     [{ zone: 'b', own: '1' }, NodeSpecAvailability.DRAIN],
   );
   assert.match((await run('node ls')).out, /w2 +Down/);
+  await sync({});
+  assert.equal(store.view.node.get('new'), undefined);
+  assert.ok(store.view.node.get(workerId), 'its shoald is connected');
 });
 
 test('sync: a job has completed in Docker → its task is stored with the run', async (t) => {

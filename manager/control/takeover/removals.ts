@@ -1,11 +1,15 @@
 /** Removes from Shoal what Docker has removed, unless Shoal uses it. */
+
 import { removeRevisions } from '#manager/history/storage';
 import type { ReadTx } from '#manager/store/types';
 import { storedGroups } from '#manager/takeover/groups';
 import { originOf, putOrigin } from '#manager/takeover/origins';
+import { type Node, NodeStatusState, type Service } from '#proto/gen/swarm';
 import { isPredefined, networkName } from '#proto/model/network';
 import { type Reference, referencesOf } from '#proto/model/takeover';
 import { isTerminal, observedState } from '#proto/model/task-state';
+import { replicaVolumesKind, replicaVolumesOf } from '#proto/model/volumes/replica-volumes';
+import type { ControlDeps } from '../types.ts';
 import { followsDocker, type Scope } from './scope.ts';
 
 /** The objects that came from Docker and are not among `all`, the ids that it has now. */
@@ -16,6 +20,28 @@ export function goneObjects(view: ReadTx, all: ReadonlySet<string>): Reference[]
     ...view.secret.all().map(({ id }): Reference => ({ table: 'secret', id })),
     ...view.config.all().map(({ id }): Reference => ({ table: 'config', id })),
   ].filter(({ id }) => !all.has(id) && originOf(view, id).digest !== '');
+}
+
+/**
+ * The nodes that Docker has removed and that Shoal does not need. A node stays while its shoald is
+ * connected, or while it has tasks or data of a service that Shoal has run.
+ */
+export function goneNodes({ store, membership }: ControlDeps, all: ReadonlySet<string>): Node[] {
+  const { view } = store;
+  const isOwn = (service: Service | undefined): boolean => service?.isHeld !== true;
+  const hasData = (id: string): boolean =>
+    view.resource
+      .where('kind', replicaVolumesKind)
+      .map(replicaVolumesOf)
+      .filter(({ places }) => places.some(({ nodeId }) => nodeId === id))
+      .some(({ serviceName }) => view.service.where('name', serviceName).some(isOwn));
+  return view.node.all().filter(({ id, status }) => {
+    if (all.has(id) || originOf(view, id).digest === '') return false;
+    const isMember = membership().members.some(({ nodeId }) => nodeId === id);
+    if (isMember || status?.state !== NodeStatusState.DOWN) return false;
+    const tasks = view.task.where('node', id);
+    return !tasks.some(({ serviceId }) => isOwn(view.service.get(serviceId))) && !hasData(id);
+  });
 }
 
 export function markGone({ tx }: Scope, { id }: Reference): void {

@@ -3,18 +3,20 @@
  * sync can be interrupted and repeated. An object that Shoal cannot take stays as it is, and the
  * reason is stored: it keeps the groups that need the object from moving, and no others.
  */
+
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { ReadTx, WriteTx } from '#manager/store/types';
 import { writeInBatches } from '#manager/takeover/batches';
 import { groupsByService } from '#manager/takeover/groups';
 import { originOf, putOrigin } from '#manager/takeover/origins';
 import { StoreSnapshot, type TakeoverPart, type TakeoverResult } from '#proto/gen/swarm';
+import { removeNode } from '../node/removal.ts';
 import type { ControlDeps } from '../types.ts';
 import { freeName, syncData } from './data.ts';
 import { syncNetwork } from './networks.ts';
 import { syncNode, syncTokens } from './nodes.ts';
 import { type Named, nameOf, requireMoving, requireSameSwarm } from './refusals.ts';
-import { dropService, dropUnused, goneObjects, markGone } from './removals.ts';
+import { dropService, dropUnused, goneNodes, goneObjects, markGone } from './removals.ts';
 import { syncPlaces, syncTask } from './replicas.ts';
 import type { Scope } from './scope.ts';
 import { syncService } from './services.ts';
@@ -41,6 +43,7 @@ export async function sync(deps: ControlDeps, part: TakeoverPart): Promise<Takeo
     await each(goneObjects(store.view, all), markGone);
     await each(store.view.service.all(), (scope, { id }) => dropService(scope, id, all));
     await each(goneObjects(store.view, all), dropUnused);
+    for (const { id } of goneNodes(deps, all)) await removeNode(deps, { nodeId: id, force: false });
   }
   await each(objects.clusters, syncTokens);
   const problems = [

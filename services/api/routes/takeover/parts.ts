@@ -44,13 +44,13 @@ export function decodeState(bytes: Uint8Array): StoreSnapshot {
   if (!ids.every((id) => idPattern.test(id))) throw notAState('an object has no valid id');
   if (new Set(ids).size < ids.length) throw notAState('two objects have the same id');
   if (namedIds(state).length > objectsMax) {
-    throw notAState(`it has more than ${objectsMax} services, networks, secrets and configs`);
+    throw notAState(`it has more than ${objectsMax} objects beside its tasks`);
   }
   return state;
 }
 
-function namedIds({ services, networks, secrets, configs }: StoreSnapshot): string[] {
-  return [...services, ...networks, ...secrets, ...configs].map(({ id }) => id);
+function namedIds({ nodes, services, networks, secrets, configs }: StoreSnapshot): string[] {
+  return [...nodes, ...services, ...networks, ...secrets, ...configs].map(({ id }) => id);
 }
 
 /** The part with which a sync begins. It says what Docker still has. */
