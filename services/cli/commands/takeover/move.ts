@@ -1,0 +1,52 @@
+/** The commands that move groups between Docker and Shoal, and show where they run. */
+import type { Command } from 'commander';
+import type { Context } from '../../context.ts';
+import { type DockerFlags, dockerCommand, type FormatFlags, formatOption } from './flags.ts';
+import { loadTakeover } from './load.ts';
+import { type MoveFlags, timeoutOption, type UndoFlags } from './move-flags.ts';
+
+const groupText = 'A group, or one of its stacks, services or containers';
+
+export function moveCommand(context: Context): Command {
+  return dockerCommand('move')
+    .description('Stop a group in Docker, start it in Shoal, and undo that if it does not run')
+    .examples('shoal takeover move shop', 'shoal takeover move --all --timeout 5m')
+    .argument('[group]', groupText)
+    .option('--all', 'Move all groups, one after the other')
+    .addOption(timeoutOption('Wait this long for running jobs, and for a group to run in Shoal'))
+    .action(async (name: string | undefined, flags: MoveFlags) =>
+      (await loadTakeover()).move(context, name, flags),
+    );
+}
+
+export function statusCommand(context: Context): Command {
+  return dockerCommand('status')
+    .description('Show where each group runs, and which nodes have joined')
+    .addOption(formatOption())
+    .action(async (flags: DockerFlags & FormatFlags) =>
+      (await loadTakeover()).status(context, flags),
+    );
+}
+
+export function verifyCommand(context: Context): Command {
+  return dockerCommand('verify')
+    .description('Compare what runs in Shoal with what ran in Docker')
+    .argument('[group]', groupText)
+    .addOption(formatOption())
+    .action(async (name: string | undefined, flags: DockerFlags & FormatFlags) =>
+      (await loadTakeover()).verify(context, name, flags),
+    );
+}
+
+export function undoCommand(context: Context): Command {
+  return dockerCommand('undo')
+    .description('Give a group, or all groups, back to Docker')
+    .examples('shoal takeover undo shop', 'shoal takeover undo')
+    .argument('[group]', groupText)
+    .option('--anywhere', 'Start a replica without its data if Docker cannot use the node with it')
+    .addOption(timeoutOption('Wait this long for a group to run in Docker'))
+    .option('-y, --yes', 'Do not ask before changes made in Shoal are lost')
+    .action(async (name: string | undefined, flags: UndoFlags) =>
+      (await loadTakeover()).undo(context, name, flags),
+    );
+}

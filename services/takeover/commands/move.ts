@@ -1,0 +1,63 @@
+/** `shoal takeover move` and `undo`. */
+import { confirms } from '#services/cli/commands/confirm';
+import type { MoveFlags, UndoFlags } from '#services/cli/commands/takeover/move-flags';
+import type { Context } from '#services/cli/context';
+import { Exit, interruptedCode } from '#services/cli/exit';
+import { FailedMove, moveGroups } from '../move/move.ts';
+import { undoGroups } from '../move/undo.ts';
+import { withSystems } from './systems.ts';
+
+/**
+ * A lost ssh connection must not leave a group stopped. Progress goes to standard error only, so
+ * that no other write can fail before the end.
+ */
+function outliveTerminal(): void {
+  process.on('SIGHUP', () => undefined);
+  process.stderr.on('error', () => undefined);
+}
+
+function summary(names: readonly string[], where: string): string {
+  return names.length === 1
+    ? `Group ${names[0]} runs in ${where}.\n`
+    : `${names.length} groups run in ${where}.\n`;
+}
+
+export async function move(
+  context: Context,
+  name: string | undefined,
+  flags: MoveFlags,
+): Promise<void> {
+  if ((name === undefined) !== (flags.all === true)) {
+    throw new Error('name one group, or give --all: "shoal takeover plan" lists the groups');
+  }
+  outliveTerminal();
+  try {
+    const names = await withSystems(context, flags, (all) => moveGroups(all, name, flags.timeout));
+    context.print(summary(names, 'Shoal'));
+    if (name === undefined) context.print('When you trust it, run "shoal takeover finish".\n');
+  } catch (error) {
+    const last = error instanceof AggregateError ? error.errors.at(-1) : error;
+    throw last instanceof FailedMove && last.isInterrupted ? new Exit(interruptedCode, error) : error;
+  }
+}
+
+export async function undo(
+  context: Context,
+  name: string | undefined,
+  flags: UndoFlags,
+): Promise<void> {
+  outliveTerminal();
+  const accepts = async (losses: readonly string[]): Promise<boolean> => {
+    const lines = losses.map((loss) => `\n  ${loss}`).join('');
+    const warning = `Docker returns to the specs that it had. These changes will be lost:${lines}`;
+    if (flags.yes !== true && context.console().hasKeyboard) return confirms(context, warning);
+    context.note(`${warning}\n`);
+    return true;
+  };
+  const options = { timeoutMs: flags.timeout, anywhere: flags.anywhere === true, accepts };
+  const names = await withSystems(context, flags, (systems) => undoGroups(systems, name, options));
+  if (names === undefined) throw new Error('the undo was cancelled');
+  context.print(
+    names.length === 0 ? `${name ?? 'Everything'} runs in Docker.\n` : summary(names, 'Docker'),
+  );
+}

@@ -1,0 +1,165 @@
+/** Connects the procedures of a move with the local shoald, the local Engine and the operator. */
+import { sleep, systemClock, within } from '#lib/clock';
+import { messageOf } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
+import { visible } from '#lib/text/visible';
+import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
+import type { Client } from '#services/cli/client';
+import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/takeover/flags';
+import type { Context } from '#services/cli/context';
+import { withInterrupt } from '#services/cli/exit';
+import { connectShoal } from '../connect-shoal.ts';
+import { connectEngine } from '../engine.ts';
+import { convertState } from '../import/convert.ts';
+import { apiSwarm } from '../move/api-swarm.ts';
+import { withHomes } from '../move/places.ts';
+import type { DockerSwarm, Survey, Systems } from '../move/systems.ts';
+import { remoteSteps } from '../node/remote.ts';
+import type { Inventory, NodeSteps } from '../node/steps.ts';
+import { blockersOf } from '../plan/blockers.ts';
+import { groupsOf } from '../plan/groups.ts';
+import type { Group } from '../plan/types.ts';
+import { ShoalTakeover } from '../shoal.ts';
+import { readSource } from './source.ts';
+
+/** Longer than a manager waits for tasks to end before it saves a record. */
+const callMs = 20_000;
+/** For calls that read or write a whole state, or measure the containers of a node. */
+const longCallMs = 120_000;
+const nodesAtOnceMax = 16;
+
+async function inTime<T>(who: string, limitMs: number, call: Promise<T>): Promise<T> {
+  const boxed = call.then((value) => ({ value }));
+  const answer = await within(systemClock, limitMs, boxed);
+  if (answer === undefined) throw new Error(`${who} did not answer within ${limitMs / 1000} s`);
+  return answer.value;
+}
+
+function swarmOf(who: string, connect: () => Promise<Client>): DockerSwarm {
+  const call = <T>(work: (swarm: DockerSwarm) => Promise<T>): Promise<T> =>
+    inTime(who, callMs, connect().then(apiSwarm).then(work));
+  return {
+    services: (names) => call((swarm) => swarm.services(names)),
+    tasks: (serviceIds) => call((swarm) => swarm.tasks(serviceIds)),
+    nodes: () => call((swarm) => swarm.nodes()),
+    networks: () => call((swarm) => swarm.networks()),
+    update: (service, specJson) => call((swarm) => swarm.update(service, specJson)),
+    setAvailability: (node, value) => call((swarm) => swarm.setAvailability(node, value)),
+  };
+}
+
+/** The other steps take as long as images and containers need, and end if the node goes away. */
+function stepsOf(shoal: Client, nodeId: string): NodeSteps {
+  const steps = remoteSteps(shoal, nodeId);
+  const who = `node ${nodeId}`;
+  return {
+    ...steps,
+    inventory: () => inTime(who, longCallMs, steps.inventory()),
+    running: (request) => inTime(who, callMs, steps.running(request)),
+    examine: (request) => inTime(who, callMs, steps.examine(request)),
+  };
+}
+
+async function readInventories(
+  shoal: Client,
+  docker: StoreSnapshot,
+): Promise<Pick<Survey, 'inventories' | 'silent'>> {
+  const inventories = new Map<string, Inventory>();
+  const silent = new Map<string, string>();
+  const limiter = new Limiter(nodesAtOnceMax);
+  const up = docker.nodes.filter(({ status }) => status?.state !== NodeStatusState.DOWN);
+  const results = await Promise.allSettled(
+    up.map(({ id }) => limiter.run(() => stepsOf(shoal, id).inventory())),
+  );
+  for (const [index, result] of results.entries()) {
+    const id = up[index]?.id ?? '';
+    if (result.status === 'fulfilled') inventories.set(id, result.value);
+    else silent.set(id, messageOf(result.reason));
+  }
+  return { inventories, silent };
+}
+
+function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
+  return docker.tasks
+    .filter((task) => task.spec?.attachment !== undefined && task.desiredState <= TaskState.RUNNING)
+    .filter(({ networks }) =>
+      networks.some(({ network }) => group.networks.includes(network?.spec?.annotations?.name ?? '')),
+    )
+    .map(({ nodeId }) => nodeId);
+}
+
+async function readSurvey(
+  context: Context,
+  flags: DockerFlags,
+  shoal: Client,
+  fixed: readonly Group[],
+): Promise<Survey> {
+  const { state, engine } = await readSource(context, flags, { isStarted: true });
+  engine?.close();
+  const docker = state.store;
+  const nodes = await readInventories(shoal, docker);
+  const inventories = [...nodes.inventories.values()];
+  const { store, findings } = convertState(docker, inventories);
+  const takeover = new ShoalTakeover(shoal);
+  const completed = docker.tasks.filter(({ status }) => status?.state === TaskState.COMPLETE);
+  return {
+    ...nodes,
+    groups: groupsOf(docker, inventories, fixed),
+    versions: new Map(docker.services.map(({ id, meta }) => [id, meta?.version?.index ?? 0])),
+    completedTaskIds: new Set(completed.map(({ id }) => id)),
+    blockersOf: (group) => blockersOf(group, findings),
+    attachedNodesOf: (group) => attachedNodesOf(docker, group),
+    sync: (homes) => inTime('shoald', longCallMs, takeover.sync(withHomes(store, homes))),
+    compare: () => inTime('shoald', longCallMs, takeover.compare(store)),
+  };
+}
+
+/** Services are found by their names, which another swarm may have too. */
+async function connectTwin(host: string, shoal: Client): Promise<Client> {
+  const engine = await connectEngine(host);
+  const [theirs, ours] = await Promise.all(
+    [engine, shoal].map((client) => client.get<{ ID: string }>('/swarm')),
+  );
+  if (theirs?.ID === ours?.ID) return engine;
+  engine.close();
+  const remedy = "give the socket of this node's Engine with --docker-host";
+  throw new Error(`the Docker Engine at ${host} belongs to another swarm: ${remedy}`);
+}
+
+/** Runs `work`. The Engine is connected at its first use, because it is gone after `finish`. */
+export async function withSystems<T>(
+  context: Context,
+  flags: DockerFlags,
+  work: (systems: Systems) => Promise<T>,
+): Promise<T> {
+  const shoal = await inTime('shoald', callMs, connectShoal(context));
+  const takeover = new ShoalTakeover(shoal);
+  let engine: Client | undefined;
+  const connectDocker = async (): Promise<Client> => {
+    engine ??= await connectTwin(flags.dockerHost ?? defaultDockerHost, shoal);
+    return engine;
+  };
+  const systems: Systems = {
+    docker: swarmOf('the Docker Engine', connectDocker),
+    shoal: swarmOf('shoald', async () => shoal),
+    records: {
+      read: () => inTime('shoald', callMs, takeover.read()),
+      saveGroup: (value, version) => inTime('shoald', callMs, takeover.saveGroup(value, version)),
+      removeGroup: (name, version) => inTime('shoald', callMs, takeover.removeGroup(name, version)),
+    },
+    node: (nodeId) => stepsOf(shoal, nodeId),
+    survey: (fixed) => readSurvey(context, flags, shoal, fixed),
+    nowMs: () => context.nowMs(),
+    monotonicMs: () => systemClock.monotonic(),
+    sleep: (ms) => sleep(systemClock, ms),
+    say: (line) => context.note(`${visible(line)}\n`),
+    withInterrupt: (task) => withInterrupt(context, task),
+  };
+  try {
+    return await work(systems);
+  } finally {
+    // A call that was given up would keep the command from ending.
+    engine?.close();
+    shoal.close();
+  }
+}
