@@ -1,0 +1,191 @@
+/** What the operator sees of `move`, `undo`, `status` and `verify`. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '#lib/assert';
+import { moveGroups } from './move.ts';
+import { leftInDocker, readStatus } from './status.ts';
+import { assertRunsIn, attempt, type Command, move, settled, shop, timeoutMs, undo } from './testing/shop.ts';
+import { type Fates, nodeIds, specOf, World } from './testing/world.ts';
+import { undoGroups } from './undo.ts';
+import { verifyGroups } from './verify.ts';
+
+const db = specOf('db', {}, 'data');
+const web = specOf('web');
+
+/** Runs `action` once, when the command is about to make this call. */
+function before(wanted: string, action: () => void): Fates {
+  let isDone = false;
+  return (call) => {
+    if (call === wanted && !isDone) action();
+    isDone ||= call === wanted;
+    return 'passes';
+  };
+}
+
+async function ask<T>(world: World, question: (...args: Parameters<Command>) => Promise<T>): Promise<T> {
+  const [outcome] = await world.run([question]);
+  assert.ok(typeof outcome === 'object' && 'value' in outcome);
+  return outcome.value;
+}
+
+async function left(world: World): Promise<string> {
+  return leftInDocker(await ask(world, readStatus)).join('\n');
+}
+
+async function differences(world: World): Promise<string[]> {
+  const results = await ask(world, (systems) => verifyGroups(systems, undefined));
+  return results.filter(({ problem }) => problem !== '').map(({ subject }) => subject);
+}
+
+function nodeOf(world: World, system: 'docker' | 'shoal', id: string | undefined) {
+  return must(world[system].nodes.find((node) => node.id === id), 'the node exists');
+}
+
+test('move, then undo: by the name of a service → runs in Shoal, then in Docker as before', async () => {
+  const world = settled();
+  assert.match(await left(world), /group shop runs in Docker/);
+  assert.equal(await attempt(world, (systems) => moveGroups(systems, 'db', timeoutMs)), '');
+  assertRunsIn(world, 'shoal');
+  assert.equal(await left(world), '');
+  assert.deepEqual(await differences(world), []);
+  assert.equal(await attempt(world, undo), '');
+  assertRunsIn(world, 'docker');
+  assert.match(await attempt(world, (systems) => moveGroups(systems, 'x', timeoutMs)), /is named x/);
+});
+
+test('move: a blocker, a node that is down, a node that has not joined → refused before anything stops', async () => {
+  const world = settled(1, [db]);
+  world.blockers = [{ severity: 'blocks', kind: 'service', name: 'db', problem: 'No', remedy: 'Fix' }];
+  nodeOf(world, 'docker', 'w1').isUp = false;
+  nodeOf(world, 'shoal', 'w2').isUp = false;
+  const message = await attempt(world, move);
+  assert.match(message, /service db: No\. Fix\n.*w1 is down in Docker.*\n.*w2 has not joined/);
+  assertRunsIn(world, 'docker', [db]);
+});
+
+test('move: a job runs → waits for it, and Shoal does not run it again', async () => {
+  const world = new World(1, shop);
+  assert.equal(await attempt(world, move), '');
+  assertRunsIn(world, 'shoal');
+});
+
+test('move: an update does not end → refused after the timeout', async () => {
+  const world = settled(1, [db]);
+  must(world.docker.find('db'), 'db exists').isUpdating = true;
+  assert.match(await attempt(world, move), /db is being updated in Docker \(waited 20s\)/);
+  assertRunsIn(world, 'docker', [db]);
+});
+
+test('move: a service fails in Shoal → undone, with the error of its task', async () => {
+  const world = settled();
+  world.failing.shoal.add('db');
+  assert.match(await attempt(world, move), /db: 0 of 1 run \(exit code 1\).*\nIt runs in Docker again/);
+  assertRunsIn(world, 'docker');
+});
+
+test('move: a replica that is never restarted fails → undone before the deadline', async () => {
+  const world = settled();
+  world.failing.shoal.add('cache');
+  assert.match(await attempt(world, move), /failed and are not restarted: exit code 1\n/);
+  assertRunsIn(world, 'docker');
+});
+
+test('move: a service was already broken in Docker → the group moves, with a note', async () => {
+  const world = new World(1, [db, web]);
+  world.failing.docker.add('web');
+  world.failing.shoal.add('web');
+  world.pass(3_000);
+  assert.equal(await attempt(world, move), '');
+  assert.match(world.lines.join('\n'), /service web has 0 steady replicas in Docker/);
+  assertRunsIn(world, 'shoal', [db]);
+});
+
+test('move: Ctrl-C after the release → undone', async () => {
+  const world = settled();
+  const fates: Fates = (call) => (call === 'startContainers' ? 'is interrupted' : 'passes');
+  assert.match(await attempt(world, move, fates), /was interrupted\nIt runs in Docker again/);
+  assertRunsIn(world, 'docker');
+});
+
+test('move: a deployment just before the park → starts again, and Shoal gets the new spec', async () => {
+  const world = settled(1, [db, web]);
+  const scaled = { ...web, Mode: { Replicated: { Replicas: 2 } } };
+  assert.equal(await attempt(world, move, before('update', () => world.docker.deploy(scaled))), '');
+  assertRunsIn(world, 'shoal', [db, scaled]);
+});
+
+test('move: Docker moves a replica just before the park → Shoal starts it on the new node', async () => {
+  const world = settled(1, [db]);
+  const wander = (): void => {
+    const task = must(world.docker.running('db')[0], 'db runs');
+    task.nodeId = must(nodeIds.find((id) => id !== task.nodeId), 'there are other nodes');
+    world.data.set('db', { 1: task.nodeId });
+  };
+  assert.equal(await attempt(world, move, before('save leaving-docker', wander)), '');
+  assertRunsIn(world, 'shoal', [db]);
+});
+
+test('status: a deployment starts a moved service in Docker → reported; a move parks it again', async () => {
+  const world = settled(1, [web]);
+  await attempt(world, move);
+  world.docker.deploy(web);
+  world.pass(1_000);
+  assert.match(await left(world), /service web was started again in Docker/);
+  assert.deepEqual(await differences(world), ['stopped in Docker']);
+  assert.equal(await attempt(world, move), '');
+  assertRunsIn(world, 'shoal', [web]);
+});
+
+test('status: a killed move → names both commands', async () => {
+  const world = settled(1, [db]);
+  await attempt(world, move, (call) => (call === 'update' ? 'is killed' : 'passes'));
+  assert.match(await left(world), /takeover move shop" continues it.*takeover undo shop" reverts/);
+});
+
+test('undo: a service was changed in Shoal → lists the change first, and can be declined', async () => {
+  const world = settled(1, [web]);
+  await attempt(world, move);
+  const scaled = { ...web, Mode: { Replicated: { Replicas: 3 } } };
+  world.shoal.deploy(scaled);
+  assert.deepEqual(await differences(world), ['spec of service web']);
+  const shown: string[] = [];
+  const accepts = async (losses: readonly string[]): Promise<boolean> => shown.push(...losses) < 0;
+  await attempt(world, (all) => undoGroups(all, 'web', { timeoutMs, anywhere: false, accepts }));
+  assert.deepEqual(shown, ['service web: Replicas: 1 → 3']);
+  assertRunsIn(world, 'shoal', [scaled]);
+});
+
+test('undo: a service of Shoal uses the volume, or finish has begun → refused, and nothing stops', async () => {
+  const world = settled(1, [db]);
+  await attempt(world, move);
+  world.shoal.deploy(specOf('backup', {}, 'data'));
+  assert.match(await attempt(world, undo), /backup would stay in Shoal, and uses the volume data/);
+  world.phase = 'finishing';
+  assert.match(await attempt(world, undo), /run "shoal takeover finish"/);
+  assertRunsIn(world, 'shoal', [db]);
+});
+
+test('undo: Docker has drained the node with the data → refused, unless --anywhere', async () => {
+  const world = settled(1, [db]);
+  await attempt(world, move);
+  nodeOf(world, 'docker', world.data.get('db')?.[1]).availability = 'drain';
+  assert.match(await attempt(world, undo), /db has data on node \w+, where Docker cannot start it/);
+  assert.equal(world.shoal.running('db').length, 1);
+  const options = { timeoutMs, anywhere: true, accepts: async () => true };
+  assert.equal(await attempt(world, (systems) => undoGroups(systems, 'shop', options)), '');
+  assert.equal(world.docker.running('db').length, 1);
+});
+
+test('move: the node with the data goes away after the release → no second copy starts in Docker', async () => {
+  const world = settled(1, [db]);
+  const home = nodeOf(world, 'shoal', world.data.get('db')?.[1]);
+  const leave = before('examine', () => {
+    home.isUp = false;
+    world.tool.shoal = false;
+  });
+  assert.match(await attempt(world, move, leave), /has not returned to Docker either.* is down/);
+  assert.equal(world.docker.running('db').length, 0);
+  home.isUp = true;
+  assert.equal(await attempt(world, move), '');
+  assertRunsIn(world, 'shoal', [db]);
+});
