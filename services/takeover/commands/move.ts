@@ -37,7 +37,9 @@ export async function move(
     if (name === undefined) context.print('When you trust it, run "shoal takeover finish".\n');
   } catch (error) {
     const last = error instanceof AggregateError ? error.errors.at(-1) : error;
-    throw last instanceof FailedMove && last.isInterrupted ? new Exit(interruptedCode, error) : error;
+    throw last instanceof FailedMove && last.isInterrupted
+      ? new Exit(interruptedCode, error)
+      : error;
   }
 }
 

@@ -74,7 +74,11 @@ export async function verify(
   const failed = results.filter(({ problem }) => problem !== '').length;
   if (flags.format === 'json') printJson(context, results);
   else {
-    const rows = results.map(({ group, subject, problem }) => [group || '-', subject, problem || 'ok']);
+    const rows = results.map(({ group, subject, problem }) => [
+      group || '-',
+      subject,
+      problem || 'ok',
+    ]);
     context.print(renderTable(['GROUP', 'SUBJECT', 'RESULT'], rows));
   }
   if (failed > 0) throw new Error(`${failed} of ${results.length} comparisons show a difference`);

@@ -83,7 +83,9 @@ function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
   return docker.tasks
     .filter((task) => task.spec?.attachment !== undefined && task.desiredState <= TaskState.RUNNING)
     .filter(({ networks }) =>
-      networks.some(({ network }) => group.networks.includes(network?.spec?.annotations?.name ?? '')),
+      networks.some(({ network }) =>
+        group.networks.includes(network?.spec?.annotations?.name ?? ''),
+      ),
     )
     .map(({ nodeId }) => nodeId);
 }

@@ -63,7 +63,9 @@ async function stillInShoal(claim: Claim, seen: Set<string>): Promise<string | u
   for (const nodeId of nodesWithData(record, shoal)) seen.add(nodeId);
   const nodeIds = shoal.nodes
     .map(({ ID }) => ID)
-    .filter((id) => seen.has(id) || (record.baseline.nodeIds.includes(id) && isReady(shoal.nodes, id)));
+    .filter(
+      (id) => seen.has(id) || (record.baseline.nodeIds.includes(id) && isReady(shoal.nodes, id)),
+    );
   const live = shoal.members.find(({ tasks }) =>
     tasks.some((task) => isLive(task) && isReady(shoal.nodes, task.NodeID ?? '')),
   );
@@ -131,7 +133,11 @@ function problemsInDocker({ baseline, homes, specs }: GroupRecord, docker: View)
  * Waits until the group runs. Its replicas stay pinned meanwhile, because Docker would restart one
  * that fails on any node. Returns why it does not run, or undefined.
  */
-async function awaitRunning(claim: Claim, back: Return, timeoutMs: number): Promise<string | undefined> {
+async function awaitRunning(
+  claim: Claim,
+  back: Return,
+  timeoutMs: number,
+): Promise<string | undefined> {
   const { systems, record } = claim;
   const steadiness = new Steadiness();
   const isPinned = Object.values(record.homes).some((homes) => Object.keys(homes).length > 0);

@@ -34,7 +34,10 @@ export function unparked({ baseline }: GroupRecord, members: readonly Member[]):
 function park(claim: Claim, members: readonly Member[]): Promise<void> {
   const { specs } = claim.record;
   return claim.update(
-    members.map(({ id, service }) => ({ service, specJson: parkedSpec(specs[id] ?? '', claim.name) })),
+    members.map(({ id, service }) => ({
+      service,
+      specJson: parkedSpec(specs[id] ?? '', claim.name),
+    })),
   );
 }
 
@@ -44,7 +47,11 @@ function stillLive(members: readonly Member[]): string | undefined {
 }
 
 /** Names a container that a node still runs in Docker. Rejects if a node cannot tell. */
-async function stillRunning(systems: Systems, record: GroupRecord, nodeIds: ReadonlySet<string>): Promise<string | undefined> {
+async function stillRunning(
+  systems: Systems,
+  record: GroupRecord,
+  nodeIds: ReadonlySet<string>,
+): Promise<string | undefined> {
   const serviceIds = record.group.services.map(({ id }) => id);
   const found = await forEach([...nodeIds], async (nodeId) => {
     const containerIds = (record.containers[nodeId] ?? []).map(({ id }) => id);
@@ -140,7 +147,10 @@ export async function parkAgain(claim: Claim): Promise<string | undefined> {
   const { specs, baseline } = claim.record;
   const deployed = open.filter(({ service }) => !isMarked(service.Spec));
   await claim.save({
-    specs: { ...specs, ...Object.fromEntries(deployed.map((one) => [one.id, one.service.specJson])) },
+    specs: {
+      ...specs,
+      ...Object.fromEntries(deployed.map((one) => [one.id, one.service.specJson])),
+    },
     baseline: {
       ...baseline,
       finished: baseline.finished.filter((id) => !open.some((member) => member.id === id)),

@@ -4,7 +4,16 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { moveGroups } from './move.ts';
 import { leftInDocker, readStatus } from './status.ts';
-import { assertRunsIn, attempt, type Command, move, settled, shop, timeoutMs, undo } from './testing/shop.ts';
+import {
+  assertRunsIn,
+  attempt,
+  type Command,
+  move,
+  settled,
+  shop,
+  timeoutMs,
+  undo,
+} from './testing/shop.ts';
 import { type Fates, nodeIds, specOf, World } from './testing/world.ts';
 import { undoGroups } from './undo.ts';
 import { verifyGroups } from './verify.ts';
@@ -22,7 +31,10 @@ function before(wanted: string, action: () => void): Fates {
   };
 }
 
-async function ask<T>(world: World, question: (...args: Parameters<Command>) => Promise<T>): Promise<T> {
+async function ask<T>(
+  world: World,
+  question: (...args: Parameters<Command>) => Promise<T>,
+): Promise<T> {
   const [outcome] = await world.run([question]);
   assert.ok(typeof outcome === 'object' && 'value' in outcome);
   return outcome.value;
@@ -38,7 +50,10 @@ async function differences(world: World): Promise<string[]> {
 }
 
 function nodeOf(world: World, system: 'docker' | 'shoal', id: string | undefined) {
-  return must(world[system].nodes.find((node) => node.id === id), 'the node exists');
+  return must(
+    world[system].nodes.find((node) => node.id === id),
+    'the node exists',
+  );
 }
 
 test('move, then undo: by the name of a service → runs in Shoal, then in Docker as before', async () => {
@@ -50,12 +65,17 @@ test('move, then undo: by the name of a service → runs in Shoal, then in Docke
   assert.deepEqual(await differences(world), []);
   assert.equal(await attempt(world, undo), '');
   assertRunsIn(world, 'docker');
-  assert.match(await attempt(world, (systems) => moveGroups(systems, 'x', timeoutMs)), /is named x/);
+  assert.match(
+    await attempt(world, (systems) => moveGroups(systems, 'x', timeoutMs)),
+    /is named x/,
+  );
 });
 
 test('move: a blocker, a node that is down, a node that has not joined → refused before anything stops', async () => {
   const world = settled(1, [db]);
-  world.blockers = [{ severity: 'blocks', kind: 'service', name: 'db', problem: 'No', remedy: 'Fix' }];
+  world.blockers = [
+    { severity: 'blocks', kind: 'service', name: 'db', problem: 'No', remedy: 'Fix' },
+  ];
   nodeOf(world, 'docker', 'w1').isUp = false;
   nodeOf(world, 'shoal', 'w2').isUp = false;
   const message = await attempt(world, move);
@@ -79,7 +99,10 @@ test('move: an update does not end → refused after the timeout', async () => {
 test('move: a service fails in Shoal → undone, with the error of its task', async () => {
   const world = settled();
   world.failing.shoal.add('db');
-  assert.match(await attempt(world, move), /db: 0 of 1 run \(exit code 1\).*\nIt runs in Docker again/);
+  assert.match(
+    await attempt(world, move),
+    /db: 0 of 1 run \(exit code 1\).*\nIt runs in Docker again/,
+  );
   assertRunsIn(world, 'docker');
 });
 
@@ -110,7 +133,14 @@ test('move: Ctrl-C after the release → undone', async () => {
 test('move: a deployment just before the park → starts again, and Shoal gets the new spec', async () => {
   const world = settled(1, [db, web]);
   const scaled = { ...web, Mode: { Replicated: { Replicas: 2 } } };
-  assert.equal(await attempt(world, move, before('update', () => world.docker.deploy(scaled))), '');
+  assert.equal(
+    await attempt(
+      world,
+      move,
+      before('update', () => world.docker.deploy(scaled)),
+    ),
+    '',
+  );
   assertRunsIn(world, 'shoal', [db, scaled]);
 });
 
@@ -118,7 +148,10 @@ test('move: Docker moves a replica just before the park → Shoal starts it on t
   const world = settled(1, [db]);
   const wander = (): void => {
     const task = must(world.docker.running('db')[0], 'db runs');
-    task.nodeId = must(nodeIds.find((id) => id !== task.nodeId), 'there are other nodes');
+    task.nodeId = must(
+      nodeIds.find((id) => id !== task.nodeId),
+      'there are other nodes',
+    );
     world.data.set('db', { 1: task.nodeId });
   };
   assert.equal(await attempt(world, move, before('save leaving-docker', wander)), '');

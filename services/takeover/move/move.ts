@@ -109,14 +109,21 @@ async function resume(
     case 'leaving-shoal':
     case 'entering-docker': {
       systems.say(`${group.name}: completing an interrupted undo first`);
-      const problem = await giveBack(await Claim.take(systems, stored), { timeoutMs, anywhere: false });
+      const problem = await giveBack(await Claim.take(systems, stored), {
+        timeoutMs,
+        anywhere: false,
+      });
       if (problem !== undefined) systems.say(`${group.name}: ${problem}`);
       return false;
     }
   }
 }
 
-function begin(systems: Systems, { record, survey }: Prepared, timeoutMs: number): Promise<boolean> {
+function begin(
+  systems: Systems,
+  { record, survey }: Prepared,
+  timeoutMs: number,
+): Promise<boolean> {
   return cross(systems, { value: record, version: 0 }, { survey, homes: record.homes }, timeoutMs);
 }
 

@@ -10,9 +10,14 @@ import { withHomes } from './places.ts';
 import { specOf } from './testing/world.ts';
 
 test('parkedSpec: unknown fields and large integers → kept to the last digit', () => {
-  const container = '{"Image":"a","Env":["N=99999999999999999999"],"Ulimits":[{"Hard":9223372036854775807}]}';
+  const container =
+    '{"Image":"a","Env":["N=99999999999999999999"],"Ulimits":[{"Hard":9223372036854775807}]}';
   const json = `{"Name":"a","Future":[1.5e-7],"TaskTemplate":{"ContainerSpec":${container}},"Mode":{"Global":{}}}`;
-  for (const written of [parkedSpec(json, 'a'), returningSpec(json, 0, undefined), restoredSpec(json)]) {
+  for (const written of [
+    parkedSpec(json, 'a'),
+    returningSpec(json, 0, undefined),
+    restoredSpec(json),
+  ]) {
     assert.ok(written.includes(container) && written.includes('"Future":[1.5e-7]'), written);
   }
 });
@@ -26,7 +31,10 @@ test('parkedSpec: a slow update with rollback, and ports → stops at once; only
   });
   const { UpdateConfig, EndpointSpec, Mode } = JSON.parse(parkedSpec(JSON.stringify(spec), 'shop'));
   const { Parallelism, Delay, FailureAction, Order } = UpdateConfig;
-  assert.deepEqual([Parallelism, Delay, FailureAction, Order], [0, undefined, 'continue', 'stop-first']);
+  assert.deepEqual(
+    [Parallelism, Delay, FailureAction, Order],
+    [0, undefined, 'continue', 'stop-first'],
+  );
   assert.deepEqual([EndpointSpec.Ports, Mode.Replicated.Replicas], [kept, 0]);
 });
 
@@ -38,7 +46,10 @@ test('renumbered: a gap in the slots → the high replica keeps its node under t
 test('withHomes: a parked service without tasks → a place for each replica', () => {
   const parked = parkedSpec(JSON.stringify(specOf('db', {}, 'data{{.Task.Slot}}')), 'db');
   const services = [Service.create({ id: 'id', spec: serviceSpec.decode(JSON.parse(parked), '') })];
-  const store = StoreSnapshot.create({ services, nodes: ['a', 'b'].map((id) => Node.create({ id })) });
+  const store = StoreSnapshot.create({
+    services,
+    nodes: ['a', 'b'].map((id) => Node.create({ id })),
+  });
   const records = withHomes(store, { id: { 1: 'b', 3: 'a' } }).resources.map(replicaVolumesOf);
   assert.deepEqual(
     records.map(({ places, constraints }) => [places[0]?.name, places[0]?.nodeId, constraints]),

@@ -52,7 +52,9 @@ async function awaitCalm(systems: Systems, group: Group, limitMs: number): Promi
   await until(systems, { limitMs, subject: group.name }, async () => {
     const members = await readMembers(systems.docker, group.services);
     const starting = systems.monotonicMs() < endMs ? members.find(isStarting) : undefined;
-    return workInProgress(members) ?? (starting && `service ${starting.name} is starting in Docker`);
+    return (
+      workInProgress(members) ?? (starting && `service ${starting.name} is starting in Docker`)
+    );
   });
 }
 

@@ -111,7 +111,8 @@ function needOf(
   const saved = record.specs[id] ?? '';
   if (isParked(Spec.TaskTemplate)) return needOfParked(member, saved, stages);
   if (stageOf(Spec) !== undefined) return needOfReturning(member, record, stages, goal);
-  if (isJob(service) || record.baseline.finished.includes(id) || !goal.isLastRound) return undefined;
+  if (isJob(service) || record.baseline.finished.includes(id) || !goal.isLastRound)
+    return undefined;
   if (isMarked(Spec)) return write(member, restoredSpec(saved));
   // An update that changes nothing restarts nothing. It fences the writes of an earlier command,
   // and keeps "docker service rollback" from parking the service again.

@@ -1,7 +1,7 @@
 /** Kills, stalls and overlaps the commands of a move, and checks the promises that must survive. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runs } from '../../../test/support/runs.ts';
+import { runs } from '#test/support/runs';
 import { assertRunsIn, attempt, type Command, move, settled, undo } from './testing/shop.ts';
 import type { Fate, Fates, World } from './testing/world.ts';
 
@@ -82,7 +82,8 @@ test('two commands at once: one stalls while the other goes on → the late writ
       !call.endsWith('Containers') && random.integer(call === 'update' ? 4 : 150) === 0
         ? 'stalls'
         : 'passes';
-    const later: Command = (systems) => systems.sleep(random.integer(3_000)).then(() => second(systems));
+    const later: Command = (systems) =>
+      systems.sleep(random.integer(3_000)).then(() => second(systems));
     await world.run([first, stalls], [later]);
     world.pass(16_000);
     await endWith(world, random.integer(2) === 0 ? 'shoal' : 'docker');

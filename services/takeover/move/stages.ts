@@ -26,7 +26,9 @@ export function returnOrder(homes: Homes, specJson: string): string[] {
     return Array.from({ length }, (_, index) => homes[index + 1] ?? first);
   }
   // The replicas are interchangeable. In this order no node has to be paused.
-  return [...groupBy(nodes, (nodeId) => nodeId).values()].sort((a, b) => b.length - a.length).flat();
+  return [...groupBy(nodes, (nodeId) => nodeId).values()]
+    .sort((a, b) => b.length - a.length)
+    .flat();
 }
 
 /** Constraints cannot say "or", so several nodes are allowed by excluding all others. */

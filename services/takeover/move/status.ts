@@ -180,5 +180,10 @@ export function leftInDocker(status: Status): string[] {
   const unmoved = status.groups
     .filter(({ phase }) => phase === 'docker')
     .map(({ name }) => `group ${name} runs in Docker: run "shoal takeover move ${name}"`);
-  return [...status.unknown, ...status.intruders.map(intruderText), ...unmoved, ...looseEnds(status)];
+  return [
+    ...status.unknown,
+    ...status.intruders.map(intruderText),
+    ...unmoved,
+    ...looseEnds(status),
+  ];
 }

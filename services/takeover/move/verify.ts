@@ -37,7 +37,10 @@ async function verifyGroup(
 }
 
 /** Verifies the moved groups with this name, or all. Once `finish` has begun, Docker is not asked. */
-export async function verifyGroups(systems: Systems, name: string | undefined): Promise<Verified[]> {
+export async function verifyGroups(
+  systems: Systems,
+  name: string | undefined,
+): Promise<Verified[]> {
   const stored = await systems.records.read();
   const hasDocker = requireStarted(stored).value.phase === 'moving';
   let records = stored.groups.map(({ value }) => value);

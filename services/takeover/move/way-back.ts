@@ -34,7 +34,9 @@ export function nodesWithData(record: GroupRecord, shoal: View): string[] {
 }
 
 function usableHomes(homes: Homes, spec: ServiceSpecJson, docker: View): Homes {
-  const usable = docker.nodes.filter((node) => node.Status.State === 'ready' && accepts(node, spec));
+  const usable = docker.nodes.filter(
+    (node) => node.Status.State === 'ready' && accepts(node, spec),
+  );
   const entries = Object.entries(homes);
   return Object.fromEntries(entries.filter(([, home]) => usable.some(({ ID }) => ID === home)));
 }
@@ -64,7 +66,8 @@ function homeObstacles(record: GroupRecord, { docker, shoal }: Views): string[] 
       .filter((home) => !usable.includes(home))
       .map((home) => {
         const what = `service ${name} has data on node ${hostnameIn(shoal.nodes, home)}`;
-        const remedy = 'make it ready and active in Docker, or use --anywhere to start without the data';
+        const remedy =
+          'make it ready and active in Docker, or use --anywhere to start without the data';
         return `${what}, where Docker cannot start it: ${remedy}`;
       });
   });
@@ -141,7 +144,9 @@ export function lossesOf(record: GroupRecord, { docker, shoal }: Views): string[
     const inShoal = shoal.members.find((member) => member.id === id)?.service.Spec;
     if (inShoal === undefined) return `service ${name} was removed in Shoal, and will run again`;
     const parked = JSON.parse(parkedSpec(record.specs[id] ?? '', record.group.name));
-    const inDocker = isParked(service.Spec.TaskTemplate) ? serviceChanges(parked, service.Spec) : [];
+    const inDocker = isParked(service.Spec.TaskTemplate)
+      ? serviceChanges(parked, service.Spec)
+      : [];
     const moved = Object.entries(record.homes[id] ?? {})
       .filter(([slot, home]) => homes[id]?.[slot] !== home)
       .map(([slot]) => {

@@ -113,7 +113,7 @@ export class FakeSwarm {
 
   setAvailability({ ID, Version }: NodeJson, availability: FakeNode['availability']): void {
     const node = this.nodes.find(({ id }) => id === ID);
-    if (node?.version !== Version.Index) throw new ApiError(500, 'update out of sequence');
+    if (node === undefined || node.version !== Version.Index) throw new ApiError(500, 'update out of sequence');
     Object.assign(node, { availability, version: ++this.#index });
   }
 
@@ -200,7 +200,9 @@ export class FakeSwarm {
     const limit = template.Placement?.MaxReplicas || Number.POSITIVE_INFINITY;
     const placed = this.tasks.filter((one) => one.service === service && one.desired === 'running');
     const suitable = this.nodes
-      .filter(({ id, isUp, availability }) => isUp && availability === 'active' && meets(template, id))
+      .filter(
+        ({ id, isUp, availability }) => isUp && availability === 'active' && meets(template, id),
+      )
       .filter(({ id }) => id === (place ?? id))
       .filter(({ id }) => placed.filter((one) => one !== task && one.nodeId === id).length < limit);
     const node = suitable[this.#random.integer(Math.max(1, suitable.length))];
@@ -229,7 +231,12 @@ export class FakeSwarm {
         return {
           ...{ ID: task.id, ServiceID: task.service.id, CreatedAt: time, Spec: task.template },
           ...{ Slot: task.slot, NodeID: task.nodeId || undefined, DesiredState: task.desired },
-          Status: { State: task.state, Timestamp: time, Err: task.error || undefined, ContainerStatus },
+          Status: {
+            State: task.state,
+            Timestamp: time,
+            Err: task.error || undefined,
+            ContainerStatus,
+          },
           JobIteration: { Index: task.run },
         } as unknown as TaskJson;
       });

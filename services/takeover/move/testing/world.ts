@@ -18,7 +18,11 @@ export const nodeIds = ['m1', 'w1', 'w2'];
 const tickMs = 50;
 const commandMsMax = 3_600_000;
 
-export function specOf(name: string, change: Partial<ServiceSpecJson> = {}, volume = ''): ServiceSpecJson {
+export function specOf(
+  name: string,
+  change: Partial<ServiceSpecJson> = {},
+  volume = '',
+): ServiceSpecJson {
   const Mounts = volume === '' ? [] : [{ Type: 'volume', Source: volume, Target: '/data' }];
   const TaskTemplate = { ...change.TaskTemplate, ContainerSpec: { Image: name, Mounts } };
   return { Name: name, Labels: {}, Mode: { Replicated: { Replicas: 1 } }, ...change, TaskTemplate };
@@ -174,7 +178,9 @@ export class World {
         throw new ApiError(503, `node ${nodeId} does not answer`);
       });
     const namesIn = (system: 'docker' | 'shoal', hasTool: boolean): string[] => [
-      ...this[system].tasks.flatMap((one) => (one.hasProcess && one.nodeId === nodeId ? one.id : [])),
+      ...this[system].tasks.flatMap((one) =>
+        one.hasProcess && one.nodeId === nodeId ? one.id : [],
+      ),
       ...(hasTool && this.tool[system] ? ['tool'] : []),
     ];
     // A node refuses to start a container that runs in the other system.
@@ -190,7 +196,9 @@ export class World {
       running: ({ serviceIds, containerIds }) =>
         call('running', () => {
           const names = (system: 'docker' | 'shoal'): string[] =>
-            namesIn(system, containerIds.length > 0).filter((one) => one === 'tool' || serviceIds.length > 0);
+            namesIn(system, containerIds.length > 0).filter(
+              (one) => one === 'tool' || serviceIds.length > 0,
+            );
           return { docker: names('docker'), shoal: names('shoal') };
         }),
       describeContainers: () =>
@@ -203,7 +211,10 @@ export class World {
       resumeContainers: () => set('resumeContainers', 'docker', true),
       examine: ({ containers }) =>
         call('examine', () =>
-          containers.map(() => ({ subject: 'container tool', problem: this.tool.shoal ? '' : 'it has ended' })),
+          containers.map(() => ({
+            subject: 'container tool',
+            problem: this.tool.shoal ? '' : 'it has ended',
+          })),
         ),
     };
     return steps as NodeSteps;
