@@ -2,4 +2,5 @@
  * The work of the commands that take over a Docker Swarm. It is a bundle of its own, which the
  * command line loads on demand, so that other commands start without it.
  */
-export {};
+export { move, undo } from './commands/move.ts';
+export { status, verify } from './commands/status.ts';

@@ -2,9 +2,15 @@
 import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { moveCommand, statusCommand, undoCommand, verifyCommand } from './move.ts';
 
 /** In the order in which an operator uses them: check, plan, start, join, move, …, finish. */
-const commands: readonly ((context: Context) => Command)[] = [];
+const commands: readonly ((context: Context) => Command)[] = [
+  moveCommand,
+  statusCommand,
+  verifyCommand,
+  undoCommand,
+];
 
 export function takeoverCommand(context: Context): Command {
   const takeover = new ShoalCommand('takeover')
