@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { GroupRecord, Versioned } from '../record.ts';
 import type { Service, Systems } from './systems.ts';
-import { forEach, Halt, retried, until } from './waiting.ts';
+import { forEach, Halt, interruption, retried, until } from './waiting.ts';
 
 /** How soon a command that only waits notices another one. */
 const confirmEveryMs = 2_000;
@@ -95,7 +95,7 @@ export class Claim {
   ): Promise<void> {
     let confirmedMs = this.systems.monotonicMs();
     return until(this.systems, { limitMs, subject: this.name }, async () => {
-      if (interrupted?.aborted) throw new Halt('interrupted', 'the move was interrupted');
+      if (interrupted?.aborted) throw interruption();
       if (this.systems.monotonicMs() - confirmedMs >= confirmEveryMs) {
         await this.confirm();
         confirmedMs = this.systems.monotonicMs();

@@ -9,7 +9,7 @@ import { compareHomes, compareReplicas, examineNodes, problemsIn, shortfallOf } 
 import { parkAgain } from './leave-docker.ts';
 import { Steadiness, steadyMs } from './steady.ts';
 import { readView, type View } from './view.ts';
-import { Halt } from './waiting.ts';
+import { Halt, unsteadyText } from './waiting.ts';
 
 /** Recognizes a service that will not arrive, however long the move waits. */
 class LostCauses {
@@ -39,6 +39,12 @@ class LostCauses {
   }
 }
 
+/** Whether nothing of the group ran in Docker, so that there is nothing to watch. */
+function isIdle({ baseline, containers }: GroupRecord): boolean {
+  const saved = Object.values(containers).flat();
+  return !Object.values(baseline.running).some(Boolean) && !saved.some((one) => one.isRunning);
+}
+
 /** The work of the phase entering-shoal. Returns the monotonic time since which the group runs. */
 export async function enterShoal(
   claim: Claim,
@@ -61,13 +67,14 @@ export async function enterShoal(
     const isWatching = steadiness.sinceMs !== undefined;
     const isSteady =
       problem === undefined &&
-      steadiness.isSteady(shoal.members, record.baseline, systems.monotonicMs());
+      (isIdle(record) ||
+        steadiness.isSteady(shoal.members, record.baseline, systems.monotonicMs()));
     // The nodes are asked at the beginning and at the end of the time for which the group must run.
     if (problem === undefined && (isSteady || !isWatching)) {
       [problem] = problemsIn(await examineNodes(systems, record, shoal));
     }
     if (problem !== undefined) steadiness.reset();
-    return problem ?? (isSteady ? undefined : 'the containers have not run for long enough');
+    return problem ?? (isSteady ? undefined : unsteadyText);
   };
   await claim.containers('startContainers');
   await claim.until(timeoutMs + steadyMs, look, interrupted);

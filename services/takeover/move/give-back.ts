@@ -3,6 +3,7 @@ import { settleAll } from '#lib/signal';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { compareHomes, problemsIn, shortfallOf } from './compare.ts';
+import { enterShoal } from './enter-shoal.ts';
 import { withRunningTasks, withShoalHomes } from './homes.ts';
 import { stopLimitMs } from './leave-docker.ts';
 import { replicasOf, stageOf } from './parking.ts';
@@ -12,7 +13,7 @@ import { Steadiness, steadyMs } from './steady.ts';
 import type { Systems } from './systems.ts';
 import { isLive } from './tasks.ts';
 import { hostnameIn, isReady, readMembers, readView, type View } from './view.ts';
-import { forEach, Halt, isHalt, refusal, retried } from './waiting.ts';
+import { forEach, Halt, isRefusal, refusal, retried, unsteadyText } from './waiting.ts';
 import { homesInDocker, nodesWithData, returnObstacles, type Views } from './way-back.ts';
 
 export interface ReturnOptions {
@@ -57,7 +58,11 @@ export async function checkReturn(
 }
 
 /** Names what still runs in Shoal. A node that is down matters only if the group has data on it. */
-async function stillInShoal(claim: Claim, seen: Set<string>): Promise<string | undefined> {
+async function stillInShoal(
+  claim: Claim,
+  containers: GroupRecord['containers'],
+  seen: Set<string>,
+): Promise<string | undefined> {
   const { systems, record } = claim;
   const shoal = await readView(systems.shoal, record.group);
   for (const nodeId of nodesWithData(record, shoal)) seen.add(nodeId);
@@ -72,7 +77,7 @@ async function stillInShoal(claim: Claim, seen: Set<string>): Promise<string | u
   if (live !== undefined) return `service ${live.name} is still stopping in Shoal`;
   const serviceIds = record.group.services.map(({ id }) => id);
   const found = await forEach(nodeIds, async (nodeId) => {
-    const containerIds = (record.containers[nodeId] ?? []).map(({ id }) => id);
+    const containerIds = (containers[nodeId] ?? []).map(({ id }) => id);
     const { shoal: names } = await systems.node(nodeId).running({ serviceIds, containerIds });
     const node = hostnameIn(shoal.nodes, nodeId);
     return names.map((name) => `container ${name} on ${node} is still running in Shoal`);
@@ -80,14 +85,33 @@ async function stillInShoal(claim: Claim, seen: Set<string>): Promise<string | u
   return found.flat()[0];
 }
 
-async function leaveShoal(claim: Claim, timeoutMs: number): Promise<void> {
-  claim.say('stopping in Shoal');
-  const seen = new Set<string>();
-  await claim.containers('removeContainers');
-  await claim.until(stopLimitMs(claim.record, timeoutMs), () => stillInShoal(claim, seen));
+/** Returns the error of a node that refuses to remove its containers, and has left them running. */
+async function removeContainers(claim: Claim): Promise<Error | undefined> {
+  try {
+    await claim.containers('removeContainers');
+    return undefined;
+  } catch (error) {
+    if (isRefusal(error)) return error;
+    throw error;
+  }
 }
 
-/** Makes the writes of one round. Returns what the next round waits for. */
+async function leaveShoal(claim: Claim, timeoutMs: number): Promise<void> {
+  claim.say('stopping in Shoal');
+  const refused = await removeContainers(claim);
+  const containers = refused === undefined ? claim.record.containers : {};
+  const seen = new Set<string>();
+  const limitMs = stopLimitMs(claim.record, timeoutMs);
+  await claim.until(limitMs, () => stillInShoal(claim, containers, seen));
+  if (refused === undefined) return;
+  // Docker has started nothing yet, and the services must not stay stopped.
+  claim.say(`starting in Shoal again: ${refused.message}`);
+  await claim.save({ phase: 'entering-shoal' });
+  await enterShoal(claim, timeoutMs, new AbortController().signal);
+  throw new Halt('failed', `${refused.message}; it runs in Shoal again`);
+}
+
+/** Starts the services of a group in Docker, in rounds that each read Docker and then write. */
 class Return {
   readonly #claim: Claim;
   readonly #anywhere: boolean;
@@ -147,11 +171,11 @@ async function awaitRunning(
       const problem = awaited ?? problemsInDocker(record, docker)[0];
       if (problem !== undefined || !isPinned) return problem;
       const isSteady = steadiness.isSteady(docker.members, record.baseline, systems.monotonicMs());
-      return isSteady ? undefined : 'the containers have not run for long enough';
+      return isSteady ? undefined : unsteadyText;
     });
     return undefined;
   } catch (error) {
-    if (error instanceof Halt && isHalt(error, 'failed')) return error.message;
+    if (error instanceof Halt && error.kind === 'failed') return error.message;
     throw error;
   }
 }

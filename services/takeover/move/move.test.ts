@@ -222,3 +222,11 @@ test('move: the node with the data goes away after the release → no second cop
   assert.equal(await attempt(world, move), '');
   assertRunsIn(world, 'shoal', [db]);
 });
+
+test('undo: a node refuses to remove its containers → the services start in Shoal again', async () => {
+  const world = settled(1, [db]);
+  await attempt(world, move);
+  world.isToolNeeded = true;
+  assert.match(await attempt(world, undo), /uses the network of tool; it runs in Shoal again/);
+  assertRunsIn(world, 'shoal', [db]);
+});

@@ -5,6 +5,8 @@
  *     leaving-docker → entering-shoal → shoal
  *           ↓                ↓            ↓
  *     entering-docker  ←  leaving-shoal ←─┘
+ *
+ * Only an undo that a node refuses goes back, from leaving-shoal to entering-shoal.
  */
 import { messageOf } from '#lib/errors';
 import type { GroupRecord, Versioned } from '../record.ts';
@@ -17,7 +19,7 @@ import { type Prepared, prepareMove, surveyNow } from './prepare.ts';
 import { intrudersOf } from './status.ts';
 import { readGroup, readGroups } from './stored.ts';
 import type { Survey, Systems } from './systems.ts';
-import { Halt, isHalt, retried } from './waiting.ts';
+import { Halt, interruption, isHalt, retried } from './waiting.ts';
 
 /** A deployment during a move starts the move again. */
 const attemptsMax = 3;
@@ -68,10 +70,12 @@ function cross(
         await leaveDocker(claim, synced, timeoutMs, interrupted);
       }
       const seconds = ((await enterShoal(claim, timeoutMs, interrupted)) - stoppedMs) / 1000;
+      if (interrupted.aborted) throw interruption();
       claim.say(`runs in Shoal${synced ? ` after ${seconds.toFixed(1)} s` : ''}`);
       return true;
     } catch (error) {
-      await retreat(claim, error, timeoutMs);
+      const isCancelled = interrupted.aborted && isHalt(error, 'changed');
+      await retreat(claim, isCancelled ? interruption() : error, timeoutMs);
       return false;
     }
   });

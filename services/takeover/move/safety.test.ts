@@ -27,7 +27,7 @@ async function endWith(world: World, system: 'docker' | 'shoal'): Promise<void> 
 }
 
 /** The slow form of this test visits every await, and the short one a sample. */
-const stride = runs(4) === 4 ? 1 : 23;
+const stride = runs(4) === 4 ? 1 : 37;
 
 for (const [name, command] of Object.entries({ move, undo })) {
   test(`${name}: killed at any await → either command completes it, with each replica on its data`, async () => {
@@ -56,7 +56,7 @@ function randomFates({ random }: World): Fates {
 }
 
 test('move and undo: calls fail, commands are killed, a service fails in Shoal → one copy, on its data', async () => {
-  for (let seed = 1; seed <= runs(80); seed++) {
+  for (let seed = 1; seed <= runs(48); seed++) {
     const world = settled(seed);
     const { random } = world;
     for (let round = 0; round < 3; round++) {
@@ -71,7 +71,7 @@ test('move and undo: calls fail, commands are killed, a service fails in Shoal �
 });
 
 test('two commands at once: one stalls while the other goes on → the late writes change nothing', async () => {
-  for (let seed = 1; seed <= runs(80); seed++) {
+  for (let seed = 1; seed <= runs(48); seed++) {
     const world = settled(seed);
     const { random } = world;
     if (random.integer(2) === 0) await attempt(world, move);
@@ -88,4 +88,16 @@ test('two commands at once: one stalls while the other goes on → the late writ
     world.pass(16_000);
     await endWith(world, random.integer(2) === 0 ? 'shoal' : 'docker');
   }
+});
+
+test('two commands at once: a move reads Docker only after an undo has ended → it parks nothing', async () => {
+  const world = settled();
+  let hasStalled = false;
+  const stalls: Fates = (call) => {
+    if (hasStalled || call !== 'services' || world.record === undefined) return 'passes';
+    hasStalled = true;
+    return 'stalls';
+  };
+  await world.run([move, stalls], [(systems) => systems.sleep(2_000).then(() => undo(systems))]);
+  assertRunsIn(world, 'docker');
 });

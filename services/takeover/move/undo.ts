@@ -38,7 +38,11 @@ async function undoGroup(
   const { name } = stored.value.group;
   let problem: string | undefined;
   try {
-    problem = await giveBack(await Claim.take(systems, stored), options);
+    problem = await systems.withInterrupt(async (interrupted) => {
+      const note = `${name}: the undo goes on; a second Ctrl-C may leave the group stopped`;
+      interrupted.addEventListener('abort', () => systems.say(note));
+      return giveBack(await Claim.take(systems, stored), options);
+    });
   } catch (cause) {
     if (isHalt(cause, 'superseded')) throw cause;
     const remedy = `Run "shoal takeover undo ${name}" again.`;

@@ -12,9 +12,10 @@ const patienceMs = 3_000;
 const slowPollMs = 250;
 /** Outlasts the election of a leader, or a node that is away for a few seconds. */
 const retryMs = 10_000;
-/** The same request would be refused again. */
-const refusalStatuses = [400, 403, 409, 501];
 const nsPerMs = 1e6;
+
+/** Every move waits for this at its end, so it is not reported as progress. */
+export const unsteadyText = 'the containers have not run for long enough';
 
 /** Ends a wait, because waiting longer cannot help. Other errors count as temporary. */
 export class Halt extends Error {
@@ -28,6 +29,10 @@ export class Halt extends Error {
     super(message);
     this.kind = kind;
   }
+}
+
+export function interruption(): Halt {
+  return new Halt('interrupted', 'the move was interrupted');
 }
 
 export function isHalt(error: unknown, kind: Halt['kind']): boolean {
@@ -64,12 +69,18 @@ export async function until(
     if (waitedMs >= limitMs) {
       throw new Halt('failed', `${awaited} (waited ${durationText(limitMs * nsPerMs)})`);
     }
-    if (awaited !== said.awaited && waitedMs - said.atMs >= patienceMs) {
+    const isNews = awaited !== said.awaited && awaited !== unsteadyText;
+    if (isNews && waitedMs - said.atMs >= patienceMs) {
       systems.say(`${subject}: waiting: ${awaited}`);
       said = { awaited, atMs: waitedMs };
     }
     await systems.sleep(waitedMs < patienceMs ? pollMs : slowPollMs);
   }
+}
+
+/** Whether a daemon would refuse the same request again. */
+export function isRefusal(error: unknown): error is Error {
+  return hasStatus(error, 400, 403, 409, 501);
 }
 
 /** Repeats a call that fails, for a few seconds from its first failure. */
@@ -80,7 +91,7 @@ export async function retried<T>(systems: Systems, call: () => Promise<T>): Prom
       return await call();
     } catch (error) {
       endMs ??= systems.monotonicMs() + retryMs;
-      const isFinal = error instanceof Halt || hasStatus(error, ...refusalStatuses);
+      const isFinal = error instanceof Halt || isRefusal(error);
       if (isFinal || systems.monotonicMs() >= endMs) throw error;
     }
     await systems.sleep(slowPollMs);

@@ -49,6 +49,8 @@ export class World {
   readonly failing = { docker: new Set<string>(), shoal: new Set<string>() };
   /** The stand-alone container `tool` on w1. */
   readonly tool = { docker: true, shoal: false };
+  /** Whether w1 refuses to remove that container in Shoal. */
+  isToolNeeded = false;
   blockers: Finding[] = [];
   phase: TakeoverRecord['phase'] = 'moving';
   record: Versioned<GroupRecord> | undefined;
@@ -207,7 +209,11 @@ export class World {
         })),
       parkContainers: () => set('parkContainers', 'docker', false),
       startContainers: () => set('startContainers', 'shoal', true),
-      removeContainers: () => set('removeContainers', 'shoal', false),
+      removeContainers: async () => {
+        if (this.isToolNeeded)
+          throw new ApiError(409, 'another container uses the network of tool');
+        await set('removeContainers', 'shoal', false);
+      },
       resumeContainers: () => set('resumeContainers', 'docker', true),
       examine: ({ containers }) =>
         call('examine', () =>
