@@ -43,7 +43,8 @@ describe("the passage through Docker's firewall", () => {
     assert.deepEqual(plan(reject, ...engine, ...passage), [jump]);
   });
 
-  test('no jump to DOCKER-USER → nothing changes', () => {
+  test('no jump to DOCKER-USER → a passage only if other rules of Docker are in use', () => {
+    assert.equal(plan('-N DOCKER-USER', '-A FORWARD -j DOCKER-FORWARD').at(-1), jump);
     assert.deepEqual(plan('-P FORWARD DROP', '-N DOCKER-USER'), []);
   });
 });

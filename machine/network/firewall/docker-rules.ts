@@ -50,9 +50,10 @@ export function planPassage(table: IptablesTable): string[] {
   const forward = rulesOf('FORWARD');
   const jump = `-j ${passageChain}`;
   const others = forward.filter(({ text }) => text !== jump);
-  const userAt = others.findIndex(({ target }) => target === userChain);
-  // A starting Engine removes this jump for a moment, so our rules stay as they are without it.
-  if (userAt < 0) return [];
+  // Any of its chains counts: an Engine removes the jump to DOCKER-USER whenever it moves it.
+  const dockerAt = others.findIndex(({ target }) => target.startsWith('DOCKER'));
+  // The operator has emptied the chain, and the policy is no longer Docker's.
+  if (dockerAt < 0) return [];
 
   const lines: string[] = [];
   const wanted = passageRules(table);
@@ -61,7 +62,7 @@ export function planPassage(table: IptablesTable): string[] {
     // The first line creates the chain or empties it.
     lines.push(`:${passageChain} - [0:0]`, ...wanted.map((text) => `-A ${passageChain} ${text}`));
   }
-  const dropAt = others.findIndex((rule, at) => at > userAt && dropsAll(rule));
+  const dropAt = others.findIndex((rule, at) => at > dockerAt && dropsAll(rule));
   const jumps = forward.length - others.length;
   if (jumps === 1 && forward[dropAt < 0 ? others.length : dropAt]?.text === jump) return lines;
   return [
