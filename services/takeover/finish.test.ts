@@ -83,8 +83,9 @@ describe('finish', () => {
     assert.equal(await finishTakeover({ ...deps, confirm: async () => false }), 'declined');
     state.left = ['The group db runs in Docker.'];
     await assert.rejects(finishTakeover(deps), /cannot finish yet:\n {2}The group db/);
+    state.left = [];
     state.nodes.push({ ...node('w2'), isReady: false });
-    await assert.rejects(finishTakeover(deps), /The node w2 is down/);
+    await assert.rejects(finishTakeover(deps), /node w2 is down/);
     assert.deepEqual(calls, []);
   });
 

@@ -32,14 +32,14 @@ export interface FinishDeps {
 
 const warning =
   'This stops and disables the Docker Engine on every node. There is no way back: ' +
-  '`shoal takeover undo` no longer works.';
+  '"shoal takeover undo" no longer works.';
 
 export async function finishTakeover(
   deps: FinishDeps,
 ): Promise<'finished' | 'was-finished' | 'declined'> {
   const { takeover } = await deps.records.read();
   if (takeover === undefined) {
-    throw new Error('this swarm has no takeover to finish: `shoal takeover start` begins one');
+    throw new Error('this swarm has no takeover to finish: "shoal takeover start" begins one');
   }
   if (takeover.value.phase === 'finished') return 'was-finished';
   const record = takeover.value.phase === 'moving' ? await begin(takeover, deps) : takeover;
@@ -73,8 +73,8 @@ async function begin(
   deps: FinishDeps,
 ): Promise<Versioned<TakeoverRecord> | undefined> {
   const check = async (): Promise<void> => {
-    requireNothing(downNodes(await deps.nodes()));
     requireNothing(await deps.whatIsLeft());
+    requireNothing(downNodes(await deps.nodes()));
   };
   await check();
   if (!(await deps.confirm(warning))) return undefined;
@@ -90,7 +90,7 @@ function downNodes(nodes: readonly FinishNode[]): string[] {
     .filter(({ isReady }) => !isReady)
     .map(
       ({ hostname }) =>
-        `The node ${hostname} is down in Shoal: bring it back or, if it is gone for good, remove it.`,
+        `node ${hostname} is down in Shoal: bring it back or, if it is gone for good, remove it`,
     );
 }
 
@@ -103,7 +103,7 @@ async function onNode<T>({ hostname }: FinishNode, step: Promise<T>): Promise<T>
   try {
     return await step;
   } catch (cause) {
-    const next = 'The takeover is not finished. Run `shoal takeover finish` again to go on.';
+    const next = 'The takeover is not finished. Run "shoal takeover finish" again to go on.';
     throw new Error(`node ${hostname}: ${messageOf(cause)}\n${next}`);
   }
 }

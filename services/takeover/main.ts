@@ -2,5 +2,6 @@
  * The work of the commands that take over a Docker Swarm. It is a bundle of its own, which the
  * command line loads on demand, so that other commands start without it.
  */
+export { finish } from './commands/finish.ts';
 export { move, undo } from './commands/move.ts';
 export { status, verify } from './commands/status.ts';

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { finishCommand } from './finish.ts';
 import { moveCommand, statusCommand, undoCommand, verifyCommand } from './move.ts';
 
 /** In the order in which an operator uses them: check, plan, start, join, move, …, finish. */
@@ -10,6 +11,7 @@ const commands: readonly ((context: Context) => Command)[] = [
   statusCommand,
   verifyCommand,
   undoCommand,
+  finishCommand,
 ];
 
 export function takeoverCommand(context: Context): Command {

@@ -1,0 +1,15 @@
+/** `shoal takeover finish` */
+import type { Command } from 'commander';
+import type { Context } from '../../context.ts';
+import { type DockerFlags, dockerCommand } from './flags.ts';
+import { loadTakeover } from './load.ts';
+
+export function finishCommand(context: Context): Command {
+  return dockerCommand('finish')
+    .description('Disable the Docker Engines, and take their port and socket; deletes no data')
+    .option('-y, --yes', 'Do not prompt for confirmation')
+    .examples('shoal takeover finish')
+    .action(async (flags: DockerFlags & { readonly yes?: boolean }) =>
+      (await loadTakeover()).finish(context, flags),
+    );
+}
