@@ -30,11 +30,11 @@ system() {
   write /etc/nfs.conf.d/lab.conf '[mountd]' port=20048
 }
 
-# Turns off what would only use processor time. Tests start the NFS server when they need it.
+# Turns off what would only use processor time. Tests start NFS and Docker when they need them.
 services() {
   chroot "$root" systemctl enable systemd-networkd.service systemd-network-generator.service
   chroot "$root" systemctl disable containerd.service nfs-server.service nfs-client.target \
-    nfs-blkmap.service rpcbind.service rpcbind.socket e2scrub_reap.service
+    nfs-blkmap.service rpcbind.service rpcbind.socket e2scrub_reap.service docker.service docker.socket
   chroot "$root" systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer \
     e2scrub_all.timer fstrim.timer getty.target ldconfig.service
   mkdir -p "$root/etc/systemd/system-generators"

@@ -1,6 +1,6 @@
 /**
- * `npm run e2e:vm [-- fresh|upgrade]`: tests on two virtual machines what namespaces cannot show.
- * Each suite boots its own guests, and its tests build on one another. Needs root.
+ * `npm run e2e:vm [-- fresh|upgrade|takeover]`: tests on two virtual machines what namespaces cannot
+ * show. Each suite boots its own guests, and its tests build on one another. Needs root.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
@@ -12,6 +12,7 @@ import { VmLab } from './lab.ts';
 import { network } from './network.ts';
 import { releasedPackage } from './packages.ts';
 import { restarts } from './restarts.ts';
+import { takeover } from './takeover.ts';
 import { upgrade } from './upgrade.ts';
 
 const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
@@ -25,6 +26,10 @@ const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
   upgrade(lab: VmLab): void {
     before(async () => lab.up('--package', await releasedPackage()));
     upgrade(lab);
+  },
+  takeover(lab: VmLab): void {
+    before(() => lab.up('--package', 'none'));
+    takeover(lab);
   },
 };
 

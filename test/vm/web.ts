@@ -5,7 +5,7 @@ import { addresses, eventually, type Host, hosts, type VmLab } from './lab.ts';
 const replicas = 3;
 
 /** The host names of the containers that answer when `from` sends two requests per replica. */
-async function answersAt(lab: VmLab, from: string, host: Host): Promise<string[]> {
+export async function answersAt(lab: VmLab, from: string, host: Host): Promise<string[]> {
   const url = `http://${addresses[host]}:8080/?[1-${2 * replicas}]`;
   const text = await lab.sh(from, `curl --silent --show-error --fail-early --max-time 30 '${url}'`);
   return [...new Set(text.match(/(?<=^hostname: )\w+/gm))].sort();
