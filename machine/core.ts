@@ -6,6 +6,7 @@
 import { syncFileSystem } from '#lib/files/sync';
 import type { Task } from '#proto/gen/swarm';
 import { NodeContainers } from './containers/containers.ts';
+import type { MountParts } from './containers/mounts.ts';
 import { type BridgeStatus, bridgesOf } from './containers/standalone/on-bridges.ts';
 import { Standalone } from './containers/standalone/standalone.ts';
 import type { StandaloneRecord } from './containers/standalone/types.ts';
@@ -23,7 +24,9 @@ export interface MachineCoreOptions extends NetworksOptions {
   readonly apiSocket: string;
 }
 
-export interface MachineCoreDeps extends Omit<NetworksDeps, 'presence'> {
+export interface MachineCoreDeps
+  extends Omit<NetworksDeps, 'presence'>,
+    Pick<MountParts, 'refuseDockerUsers'> {
   hostname(): string;
   /** Reads a file in /proc or of a cgroup; empty if it does not exist. */
   readKernelFile(path: string): string;

@@ -37,7 +37,15 @@ export interface MountParts {
   readonly disk: Disk;
   readonly runtime: Runtime;
   readonly volumes: LocalVolumes;
+  /** During a takeover: throws if Docker still runs a container with one of these volumes. */
+  readonly refuseDockerUsers?: RefuseDockerUsers;
 }
+
+/** `ownNames` are those of this node's containers. */
+export type RefuseDockerUsers = (
+  volumes: readonly string[],
+  ownNames: readonly string[],
+) => Promise<void>;
 
 export interface MountDeps extends Omit<MountParts, 'runtime'> {
   /** Finds an image that is to be mounted, or pulls it. */
@@ -225,7 +233,7 @@ async function prepareVolume(
 /** Calls `start` once the file systems of the container's volumes are mounted. */
 export async function startWithVolumes<T>(
   id: string,
-  { disk, runtime, volumes }: MountParts,
+  { disk, runtime, volumes, refuseDockerUsers }: MountParts,
   start: () => Promise<T>,
 ): Promise<T> {
   const info = await runtime.containers.inspect(id);
@@ -233,6 +241,10 @@ export async function startWithVolumes<T>(
     volume === undefined ? [] : [{ volume, source }],
   );
   const names = mounted.map(({ volume }) => volume);
+  if (refuseDockerUsers !== undefined && names.length > 0 && (await volumes.links.areShared())) {
+    const ownNames = (await runtime.containers.list()).map(({ name }) => name);
+    await refuseDockerUsers(names, ownNames);
+  }
   return volumes.use(names, async () => {
     for (const { volume, source } of mounted)
       await requireUnmoved(disk, await volumes.find(volume), source);

@@ -24,6 +24,13 @@ export interface VolumeRecord {
   readonly ownerTaskId: string;
 }
 
+/** Where the data of a volume is that was taken over from a Docker Engine. */
+export interface VolumeLink {
+  readonly target: string;
+  /** Whether the Engine may still use the data. */
+  readonly isShared: boolean;
+}
+
 export interface Volume extends VolumeRecord {
   readonly name: string;
   readonly driver: 'local';
@@ -31,9 +38,10 @@ export interface Volume extends VolumeRecord {
   readonly mountpoint: string;
   /** Set if the record cannot be read: a sentence with the file and the remedy. */
   readonly damage?: string;
+  readonly link?: VolumeLink;
 }
 
-const recordFile = 'volume.json';
+export const recordFile = 'volume.json';
 export const dataDirectory = '_data';
 /** The characters and lengths that Docker accepts; path separators are not among them. */
 export const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
@@ -50,6 +58,7 @@ export interface VolumeRecordsDeps {
   readonly disk: Disk;
   readonly log: Logger;
   isMounted(path: string): Promise<boolean>;
+  linkOf(name: string): Promise<VolumeLink | undefined>;
   /** Called when a record turns out to be damaged, or whole again. */
   onChange(): void;
 }
@@ -95,9 +104,10 @@ export class VolumeRecords {
   async find(name: string): Promise<Volume | undefined> {
     if (!namePattern.test(name)) return undefined;
     const path = join(this.#directory, name, recordFile);
-    const mountpoint = join(this.#directory, name, dataDirectory);
-    const found = await this.#read(path, mountpoint);
-    const place = { name, driver: 'local', mountpoint } as const;
+    const link = await this.#deps.linkOf(name);
+    const mountpoint = link?.target ?? join(this.#directory, name, dataDirectory);
+    const found = (await this.#read(path, mountpoint)) ?? (link && 'is missing');
+    const place = { name, driver: 'local', mountpoint, ...(link && { link }) } as const;
     if (typeof found === 'string') {
       const damage =
         `volume ${name} is damaged: ${path} ${found}. Its files are untouched. Repair it with ` +

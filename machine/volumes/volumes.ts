@@ -10,49 +10,32 @@ import { treeBytes } from '#lib/files/tree-bytes';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { type Logger, nullLogger } from '#lib/log';
 import { deepEqual } from '#proto/model/equal';
-import {
-  hasFileSystem,
-  type VolumeOptions,
-  volumeOptionsProblem,
-} from '#proto/model/validate/volume-options';
+import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-options';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { finishReplacements, type ReplaceablePlace, Replacement } from './archive/replacement.ts';
 import type { ContainingMount } from './file-system.ts';
 import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
 import { fillInPlace, syncFilling } from './fill-in-place.ts';
+import { VolumeLinks } from './links.ts';
 import { dockerVolumes, resolveNodePath } from './node-paths.ts';
 import { dataDirectory, namePattern, type Volume, VolumeRecords } from './records.ts';
 import { type Removal, Removals } from './removals.ts';
+import {
+  type LinkRequest,
+  otherDataError,
+  type Replacing,
+  refuseMalformed,
+  refuseOptions,
+  refuseOtherOptions,
+  refuseReplacingShared,
+  type VolumeDemands,
+  type VolumeRequest,
+} from './requests.ts';
 
-export type { Removal, Volume };
+export type { Removal, Volume, VolumeDemands, VolumeRequest };
 
 /** Gets the action and the name if a volume was created or removed. */
 export type VolumeWatcher = (change?: { action: 'create' | 'destroy'; name: string }) => void;
-
-export interface VolumeRequest {
-  readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly options: Readonly<Record<string, string>>;
-  readonly ownerTaskId: string;
-}
-
-/** What the leader demands of the volume of a task. */
-export interface VolumeDemands {
-  /** The volume has the data of the task's replica, so it must exist. */
-  readonly isExpected: boolean;
-  /** No admin has approved the mount, so the volume must not have driver options. */
-  readonly isUnapproved: boolean;
-}
-
-/** The steps of replacing the content of a volume. */
-export interface Replacing {
-  /** Throws if the volume must stay as it is. Called before `write`, and before the exchange. */
-  check(volume: Volume): Promise<void>;
-  /** Durably writes the new content into an empty directory. */
-  write(directory: string): Promise<void>;
-  /** Whether a container has the volume. */
-  isUsed(): Promise<boolean>;
-}
 
 export interface LocalVolumesDeps extends FileSystemsDeps {
   readonly clock: Clock;
@@ -73,6 +56,7 @@ const stagingDirectory = '_data.new';
 const replacementDirectory = '_restore';
 
 export class LocalVolumes {
+  readonly links: VolumeLinks;
   readonly #directory: string;
   readonly #apiSocket: string;
   readonly #clock: Clock;
@@ -99,10 +83,12 @@ export class LocalVolumes {
     this.#fileSystems = new FileSystems(options.directory, deps);
     this.#log = deps.log ?? nullLogger;
     this.#removals = new Removals(options.directory, deps);
+    this.links = new VolumeLinks(options.directory, deps.disk);
     this.#records = new VolumeRecords(options.directory, {
       disk: deps.disk,
       log: this.#log,
       isMounted: (path) => this.#fileSystems.isMounted(path),
+      linkOf: (name) => this.links.find(name),
       onChange: () => {
         deps.conditions?.set('volumes', this.#records.condition);
         this.#changed();
@@ -179,6 +165,7 @@ export class LocalVolumes {
         throw new ShoalError('unavailable', `volume ${name} is being restored`);
       }
       const present = await this.find(name);
+      if (present !== undefined) await this.links.requireTarget(present);
       if (demands?.isExpected === true) await this.#requireData(name, present);
       if (present?.damage !== undefined) {
         const isPlain = !hasFileSystem(request.options) && (await this.#hasOwnFiles(present));
@@ -188,6 +175,36 @@ export class LocalVolumes {
       if (demands?.isUnapproved === true) refuseOptions(present ?? request);
       return this.#create(request);
     });
+  }
+
+  /**
+   * Makes the volume a link to Docker's data. It takes the place of an empty volume that no
+   * container `isUsed`; throws `already_exists` for any other. Calls must not overlap.
+   */
+  async link(request: LinkRequest, isUsed: () => Promise<boolean>): Promise<void> {
+    const { name, target, labels, options, createdAt } = request;
+    refuseMalformed(request);
+    await this.links.beginSharing();
+    await this.#mutex.run(name, async () => {
+      const present = await this.find(name);
+      const record = { labels, options, createdAt, ownerTaskId: '' };
+      if (present?.link?.target === target) {
+        if (present.createdAt === createdAt && deepEqual(present.labels, labels)) return;
+        await this.#records.write(name, record);
+        return this.#changed();
+      }
+      const isNeeded = async (): Promise<boolean> => (this.#users.get(name) ?? 0) > 0 || isUsed();
+      const hasData = present !== undefined && (await this.#mayHaveData(present));
+      if (hasData || (present !== undefined && (await isNeeded()))) throw otherDataError(name);
+      await this.links.create(name, target, record);
+      await this.#removals.forget(name);
+      this.#changed({ action: 'create', name });
+    });
+  }
+
+  async #mayHaveData({ options, damage, link, mountpoint }: Volume): Promise<boolean> {
+    if (hasFileSystem(options) || damage !== undefined || link !== undefined) return true;
+    return this.#disk.hasEntries(mountpoint);
   }
 
   /** Throws unless the volume exists, with the directory for its data. */
@@ -217,19 +234,9 @@ export class LocalVolumes {
 
   async #create(request: VolumeRequest): Promise<Volume> {
     const { name, options } = request;
-    if (!namePattern.test(name)) {
-      throw new ShoalError(
-        'invalid_argument',
-        `create ${name}: "${name}" includes invalid characters for a local volume name, only ` +
-          '"[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed, at most 255 of them. If you intended to pass ' +
-          'a host directory, use absolute path',
-      );
-    }
-    const problem = volumeOptionsProblem(options);
-    if (problem !== undefined) {
-      throw new ShoalError('invalid_argument', `create ${name}: ${problem}`);
-    }
+    refuseMalformed(request);
     const present = await this.find(name);
+    if (present !== undefined) await this.links.requireTarget(present);
     const isWhole = present !== undefined && present.damage === undefined;
     if (isWhole) refuseOtherOptions(present, options);
     else if (present !== undefined) await this.#refuseWrongRepair(present, options);
@@ -281,14 +288,14 @@ export class LocalVolumes {
   }
 
   async #fill(
-    { name, mountpoint, options }: Volume,
+    { name, mountpoint, options, link }: Volume,
     isUsed: () => Promise<boolean>,
     gather: (directory: string) => Promise<boolean>,
   ): Promise<void> {
     const isTaken = async (): Promise<boolean> =>
       (await this.#disk.hasEntries(mountpoint)) || (await isUsed());
     const staging = join(this.#directory, name, stagingDirectory);
-    if (hasFileSystem(options)) {
+    if (hasFileSystem(options) || link !== undefined) {
       return fillInPlace({ mountpoint, notes: staging }, isUsed, gather);
     }
     if (await isTaken()) return;
@@ -317,13 +324,15 @@ export class LocalVolumes {
    */
   async remove(name: string, usedBy: readonly string[]): Promise<void> {
     return this.#mutex.run(name, async () => {
-      const { ownerTaskId } = await this.inspect(name);
+      const volume = await this.inspect(name);
       const isNeeded = (this.#users.get(name) ?? 0) > 0;
       if (usedBy.length > 0 || isNeeded) {
         const users = usedBy.length > 0 ? usedBy.join(', ') : 'a container that is being created';
         throw new ShoalError('already_exists', `remove ${name}: volume is in use - [${users}]`);
       }
-      await this.#delete(name, ownerTaskId === '');
+      await this.links.removeData(volume);
+      // The data of a shared volume still exists, so its replica must not start without it.
+      await this.#delete(name, volume.ownerTaskId === '' && volume.link?.isShared !== true);
     });
   }
 
@@ -381,6 +390,7 @@ export class LocalVolumes {
   async #mount(name: string): Promise<void> {
     const volume = await this.find(name);
     if (volume === undefined) return;
+    await this.links.requireTarget(volume);
     if (volume.damage !== undefined) {
       if (await this.#fileSystems.isMounted(volume.mountpoint)) return;
       // An empty directory may be the place of a share, whose options are lost.
@@ -391,9 +401,9 @@ export class LocalVolumes {
     if (!this.#replaced.has(name)) await finishReplacements(this.#disk, this.#placeOf(volume));
   }
 
-  #placeOf({ name, mountpoint, options }: Volume): ReplaceablePlace {
+  #placeOf({ name, mountpoint, options, link }: Volume): ReplaceablePlace {
     const notes = join(this.#directory, name, replacementDirectory);
-    return { mountpoint, notes, isMounted: hasFileSystem(options) };
+    return { mountpoint, notes, isMounted: hasFileSystem(options) || link !== undefined };
   }
 
   /**
@@ -431,6 +441,7 @@ export class LocalVolumes {
   }
 
   async #replace(volume: Volume, { check, write }: Replacing): Promise<void> {
+    refuseReplacingShared(volume);
     await check(volume);
     const replacement = await Replacement.begin(this.#placeOf(volume));
     try {
@@ -477,23 +488,4 @@ export class LocalVolumes {
       if (ownerTaskId === taskId && !(await isUsed?.(name))) await this.remove(name, []);
     }
   }
-}
-
-function refuseOptions({ name, options }: Pick<Volume, 'name' | 'options'>): void {
-  if (Object.keys(options).length === 0) return;
-  throw new ShoalError(
-    'permission_denied',
-    `volume ${name} has driver options on this node, and no admin has approved its mount: ask an ` +
-      `admin to add the mount, or to share the volume (--share-add volume:${name}) before you deploy again`,
-  );
-}
-
-/** A request without options takes the volume as it is. */
-function refuseOtherOptions({ name, options }: Volume, wanted: VolumeOptions): void {
-  if (Object.keys(wanted).length === 0 || deepEqual(options, wanted)) return;
-  throw new ShoalError(
-    'already_exists',
-    `create ${name}: volume name must be unique: volume ${name} exists with other options, which ` +
-      'cannot change: remove it first or choose another name',
-  );
 }

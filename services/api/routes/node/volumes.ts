@@ -21,7 +21,7 @@ const pruneFilterKeys = ['all', 'label', 'label!'] as const;
 /** Since this API version, `prune` keeps volumes with a name unless the filter `all` is given. */
 const pruneAnonymousVersion = '1.42';
 
-type ListedVolume = VolumeInfo & Pick<Volume, 'damage'>;
+type ListedVolume = VolumeInfo & Pick<Volume, 'damage' | 'link'>;
 
 export function volumeJson(volume: ListedVolume) {
   return {
@@ -121,14 +121,16 @@ async function remove({ backend }: RouteDeps, request: ApiRequest): Promise<Answ
 
 /**
  * Removes unused volumes without options: the data of the others is not on this node. A damaged
- * volume stays, because the labels that would protect it are not known.
+ * volume stays, because the labels that would protect it are not known. So does one that is shared
+ * with Docker, whose containers may use it.
  */
 async function prune({ backend, events }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const filters = request.filters(pruneFilterKeys);
   const withNamed = filters.flag('all') ?? !request.speaks(pruneAnonymousVersion);
   const chosen = (await backend.volumes()).filter(
-    (volume) =>
+    (volume: ListedVolume) =>
       isPlain(volume) &&
+      volume.link?.isShared !== true &&
       (withNamed || Object.hasOwn(volume.labels, anonymousLabel)) &&
       filters.allowsLabels(volume.labels),
   );
