@@ -46,7 +46,10 @@ export class NodeSource implements ImageSource {
     return this.#location;
   }
 
-  async manifest(digest: string, signal: AbortSignal): Promise<FetchedManifest> {
+  async manifest(wanted: string, signal: AbortSignal): Promise<FetchedManifest> {
+    // The leader offers an image with another digest if a trusted node has `wanted` as its alias.
+    const isPinned = this.#wanted.reference.endsWith(`@${wanted}`);
+    const digest = (isPinned ? this.#location.image?.digest : undefined) ?? wanted;
     const bytes = await this.document(digest, signal);
     return { mediaType: mediaTypeOf(bytes), digest, bytes };
   }

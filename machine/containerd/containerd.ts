@@ -14,6 +14,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
+import { type AdoptImage, adoptImage } from '../images/adopt.ts';
 import { ContainerdContent } from '../images/content/content.ts';
 import type { ImageContent } from '../images/content/types.ts';
 import type { ImageStore } from '../images/image-store.ts';
@@ -100,6 +101,8 @@ export class ContainerdRuntime implements Runtime {
   readonly imageStore: ImageStore;
   readonly content: ImageContent;
   readonly imageTransfers: ImageTransfers;
+  /** Loads an image of a Docker Engine in a takeover. */
+  readonly adoptImage: AdoptImage;
   readonly containers: Containers;
   readonly registries: Registries;
   readonly features: RuntimeFeatures;
@@ -140,6 +143,7 @@ export class ContainerdRuntime implements Runtime {
     this.images = images;
     this.imageStore = images.store;
     this.content = new ContainerdContent(imageDeps);
+    this.adoptImage = (...call) => adoptImage(imageDeps, ...call);
     this.imageTransfers = createImageTransfers(registries, { ...imageDeps, fetch });
 
     const logs = new LogCollector(

@@ -194,6 +194,15 @@ class LayoutPlanner {
   }
 }
 
+/** Plans the image of a manifest or index among the blobs. Errors: invalid_argument. */
+export function planRoot(
+  archive: ArchiveFiles,
+  root: BlobDescriptor,
+  platform: Platform,
+): ArchivedImage {
+  return new LayoutPlanner(archive, platform).plan(root);
+}
+
 /** Merges entries with the same manifest: they are one image with several tags. */
 function mergeNames(images: readonly ArchivedImage[]): readonly ArchivedImage[] {
   const byDigest = new Map<

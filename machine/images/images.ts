@@ -189,6 +189,10 @@ export class ContainerdImages implements Images {
     const local = await this.store.find(referenceName(reference));
     if (local === undefined) return undefined;
     const digest = await repository.digestOf(reference.tag, signal);
-    return local.targetDigest === digest ? local : undefined;
+    if (local.targetDigest === digest) return local;
+    if (digest === undefined || local.origin !== 'import') return undefined;
+    // An image of a Docker Engine has lost its manifest, and has the registry's digest as an alias.
+    const alias = await this.store.find(referenceName({ ...reference, digest }));
+    return alias?.configDigest === local.configDigest ? local : undefined;
   }
 }

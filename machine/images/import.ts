@@ -1,5 +1,6 @@
 /** Loads an image archive: stores its files, unpacks its layers and creates its image records. */
 
+import type { Descriptor } from '#proto/gen/containerd/types';
 import type { ArchivedImage } from './archive-plan.ts';
 import { planForPlatforms } from './archive-platforms.ts';
 import { ContentStore } from './content-store.ts';
@@ -26,13 +27,13 @@ export interface ImportDeps extends LoadDeps {
   readonly platform: Platform;
 }
 
-/** Unpacks the layers and creates the records of an image whose files are in the content store. */
-export async function loadImage(
+/** Unpacks the layers and stores the manifest of an image whose files are in the content store. */
+export async function storeImage(
   image: ArchivedImage,
   clients: LeasedClients,
   deps: LoadDeps,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<Descriptor> {
   const content = new ContentStore(clients);
   const { config, layers, manifestBytes, manifestDigest: digest, manifestType } = image;
   const { diffIds } = parseImageConfig(image.configBytes, `configuration ${config.digest}`);
@@ -42,9 +43,19 @@ export async function loadImage(
   const size = manifestBytes.length;
   await content.writeBytes(manifestBytes, { ref: `shoal-${digest}`, size, digest, labels }, signal);
   await content.addLabels(digest, labels);
+  return targetOf(manifestType, digest, size);
+}
+
+/** Like `storeImage`, and creates the records of the image. */
+export async function loadImage(
+  image: ArchivedImage,
+  clients: LeasedClients,
+  deps: LoadDeps,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const target = await storeImage(image, clients, deps, signal);
   // An image without a name is stored under its id, like Docker's untagged images.
-  const names = image.names.length > 0 ? image.names : [config.digest];
-  const target = targetOf(manifestType, digest, size);
+  const names = image.names.length > 0 ? image.names : [image.config.digest];
   for (const name of names) await deps.store.put(name, target, 'import');
   return names;
 }

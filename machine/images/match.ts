@@ -54,7 +54,7 @@ function matchById<T extends ImageInfo>(reference: string, images: readonly T[])
   if (prefix === undefined) return [];
   const start = `sha256:${prefix}`;
   return images.filter(
-    (image) => image.configDigest.startsWith(start) || image.digest.startsWith(start),
+    (image) => image.configDigest.startsWith(start) || digestOf(image).startsWith(start),
   );
 }
 

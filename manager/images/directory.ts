@@ -71,7 +71,11 @@ export class ImageDirectory {
   async #resolve(text: string): Promise<ImageLocation> {
     const reference = parseImageReference(text);
     const query = { reference: imageReferenceText(reference), platform: '' };
-    if (reference.digest !== undefined) return this.#findDigest(query, []);
+    if (reference.digest !== undefined) {
+      const location = await this.#findDigest(query, []);
+      // Clients expect the manifest of that digest, which an alias does not have.
+      return location.image?.digest === reference.digest ? location : ImageLocation.create();
+    }
     if (!this.#nodes().every(copiesImages)) return ImageLocation.create();
     const { holders, silent } = await this.#surveyTag(query);
     const chosen = chooseTag(holders);
@@ -151,7 +155,9 @@ export class ImageDirectory {
       const image = await agentOf(node.id).findImage(query, { deadlineMs: findDeadlineMs });
       if (!/^sha256:[0-9a-f]{64}$/.test(image.digest)) return;
       const [, pinned = image.digest] = query.reference.split('@');
-      if (image.digest !== pinned) return;
+      // An image that was taken over from Docker has its digest only as an alias. The receiver
+      // cannot verify that, so it must trust the node as it does for a tag.
+      if (image.digest !== pinned && tagTrustOf(node) !== 'trusted') return;
       survey.holders.push({ node, image, namedAtMs: clock.monotonic() - image.ageMs });
     } catch (error) {
       if (!isShoalError(error)) throw error;

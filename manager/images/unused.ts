@@ -48,7 +48,9 @@ function prefixesOf(digest: string): readonly string[] {
 }
 
 function isNamed({ id, names, digests }: ImageNames, { keys, fragments }: Named): boolean {
-  const all = [...names, id, ...digests];
+  // The digest in a name may be an alias, which no manifest on the node has.
+  const aliases = names.flatMap((name) => name.split('@')[1] ?? []);
+  const all = [...names, id, ...digests, ...aliases];
   if (all.some((key) => keys.has(key))) return true;
   if ([id, ...digests].some((digest) => prefixesOf(digest).some((key) => keys.has(key))))
     return true;
