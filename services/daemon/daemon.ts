@@ -41,6 +41,7 @@ import { IdentityFiles } from '../node/identity/files.ts';
 import { NodeLock } from '../node/lock/node-lock.ts';
 import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
 import { SwarmBackend } from '../node/swarm-backend.ts';
+import { dockerGuard, NodeTakeover } from './node-takeover.ts';
 import { openArchive } from './open-archive.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
 import { type Flags, inheritedSockets } from './process/flags.ts';
@@ -78,6 +79,7 @@ export class Daemon {
   #archive: NatsArchive | undefined;
   #api: ApiServer | undefined;
   #autoPrune: AutoPrune | undefined;
+  #takeover: NodeTakeover | undefined;
   #stopMetrics: (() => Promise<void>) | undefined;
 
   constructor(flags: Flags, deps: DaemonDeps) {
@@ -93,6 +95,7 @@ export class Daemon {
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,
+      refuseDockerUsers: dockerGuard({ ...deps, dataRoot: flags.dataRoot }),
       placeResolver: resolverOnHost(resolverProcessOf(flags.execRoot)),
     };
   }
@@ -144,9 +147,12 @@ export class Daemon {
       },
     );
     this.#swarm = swarm;
+    const apiSocket = sockets.forContainers;
+    this.#takeover = new NodeTakeover({ ...this.#deps, machine, swarm, dataRoot, apiSocket });
     const parts = { ...this.#deps, runtime: machine.runtime };
     const backend = makeBackend(swarm, machine, () => this.#withWarnings(facts, machine, swarm));
     this.#archive = await openArchive(this.#flags.nats, swarm, parts);
+    const takeover = { adoptSettings, takeoverSteps: this.#takeover };
     this.#api = new ApiServer(
       {
         ...sockets,
@@ -155,7 +161,7 @@ export class Daemon {
         ...(groupId === undefined ? {} : { socketGroupId: groupId }),
       },
       {
-        backend: { ...backend, archive: this.#archive, conditions, disk: diskWatch, adoptSettings },
+        backend: { ...backend, archive: this.#archive, conditions, disk: diskWatch, ...takeover },
         clock,
         random,
         log,
@@ -180,6 +186,8 @@ export class Daemon {
       const hub = must(this.#api, 'the API starts before the agent').events;
       return serveNodeEvents({ hub, clock: this.#deps.clock }, request, signal);
     },
+    runTakeoverStep: (request, { signal }) =>
+      must(this.#takeover, 'it exists before the agent').runTakeoverStep(request, { signal }),
   };
 
   /** Call this after the membership was resumed. */

@@ -129,7 +129,7 @@ function containerMember(
   swarm: Swarm,
   ofServices: ReadonlySet<string>,
 ): Member {
-  const { id, name, project, volumes, localNetworks, needs, ports, image } = container;
+  const { id, name, project, volumes, localNetworks, needs, ports, image, imageId } = container;
   const networks = container.swarmNetworks.flatMap((target) => swarm.networks.get(target) ?? []);
   const local = [
     ...[id, ...needs].map((other) => `container ${other}`),
@@ -144,7 +144,7 @@ function containerMember(
     networks: [...networks.map(networkName), ...localNetworks],
     volumes: volumes.map((volume) => ({ nodeId, name: volume })),
     ports,
-    images: [image],
+    images: [image, imageId],
     owner: project,
     links: [
       ...networks.map((network) => `network ${network.id}`),

@@ -11,7 +11,10 @@ export interface ContainerSummary {
   /** Its own name, and `/OTHER/ALIAS` for each link to it. */
   readonly Names: readonly string[];
   readonly State: string;
+  /** Seconds since 1970. */
+  readonly Created?: number;
   readonly Labels: Labels | null;
+  readonly Mounts?: readonly Pick<MountPoint, 'Name' | 'Destination'>[] | null;
   readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, Endpoint>> | null };
 }
 
@@ -78,7 +81,7 @@ export interface Container {
     readonly Running: boolean;
     readonly Paused?: boolean;
     readonly Restarting?: boolean;
-    readonly Health?: { readonly Status: string } | null;
+    readonly Health?: { readonly Status: string; readonly FailingStreak?: number } | null;
   };
   readonly Config: Config;
   readonly HostConfig: HostConfig;

@@ -1,0 +1,149 @@
+/** Reads what the Docker Engine of a node has beside the objects of the swarm. Changes nothing. */
+import { groupBy } from '#lib/collections';
+import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
+import { isNodeBound } from '#proto/model/volumes/node-bound';
+import type { Client } from '#services/cli/client';
+import type { Finding } from '../finding.ts';
+import { type ContainerSummary, isTask } from './containers/docker-json.ts';
+import { listStandalone } from './containers/list.ts';
+import { listContainers } from './containers/source.ts';
+import { settingsFindings } from './daemon-json/engine-settings.ts';
+import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
+import { type ImageJson, referencesOf } from './images.ts';
+import type { Inventory, NetworkSettings } from './steps.ts';
+
+const serviceNameLabel = 'com.docker.swarm.service.name';
+
+interface InfoJson {
+  readonly Name: string;
+  readonly ServerVersion: string;
+  readonly Swarm?: { readonly NodeID?: string };
+}
+
+interface NetworkJson {
+  readonly Name: string;
+  readonly ConfigOnly?: boolean;
+  readonly Options?: Readonly<Record<string, string>> | null;
+  readonly IPAM?: {
+    readonly Config?: readonly { Subnet?: string; IPRange?: string; Gateway?: string }[] | null;
+  };
+}
+
+interface PluginJson {
+  readonly Name: string;
+  readonly Enabled: boolean;
+}
+
+function settingsOf({ Name, Options, IPAM }: NetworkJson): NetworkSettings {
+  const pools = (IPAM?.Config ?? []).map(({ Subnet = '', IPRange = '', Gateway = '' }) => ({
+    subnet: Subnet,
+    range: IPRange,
+    gateway: Gateway,
+  }));
+  return { name: Name, options: Options ?? {}, pools };
+}
+
+function volumeFindings({ Name: name, Driver, Options }: DockerVolume): Finding[] {
+  const about = { severity: 'blocks', kind: 'volume', name } as const;
+  if (Driver !== 'local') {
+    const problem = `It uses the plugin ${Driver}, and Shoal has no volume plugins`;
+    const remedy = 'Copy its data to a local volume or an NFS share, and remove it';
+    return [{ ...about, problem, remedy }];
+  }
+  const problem = volumeOptionsProblem(Options ?? {});
+  if (problem !== undefined) {
+    const remedy = 'Create it again with the options type, device and o';
+    return [{ ...about, problem: `Shoal refuses its options: ${problem}`, remedy }];
+  }
+  if (Options?.size === undefined) return [];
+  const remedy = 'Watch its size, or give it a file system of its own';
+  return [{ ...about, severity: 'differs', problem: 'Shoal ignores its option size', remedy }];
+}
+
+/** An image may declare volumes, which the service's spec does not show. */
+function anonymousFindings(containers: readonly ContainerSummary[]): Finding[] {
+  const tasks = containers.filter((each) => isTask(each) && each.State === 'running');
+  const services = groupBy(tasks, ({ Labels }) => Labels?.[serviceNameLabel] ?? '');
+  return [...services].flatMap(([name, own]): Finding[] => {
+    const mounts = own.flatMap(({ Mounts }) => Mounts ?? []);
+    const paths = mounts.filter(({ Name = '' }) => isAnonymous(Name)).map((m) => m.Destination);
+    if (paths.length === 0) return [];
+    const problem = `Docker deletes its anonymous volume at ${[...new Set(paths)].join(', ')} when the service moves`;
+    const remedy = 'If the data matters, copy it to a named volume and mount that';
+    return [{ severity: 'differs', kind: 'service', name, problem, remedy }];
+  });
+}
+
+function nodeFindings(
+  name: string,
+  plugins: readonly PluginJson[],
+  warnings: readonly string[],
+): Finding[] {
+  const ofPlugins = plugins
+    .filter(({ Enabled }) => Enabled)
+    .map(({ Name }): Finding => {
+      const problem = `Shoal does not run the plugin ${Name}`;
+      const remedy = `Replace what it does, then run "docker plugin disable ${Name}"`;
+      return { severity: 'differs', kind: 'node', name, problem, remedy };
+    });
+  const ofWarnings = warnings.map((warning): Finding => {
+    const problem = `Docker cannot list all its volumes: ${warning}`;
+    return {
+      severity: 'blocks',
+      kind: 'node',
+      name,
+      problem,
+      remedy: 'Repair or remove the plugin',
+    };
+  });
+  return [...ofPlugins, ...ofWarnings];
+}
+
+/** The inventory without stand-alone containers and settings. */
+export async function readStorage(
+  engine: Pick<Client, 'get'>,
+): Promise<Omit<Inventory, 'containers'>> {
+  const [info, { volumes, warnings }, containers, images, networks, plugins] = await Promise.all([
+    engine.get<InfoJson>('/info'),
+    listVolumes(engine),
+    listContainers(engine),
+    engine.get<readonly ImageJson[]>('/images/json'),
+    engine.get<readonly NetworkJson[]>('/networks'),
+    engine.get<readonly PluginJson[] | null>('/plugins'),
+  ]);
+  return {
+    nodeId: info.Swarm?.NodeID ?? '',
+    hostname: info.Name,
+    engineVersion: info.ServerVersion,
+    volumes: volumes.map(({ Name, Driver, Options }) => ({
+      name: Name,
+      driver: Driver,
+      isNodeBound: isNodeBound(Driver, Options ?? {}),
+    })),
+    images: images.map((image) => ({
+      id: image.Id,
+      references: referencesOf(image),
+      bytes: image.Size,
+    })),
+    networkSettings: networks.filter(({ ConfigOnly }) => ConfigOnly).map(settingsOf),
+    findings: [
+      ...nodeFindings(info.Name, plugins ?? [], warnings),
+      ...volumes.flatMap(volumeFindings),
+      ...anonymousFindings(containers),
+    ],
+  };
+}
+
+export async function readInventory(engine: Client): Promise<Inventory> {
+  const [storage, standalone, ofSettings] = await Promise.all([
+    readStorage(engine),
+    listStandalone(engine),
+    settingsFindings(engine),
+  ]);
+  const findings = [...storage.findings, ...standalone.findings, ...ofSettings];
+  return {
+    ...storage,
+    containers: standalone.containers,
+    findings: findings.map((finding) => ({ ...finding, node: storage.hostname })),
+  };
+}

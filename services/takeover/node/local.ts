@@ -1,0 +1,139 @@
+/** The steps of this node: connects them to its Docker Engine, its machine and its own API. */
+import { join } from 'node:path';
+import type { Disks } from '#lib/disk/space';
+import { ShoalError } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import type { Machine } from '#machine/machine';
+import { usersOf } from '#machine/volumes/volume-users';
+import type { Swarm } from '#services/api/backend';
+import { Client } from '#services/cli/client';
+import { connectEngine } from '../engine.ts';
+import { listBoth } from './containers/copies.ts';
+import { type ContainerSteps, containerSteps } from './containers/steps.ts';
+import { examine } from './examine.ts';
+import { findEngine } from './find-engine.ts';
+import type { GuardDeps } from './guard.ts';
+import { type CopyDeps, copyImages } from './images.ts';
+import { readInventory } from './inventory.ts';
+import { retire } from './retire/retire.ts';
+import { systemHost } from './retire/system-host.ts';
+import { runningOf } from './running.ts';
+import { readTakeoverFile, type TakeoverFile } from './settings-file.ts';
+import { StepServer } from './step-server.ts';
+import type { NodeSteps, Progress } from './steps.ts';
+import { takePort } from './take-port.ts';
+import { type ShareDeps, shareVolumes } from './volumes.ts';
+
+export interface LocalDeps extends GuardDeps {
+  readonly log: Logger;
+  readonly disks: Pick<Disks, 'space'>;
+  readonly machine: Machine;
+  readonly swarm: Pick<Swarm, 'membership'>;
+  /** The path of this daemon's own API. */
+  readonly apiSocket: string;
+  hostname(): string;
+}
+
+/** One call of a step. */
+interface Call extends LocalDeps, TakeoverFile {
+  readonly shoal: Client;
+  /** Aborts when the caller has gone. */
+  readonly signal: AbortSignal;
+}
+
+/** An error names this many volumes that cannot be shared. */
+const problemsShownMax = 5;
+
+function shareDepsOf({ disk, dataRoot, machine }: Call): ShareDeps {
+  return {
+    disk,
+    volumes: machine.volumes,
+    directory: join(dataRoot, 'volumes'),
+    usersOf: async (name) => usersOf(name, await machine.containers.list(), machine.tasks()),
+  };
+}
+
+function copyDepsOf({ clock, disks, dataRoot, machine }: Call, engine: Client): CopyDeps {
+  const { imageStore: store, adoptImage } = machine.runtime;
+  const availableBytes = async (): Promise<number> => {
+    const space = await disks.space((await store.directory()) ?? dataRoot);
+    return space.sizeBytes === 0 ? Number.POSITIVE_INFINITY : space.availableBytes;
+  };
+  return { clock, engine, store, adoptImage, availableBytes };
+}
+
+async function prepare(call: Call, images: readonly string[], progress: Progress): Promise<void> {
+  const { signal } = call;
+  const engine = await connectEngine(call.dockerHost, call.clock);
+  // This step changes nothing in Docker, so it may end with its caller.
+  const close = (): void => engine.close();
+  signal.addEventListener('abort', close);
+  try {
+    const problems = await shareVolumes(engine, shareDepsOf(call), progress, signal);
+    if (problems.length > 0) {
+      const more = problems.length - problemsShownMax;
+      const shown = [
+        ...problems.slice(0, problemsShownMax),
+        ...(more > 0 ? [`and ${more} more`] : []),
+      ];
+      throw new ShoalError('failed_precondition', shown.join('; '));
+    }
+    await copyImages(images, copyDepsOf(call, engine), progress, signal);
+  } finally {
+    signal.removeEventListener('abort', close);
+    close();
+  }
+}
+
+/** Shares the volumes that are new since the last move, and owns all once the Engine is gone. */
+async function retireEngine(call: Call, progress: Progress): Promise<readonly string[]> {
+  const { clock, machine, signal } = call;
+  const { links } = machine.volumes;
+  const engine = (await links.areShared()) ? await findEngine(call.dockerHost, clock) : undefined;
+  const sharing = engine && shareVolumes(engine, shareDepsOf(call), progress, signal);
+  const problems = (await sharing?.finally(() => engine?.close())) ?? [];
+  const notes = await retire(call, systemHost(clock), progress);
+  await links.takeOwnership();
+  return [...notes, ...problems];
+}
+
+function stepsOf(call: Call): NodeSteps {
+  const { clock, shoal, dockerHost } = call;
+  const connect = (): Promise<Client> => connectEngine(dockerHost, clock);
+  const ofContainers = async (): Promise<ContainerSteps> =>
+    containerSteps({ engine: await connect(), shoal, clock });
+  return {
+    inventory: async () => readInventory(await connect()),
+    prepare: ({ images }, progress) => prepare(call, images, progress),
+    running: async (members) =>
+      runningOf(members, await listBoth({ engine: await connect(), shoal }), clock.now()),
+    describeContainers: async (request) => (await ofContainers()).describeContainers(request),
+    parkContainers: async (request) => (await ofContainers()).parkContainers(request),
+    startContainers: async (request) => (await ofContainers()).startContainers(request),
+    removeContainers: async (request) => (await ofContainers()).removeContainers(request),
+    resumeContainers: async (request) => (await ofContainers()).resumeContainers(request),
+    examine: async (request) =>
+      examine(request, {
+        ...call,
+        engine: await findEngine(dockerHost, clock),
+        volumes: call.machine.volumes,
+        hostname: call.hostname(),
+        addresses: [call.swarm.membership().nodeAddr, '127.0.0.1'].filter(Boolean),
+      }),
+    retire: (_, progress) => retireEngine(call, progress),
+    takePort: (request) => takePort(shoal, request),
+  };
+}
+
+export function localStepServer(deps: LocalDeps): StepServer {
+  const shoal = new Client(`unix://${deps.apiSocket}`);
+  const open = async (signal: AbortSignal): Promise<NodeSteps> => {
+    const file = await readTakeoverFile(deps.disk, deps.dataRoot);
+    if (file !== undefined) return stepsOf({ ...deps, ...file, shoal, signal });
+    throw new ShoalError(
+      'failed_precondition',
+      `node ${deps.hostname()} takes part in no takeover: run "shoal takeover start" on Docker's leader`,
+    );
+  };
+  return new StepServer({ ...deps, open });
+}
