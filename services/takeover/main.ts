@@ -3,5 +3,7 @@
  * command line loads on demand, so that other commands start without it.
  */
 export { finish } from './commands/finish.ts';
+export { join } from './commands/join.ts';
 export { move, undo } from './commands/move.ts';
+export { start } from './commands/start.ts';
 export { status, verify } from './commands/status.ts';

@@ -3,10 +3,13 @@ import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { finishCommand } from './finish.ts';
+import { joinCommand, startCommand } from './member.ts';
 import { moveCommand, statusCommand, undoCommand, verifyCommand } from './move.ts';
 
 /** In the order in which an operator uses them: check, plan, start, join, move, …, finish. */
 const commands: readonly ((context: Context) => Command)[] = [
+  startCommand,
+  joinCommand,
   moveCommand,
   statusCommand,
   verifyCommand,

@@ -1,0 +1,34 @@
+/** What `start` and `join` use of the other parts of a takeover, and how they print. */
+import { type Clock, systemClock } from '#lib/clock';
+import type { Context } from '#services/cli/context';
+import { readSource } from '../commands/source.ts';
+import { connectEngine } from '../engine.ts';
+import type { Finding } from '../finding.ts';
+import { convertState } from '../import/convert.ts';
+import { adoptSettings } from '../node/daemon-json/adopt-settings.ts';
+import { readInventory } from '../node/inventory.ts';
+import { remoteSteps } from '../node/remote.ts';
+import type { Progress } from '../node/steps.ts';
+import { isLocked, readDockerMember } from '../state/read-member.ts';
+
+export const memberDeps = {
+  ...{ readSource, connectEngine, isLocked, readDockerMember, readInventory },
+  ...{ convertState, adoptSettings, remoteSteps },
+  clock: systemClock as Clock,
+};
+
+export type MemberDeps = typeof memberDeps;
+
+/** Several nodes report at once, so each line names its node. */
+export function progressOf(context: Context, hostname: string): Progress {
+  return (text) => context.note(`${hostname}: ${text}\n`);
+}
+
+export function noteFindings(context: Context, title: string, findings: readonly Finding[]): void {
+  if (findings.length === 0) return;
+  context.note(`${title}\n`);
+  for (const { kind, name, node, problem, remedy } of findings) {
+    const subject = [kind, name, node && `on ${node}`].filter(Boolean).join(' ');
+    context.note(`  ${subject}: ${problem}\n    ${remedy}\n`);
+  }
+}
