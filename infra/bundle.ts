@@ -6,7 +6,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { build, type OutputFile } from 'esbuild';
+import { build, type OutputFile, type Plugin } from 'esbuild';
 import { bundleDashboard } from './bundle-dashboard.ts';
 import { architectures, nativeBinary } from './bundle-native.ts';
 import { bundleOptions } from './bundle-options.ts';
@@ -39,12 +39,22 @@ function licenseOf(folder: string): string {
   return [`${name} ${version} (${license})`, ...texts].join('\n\n');
 }
 
+/** The command line imports the bundle of a takeover from beside its own. */
+const separateTakeover: Plugin = {
+  name: 'separate-takeover',
+  setup: (bundler) => {
+    const beside = { path: '../takeover/main.js', external: true };
+    bundler.onResolve({ filter: /^#services\/takeover\/main$/ }, () => beside);
+  },
+};
+
 const { outputFiles, metafile } = await build({
   ...bundleOptions,
   absWorkingDir: root,
   entryPoints: programs.map((name) => `services/${name}/main.ts`),
   outbase: root,
   outdir: dist,
+  plugins: [separateTakeover],
   metafile: true,
   write: false,
 });

@@ -191,10 +191,10 @@ function isPrivate(path: string, area: string): boolean {
   return face !== undefined && !face.test(path);
 }
 
-/** The command line loads this bundle on demand. An import of a value would copy it. */
-const takeoverBundle = 'services/takeover/main.ts';
+/** The command line reaches the bundle of a takeover only through this file. */
+const takeoverLoader = 'services/cli/commands/takeover/load.ts';
 
-function checkOne(source: Source, { line, target, isType }: Import): Finding | undefined {
+function checkOne(source: Source, { line, target }: Import): Finding | undefined {
   const finding = (message: string): Finding => ({ path: source.path, line, message });
   const path = resolve(source, target);
   const area = areaOf(source.path);
@@ -217,7 +217,7 @@ function checkOne(source: Source, { line, target, isType }: Import): Finding | u
     return finding(`leaving ${area} starts with #, not ${target}`);
   }
   if (source.isTest) return undefined;
-  if (area === 'services/cli' && path === takeoverBundle && isType) return undefined;
+  if (source.path === takeoverLoader && target === '#services/takeover/main') return undefined;
   if (!allowedFor(area).some((rule) => permits(rule, other))) {
     return finding(`${area} may not import ${other}`);
   }

@@ -10,6 +10,7 @@ import { withSample } from '../state/testing/samples.ts';
 import { convertState } from './convert.ts';
 import {
   cluster,
+  inventory,
   named,
   node,
   type ServiceInit,
@@ -200,6 +201,15 @@ test('check: a task that runs on a paused node → blocks if no other node can t
   assertTold({ nodes, ...running(on('node.hostname==n1')) }, /^blocks.*no suitable node/);
   // It is pending in Docker as well.
   assertTold({ nodes, services: [service('app', on('node.hostname==n9'))] });
+});
+
+test('import: a volume that its node knows as a share → ties the replica to no node', () => {
+  const docker = swarm(running({ volumes: ['data'] }));
+  const places = (isNodeBound: boolean): number => {
+    const volumes = [{ name: 'data', driver: 'local', isNodeBound }];
+    return convertState(docker, [inventory('n1', { volumes })]).store.resources.length;
+  };
+  assert.deepEqual([places(true), places(false)], [1, 0]);
 });
 
 test('check: a constraint on a label of the Engine → met, because shoald takes these labels', () => {

@@ -3,8 +3,10 @@
  * the same objects get the same ids, VXLAN ids and addresses in each call.
  */
 import { groupBy } from '#lib/collections';
+import type { NodeLookup } from '#manager/scheduler/volumes/places';
 import type { ReadTx } from '#manager/store/types';
-import { type Resource, type Service, StoreSnapshot, type Task } from '#proto/gen/swarm';
+import { type Resource, type Service, StoreSnapshot, type Task, TaskState } from '#proto/gen/swarm';
+import { observedState } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { convertCluster } from './cluster.ts';
@@ -14,7 +16,7 @@ import { mountFindings } from './mounts.ts';
 import { convertNetworks } from './networks.ts';
 import { convertNode } from './nodes.ts';
 import { type JoinedNodes, joinedNodes, placementFindings, pluginFindings } from './placement.ts';
-import { placeResources, replicasOfService, slotNumbers } from './replicas.ts';
+import { nodesWithShares, placeResources, replicasOfService, slotNumbers } from './replicas.ts';
 import { convertService, progressFindings, specFindings } from './services.ts';
 import { viewOf } from './view.ts';
 
@@ -29,6 +31,9 @@ interface Surroundings {
   /** The converted objects, except services and tasks. */
   readonly view: ReadTx;
   readonly nodes: JoinedNodes;
+  readonly dockerNodeOf: NodeLookup;
+  /** The ids of the nodes with an inventory. */
+  readonly examined: ReadonlySet<string>;
   /** `KIND NAME` of the secrets, configs and networks that block. */
   readonly blocked: ReadonlySet<string>;
 }
@@ -63,7 +68,7 @@ function importService(
 ): ConvertedService {
   const { view, nodes, blocked } = around;
   const object = convertService(docker, view);
-  const replicas = replicasOfService(object, tasks, view);
+  const replicas = replicasOfService(object, tasks, around.dockerNodeOf);
   const own = [
     ...specFindings(object, view),
     ...pluginFindings(object, view),
@@ -72,6 +77,8 @@ function importService(
   const isCutOff = (object.spec?.task?.networks ?? []).some(({ target }) =>
     blocked.has(`network ${view.network.get(target)?.spec?.annotations?.name}`),
   );
+  const isExamined = (task: Task): boolean =>
+    observedState(task) === TaskState.RUNNING && around.examined.has(task.nodeId);
   // The other findings would follow from these, or matter only once they are remedied.
   const findings = own.some(isBlocking)
     ? own.filter(isBlocking)
@@ -79,7 +86,7 @@ function importService(
         ...own,
         ...progressFindings(docker, tasks),
         ...(isCutOff ? [] : placementFindings(object, replicas, view, nodes)),
-        ...mountFindings(object),
+        ...mountFindings(object, tasks.some(isExamined)),
       ];
   return {
     object: { ...object, dockerSlots: slotNumbers(object, replicas) },
@@ -117,6 +124,8 @@ export function convertState(docker: StoreSnapshot, inventories: readonly Invent
       config: configs,
     }),
     nodes: joinedNodes(docker.nodes),
+    examined: new Set(inventories.map(({ nodeId }) => nodeId)),
+    dockerNodeOf: nodesWithShares(docker.nodes, inventories),
     blocked: new Set(shared.filter(isBlocking).map(({ kind, name }) => `${kind} ${name}`)),
   };
   const tasks = groupBy(docker.tasks, ({ serviceId }) => serviceId);

@@ -22,7 +22,8 @@ export function watchesEngine(spec: TaskSpec | undefined): boolean {
   return bindsOf(spec).some(({ source }) => isSocketPath(source));
 }
 
-export function* mountFindings(service: Service): Generator<Finding> {
+/** `isExamined` says that an inventory has seen a container of the service, with all its volumes. */
+export function* mountFindings(service: Service, isExamined: boolean): Generator<Finding> {
   const subject = subjectOf('service', service);
   const task = service.spec?.task;
   if (watchesEngine(task)) {
@@ -36,7 +37,7 @@ export function* mountFindings(service: Service): Generator<Finding> {
   }
   const isAnonymous = ({ type, source }: Mount): boolean =>
     type === MountType.VOLUME && source === '';
-  if (!isJob(service.spec) && task?.container?.mounts.some(isAnonymous)) {
+  if (!isExamined && !isJob(service.spec) && task?.container?.mounts.some(isAnonymous)) {
     const problem = 'Its tasks have a volume without a name, which Docker deletes with each task';
     yield differs(subject, problem, 'If you need the data, copy it to a named volume first');
   }

@@ -5,9 +5,11 @@
 import { shouldRestart } from '#manager/orchestrator/restart/policy';
 import { groupSlots, type Slot, slotKeyText } from '#manager/orchestrator/slot';
 import { learn } from '#manager/scheduler/volumes/learn';
-import type { ReadTx } from '#manager/store/types';
+import type { NodeLookup } from '#manager/scheduler/volumes/places';
 import {
   Endpoint,
+  type Node,
+  NodeVolume,
   ReplicaVolumes,
   Resource,
   type Service,
@@ -19,6 +21,7 @@ import { isJob, isOfIteration } from '#proto/model/revision/iteration';
 import { serviceModeOf } from '#proto/model/spec-defaults';
 import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { replicaVolumesId, replicaVolumesKind } from '#proto/model/volumes/replica-volumes';
+import type { Inventory } from '../node/steps.ts';
 import { nameOf } from './findings.ts';
 
 export interface Replica {
@@ -68,20 +71,40 @@ function endedTasksOf(service: Service, { key, tasks }: Slot): Task[] {
   return shouldRestart(asEnded(service, last), { key, tasks: ended }, 0) ? [] : ended;
 }
 
-/** `service` is converted, `tasks` are Docker's, and `view` has the nodes. */
+/**
+ * Returns Docker's nodes with the volumes that tie no replica to them. A service's spec does not
+ * tell that about a share that a user has created before.
+ */
+export function nodesWithShares(
+  nodes: readonly Node[],
+  inventories: readonly Inventory[],
+): NodeLookup {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  for (const { nodeId, volumes: all } of inventories) {
+    const node = byId.get(nodeId);
+    if (node?.description === undefined) continue;
+    const volumes = all
+      .filter(({ isNodeBound }) => isNodeBound === false)
+      .map(({ name, driver }) => NodeVolume.create({ name, driver, nodeBound: false }));
+    byId.set(nodeId, { ...node, description: { ...node.description, volumes } });
+  }
+  return (id) => byId.get(id);
+}
+
+/** `service` is converted, and `tasks` are Docker's. */
 export function replicasOfService(
   service: Service,
   tasks: readonly Task[],
-  view: ReadTx,
+  nodeOf: NodeLookup,
 ): Replica[] {
   const kept = tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE);
   const slots = groupSlots(kept, isGlobal(service) ? 'by-node' : 'by-number').values();
   const serviceName = nameOf(service).toLowerCase();
   return [...slots]
-    .filter(({ key }) => !isGlobal(service) || view.node.get(key.nodeId) !== undefined)
+    .filter(({ key }) => !isGlobal(service) || nodeOf(key.nodeId) !== undefined)
     .map((slot) => {
       const empty = ReplicaVolumes.create({ serviceName, replica: slotKeyText(slot.key) });
-      const learned = learn(empty, slot.tasks, (id) => view.node.get(id));
+      const learned = learn(empty, slot.tasks, nodeOf);
       const volumes = { ...learned, formerTaskIds: [] };
       return { slot, ended: endedTasksOf(service, slot), volumes };
     });

@@ -1,7 +1,6 @@
 /** Puts the homes that a move has seen into a converted state, for Shoal's scheduler. Pure. */
 import { type Service, type StoreSnapshot, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
 import { placeResources, replicasOfService } from '../import/replicas.ts';
-import { viewOf } from '../import/view.ts';
 import type { Homes } from '../record.ts';
 import type { GroupHomes } from './homes.ts';
 import { parkedConstraint } from './parking.ts';
@@ -30,10 +29,13 @@ function formerTasks({ id, spec }: Service, homes: Homes): Task[] {
 }
 
 export function withHomes(store: StoreSnapshot, homes: GroupHomes): StoreSnapshot {
-  const view = viewOf({ node: store.nodes });
+  const nodes = new Map(store.nodes.map((node) => [node.id, node]));
   const places = store.services.flatMap((service) => {
     const tasks = formerTasks(service, homes[service.id] ?? {});
-    return placeResources(service, replicasOfService(service, tasks, view));
+    return placeResources(
+      service,
+      replicasOfService(service, tasks, (id) => nodes.get(id)),
+    );
   });
   const byId = new Map([...store.resources, ...places].map((one) => [one.id, one]));
   return { ...store, resources: [...byId.values()] };

@@ -1,8 +1,6 @@
-/** Loads the code of a takeover, which lies beside the command line's own bundle or sources. */
+/** Loads the code of a takeover on demand. infra/bundle.ts keeps it out of the command line's file. */
 import type * as Takeover from '#services/takeover/main';
 
 export function loadTakeover(): Promise<typeof Takeover> {
-  const isSource = import.meta.url.endsWith('.ts');
-  const main = isSource ? '../../../takeover/main.ts' : '../takeover/main.js';
-  return import(new URL(main, import.meta.url).href);
+  return import('#services/takeover/main');
 }

@@ -2,12 +2,15 @@
 import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { checkCommand, planCommand } from './check.ts';
 import { finishCommand } from './finish.ts';
 import { joinCommand, startCommand } from './member.ts';
 import { moveCommand, statusCommand, undoCommand, verifyCommand } from './move.ts';
 
 /** In the order in which an operator uses them: check, plan, start, join, move, …, finish. */
 const commands: readonly ((context: Context) => Command)[] = [
+  checkCommand,
+  planCommand,
   startCommand,
   joinCommand,
   moveCommand,

@@ -1,0 +1,151 @@
+/** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
+import { groupBy } from '#lib/collections';
+import type { DockerFlags, FormatFlags } from '#services/cli/commands/takeover/flags';
+import type { Context } from '#services/cli/context';
+import { humanSize } from '#services/cli/output/human';
+import type { Finding } from '../finding.ts';
+import { convertState } from '../import/convert.ts';
+import { hostnameOf } from '../import/findings.ts';
+import type { PublishedPort } from '../node/steps.ts';
+import { blockersOf } from '../plan/blockers.ts';
+import { type Estimate, Estimator, type Hub, type Interruption } from '../plan/estimate.ts';
+import { groupsOf } from '../plan/groups.ts';
+import type { Group } from '../plan/types.ts';
+import type { GroupPhase } from '../record.ts';
+import {
+  counted,
+  listed,
+  paragraph,
+  placeOf,
+  printReport,
+  type Report,
+  renderJson,
+  renderUnexamined,
+  sections,
+} from './report-text.ts';
+import { type Survey, survey } from './survey.ts';
+
+interface Planned extends Group, Estimate {
+  readonly phase: GroupPhase | 'docker';
+  readonly blockers: readonly Finding[];
+}
+
+/** By node id. */
+type Hostnames = ReadonlyMap<string, string>;
+
+function portText({ port, protocol, mode }: PublishedPort): string {
+  return `${port}/${protocol}${mode === 'host' ? ' (host)' : ''}`;
+}
+
+function interruptionText(interruption: Interruption | undefined): string {
+  if (interruption === undefined) return 'none, because nothing runs';
+  const [least, most] = [interruption.leastMs, interruption.mostMs].map((ms) =>
+    Math.ceil(ms / 1e3),
+  );
+  return least === most ? `${least} s` : `${least} to ${most} s`;
+}
+
+function volumeTexts({ volumes }: Group, hostnames: Hostnames): string[] {
+  return [...groupBy(volumes, ({ name }) => name)].map(([name, places]) => {
+    const nodes = places.map(({ nodeId }) => hostnames.get(nodeId) ?? nodeId);
+    return `${name} on ${nodes.length > 3 ? counted(nodes.length, 'node') : nodes.join(' and ')}`;
+  });
+}
+
+function hubText({ network, services, stacks }: Hub): string {
+  const what = stacks > 1 ? counted(stacks, 'stack') : 'the services';
+  return (
+    `The network ${network} links ${what} (${counted(services, 'service')} use it), so all stop ` +
+    'and move at once. To move them apart, first give them separate networks in Docker.'
+  );
+}
+
+function blockerText(finding: Finding): string {
+  return finding.kind === 'swarm' ? 'the swarm' : `${finding.kind} ${placeOf(finding)}`;
+}
+
+function renderGroup(group: Planned, at: number, hostnames: Hostnames): string {
+  const { name, phase, services, containers, networks, ports, images, imageBytes, hub } = group;
+  const size = imageBytes === undefined ? 'size not known' : humanSize(imageBytes);
+  const rows: readonly (readonly [string, string])[] = [
+    ['services', listed(services.map((service) => service.name))],
+    ['containers', listed(containers.map((one) => `${one.name} on ${hostnames.get(one.nodeId)}`))],
+    ['networks', listed(networks)],
+    ['ports', listed(ports.map(portText))],
+    ['volumes', listed(volumeTexts(group, hostnames))],
+    ['images', images.length === 0 ? '' : `${images.length} (${size})`],
+    ['interruption', phase === 'docker' ? interruptionText(group.interruption) : ''],
+    ['note', hub === undefined || phase !== 'docker' ? '' : hubText(hub)],
+    ['BLOCKED BY', listed([...new Set(group.blockers.map(blockerText))])],
+  ];
+  const state = phase === 'shoal' ? ' (runs in Shoal)' : ' (see `shoal takeover status`)';
+  return [
+    paragraph(`${at + 1}. `, phase === 'docker' ? name : `${name}${state}`),
+    ...rows
+      .filter(([, text]) => text !== '')
+      .map(([head, text]) => paragraph(`   ${head}`.padEnd(18), text)),
+  ].join('');
+}
+
+const whatHappens =
+  "An interruption does not include the applications' own start; its upper end applies if a " +
+  'container ignores the signal to stop. Volumes stay in place. All containers are created again, ' +
+  'so their logs and their files outside of named volumes and bind mounts do not move.';
+
+function renderImages(bytesByNode: ReadonlyMap<string, number>, hostnames: Hostnames): string {
+  const largest = [...bytesByNode].sort((a, b) => b[1] - a[1]);
+  const sizes = largest.map(([id, bytes]) => `${humanSize(bytes)} on ${hostnames.get(id)}`);
+  if (sizes.length === 0) return '';
+  return paragraph(
+    '',
+    `Shoal copies the images before a move, which takes up to ${listed(sizes)}.`,
+  );
+}
+
+function renderNext({ records }: Survey, groups: readonly Planned[], isBlocked: boolean): string {
+  if (isBlocked)
+    return 'Some objects block the takeover: `shoal takeover check` has the remedies.\n';
+  if (records === undefined) return 'Next: `shoal takeover start`, which restarts nothing.\n';
+  const next = groups.find(({ phase }) => phase !== 'shoal');
+  const command = next === undefined ? 'verify' : `move ${next.name}`;
+  return paragraph('Next: ', `\`shoal takeover ${command}\``);
+}
+
+export function renderPlan(found: Survey, format: FormatFlags['format']): Report {
+  const { docker, inventories, records = [], unexamined: notExamined } = found;
+  const { findings } = convertState(docker, inventories);
+  const blocking = findings.filter(({ severity }) => severity === 'blocks');
+  const phases = new Map(records.map(({ group, phase }) => [group.name, phase]));
+  const estimator = new Estimator(docker, inventories);
+  const fixed = records.map(({ group }) => group);
+  const groups = groupsOf(docker, inventories, fixed).map((group): Planned => {
+    const phase = phases.get(group.name) ?? 'docker';
+    const blockers = phase === 'shoal' ? [] : blockersOf(group, blocking);
+    return { ...group, phase, ...estimator.of(group), blockers };
+  });
+  const hostnames = new Map(docker.nodes.map((node) => [node.id, hostnameOf(node)]));
+  const imageBytes = estimator.imageBytesByNode(groups);
+  const isBlocked = blocking.length > 0;
+  if (format === 'json') {
+    const nodes = [...hostnames].map(([id, hostname]) => ({
+      id,
+      hostname,
+      imageBytes: imageBytes.get(id),
+    }));
+    return { isBlocked, text: renderJson({ isBlocked, groups, nodes, notExamined }) };
+  }
+  const order = groups.length > 1 ? ', in the order of `shoal takeover move --all`:' : '.';
+  const text = sections([
+    `${counted(groups.length, 'group')}${order}\n`,
+    ...groups.map((group, at) => renderGroup(group, at, hostnames)),
+    groups.length === 0 ? '' : paragraph('', whatHappens),
+    renderImages(imageBytes, hostnames),
+    renderUnexamined(found),
+    renderNext(found, groups, isBlocked),
+  ]);
+  return { isBlocked, text };
+}
+
+export async function plan(context: Context, flags: DockerFlags & FormatFlags): Promise<void> {
+  printReport(context, renderPlan(await survey(context, flags), flags.format));
+}

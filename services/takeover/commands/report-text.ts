@@ -1,0 +1,102 @@
+/** Texts that `check` and `plan` share. Names from Docker are escaped, because anyone may set them. */
+import { groupBy } from '#lib/collections';
+import { visible } from '#lib/text/visible';
+import type { Context } from '#services/cli/context';
+import { Exit } from '#services/cli/exit';
+import { compareNatural } from '#services/cli/output/natural';
+import type { Finding } from '../finding.ts';
+import type { Survey } from './survey.ts';
+
+export interface Report {
+  readonly text: string;
+  readonly isBlocked: boolean;
+}
+
+/** Ends the command with exit code 1 if anything blocks. */
+export function printReport(context: Context, { text, isBlocked }: Report): void {
+  context.print(text);
+  if (isBlocked) throw new Exit(1);
+}
+
+const lineLength = 100;
+/** A longer list ends with a count; the JSON has all names. */
+const namesMax = 20;
+
+/** `1 node`, `3 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function listed(names: readonly string[]): string {
+  const shown = names.slice(0, namesMax).join(', ');
+  return names.length > namesMax ? `${shown} and ${names.length - namesMax} more` : shown;
+}
+
+/** Escapes and wraps one paragraph. Its later lines are indented as far as `head` is long. */
+export function paragraph(head: string, text: string): string {
+  const lines = [''];
+  // A command in backquotes stays on one line, so that it can be copied.
+  for (const word of visible(text).match(/(?:`[^`]*`|\S)+/g) ?? []) {
+    const line = lines.pop() ?? '';
+    if (line === '') lines.push(word);
+    else if (head.length + line.length + word.length < lineLength) lines.push(`${line} ${word}`);
+    else lines.push(line, word);
+  }
+  return `${head}${lines.join(`\n${' '.repeat(head.length)}`)}\n`;
+}
+
+function sentence(text: string): string {
+  const capital = /^[a-z]+ /.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+  return /[.?]$/.test(capital) ? capital : `${capital}.`;
+}
+
+/** For example `web`, or `db on w1`. */
+export function placeOf({ kind, name, node }: Finding): string {
+  const isOnNode = node !== undefined && kind !== 'node' && kind !== 'service';
+  return isOnNode ? `${name} on ${node}` : name;
+}
+
+function renderEqual(equal: readonly [Finding, ...Finding[]]): string {
+  const [{ kind, problem, remedy }] = equal;
+  const names = [...new Set(equal.map(placeOf))].sort(compareNatural);
+  const head = names.length === 1 ? kind : `${counted(names.length, kind)}:`;
+  const subject = `${head} ${listed(names)}`;
+  return [
+    paragraph('  ', kind === 'swarm' ? 'the swarm' : subject),
+    paragraph('    ', sentence(problem)),
+    remedy === '' ? '' : paragraph('    Remedy: ', sentence(remedy)),
+  ].join('');
+}
+
+/** Findings that differ only in their object become one entry. */
+export function renderFindings(findings: readonly Finding[]): string {
+  const equal = groupBy(findings, ({ kind, problem, remedy }) =>
+    [kind, problem, remedy].join('\n'),
+  );
+  return [...equal.values()]
+    .flatMap(([first, ...rest]) => (first === undefined ? [] : renderEqual([first, ...rest])))
+    .join('\n');
+}
+
+/** Empty if all nodes were examined. */
+export function renderUnexamined({ unexamined, records }: Survey): string {
+  if (unexamined.length === 0) return '';
+  const reasons = [...groupBy(unexamined, ({ reason }) => reason)].map(([reason, nodes]) => {
+    const names = listed(nodes.map(({ hostname }) => hostname));
+    return paragraph('  ', records === undefined ? names : `${names}: ${reason}`);
+  });
+  const when = records === undefined ? 'after `shoal takeover start`' : 'when they answer';
+  const unknown = 'Stand-alone containers, volumes, images and daemon.json are not known there.';
+  const advice = paragraph('  ', `${unknown} Run this command again ${when}.`);
+  return `Not examined (${counted(unexamined.length, 'node')}):\n${reasons.join('')}${advice}`;
+}
+
+/** Separates the parts that are not empty by blank lines. */
+export function sections(parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('\n');
+}
+
+/** JSON leaves some characters as they are that a terminal would act on. */
+export function renderJson(value: unknown): string {
+  return `${JSON.stringify(value, null, 2).split('\n').map(visible).join('\n')}\n`;
+}
