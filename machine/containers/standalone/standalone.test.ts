@@ -264,3 +264,16 @@ test('the record cannot be written when a container ends → its exit is recorde
     await world.until('noted', () => world.standalone.find(id)?.phase === 'down');
     assert.equal(world.standalone.find(id)?.exitCode, 3);
   }));
+
+test('standalone containers: in the place of one of Docker → its id and image, once at a time', () =>
+  inWorld(async (world) => {
+    const first = await world.runtime.containers.inspect(await world.create({ name: 'first' }));
+    const image = must(await world.runtime.images.find(first?.image ?? ''), 'it has an image');
+    const original = { id: 'd'.repeat(64), imageId: image.configDigest };
+    const request = { original, image: 'moved:1' };
+    assert.equal(await world.create(request), original.id);
+    assert.match(await refusal(world.create(request)), /^already_exists: a container with the id/);
+    assert.equal(await world.stateOf(original.id), 'created');
+    await world.standalone.remove(original.id, true, false);
+    assert.equal(await world.create(request), original.id);
+  }));

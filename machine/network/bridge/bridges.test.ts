@@ -130,3 +130,12 @@ test('create: a subnet without an address → a free one of that size, or of the
   assert.equal(await subnetsOf('0.0.0.0/0'), '172.20.0.0/16');
   await assert.rejects(subnetsOf('0.0.0.0/9'), /wider than the node's address pools/);
 });
+
+test('create: taken over from Docker → may have the subnet of a route, but no other overlap', async () => {
+  const bridges = fakeBridges();
+  const take = (subnet: string) =>
+    bridges.create(bridgeSpec(subnet.slice(-2), { subnet }), { isTakenOver: true });
+  await assert.rejects(take('172.19.0.0/25'), /overlaps the node's route/);
+  await assert.rejects(take('172.17.0.0/16'), /overlaps network bridge/);
+  assert.equal((await take('172.19.0.0/24')).isTakenOver, true);
+});

@@ -108,3 +108,16 @@ test('bridge: multicasts that name no interface → to the open network with the
   );
   assert.ok(metrics.every((metric) => metric > 0 && metric < 2 ** 32));
 });
+
+test('bridge: taken over from Docker, whose route remains → narrower routes lead to ours', async () => {
+  const network = { ...(await networkOfTwo('true')), isTakenOver: true } as const;
+  const { faults } = planNodeRepair(network, {
+    links: [upLink('br-f00')],
+    addresses: [{ device: 'br-f00', address: '172.18.0.1/16' }],
+    routes: [{ destination: '172.18.0.0/16', device: 'br-docker', isAutomatic: true }],
+  });
+  assert.deepEqual(faults, [
+    'missing route 172.18.0.0/17 dev br-f00',
+    'missing route 172.18.128.0/17 dev br-f00',
+  ]);
+});

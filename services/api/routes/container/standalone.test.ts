@@ -41,6 +41,17 @@ describe('standalone containers', () => {
     return `${status} ${text.trim()}`;
   };
 
+  test('create for a takeover → with the ids of the original; other texts are refused', async () => {
+    const original = { id: mine, imageId: `sha256:${tasks}` };
+    const take = (id: string) =>
+      call('POST', `/shoal/v1/takeover/containers?id=${id}&image=${original.imageId}`, {
+        Image: 'a',
+      });
+    assert.match(await take(mine), /^201 /);
+    assert.deepEqual(standalone.created?.original, original);
+    assert.match(await take('short'), /^400 .*want 64 hexadecimal digits/);
+  });
+
   test('create → the id; errors of the node are passed on', async () => {
     const body = { Image: 'busybox', Cmd: ['true'], HostConfig: { NetworkMode: 'net' } };
     const made = await call('POST', '/containers/create?name=debug', body);
