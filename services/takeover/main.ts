@@ -7,5 +7,6 @@ export { finish } from './commands/finish.ts';
 export { join } from './commands/join.ts';
 export { move, undo } from './commands/move.ts';
 export { plan } from './commands/plan.ts';
+export { backupFromDocker } from './commands/restore.ts';
 export { start } from './commands/start.ts';
 export { status, verify } from './commands/status.ts';

@@ -1,12 +1,14 @@
 /** `shoal cluster`: backs up the cluster to one encrypted file, and restores it. */
 import { readFile, stat } from 'node:fs/promises';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
 import { hasStatus } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { saveFile } from '../save-file.ts';
+import { unlockKeyOption } from './takeover/flags.ts';
+import { loadTakeover } from './takeover/load.ts';
 import { isTyped, readSecret } from './unlock.ts';
 
 interface PassphraseFlags {
@@ -20,6 +22,9 @@ interface BackupFlags extends PassphraseFlags {
 interface RestoreFlags extends PassphraseFlags {
   readonly advertiseAddr?: string;
   readonly listenAddr?: string;
+  readonly fromDocker?: string;
+  readonly unlockKeyFile?: string;
+  readonly force?: boolean;
 }
 
 const variable = 'SHOAL_PASSPHRASE';
@@ -78,23 +83,54 @@ async function backup(context: Context, file: string, flags: BackupFlags): Promi
   context.note('Keep the passphrase elsewhere: without it the backup is useless.\n');
 }
 
-async function restore(context: Context, file: string, flags: RestoreFlags): Promise<void> {
-  const content = await readFile(file);
-  const { text, former } = await passphraseOf(context, flags, false);
-  const post = (passphrase: string) =>
-    context.client().post<{ NodeID: string }>('/shoal/v1/cluster/restore', {
-      headers: headerOf(passphrase),
-      query: { advertiseAddr: flags.advertiseAddr, listenAddr: flags.listenAddr },
-      stream: [content],
-    });
-  const { NodeID } = await post(text).catch((error: unknown) => {
-    if (former === undefined || !hasStatus(error, 400)) throw error;
-    return post(former);
+async function sendBackup(
+  context: Context,
+  content: Uint8Array,
+  passphrase: string,
+  { advertiseAddr, listenAddr }: RestoreFlags,
+): Promise<void> {
+  const { NodeID } = await context.client().post<{ NodeID: string }>('/shoal/v1/cluster/restore', {
+    headers: headerOf(passphrase),
+    query: { advertiseAddr, listenAddr },
+    stream: [content],
   });
   context.print(`Swarm restored: current node (${NodeID}) is now its only manager.\n`);
+}
+
+async function restoreFile(context: Context, file: string, flags: RestoreFlags): Promise<void> {
+  const content = await readFile(file);
+  const { text, former } = await passphraseOf(context, flags, false);
+  await sendBackup(context, content, text, flags).catch((error: unknown) => {
+    if (former === undefined || !hasStatus(error, 400)) throw error;
+    return sendBackup(context, content, former, flags);
+  });
   context.note(
     'The nodes of the backup are shown as Down: remove them, and let the machines join again.\n',
   );
+}
+
+async function restoreDocker(context: Context, folder: string, flags: RestoreFlags): Promise<void> {
+  const { backupFromDocker } = await loadTakeover();
+  const { content, passphrase, advice } = await backupFromDocker(context, folder, flags);
+  await sendBackup(context, content, passphrase, flags).catch((error: unknown) => {
+    if (!hasStatus(error, 404)) throw error;
+    throw new Error(`${context.client().host} is not a shoald: give Shoal's socket with -H`);
+  });
+  context.note(advice);
+}
+
+function restore(context: Context, file: string | undefined, flags: RestoreFlags): Promise<void> {
+  const { fromDocker, unlockKeyFile, force } = flags;
+  if (file === undefined && fromDocker !== undefined) {
+    return restoreDocker(context, fromDocker, flags);
+  }
+  if (file === undefined || fromDocker !== undefined) {
+    throw new Error('give either the file of a backup, or --from-docker with a folder');
+  }
+  if (unlockKeyFile !== undefined || force === true) {
+    throw new Error('--unlock-key-file and --force need --from-docker');
+  }
+  return restoreFile(context, file, flags);
 }
 
 export function clusterCommand(context: Context): Command {
@@ -115,11 +151,22 @@ export function clusterCommand(context: Context): Command {
       'Restore a backup on this node, which becomes the only manager of the cluster. ' +
         'The node must not be part of a swarm.',
     )
-    .argument('<file>')
+    .argument('[file]')
     .option('--passphrase-file <file>', passphrase)
+    .addOption(
+      new Option(
+        '--from-docker <directory>',
+        "Restore a copy of a Docker manager's folder /var/lib/docker/swarm instead",
+      ).conflicts('passphraseFile'),
+    )
+    .addOption(unlockKeyOption())
+    .option('--force', 'With --from-docker: restore even if some objects do not work in Shoal')
     .option('--advertise-addr <string>', 'Advertised address (<ip|interface>[:port])')
     .option('--listen-addr <string>', 'Listen address (<ip|interface>[:port])')
-    .examples('shoal cluster restore --passphrase-file secret.txt swarm.backup')
-    .action((file: string, flags: RestoreFlags) => restore(context, file, flags));
+    .examples(
+      'shoal cluster restore --passphrase-file secret.txt swarm.backup',
+      'shoal cluster restore --from-docker /backup/swarm',
+    )
+    .action((file: string | undefined, flags: RestoreFlags) => restore(context, file, flags));
   return cluster;
 }

@@ -7,7 +7,6 @@ import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/take
 import type { Context } from '#services/cli/context';
 import { answerOf, connectEngine } from '../engine.ts';
 import { differences, type Listed, type Listing } from '../state/differences.ts';
-import { isLocked } from '../state/read-member.ts';
 import { readDockerState } from '../state/read-state.ts';
 import type { DockerState } from '../state/types.ts';
 import { askUnlockKey } from './unlock-key.ts';
@@ -139,8 +138,7 @@ async function confirmedState(
   }
 }
 
-async function keyOfEngine(engine: Client, swarmDir: string): Promise<Uint8Array | undefined> {
-  if (!(await isLocked(swarmDir))) return undefined;
+async function keyOfEngine(engine: Client): Promise<Uint8Array | undefined> {
   const { UnlockKey } = await answerOf(
     engine,
     engine.get<{ UnlockKey: string }>('/swarm/unlockkey'),
@@ -179,7 +177,7 @@ export async function readSource(
   const dockerRoot = resolve(flags.dockerRoot ?? (info.DockerRootDir || defaultDockerRoot));
   const swarmDir = join(dockerRoot, 'swarm');
   const unlockKey = isStarted
-    ? await keyOfEngine(engine, swarmDir)
+    ? await keyOfEngine(engine)
     : await askUnlockKey(context, swarmDir, flags.unlockKeyFile);
   const state = await confirmedState(context, engine, nodeId, swarmDir, unlockKey);
   return { state, engine, dockerRoot, dockerHost, unlockKey };
