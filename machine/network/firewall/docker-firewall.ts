@@ -107,6 +107,8 @@ export class DockerFirewall {
       this.#hasNftBackend = await hasChain('ip', 'docker-bridges', 'filter-FORWARD');
     }
     const mayHave = await mayHaveChain(iptables, 'filter', userChain, this.#deps);
+    // The Engine's tunnels need `isPresent` even if its rules cannot be read.
+    if (mayHave && iptables.variant === 'nft') this.#found.add(iptables);
     const filter = mayHave ? await readTable(iptables, 'filter', runCommand) : undefined;
     if (filter?.chains.includes(userChain) !== true) {
       this.#found.delete(iptables);

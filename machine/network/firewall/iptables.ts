@@ -1,5 +1,5 @@
 /** Reads and changes the rules of iptables, in its variant for nftables and in the legacy one. */
-import { isShoalError, ShoalError } from '#lib/errors';
+import { hasCode, isShoalError, ShoalError } from '#lib/errors';
 import type { RunCommand } from '../command.ts';
 import type { ReadProcNet } from '../listeners.ts';
 import { wordsOf } from './parse-iptables.ts';
@@ -64,8 +64,11 @@ export async function mayHaveChain(
   deps: IptablesDeps,
 ): Promise<boolean> {
   if (variant === 'nft') return deps.hasChain(family, table, chain);
-  // Without privileges, as in a user namespace, the list cannot be read and the tables not changed.
-  const names = await deps.readProcNet(`${family}_tables_names`).catch(() => undefined);
+  const names = await deps.readProcNet(`${family}_tables_names`).catch((cause: unknown) => {
+    // Without privileges, as in a user namespace, the tables cannot be changed either.
+    if (hasCode(cause, 'EACCES')) return undefined;
+    throw new ShoalError('unavailable', 'the legacy ip_tables cannot be listed now', { cause });
+  });
   return names?.split('\n').includes(table) === true;
 }
 
