@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { passageChain } from '#machine/network/firewall/docker-rules';
 import { hostLink, hostTable } from '#machine/network/names';
 import { wireguardLink, wireguardTable } from '#machine/network/wireguard/numbers';
 import { namespacePrefix } from '#services/node/paths';
@@ -63,7 +64,7 @@ describe('Debian package', () => {
 
   test('purge: interfaces, tables and namespaces → have the names that the agent gives them', () => {
     const script = read('DEBIAN/postrm');
-    const names = [hostLink, wireguardLink, `"${hostTable}"`, `"${wireguardTable}"`];
+    const names = [hostLink, wireguardLink, passageChain, `"${hostTable}"`, `"${wireguardTable}"`];
     for (const name of [...names, `/^${namespacePrefix}/`]) assert.ok(script.includes(name), name);
   });
 
