@@ -14,6 +14,7 @@ import type { Context } from '#services/cli/context';
 import { parseHostPort } from '#services/node/address';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
+import { inTime } from '../in-time.ts';
 import { type MemberDeps, memberDeps, noteFindings, progressOf } from '../member/deps.ts';
 import { blocking, importChanges, importState, type Start } from '../member/import.ts';
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
@@ -23,6 +24,8 @@ import { ShoalTakeover } from '../shoal.ts';
 
 /** Each node copies from its own Engine, but pulls by digest may all go to one registry. */
 const nodesAtOnceMax = 8;
+/** An Engine measures the writable layer of each stand-alone container. */
+const inventoryMs = 120_000;
 const portMax = 65_535;
 /** The key is empty for a worker, and is then not read. */
 const joinLine =
@@ -56,6 +59,10 @@ async function joinedNodes({ shoal, nodes }: Start): Promise<DockerNode[]> {
   return nodes.filter(({ id }) => hasJoined(id, inShoal));
 }
 
+function inventoryOf({ deps, shoal }: Start, { id }: DockerNode): Promise<Inventory> {
+  return inTime('its Engine', inventoryMs, deps.remoteSteps(shoal, id).inventory(), deps.clock);
+}
+
 /** The address of this manager, at which the other nodes join. */
 async function ownAddress({ shoal, local }: Start): Promise<string> {
   const { ManagerStatus } = await shoal.get<NodeJson>(`/nodes/${local.member.nodeId}`);
@@ -64,7 +71,7 @@ async function ownAddress({ shoal, local }: Start): Promise<string> {
 }
 
 async function resume(start: Start, flags: StartFlags, port: number): Promise<void> {
-  const { context, deps, shoal, local } = start;
+  const { context, shoal, local } = start;
   await enter(shoal, local, { port, managers: [] });
   await requireMoving(shoal);
   const used = parseHostPort(await ownAddress(start)).port;
@@ -72,8 +79,10 @@ async function resume(start: Start, flags: StartFlags, port: number): Promise<vo
     context.note(`Warning: --port is ignored, because the takeover has begun on port ${used}\n`);
   }
   const nodes = await joinedNodes(start);
-  const inventories = nodes.map(({ id }) => deps.remoteSteps(shoal, id).inventory());
-  const read = await Promise.allSettled(inventories);
+  const limiter = new Limiter(nodesAtOnceMax);
+  const read = await Promise.allSettled(
+    nodes.map((node) => limiter.run(() => inventoryOf(start, node))),
+  );
   // `prepareNodes` asks again, and reports the nodes that fail.
   await importChanges(
     start,
@@ -111,14 +120,14 @@ async function prepareNodes(start: Start, nodes: readonly DockerNode[]): Promise
   const ofServices = state.store.services.flatMap(({ spec }) => spec?.task?.container?.image ?? []);
   const inventories: Inventory[] = [];
   const errors: Error[] = [];
-  const prepare = async ({ id, hostname }: DockerNode): Promise<void> => {
+  const prepare = async (node: DockerNode): Promise<void> => {
+    const { id, hostname } = node;
     try {
-      const steps = deps.remoteSteps(shoal, id);
-      const inventory = await steps.inventory();
+      const inventory = await inventoryOf(start, node);
       inventories.push(inventory);
       const own = inventory.containers.flatMap(({ image, imageId }) => [image, imageId]);
       const images = [...new Set([...ofServices, ...own])];
-      await steps.prepare({ images }, progressOf(context, hostname));
+      await deps.remoteSteps(shoal, id).prepare({ images }, progressOf(context, hostname));
     } catch (cause) {
       errors.push(new Error(`${hostname} is not prepared: ${messageOf(cause)}`, { cause }));
     }
@@ -176,6 +185,8 @@ export async function start(
     flags.ssh === undefined ? [] : await joinThroughSsh(found, { address, unlockKey }, flags);
   const joined = await joinedNodes(found);
   errors.push(...(await prepareNodes(found, joined)));
+  // A request that was given up would keep the command from ending.
+  shoal.close();
   const waiting = nodes.filter((node) => !joined.includes(node));
   if (errors.length === 0 || waiting.length > 0) {
     context.print(nextSteps(nodes.length, waiting, address));

@@ -1,5 +1,5 @@
 /** Connects the procedures of a move with the local shoald, the local Engine and the operator. */
-import { sleep, systemClock, within } from '#lib/clock';
+import { sleep, systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { visible } from '#lib/text/visible';
@@ -11,6 +11,7 @@ import { withInterrupt } from '#services/cli/exit';
 import { connectShoal } from '../connect-shoal.ts';
 import { connectEngine } from '../engine.ts';
 import { convertState } from '../import/convert.ts';
+import { inTime } from '../in-time.ts';
 import { apiSwarm } from '../move/api-swarm.ts';
 import { withHomes } from '../move/places.ts';
 import type { DockerSwarm, Survey, Systems } from '../move/systems.ts';
@@ -27,13 +28,6 @@ const callMs = 20_000;
 /** For calls that read or write a whole state, or measure the containers of a node. */
 const longCallMs = 120_000;
 const nodesAtOnceMax = 16;
-
-async function inTime<T>(who: string, limitMs: number, call: Promise<T>): Promise<T> {
-  const boxed = call.then((value) => ({ value }));
-  const answer = await within(systemClock, limitMs, boxed);
-  if (answer === undefined) throw new Error(`${who} did not answer within ${limitMs / 1000} s`);
-  return answer.value;
-}
 
 function swarmOf(who: string, connect: () => Promise<Client>): DockerSwarm {
   const call = <T>(work: (swarm: DockerSwarm) => Promise<T>): Promise<T> =>

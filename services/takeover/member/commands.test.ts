@@ -44,6 +44,7 @@ class Machine {
   readonly effects: string[] = [];
   readonly sent: Record<string, unknown>[] = [];
   readonly joined = new Set<string>();
+  shoalHost = 'unix:///shoal.sock';
   shoalNodeId = '';
   findings: Finding[] = [];
   unreachable = '';
@@ -91,7 +92,8 @@ class Machine {
       this.joined.add(this.shoalNodeId);
       return [];
     };
-    return { get: async (path: string) => answers()[path], post } as unknown as Client;
+    const get = async (path: string): Promise<unknown> => answers()[path];
+    return { host: this.shoalHost, get, post, close: () => {} } as unknown as Client;
   }
 
   #context(): Context {
@@ -199,6 +201,7 @@ describe('takeover start', () => {
   for (const [name, change, flags, message] of [
     ['a service blocks', { findings: [blocker] }, {}, /nothing was changed/],
     ['shoald is in another swarm', { shoalNodeId: 'other' }, {}, /in another swarm/],
+    ['shoald is on another machine', { shoalHost: 'ssh://m2' }, {}, /not a local socket/],
     ["Docker's port", {}, { port: '2377' }, /port of Docker's managers/],
     ['port 0', {}, { port: '0' }, /invalid port/],
     ['a package without --ssh', {}, { package: 'shoal.deb' }, /need --ssh/],

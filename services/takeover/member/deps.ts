@@ -1,6 +1,8 @@
 /** What `start` and `join` use of the other parts of a takeover, and how they print. */
 import { type Clock, systemClock } from '#lib/clock';
+import { visible } from '#lib/text/visible';
 import type { Context } from '#services/cli/context';
+import { renderFindings } from '../commands/report-text.ts';
 import { readSource } from '../commands/source.ts';
 import { connectEngine } from '../engine.ts';
 import type { Finding } from '../finding.ts';
@@ -21,14 +23,10 @@ export type MemberDeps = typeof memberDeps;
 
 /** Several nodes report at once, so each line names its node. */
 export function progressOf(context: Context, hostname: string): Progress {
-  return (text) => context.note(`${hostname}: ${text}\n`);
+  return (text) => context.note(`${visible(`${hostname}: ${text}`)}\n`);
 }
 
 export function noteFindings(context: Context, title: string, findings: readonly Finding[]): void {
   if (findings.length === 0) return;
-  context.note(`${title}\n`);
-  for (const { kind, name, node, problem, remedy } of findings) {
-    const subject = [kind, name, node && `on ${node}`].filter(Boolean).join(' ');
-    context.note(`  ${subject}: ${problem}\n    ${remedy}\n`);
-  }
+  context.note(`${title}\n${renderFindings(findings)}\n`);
 }

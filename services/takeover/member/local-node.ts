@@ -22,13 +22,16 @@ export interface LocalEngine {
 
 /**
  * Returns the id of shoald's node, or nothing outside a swarm. Waits for a change of membership that
- * is under way, and throws if the daemon is locked or cannot resume its membership.
+ * is under way, and throws if the daemon is remote, locked or cannot resume its membership.
  */
 export async function shoalNodeId(
   shoal: Client,
   clock: Clock,
   progress: Progress,
 ): Promise<string> {
+  if (!shoal.host.startsWith('unix://')) {
+    throw new Error(`${shoal.host} is not a local socket: run this on the node itself, without -H`);
+  }
   const endMs = clock.monotonic() + busyDeadlineMs;
   for (let round = 0; ; round++) {
     const { NodeID, LocalNodeState, Error: problem } = (await shoal.get<InfoJson>('/info')).Swarm;
