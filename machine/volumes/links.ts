@@ -23,6 +23,11 @@ const stagingDirectory = '.docker-link';
 /** `none`: this node has never had links. `owned`: the takeover has finished. */
 type State = 'none' | 'shared' | 'owned';
 
+/** A file that is damaged or cannot be read counts as `shared`, which protects the data. */
+function stateOf(text: string | undefined): State {
+  return text === 'owned\n' ? 'owned' : 'shared';
+}
+
 export class VolumeLinks {
   readonly #directory: string;
   readonly #disk: Disk;
@@ -88,17 +93,13 @@ export class VolumeLinks {
     if (link?.isShared === false) await this.#disk.removeUntrusted([dirname(link.target)]);
   }
 
-  /** A file that is damaged or cannot be read counts as `shared`, which protects the data. */
   async #load(): Promise<State> {
     if (this.#state !== undefined) return this.#state;
-    try {
-      const text = (await this.#disk.read(join(this.#directory, stateFile)))?.toString();
-      if (text === undefined) this.#state ??= 'none';
-      else this.#state ??= text === 'owned\n' ? 'owned' : 'shared';
-      return this.#state;
-    } catch {
-      return 'shared';
-    }
+    const path = join(this.#directory, stateFile);
+    const exists = (await this.#disk.stat(path)) !== undefined;
+    const text = exists ? await this.#disk.read(path).catch(() => undefined) : undefined;
+    this.#state ??= exists ? stateOf(text?.toString()) : 'none';
+    return this.#state;
   }
 
   async #save(state: State): Promise<void> {

@@ -258,7 +258,8 @@ export class LocalVolumes {
     const refusal = (reason: string): ShoalError =>
       new ShoalError('already_exists', `create ${volume.name}: the damaged volume ${reason}`);
     if (hasFileSystem(options)) {
-      if (await this.#hasOwnFiles(volume)) throw refusal('has files that these options would hide');
+      const hasFiles = volume.link !== undefined || (await this.#hasOwnFiles(volume));
+      if (hasFiles) throw refusal('has files that these options would hide');
     } else if (await this.#fileSystems.isMounted(volume.mountpoint)) {
       throw refusal('has a file system mounted: repeat the options that it had');
     }

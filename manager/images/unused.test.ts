@@ -52,3 +52,9 @@ test('unused images: too many for one question → refused; the node splits them
   assert.throws(() => unusedImages([], many), { code: 'invalid_argument' });
   assert.equal(unusedQueries(many).flatMap((query) => unusedImages([], query)).length, many.length);
 });
+
+test('unused images: a service is pinned to a digest that is only an alias → its image is used', () => {
+  const alias = { id: digestOf(1), names: [`docker.io/library/app@${digestOf(2)}`], digests: [] };
+  const service = Service.create({ spec: specOf(`app:1@${digestOf(2)}`, false) });
+  assert.deepEqual(unusedImages([service], [alias]), []);
+});

@@ -35,6 +35,17 @@ test('copy: only a worker has the tag → stored by digest, and shown in the sta
   assert.deepEqual(world.statuses, ['copying image from w1', 'image copied from w1']);
 });
 
+test('copy: a digest is only an alias → a manager may supply the image, a worker may not', async () => {
+  const world = new ImageWorld();
+  const pinned = `app@sha256:${'a'.repeat(64)}`;
+  (await world.addNode('w1')).seed(pinned, 'of the worker');
+  await assert.rejects(world.fetch(pinned), { code: 'not_found' });
+  (await world.addNode('m1')).seed(pinned, layer);
+  assert.equal((await world.fetch(pinned)).name, `docker.io/library/${pinned}`);
+  assert.equal(world.layer, layer);
+  assert.equal((await world.resolve(pinned)).image, undefined);
+});
+
 test('copy: the source dies at any chunk → another node sends the rest', async () => {
   const property = fc.asyncProperty(fc.nat(15), async (chunks) => {
     const world = new ImageWorld();

@@ -125,7 +125,6 @@ async function transfer(
       // By its id, so that a tag that moves meanwhile cannot bring another image.
       const answer = await abortable(engine.open('GET', `/images/${image.Id}/get`), signal);
       const close = (): void => void answer.destroy();
-      signal.addEventListener('abort', close);
       async function* counted(): AsyncGenerator<Uint8Array> {
         for await (const chunk of chunksOf(answer)) {
           bytes += chunk.length;
@@ -133,7 +132,9 @@ async function transfer(
           yield chunk;
         }
       }
-      await adoptImage(counted(), { id: image.Id, names }, signal).finally(close);
+      await abortable(adoptImage(counted(), { id: image.Id, names }, signal), signal).finally(
+        close,
+      );
     });
   } finally {
     timer.cancel();

@@ -1,0 +1,188 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import fc from 'fast-check';
+import { systemDisk } from '#lib/disk/system-disk';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { LocalVolumes } from '#machine/volumes/volumes';
+import { anonymousLabel } from '#proto/model/volumes/report';
+import type { DockerVolume } from './docker-volumes.ts';
+import { examine } from './examine.ts';
+import { cannedDaemon } from './testing/canned-daemon.ts';
+import { shareVolumes } from './volumes.ts';
+
+const clock = new FakeClock();
+const anonymous = 'a'.repeat(64);
+const nfs = { type: 'nfs', device: ':/export', o: 'addr=192.0.2.1' };
+const plain = { labels: {}, options: {}, ownerTaskId: '' };
+const no = async (): Promise<boolean> => false;
+const seed = (directory: string): Promise<void> => writeFile(join(directory, 'seed'), '');
+
+let root: string;
+let volumes: LocalVolumes;
+let ofDocker: DockerVolume[];
+let users: string[];
+
+const dataOf = (name: string): string => join(root, 'docker/volumes', name, '_data');
+const dockerFiles = async (): Promise<string[]> =>
+  (await readdir(join(root, 'docker'), { recursive: true })).sort();
+
+function restart(): void {
+  volumes = new LocalVolumes({ directory: join(root, 'shoal') }, { clock, disk: systemDisk });
+}
+
+async function addToDocker(Name: string, more: Partial<DockerVolume> = {}): Promise<void> {
+  await mkdir(dataOf(Name), { recursive: true });
+  await writeFile(join(dataOf(Name), 'rows'), Name);
+  ofDocker.push({ Name, Driver: 'local', Mountpoint: dataOf(Name), ...more });
+}
+
+function engine(): ReturnType<typeof cannedDaemon> {
+  const each = ofDocker.map((volume) => [`/volumes/${volume.Name}`, volume]);
+  return cannedDaemon({ '/volumes': { Volumes: ofDocker }, ...Object.fromEntries(each) });
+}
+
+function share(): Promise<readonly string[]> {
+  const directory = join(root, 'shoal');
+  const deps = { disk: systemDisk, volumes, directory, usersOf: async () => users };
+  return shareVolumes(engine(), deps, assert.fail, new AbortController().signal);
+}
+
+const restore = (name: string): Promise<void> =>
+  volumes.replace(name, { check: async () => {}, write: seed, isUsed: no });
+const fill = async (name: string): Promise<void> =>
+  volumes.fill(await volumes.inspect(name), no, (path) => seed(path).then(() => true));
+
+describe('volumes of Docker', () => {
+  beforeEach(async () => {
+    root = await mkdtemp(join(tmpdir(), 'shoal-shared-'));
+    [ofDocker, users] = [[], []];
+    restart();
+    await addToDocker('db', { Labels: { stack: 'shop' } });
+  });
+  afterEach(() => rm(root, { recursive: true, force: true }));
+
+  test('share: each kind of volume → linked, recreated or left out; Docker keeps its files', async () => {
+    await addToDocker(anonymous);
+    await addToDocker('share', { Options: nfs });
+    await addToDocker('cloud', { Driver: 'rexray' });
+    const before = await dockerFiles();
+    assert.deepEqual(await share(), []);
+    const listed = await volumes.list();
+    assert.deepEqual(
+      listed.map(({ name, labels, options, link }) => [name, labels, options, link?.target]),
+      [
+        [anonymous, { [anonymousLabel]: '' }, {}, dataOf(anonymous)],
+        ['db', { stack: 'shop' }, {}, dataOf('db')],
+        ['share', {}, nfs, undefined],
+      ],
+    );
+    assert.deepEqual(await share(), []);
+    assert.deepEqual(await volumes.list(), listed);
+    assert.deepEqual(await dockerFiles(), before);
+  });
+
+  test("shared: any history of requests and damage → Docker's files stay as they are", async () => {
+    const inShoal = (path: string): string => join(root, 'shoal', path);
+    const actions: Readonly<Record<string, () => Promise<unknown>>> = {
+      share,
+      restart: async () => restart(),
+      remove: () => volumes.remove('db', []),
+      restore: () => restore('db'),
+      fill: () => fill('db'),
+      create: () => volumes.create({ name: 'db', ...plain }),
+      use: () => volumes.use(['db'], no),
+      damageRecord: () => writeFile(inShoal('db/volume.json'), '{'),
+      damageState: () => writeFile(inShoal('.docker'), 'own').then(restart),
+    };
+    const before = await dockerFiles();
+    const histories = fc.array(fc.constantFrom(...Object.keys(actions)), { minLength: 5 });
+    const property = fc.asyncProperty(histories, async (history) => {
+      await rm(inShoal(''), { recursive: true, force: true });
+      restart();
+      await share();
+      // Some are refused, which is fine here.
+      for (const name of history) await actions[name]?.().catch(() => undefined);
+      assert.deepEqual(await dockerFiles(), before);
+      assert.equal(await readFile(join(dataOf('db'), 'rows'), 'utf8'), 'db');
+    });
+    await fc.assert(property, { seed: 1, numRuns: 12 });
+  });
+
+  test('shared: removed → the data is not given up, and the next share brings the same volume', async () => {
+    await share();
+    const first = await volumes.inspect('db');
+    await assert.rejects(restore('db'), /shared with Docker until "shoal takeover finish"/);
+    await volumes.remove('db', []);
+    assert.deepEqual(await volumes.removals(), []);
+    await seed(dataOf('db'));
+    await share();
+    assert.deepEqual(await volumes.inspect('db'), first);
+  });
+
+  test('linked: filled, restored and removed after the takeover → one inode, then the data is freed', async () => {
+    await rm(join(dataOf('db'), 'rows'));
+    await share();
+    const { ino } = await stat(dataOf('db'));
+    await fill('db');
+    assert.deepEqual(await readdir(dataOf('db')), ['seed']);
+    await volumes.links.takeOwnership();
+    restart();
+    await writeFile(join(dataOf('db'), 'old'), '');
+    await restore('db');
+    assert.deepEqual(
+      [await readdir(dataOf('db')), (await stat(dataOf('db'))).ino],
+      [['seed'], ino],
+    );
+    await volumes.remove('db', []);
+    assert.deepEqual([await dockerFiles(), await volumes.list()], [['volumes'], []]);
+  });
+
+  test("linked: Docker's directory is gone → never an empty volume; an anonymous link is dropped", async () => {
+    await addToDocker(anonymous);
+    await share();
+    await rm(join(root, 'docker/volumes'), { recursive: true });
+    assert.match((await share()).join(), /volume db has no directory/);
+    const request = { name: 'db', ...plain };
+    const missing = /volume db was taken over from Docker, but its data in .* is missing/;
+    await assert.rejects(volumes.provide(request), missing);
+    await assert.rejects(volumes.create(request), missing);
+    await assert.rejects(volumes.use(['db'], no), missing);
+    await assert.rejects(restore('db'), missing);
+    assert.deepEqual(await dockerFiles(), []);
+    assert.deepEqual(
+      (await volumes.list()).map(({ name }) => name),
+      ['db'],
+    );
+  });
+
+  test('share: Shoal has the name → refused, unless its volume is empty and unused', async () => {
+    const { mountpoint } = await volumes.create({ name: 'db', ...plain });
+    const conflict = /^volume db exists in Docker and in Shoal, with separate data[^;]*$/;
+    const examined = async (): Promise<string | undefined> => {
+      const daemons = { engine: engine(), shoal: cannedDaemon({}) };
+      const deps = { ...daemons, clock, volumes, dockerRoot: '', hostname: 'w1', addresses: [] };
+      return (await examine({ containers: [], ports: [], volumes: ['db'] }, deps))[0]?.problem;
+    };
+    users = ['c1'];
+    assert.match((await share()).join(';'), conflict);
+    users = [];
+    await seed(mountpoint);
+    assert.match((await share()).join(';'), conflict);
+    assert.match((await examined()) ?? '', /its data is in .*shoal\/db\/_data, not in Docker's/);
+    await rm(join(mountpoint, 'seed'));
+    assert.deepEqual([await share(), await examined()], [[], '']);
+    ofDocker = [];
+    await addToDocker('db', { Options: nfs });
+    assert.match((await share()).join(';'), conflict);
+  });
+
+  test("share: Shoal's directory is a link to Docker's → refused, and nothing is deleted", async () => {
+    await symlink(join(root, 'docker/volumes'), join(root, 'shoal'));
+    await rm(join(dataOf('db'), 'rows'));
+    assert.match((await share()).join(), /is Docker's directory/);
+    assert.deepEqual(await readdir(dataOf('db')), []);
+  });
+});
