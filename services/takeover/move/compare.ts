@@ -1,6 +1,5 @@
 /** Compares a group in Shoal with how it ran in Docker. */
 import { messageOf } from '#lib/errors';
-import { isJob } from '#services/cli/output/convergence';
 import { changeText, serviceChanges } from '#services/service-spec/changes';
 import type { Comparison, PublishedPort } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
@@ -52,9 +51,10 @@ export function shortfallOf(member: Member, expected: number): string {
   return `${count} of ${expected} run${error && ` (${error})`}`;
 }
 
+/** Leaves out the services that did not run in Docker. */
 export function compareReplicas({ baseline }: GroupRecord, view: View): Comparison[] {
   return view.members
-    .filter(({ service }) => !isJob(service))
+    .filter(({ id }) => (baseline.running[id] ?? 0) > 0)
     .map((member) => ({
       subject: `replicas of service ${member.name}`,
       problem: shortfallOf(member, baseline.running[member.id] ?? 0),

@@ -119,7 +119,7 @@ test('move: a service was already broken in Docker → the group moves, with a n
   world.failing.shoal.add('web');
   world.pass(3_000);
   assert.equal(await attempt(world, move), '');
-  assert.match(world.lines.join('\n'), /service web has 0 steady replicas in Docker/);
+  assert.match(world.lines.join('\n'), /service web runs only 0 of 1 replicas in Docker/);
   assertRunsIn(world, 'shoal', [db]);
 });
 

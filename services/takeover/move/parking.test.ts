@@ -22,9 +22,9 @@ test('parkedSpec: unknown fields and large integers → kept to the last digit',
   }
 });
 
-test('parkedSpec: a slow update with rollback, and ports → stops at once; only fixed mesh ports go', () => {
+test('parkedSpec: a slow update with rollback, and ports → stops at once, without mesh ports', () => {
   const port = { Protocol: 'tcp', TargetPort: 80, PublishMode: 'ingress' };
-  const kept = [port, { ...port, PublishedPort: 81, PublishMode: 'host' }];
+  const kept = [{ ...port, PublishedPort: 81, PublishMode: 'host' }];
   const spec = specOf('web', {
     UpdateConfig: { Parallelism: 1, Delay: 1e10, FailureAction: 'rollback', Order: 'start-first' },
     EndpointSpec: { Ports: [{ ...port, PublishedPort: 80 }, ...kept] },
@@ -36,6 +36,13 @@ test('parkedSpec: a slow update with rollback, and ports → stops at once; only
     [0, undefined, 'continue', 'stop-first'],
   );
   assert.deepEqual([EndpointSpec.Ports, Mode.Replicated.Replicas], [kept, 0]);
+});
+
+test('parkedSpec: Docker has chosen the number of a port → all ports stay, so that it keeps it', () => {
+  const port = { Protocol: 'tcp', TargetPort: 80, PublishMode: 'ingress' };
+  const spec = specOf('web', { EndpointSpec: { Ports: [port, { ...port, PublishedPort: 80 }] } });
+  const { EndpointSpec } = JSON.parse(parkedSpec(JSON.stringify(spec), 'shop'));
+  assert.deepEqual(EndpointSpec, spec.EndpointSpec);
 });
 
 test('renumbered: a gap in the slots → the high replica keeps its node under the free number', () => {

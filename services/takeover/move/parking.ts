@@ -56,11 +56,12 @@ export function parkedSpec(specJson: string, groupName: string): string {
   spec.UpdateConfig = allAtOnce;
   constrain(spec, [parkedConstraint]);
   if (replicasOf(spec) !== undefined) spec.Mode = { Replicated: { Replicas: 0 } };
-  if (spec.EndpointSpec?.Ports !== undefined) {
-    // A port whose number Docker chose stays in the spec, or it would return with another number.
-    spec.EndpointSpec.Ports = spec.EndpointSpec.Ports.filter(
-      ({ PublishMode, PublishedPort }) => PublishMode === 'host' || !PublishedPort,
-    );
+  const ports = spec.EndpointSpec?.Ports ?? [];
+  const ofMesh = ports.filter(({ PublishMode }) => PublishMode !== 'host');
+  // If the list changes, Docker gives new numbers to the ports whose numbers it has chosen. It stops
+  // listening on a port without tasks in any case.
+  if (ofMesh.length > 0 && ofMesh.every(({ PublishedPort }) => PublishedPort)) {
+    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: ports.filter((one) => !ofMesh.includes(one)) };
   }
   return stringifyExact(spec);
 }

@@ -110,6 +110,6 @@ export function brokenServices({ baseline }: GroupRecord, members: readonly Memb
     if (isJob(service)) return `job ${name} does not complete in Docker; Shoal tries it again`;
     const [running = 0, wanted] = [baseline.running[id], replicasOf(service.Spec) ?? 1];
     if (running >= wanted) return [];
-    return `service ${name} has ${running} steady replicas in Docker; the move expects no more`;
+    return `service ${name} runs only ${running} of ${wanted} replicas in Docker; the move expects no more`;
   });
 }

@@ -1,6 +1,7 @@
 /** Finds out where each group runs, and what needs the operator's attention. Only reads. */
 import { groupBy, sum } from '#lib/collections';
 import { messageOf } from '#lib/errors';
+import { compareNatural } from '#services/cli/output/natural';
 import type { Group } from '../plan/types.ts';
 import type { GroupPhase, GroupRecord, TakeoverRecord } from '../record.ts';
 import { unparked } from './leave-docker.ts';
@@ -131,7 +132,8 @@ export async function readStatus(systems: Systems): Promise<Status> {
     ),
   );
   const [docker, shoal] = [counterOf(inDocker), counterOf(inShoal)];
-  const all = [...dockerNodes, ...shoalNodes];
+  const all = [...dockerNodes, ...shoalNodes].sort((a, b) =>
+ compareNatural(a.Description.Hostname ?? '', b.Description.Hostname ?? ''));
   const stateIn = (nodes: typeof shoalNodes, id: string): string =>
     isReady(nodes, id) ? 'ready' : nodes.some(({ ID }) => ID === id) ? 'down' : 'absent';
   return {
