@@ -1,4 +1,6 @@
 /** `shoal takeover move` and `undo`. */
+import { closeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { confirms } from '#services/cli/commands/confirm';
 import type { MoveFlags, UndoFlags } from '#services/cli/commands/takeover/move-flags';
 import type { Context } from '#services/cli/context';
@@ -14,6 +16,11 @@ import { withSystems } from './systems.ts';
 function outliveTerminal(): void {
   process.on('SIGHUP', () => undefined);
   process.stderr.on('error', () => undefined);
+  // Node.js aborts at its exit if it cannot reset a terminal, and a core dump would have secrets.
+  const terminals = [0, 1, 2].filter(isatty);
+  process.once('exit', () => {
+    for (const descriptor of terminals) closeSync(descriptor);
+  });
 }
 
 function summary(names: readonly string[], where: string): string {

@@ -7,7 +7,7 @@ import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { compareHomes, compareReplicas, examineNodes, problemsIn, shortfallOf } from './compare.ts';
 import { parkAgain } from './leave-docker.ts';
-import { Steadiness, steadyMs } from './steady.ts';
+import { Steadiness } from './steady.ts';
 import { readView, type View } from './view.ts';
 import { Halt, unsteadyText } from './waiting.ts';
 
@@ -77,7 +77,7 @@ export async function enterShoal(
     return problem ?? (isSteady ? undefined : unsteadyText);
   };
   await claim.containers('startContainers');
-  await claim.until(timeoutMs + steadyMs, look, interrupted);
+  await claim.until(timeoutMs, look, interrupted);
   await claim.save({ phase: 'shoal' });
   return steadiness.sinceMs ?? systems.monotonicMs();
 }

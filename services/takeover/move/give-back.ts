@@ -9,7 +9,7 @@ import { stopLimitMs } from './leave-docker.ts';
 import { replicasOf, stageOf } from './parking.ts';
 import { planReturn } from './return-plan.ts';
 import { returnOrder } from './stages.ts';
-import { Steadiness, steadyMs } from './steady.ts';
+import { Steadiness } from './steady.ts';
 import type { Systems } from './systems.ts';
 import { isLive } from './tasks.ts';
 import { hostnameIn, isReady, readMembers, readView, type View } from './view.ts';
@@ -166,7 +166,7 @@ async function awaitRunning(
   const steadiness = new Steadiness();
   const isPinned = Object.values(record.homes).some((homes) => Object.keys(homes).length > 0);
   try {
-    await claim.until(timeoutMs + steadyMs, async () => {
+    await claim.until(timeoutMs, async () => {
       const { docker, awaited } = await back.round(false);
       const problem = awaited ?? problemsInDocker(record, docker)[0];
       if (problem !== undefined || !isPinned) return problem;

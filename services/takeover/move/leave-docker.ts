@@ -157,9 +157,8 @@ export async function parkAgain(claim: Claim): Promise<string | undefined> {
     },
   });
   await park(claim, open);
-  for (const { name } of open) {
-    claim.say(`service ${name} was started again in Docker, and is now stopped there`);
-    claim.say(`that deployment has not reached Shoal: repeat it with Shoal's socket`);
-  }
+  const names = open.map(({ name }) => name).join(', ');
+  claim.say(`stopping what a deployment has started in Docker: ${names}`);
+  claim.say("that deployment has not reached Shoal: repeat it with Shoal's socket");
   return 'Docker has not stopped the services';
 }

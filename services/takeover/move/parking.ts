@@ -61,7 +61,10 @@ export function parkedSpec(specJson: string, groupName: string): string {
   // If the list changes, Docker gives new numbers to the ports whose numbers it has chosen. It stops
   // listening on a port without tasks in any case.
   if (ofMesh.length > 0 && ofMesh.every(({ PublishedPort }) => PublishedPort)) {
-    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: ports.filter((one) => !ofMesh.includes(one)) };
+    spec.EndpointSpec = {
+      ...spec.EndpointSpec,
+      Ports: ports.filter((one) => !ofMesh.includes(one)),
+    };
   }
   return stringifyExact(spec);
 }

@@ -133,7 +133,8 @@ export async function readStatus(systems: Systems): Promise<Status> {
   );
   const [docker, shoal] = [counterOf(inDocker), counterOf(inShoal)];
   const all = [...dockerNodes, ...shoalNodes].sort((a, b) =>
- compareNatural(a.Description.Hostname ?? '', b.Description.Hostname ?? ''));
+    compareNatural(a.Description.Hostname ?? '', b.Description.Hostname ?? ''),
+  );
   const stateIn = (nodes: typeof shoalNodes, id: string): string =>
     isReady(nodes, id) ? 'ready' : nodes.some(({ ID }) => ID === id) ? 'down' : 'absent';
   return {

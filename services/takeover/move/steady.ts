@@ -2,9 +2,7 @@
 import type { Baseline } from '../record.ts';
 import { runs } from './tasks.ts';
 import type { Member } from './view.ts';
-
-/** A program that misses its configuration or its database usually ends within this time. */
-export const steadyMs = 3_000;
+import { steadyMs } from './waiting.ts';
 
 export class Steadiness {
   #since: { readonly taskIds: readonly string[]; readonly atMs: number } | undefined;

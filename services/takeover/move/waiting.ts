@@ -14,6 +14,8 @@ const slowPollMs = 250;
 const retryMs = 10_000;
 const nsPerMs = 1e6;
 
+/** A program that misses its configuration or its database usually ends within this time. */
+export const steadyMs = 3_000;
 /** Every move waits for this at its end, so it is not reported as progress. */
 export const unsteadyText = 'the containers have not run for long enough';
 
@@ -66,7 +68,8 @@ export async function until(
     const awaited = await outcomeOf(look);
     if (awaited === undefined) return;
     const waitedMs = systems.monotonicMs() - startMs;
-    if (waitedMs >= limitMs) {
+    // A group that has started in time may still prove that it keeps running.
+    if (waitedMs >= limitMs + (awaited === unsteadyText ? 2 * steadyMs : 0)) {
       throw new Halt('failed', `${awaited} (waited ${durationText(limitMs * nsPerMs)})`);
     }
     const isNews = awaited !== said.awaited && awaited !== unsteadyText;

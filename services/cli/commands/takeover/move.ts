@@ -22,6 +22,7 @@ export function moveCommand(context: Context): Command {
 export function statusCommand(context: Context): Command {
   return dockerCommand('status')
     .description('Show where each group runs, and which nodes have joined')
+    .examples('shoal takeover status')
     .addOption(formatOption())
     .action(async (flags: DockerFlags & FormatFlags) =>
       (await loadTakeover()).status(context, flags),
@@ -31,6 +32,7 @@ export function statusCommand(context: Context): Command {
 export function verifyCommand(context: Context): Command {
   return dockerCommand('verify')
     .description('Compare what runs in Shoal with what ran in Docker')
+    .examples('shoal takeover verify', 'shoal takeover verify shop --format json')
     .argument('[group]', groupText)
     .addOption(formatOption())
     .action(async (name: string | undefined, flags: DockerFlags & FormatFlags) =>
