@@ -217,7 +217,7 @@ function uniqueLocal(id: string, taken: readonly Taken[], wanted: number): IpBlo
   throw refusal('no free IPv6 subnet was found: give the network a --subnet');
 }
 
-function gatewayOf({ family, first }: IpBlock): string {
+export function gatewayOf({ family, first }: IpBlock): string {
   return formatIp({ family, value: first + 1n });
 }
 

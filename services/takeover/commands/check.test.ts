@@ -77,7 +77,7 @@ test('check: a takeover has started → asks each node; a blocker there gives ex
     const result = inventory(nodeId, { findings: [finding] });
     const answers: Answers = {
       'GET /version': { body: { Platform: { Name: 'Shoal' } } },
-      'GET /info': { body: { Swarm: { LocalNodeState: 'active' } } },
+      'GET /info': { body: { Swarm: { ControlAvailable: true } } },
       'GET /shoal/v1/takeover': {
         body: { takeover: { value: { phase: 'moving', nodeId } }, groups: [] },
       },

@@ -65,7 +65,7 @@ function blockerText(finding: Finding): string {
 }
 
 function renderGroup(group: Planned, at: number, hostnames: Hostnames): string {
-  const { name, phase, services, containers, networks, ports, images, imageBytes, hub } = group;
+  const { name, phase, services, containers, networks, ports, imageCount, imageBytes, hub } = group;
   const size = imageBytes === undefined ? 'size not known' : humanSize(imageBytes);
   const rows: readonly (readonly [string, string])[] = [
     ['services', listed(services.map((service) => service.name))],
@@ -73,7 +73,7 @@ function renderGroup(group: Planned, at: number, hostnames: Hostnames): string {
     ['networks', listed(networks)],
     ['ports', listed(ports.map(portText))],
     ['volumes', listed(volumeTexts(group, hostnames))],
-    ['images', images.length === 0 ? '' : `${images.length} (${size})`],
+    ['images', imageCount === 0 ? '' : `${imageCount} (${size})`],
     ['interruption', phase === 'docker' ? interruptionText(group.interruption) : ''],
     ['note', hub === undefined || phase !== 'docker' ? '' : hubText(hub)],
     ['BLOCKED BY', listed([...new Set(group.blockers.map(blockerText))])],

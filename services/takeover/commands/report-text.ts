@@ -70,9 +70,8 @@ function renderEqual(equal: readonly [Finding, ...Finding[]]): string {
 
 /** Findings that differ only in their object become one entry. */
 export function renderFindings(findings: readonly Finding[]): string {
-  const equal = groupBy(findings, ({ kind, problem, remedy }) =>
-    [kind, problem, remedy].join('\n'),
-  );
+  const byKind = [...groupBy(findings, ({ kind }) => kind).values()].flat();
+  const equal = groupBy(byKind, ({ kind, problem, remedy }) => [kind, problem, remedy].join('\n'));
   return [...equal.values()]
     .flatMap(([first, ...rest]) => (first === undefined ? [] : renderEqual([first, ...rest])))
     .join('\n');
@@ -85,7 +84,7 @@ export function renderUnexamined({ unexamined, records }: Survey): string {
     const names = listed(nodes.map(({ hostname }) => hostname));
     return paragraph('  ', records === undefined ? names : `${names}: ${reason}`);
   });
-  const when = records === undefined ? 'after `shoal takeover start`' : 'when they answer';
+  const when = records === undefined ? 'after `shoal takeover start`' : 'when all nodes answer';
   const unknown = 'Stand-alone containers, volumes, images and daemon.json are not known there.';
   const advice = paragraph('  ', `${unknown} Run this command again ${when}.`);
   return `Not examined (${counted(unexamined.length, 'node')}):\n${reasons.join('')}${advice}`;

@@ -49,7 +49,7 @@ async function inTime<T>(clock: Clock, limitMs: number, work: Promise<T>): Promi
   return answer.value;
 }
 
-/** Undefined unless a shoald on this machine takes part in a takeover that has not finished. */
+/** Undefined unless this machine's shoald is a manager in a takeover that has not finished. */
 async function findTakeover(context: Context, clock: Clock): Promise<Started | undefined> {
   const shoal = await inTime(clock, shoalAnswerMs, connectShoal(context)).catch(() => {
     context.client().close();
@@ -57,8 +57,8 @@ async function findTakeover(context: Context, clock: Clock): Promise<Started | u
   });
   if (shoal === undefined) return undefined;
   const read = async (): Promise<Started | undefined> => {
-    const { Swarm } = await shoal.get<{ Swarm: { LocalNodeState: string } }>('/info');
-    if (Swarm.LocalNodeState === 'inactive') return undefined;
+    const { Swarm } = await shoal.get<{ Swarm: { ControlAvailable: boolean } }>('/info');
+    if (!Swarm.ControlAvailable) return undefined;
     const state = await new ShoalTakeover(shoal).read();
     const isOpen = state.takeover !== undefined && state.takeover.value.phase !== 'finished';
     return isOpen ? { ...state, shoal } : undefined;

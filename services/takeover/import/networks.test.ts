@@ -123,6 +123,13 @@ test('macvlan: ranges of the nodes fill a block → one network with that range'
   );
 });
 
+test('macvlan: settings without a gateway → its default address is reserved', () => {
+  const pools = [{ subnet: '192.168.1.0/24', gateway: '', range: '' }];
+  const networkSettings = [{ name: 'settings', options: { parent: 'eth0' }, pools }];
+  const { object } = convert(lan, [inventory('n1', { networkSettings })]);
+  assert.equal(object.ipam?.configs[0]?.gateway, '192.168.1.1');
+});
+
 test('macvlan: the nodes disagree or have no settings → blocks, unless some are not examined', () => {
   const first = withSettings('n1', '192.168.1.64/28');
   const told = (...inventories: readonly Inventory[]): string => convert(lan, inventories).told;

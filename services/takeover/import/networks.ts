@@ -1,13 +1,15 @@
 /** Converts networks. They keep their ids and subnets, and get other VXLAN ids. */
 import { idLength } from '#lib/ids';
+import { parseIpBlock } from '#lib/ip/ip-block';
 import { sha256Hex } from '#lib/sha256';
 import { gatewayIpam } from '#manager/allocator/network/allocate';
-import { allocateSubnets } from '#manager/allocator/network/subnets';
+import { allocateSubnets, gatewayOf } from '#manager/allocator/network/subnets';
 import { Releases } from '#manager/allocator/releases';
 import type { ReadTx } from '#manager/store/types';
 import {
   Annotations,
   Driver,
+  type IPAMConfig,
   IPAMConfigAddressFamily,
   IPAMOptions,
   Network,
@@ -58,12 +60,18 @@ function tunnelOf({ driverConfig }: NetworkSpec, vni: number): Driver {
   return Driver.create({ name: overlayDriver, options });
 }
 
-/** Docker leaves out the family of a subnet that the user has named. Shoal lists IPv4 first. */
-function withFamilies(spec: NetworkSpec, pools: IPAMOptions | undefined): IPAMOptions {
+/** Docker may leave out the family, and on a LAN the gateway, whose address no task must get. */
+function completed(config: IPAMConfig): IPAMConfig {
+  const block = parseIpBlock(config.subnet);
+  if (block === undefined) return config;
   const { IPV4, IPV6 } = IPAMConfigAddressFamily;
-  const configs = (pools?.configs ?? [])
-    .map((config) => ({ ...config, family: config.subnet.includes(':') ? IPV6 : IPV4 }))
-    .sort((a, b) => a.family - b.family);
+  const gateway = config.gateway || gatewayOf(block);
+  return { ...config, gateway, family: block.family === 4 ? IPV4 : IPV6 };
+}
+
+/** Shoal lists IPv4 first. */
+function poolsOf(spec: NetworkSpec, pools: IPAMOptions | undefined): IPAMOptions {
+  const configs = (pools?.configs ?? []).map(completed).sort((a, b) => a.family - b.family);
   return IPAMOptions.create({ driver: spec.ipam?.driver, configs });
 }
 
@@ -121,14 +129,14 @@ function convertOverlay(network: Network, vni: number | undefined): Network {
   const spec = specOf(network);
   // Shoal's allocator completes a network that Docker has not allocated.
   if (vni === undefined) return { ...network, spec, driverState: undefined, ipam: undefined };
-  const ipam = withFamilies(spec, network.ipam);
+  const ipam = poolsOf(spec, network.ipam);
   return { ...network, spec, driverState: tunnelOf(spec, vni), ipam };
 }
 
 function convertLan(network: Network, spec: NetworkSpec): Network {
   const options = spec.driverConfig?.options ?? {};
   const driverState = Driver.create({ name: macvlanDriver, options });
-  return { ...network, spec, driverState, ipam: withFamilies(spec, spec.ipam) };
+  return { ...network, spec, driverState, ipam: poolsOf(spec, spec.ipam) };
 }
 
 /** Has findings only if the nodes' settings cannot be merged. */

@@ -31,7 +31,9 @@ export interface Hub {
 }
 
 export interface Estimate {
-  /** Counts each image once. Undefined if no examined node has any of them. */
+  /** An image with several names counts once. */
+  readonly imageCount: number;
+  /** Undefined if no examined node has any of them. */
   readonly imageBytes: number | undefined;
   /** Undefined if nothing runs. */
   readonly interruption: Interruption | undefined;
@@ -71,7 +73,9 @@ export class Estimator {
 
   of(group: Group): Estimate {
     const images = this.#imagesOf([group]).map(({ image }) => image);
+    const ids = group.images.map((name) => this.#images.get(keyOf(name))?.[0]?.image.id ?? name);
     return {
+      imageCount: new Set(ids).size,
       imageBytes: images.length === 0 ? undefined : bytesOf(images),
       interruption: this.#interruptionOf(group),
       hub: this.#hubOf(group),
