@@ -10,6 +10,7 @@ import {
   Annotations,
   Cluster,
   ContainerSpec,
+  CreateSecretRequest,
   Driver,
   Endpoint,
   EndpointSpec,
@@ -254,8 +255,19 @@ test('sync: users have removed a moved stack in Shoal → it returns only after 
   ]);
 });
 
+test('sync: a secret got new data in Shoal → both stay, and the group can move again', async (t) => {
+  const { harness, shoal, sync, state, store } = await start(t);
+  await sync(app);
+  const spec = secret('newer', 'key').spec;
+  await harness.backend.control.createSecret(CreateSecretRequest.create({ spec, replace: true }));
+  assert.deepEqual(await sync(app), []);
+  assert.equal(store.view.secret.get('key')?.spec?.annotations?.name, 'key.v1');
+  const compared = await shoal.compare(state({ secrets: [key] }));
+  assert.deepEqual(compared, [{ subject: 'secret key', problem: '' }]);
+});
+
 test('sync: Shoal has given out a subnet, a VNI or a port → renumbered, or only that group is refused', async (t) => {
-  const { sync, store, enter, run } = await start(t);
+  const { shoal, sync, state, store, enter, run } = await start(t);
   await run(`network create -d overlay --subnet 10.0.5.0/24 -o ${vniOption}=9000 own`);
   await run('service create -d --no-resolve-image --name own -p 8080:80 app');
   const chosen = network('chosen', '10.0.5.0/25', { isChosen: true });
@@ -268,6 +280,7 @@ test('sync: Shoal has given out a subnet, a VNI or a port → renumbered, or onl
   const renumbered = must(store.view.network.get('front'), 'it exists');
   assert.deepEqual([vniOf(renumbered), renumbered.ipam?.configs[0]?.subnet], [9001, '10.0.0.0/24']);
   assert.deepEqual(store.view.service.get('b')?.endpoint?.virtualIps, []);
+  assert.equal((await shoal.compare(state({ networks: [front] })))[0]?.problem, '');
   await assert.rejects(enter(['web'], 'leaving-docker'), /own publishes its port 8080 in Shoal/);
   await assert.rejects(enter(['a'], 'leaving-docker'), /overlaps 10.0.5.0\/24 of network own/);
   await run('service rm own');

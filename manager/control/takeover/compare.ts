@@ -1,4 +1,5 @@
 /** Compares Shoal's secrets, configs, networks and nodes with Docker's. No result shows a value. */
+
 import { createHash } from 'node:crypto';
 import type { ReadTx } from '#manager/store/types';
 import { originOf } from '#manager/takeover/origins';
@@ -13,6 +14,7 @@ import {
 } from '#proto/gen/swarm';
 import { deepEqual } from '#proto/model/equal';
 import { driverOf, isEncrypted, isPredefined } from '#proto/model/network';
+import { replacedName } from '#proto/model/revision/data-version';
 import { type Named, nameOf, requireSameSwarm, requireTakeover } from './refusals.ts';
 
 /** The properties to compare, by the words for them. */
@@ -63,22 +65,26 @@ function differences(docker: Facts, own: Facts): string {
   return names.length === 0 ? '' : `it differs from Docker's in: ${names.join(', ')}`;
 }
 
-function dataFacts({ spec }: Secret | Config): Facts {
+/** A service still gets an object that a user has relabelled in Shoal, or replaced by a new version. */
+function dataFacts(object: Secret | Config): Facts {
+  const { spec } = object;
   return {
-    name: spec?.annotations?.name,
+    name: replacedName(object) ?? spec?.annotations?.name,
     data: createHash('sha256')
       .update(spec?.data ?? '')
       .digest('hex'),
-    labels: spec?.annotations?.labels,
     templating: spec?.templating?.name ?? '',
   };
 }
 
+/** Leaves out the subnets that Docker chose: a sync replaces those that Shoal has given out. */
 function networkFacts({ spec, ipam }: Network): Facts {
+  const chosen = (spec?.ipam?.configs ?? []).map(({ subnet }) => subnet);
+  const subnets = (ipam?.configs ?? []).map(({ subnet }) => subnet);
   return {
     name: spec?.annotations?.name,
     driver: driverOf(spec),
-    subnets: (ipam?.configs ?? []).map(({ subnet }) => subnet).sort(),
+    subnets: subnets.filter((subnet) => chosen.includes(subnet)).sort(),
     labels: spec?.annotations?.labels,
     encryption: isEncrypted(spec),
     access: [spec?.attachable, spec?.internal],
