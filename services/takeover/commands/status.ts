@@ -12,6 +12,7 @@ import {
   type Status,
 } from '../move/status.ts';
 import { verifyGroups } from '../move/verify.ts';
+import { renderJson } from './report-text.ts';
 import { withSystems } from './systems.ts';
 
 const places: Readonly<Record<GroupStatus['phase'], string>> = {
@@ -53,14 +54,10 @@ function renderStatus(status: Status): string {
   return [groups, nodes, notes.join('') + nextStep(status)].filter(Boolean).join('\n');
 }
 
-function printJson(context: Context, value: unknown): void {
-  context.print(`${JSON.stringify(value, undefined, 2)}\n`);
-}
-
 /** Exits with 1 if something runs in both systems, or if that cannot be ruled out. */
 export async function status(context: Context, flags: DockerFlags & FormatFlags): Promise<void> {
   const found = await withSystems(context, flags, readStatus);
-  if (flags.format === 'json') printJson(context, found);
+  if (flags.format === 'json') context.print(renderJson(found));
   else context.print(renderStatus(found));
   if (found.intruders.length + found.unknown.length > 0) throw new Exit(1);
 }
@@ -72,7 +69,7 @@ export async function verify(
 ): Promise<void> {
   const results = await withSystems(context, flags, (systems) => verifyGroups(systems, name));
   const failed = results.filter(({ problem }) => problem !== '').length;
-  if (flags.format === 'json') printJson(context, results);
+  if (flags.format === 'json') context.print(renderJson(results));
   else {
     const rows = results.map(({ group, subject, problem }) => [
       group || '-',
