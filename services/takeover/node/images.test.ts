@@ -59,7 +59,7 @@ describe('images of Docker', () => {
   });
 
   test('images: several references to one, and one that Docker lacks → one copy, with tag and digest', async () => {
-    await copy([pinned, id, 'absent']);
+    await copy([id, pinned, 'absent']);
     await copy([pinned, 'app:1']);
     assert.deepEqual(archives, [`/images/${id}/get`]);
     assert.deepEqual(idsByName(), { [alias]: id, [tag]: id });

@@ -160,7 +160,8 @@ export async function copyImages(
     const names = await missingNames(image, records, wanted, engine, progress);
     const copy = records.find((record) => isCopyOf(record, image.Id));
     if (copy !== undefined && names.length === 0) continue;
-    const [shown = reference] = reference.split('@');
+    const named = reference === image.Id ? referencesOf(image)[0] : undefined;
+    const [shown = reference] = (named ?? reference).split('@');
     const report = (bytes: number): void =>
       progress(`copying image ${shown}: ${humanSize(bytes)} of about ${humanSize(image.Size)}`);
     try {
