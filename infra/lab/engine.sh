@@ -36,7 +36,7 @@ engine_note_disabled() {
   ! host_is_on "$1" || engine_is_running "$1" || rm -f "$(host_dir "$1")/engine.enabled"
 }
 
-# DOCKER_SERVICE_PREFER_OFFLINE_IMAGE keeps the Engine from asking a registry about images that it has.
+# DOCKER_SERVICE_PREFER_OFFLINE_IMAGE keeps the Engine from pulling the images of tasks.
 engine_start() {
   local dir
   engine_is_enabled "$1" || return 0

@@ -1,0 +1,239 @@
+/**
+ * Takes over an autolocked Docker Swarm of three hosts, step by step. It has one manager;
+ * SHOAL_TAKEOVER_MANAGERS=3 makes all hosts managers.
+ */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { DockerLab, shoalCommand } from '../support/docker-lab.ts';
+import { waitFor } from '../support/wait.ts';
+import {
+  binarySecret,
+  configText,
+  containerPort,
+  createWorkloads,
+  hostPort,
+  jobLog,
+  meshPort,
+} from './workloads.ts';
+
+const deadlineMs = 120_000;
+const managers = Number(process.env.SHOAL_TAKEOVER_MANAGERS ?? 1);
+const lab = new DockerLab(managers, 3 - managers);
+const lastHost = lab.hosts.at(-1) ?? '';
+const keyFile = join(lab.directory, 'unlock-key');
+const key = ['--unlock-key-file', keyFile];
+
+type System = (host: string, ...args: readonly string[]) => Promise<string>;
+const docker: System = (host, ...args) => lab.engine(host, ...args);
+const shoal: System = (host, ...args) => lab.mustDocker(host, ...args);
+const linesOf = (text: string): string[] => text.split('\n').slice(0, -1).sort();
+
+/** The running containers of all hosts with their start times, so that a restart shows. */
+async function containersOf(system: System): Promise<string[]> {
+  const onHost = async (host: string): Promise<string[]> => {
+    const ids = linesOf(await system(host, 'ps', '-q'));
+    const format = `{{.Name}} ${host} {{.Id}} {{.State.StartedAt}}`;
+    return ids.length === 0 ? [] : linesOf(await system(host, 'inspect', '-f', format, ...ids));
+  };
+  return (await Promise.all(lab.hosts.map(onHost))).flat();
+}
+
+async function find(system: System, name: string): Promise<{ host: string; id: string }> {
+  return waitFor(`a container of ${name}`, deadlineMs, async () => {
+    const line = (await containersOf(system)).find((each) => each.startsWith(`/${name}`));
+    const [, host, id] = line?.split(' ') ?? [];
+    return host !== undefined && id !== undefined && { host, id };
+  });
+}
+
+async function execIn(system: System, name: string, script: string): Promise<string> {
+  const { host, id } = await find(system, name);
+  return system(host, 'exec', id, 'sh', '-c', script);
+}
+
+/** Asks the database from a client on each host. Busybox's static wget cannot resolve names. */
+async function awaitDatabase(system: System, file: string, content: string): Promise<void> {
+  const address = `nslookup -type=a shop_db 127.0.0.11 | sed -n 's/^Address: \\(10\\..*\\)/\\1/p'`;
+  const script = `timeout 5 wget -qO- "http://$(${address})/${file}"`;
+  for (const host of lab.hosts) {
+    await waitFor(`the database from ${host}`, deadlineMs, async () => {
+      const id = (await system(host, 'ps', '-q', '--filter', 'name=shop_client')).trim();
+      return (await system(host, 'exec', id, 'sh', '-c', script)) === content;
+    });
+  }
+}
+
+async function awaitPort(host: string, port: number): Promise<void> {
+  const url = `http://${lab.address(host)}:${port}/log`;
+  await waitFor(url, deadlineMs, async () =>
+    (await lab.exec('switch', 'curl', '-sf', '-m', '2', url)).stdout.startsWith('start'),
+  );
+}
+
+async function identityOf(system: System): Promise<string[]> {
+  const ids = linesOf(await system('m1', 'node', 'ls', '-q'));
+  const format = '{{.ID}} {{.Spec.Role}} {{.Spec.Availability}} {{.Status.State}} {{.Spec.Labels}}';
+  return [
+    await system('m1', 'info', '-f', '{{.Swarm.Cluster.ID}}'),
+    await system('m1', 'node', 'inspect', '-f', format, ...ids),
+    await system('m1', 'swarm', 'join-token', '-q', 'worker'),
+    await system('m1', 'swarm', 'join-token', '-q', 'manager'),
+    await system('m1', 'swarm', 'unlock-key', '-q'),
+  ];
+}
+
+function hashOf(directory: string): string {
+  const hash = createHash('sha256');
+  for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
+    const path = join(directory, name);
+    hash.update(name).update(statSync(path).isFile() ? readFileSync(path) : '');
+  }
+  return hash.digest('hex');
+}
+
+let databaseHost = '';
+let inDocker: readonly string[] = [];
+const dataPath = (name: string): string =>
+  lab.path(databaseHost, 'docker', 'volumes', 'shop_data', '_data', name);
+const othersOf = (lines: readonly string[]): string[] =>
+  lines.filter((line) => !line.startsWith('/shop_'));
+
+function assertOneDatabase(): void {
+  assert.match(readFileSync(dataPath('log'), 'utf8'), /^(start\nstop\n)*start\n$/);
+  const hasCopy = (host: string): boolean =>
+    existsSync(lab.path(host, 'docker', 'volumes', 'shop_data')) ||
+    existsSync(lab.path(host, 'data', 'volumes', 'shop_data'));
+  assert.deepEqual(lab.hosts.filter(hasCopy), [databaseHost]);
+}
+
+async function testCheck(): Promise<void> {
+  const folder = lab.path('m1', 'docker', 'swarm');
+  const hash = hashOf(folder);
+  const { code, stdout, stderr } = await lab.takeover('m1', 'check', '--format', 'json', ...key);
+  assert.equal(code, 1, stderr);
+  const findings: readonly Record<string, string>[] = JSON.parse(stdout).findings;
+  const blockers = findings.filter(({ severity }) => severity === 'blocks');
+  assert.deepEqual(
+    blockers.map(({ name }) => name),
+    ['cloud'],
+  );
+  assert.equal(hashOf(folder), hash);
+  assert.match((await lab.takeover('m1', 'start', ...key)).stderr, /cloud|block/);
+  await docker('m1', 'service', 'rm', 'cloud');
+  assert.match(await lab.mustTakeover('plan', ...key), /shop/);
+}
+
+async function testStart(): Promise<void> {
+  await lab.startTakeover(...key);
+  assert.deepEqual(await identityOf(shoal), await identityOf(docker));
+  assert.deepEqual(await containersOf(docker), inDocker);
+  assert.deepEqual(await containersOf(shoal), []);
+}
+
+async function testMove(): Promise<void> {
+  await lab.mustTakeover('move', 'shop');
+  await awaitDatabase(shoal, 'first', 'from Docker\n');
+  const inode = await execIn(shoal, 'shop_db', 'stat -c %i /data/first');
+  assert.equal(Number(inode), statSync(dataPath('first')).ino);
+  for (const host of lab.hosts) await awaitPort(host, meshPort);
+  await awaitPort(databaseHost, hostPort);
+  assert.deepEqual(await containersOf(docker), othersOf(inDocker));
+  assertOneDatabase();
+}
+
+async function testUndo(): Promise<void> {
+  await execIn(shoal, 'shop_db', 'echo from Shoal >/data/second');
+  await lab.mustTakeover('undo', 'shop');
+  await awaitDatabase(docker, 'second', 'from Shoal\n');
+  await awaitPort(databaseHost, hostPort);
+  assert.deepEqual(await containersOf(shoal), []);
+  assert.deepEqual(othersOf(await containersOf(docker)), othersOf(inDocker));
+  assertOneDatabase();
+}
+
+async function testKilledMove(): Promise<void> {
+  const script = `log=$1; shift; "$@" & move=$!
+    while kill -0 $move && [ "$(tail -n 1 "$log")" != stop ]; do sleep 0.02; done; kill -9 $move`;
+  const move = [...shoalCommand, 'takeover', 'move', 'shop'];
+  const killed = await lab.exec('m1', 'sh', '-c', script, 'sh', dataPath('log'), ...move);
+  assert.equal(killed.code, 0, killed.stderr);
+  assert.match((await lab.takeover('m1', 'status')).stdout, /takeover move shop/);
+  await lab.mustTakeover('move', 'shop');
+  await awaitDatabase(shoal, 'second', 'from Shoal\n');
+  assertOneDatabase();
+}
+
+async function awaitEverything(): Promise<void> {
+  await awaitDatabase(shoal, 'second', 'from Shoal\n');
+  for (const host of lab.hosts) await awaitPort(host, meshPort);
+  await awaitPort(databaseHost, hostPort);
+  await awaitPort(lastHost, containerPort);
+  const secret = await execIn(shoal, 'vault_app', 'base64 /run/secrets/key');
+  assert.deepEqual(Buffer.from(secret, 'base64'), binarySecret);
+  assert.equal(await execIn(shoal, 'vault_app', 'cat /settings'), configText);
+  assert.equal(readFileSync(jobLog(lab), 'utf8'), 'run\n');
+}
+
+async function testFinish(): Promise<void> {
+  assert.equal((await lab.takeover('m1', 'finish', '--yes')).code, 1, 'groups are left');
+  await lab.mustTakeover('move', '--all');
+  await lab.mustTakeover('verify');
+  assert.deepEqual(await containersOf(docker), []);
+  await find(shoal, 'once');
+  const inShoal = await containersOf(shoal);
+  await lab.mustTakeover('finish', '--yes');
+  assert.deepEqual(await containersOf(shoal), inShoal);
+  for (const host of lab.hosts) {
+    const info = ['docker', '-H', 'unix:///run/docker.sock', 'info', '-f', '{{.DockerRootDir}}'];
+    assert.equal((await lab.exec(host, ...info)).stdout.trim(), lab.path(host, 'data'));
+    assert.doesNotMatch((await lab.exec(host, 'ip', 'link')).stdout, /docker/);
+  }
+  await awaitEverything();
+}
+
+async function testPowerCycle(): Promise<void> {
+  for (const host of lab.hosts) await lab.lab('power-off', host);
+  for (const host of lab.hosts) await lab.lab('power-on', host);
+  const unlock = [...shoalCommand, 'swarm', 'unlock'];
+  for (const host of lab.hosts.slice(0, managers)) {
+    await waitFor(`${host} is unlocked`, deadlineMs, async () => {
+      const { code } = await lab.exec(host, 'sh', '-c', '"$@" <"$0"', keyFile, ...unlock);
+      return code === 0;
+    });
+  }
+  await awaitEverything();
+}
+
+async function testJoin(token: string): Promise<void> {
+  if (lastHost.startsWith('m')) await shoal('m1', 'node', 'demote', lastHost);
+  await waitFor('the node leaves', deadlineMs, () => shoal(lastHost, 'swarm', 'leave'));
+  await shoal(lastHost, 'swarm', 'join', '--token', token, `${lab.address('m1')}:2377`);
+  assert.equal(linesOf(await shoal('m1', 'node', 'ls', '-q')).length, lab.hosts.length + 1);
+}
+
+describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, () => {
+  let token = '';
+  before(async () => {
+    await lab.upWithSwarm('--autolock');
+    writeFileSync(keyFile, await docker('m1', 'swarm', 'unlock-key', '-q'));
+    token = (await docker('m1', 'swarm', 'join-token', '-q', 'worker')).trim();
+    await docker('m1', 'node', 'update', '--label-add', 'zone=north', lastHost);
+    await createWorkloads(lab, lastHost);
+    databaseHost = (await find(docker, 'shop_db')).host;
+    await execIn(docker, 'shop_db', 'echo from Docker >/data/first');
+    inDocker = await containersOf(docker);
+  });
+  after(() => lab.down());
+
+  test('check → names only the service with awslogs, and changes no file', testCheck);
+  test('start → the same nodes, labels and tokens, and no container restarts', testStart);
+  test('move → names, the volume in place and ports work; other groups run on', testMove);
+  test('undo → Docker runs the group with the data that Shoal has written', testUndo);
+  test('a move is killed and repeated → two databases never run', testKilledMove);
+  test('move --all and finish → everything runs, and Shoal has the socket', testFinish);
+  test('a power cycle → everything runs, and the job has not run again', testPowerCycle);
+  test("a new node → joins on port 2377 with Docker's token", () => testJoin(token));
+});

@@ -1,0 +1,100 @@
+/** What Docker's swarm runs before the takeover. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { DockerLab } from '../support/docker-lab.ts';
+import { waitFor } from '../support/wait.ts';
+
+export const meshPort = 8080;
+export const hostPort = 8081;
+export const containerPort = 8082;
+export const binarySecret = Buffer.from(Array.from({ length: 256 }, (_, index) => index));
+export const configText = 'färg = grön\n';
+
+/** Serves /data, and logs each start and stop there, so that the log shows two copies. */
+const server = `trap 'echo stop >>/data/log; exit 0' TERM
+echo start >>/data/log; httpd -p 80 -h /data; sleep 1000000 & wait`;
+const idle = `trap 'exit 0' TERM; sleep 1000000 & wait`;
+const shell = (script: string): string[] => ['sh', '-c', script];
+
+/** The database has no constraint: it must stay with its volume all the same. */
+const shop = {
+  services: {
+    db: {
+      image: 'busybox',
+      command: shell(server),
+      volumes: ['data:/data'],
+      ports: [{ target: 80, published: hostPort, mode: 'host' }],
+      deploy: { endpoint_mode: 'dnsrr' },
+    },
+    client: { image: 'busybox', command: shell(idle), deploy: { mode: 'global' } },
+    web: {
+      image: 'busybox',
+      command: shell(`mkdir /data; ${server}`),
+      ports: [`${meshPort}:80`],
+    },
+  },
+  volumes: { data: {} },
+};
+
+const pinned = '10.77.0.254:5000/pinned:1';
+
+/** The client pins the image to the digest that the registry names. */
+const vault = {
+  services: {
+    app: {
+      image: pinned,
+      command: shell(idle),
+      secrets: ['key'],
+      configs: ['settings'],
+    },
+  },
+  secrets: { key: { file: 'key' } },
+  configs: { settings: { file: 'settings' } },
+};
+
+/** Where each run of the job leaves a line. */
+export const jobLog = (lab: DockerLab): string => join(lab.directory, 'job.log');
+
+async function deploy(lab: DockerLab, name: string, stack: object, resolve: string): Promise<void> {
+  const file = join(lab.directory, `${name}.yml`);
+  writeFileSync(file, JSON.stringify({ version: '3.9', ...stack }));
+  await lab.engine('m1', 'stack', 'deploy', '-d', '--resolve-image', resolve, '-c', file, name);
+}
+
+/** Creates all workloads, waits until they run, and stops the registry. */
+export async function createWorkloads(lab: DockerLab, containerHost: string): Promise<void> {
+  await lab.registry('up');
+  await lab.registry('push', join(lab.images, 'whoami-1.tar'), 'pinned:1');
+  await Promise.all(lab.hosts.map((host) => lab.engine(host, 'pull', '-q', pinned)));
+  writeFileSync(join(lab.directory, 'key'), binarySecret);
+  writeFileSync(join(lab.directory, 'settings'), configText);
+  writeFileSync(jobLog(lab), '');
+  await deploy(lab, 'shop', shop, 'never');
+  await deploy(lab, 'vault', vault, 'always');
+  const create = (name: string, flags: readonly string[], script: string): Promise<string> => {
+    const command = ['service', 'create', '-d', '--no-resolve-image', '--name', name];
+    return lab.engine('m1', ...command, ...flags, 'busybox', ...shell(script));
+  };
+  const mount = ['--mount', `type=bind,src=${jobLog(lab)},dst=/log`];
+  await create('migrate', ['--mode', 'replicated-job', ...mount], 'echo run >>/log');
+  await create('once', ['--restart-condition', 'none'], idle);
+  // Without replicas, so that the Engine does not try to reach the cloud.
+  await create('cloud', ['--log-driver', 'awslogs', '--replicas', '0'], idle);
+  const flags = ['--restart', 'always', '-p', `${containerPort}:80`, '-v', 'notes:/data'];
+  await lab.engine(
+    containerHost,
+    'run',
+    '-d',
+    '--name',
+    'notes',
+    ...flags,
+    'busybox',
+    ...shell(server),
+  );
+  await waitFor('the end of the job', 60_000, async () =>
+    (await lab.engine('m1', 'service', 'ps', 'migrate')).includes('Complete'),
+  );
+  // The database, the web server, the vault and `once`, and a client on each host.
+  await lab.awaitEngineTasks(4 + lab.hosts.length);
+  await lab.registry('down');
+}
