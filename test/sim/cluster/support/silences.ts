@@ -117,7 +117,9 @@ export class Silences {
     const cluster = this.#cluster;
     const members = leader.daemon?.manager?.raft.status().members ?? [];
     for (const host of cluster.hosts) {
-      const managers = host.daemon?.swarm?.node?.state.managers ?? [];
+      const managers = host.daemon?.swarm?.node?.state.managers;
+      // A daemon that does not run is silent for that reason alone.
+      if (managers === undefined) continue;
       const known = members.filter(({ address }) => managers.some(({ addr }) => addr === address));
       if (known.length === members.length) {
         this.#uninformed.delete(host);
