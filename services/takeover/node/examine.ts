@@ -18,6 +18,8 @@ import type { Comparison, ExamineRequest, SavedContainer } from './steps.ts';
 
 /** A port of the own node answers at once; one that leads to another node may lose a packet. */
 const connectMsMax = 1_500;
+/** On loopback, Docker's proxy accepts each connection, and closes it if nothing listens behind. */
+const proxyMs = 300;
 const probesMax = 64;
 
 type Api = Pick<Client, 'get' | 'find'>;
@@ -66,7 +68,14 @@ async function probe(host: string, port: number, clock: Clock): Promise<string> 
       resolve(code === 'ECONNREFUSED' ? 'connections are refused' : message),
     );
   });
-  const problem = await within(clock, connectMsMax, outcome);
+  const firstNews = new Promise<string>((resolve) => {
+    socket.on('data', () => resolve(''));
+    socket.on('close', () => resolve('connections are closed at once'));
+  });
+  let problem = await within(clock, connectMsMax, outcome);
+  if (problem === '' && host === '127.0.0.1') {
+    problem = (await within(clock, proxyMs, firstNews)) ?? '';
+  }
   socket.destroy();
   return problem ?? `no answer within ${connectMsMax} ms`;
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -84,12 +84,18 @@ const examineDeps: ExamineDeps = {
 };
 
 test('examine: a port answers on one address, then on none → fine, then a problem', async () => {
-  const server = createServer().listen(0, '127.0.0.1');
+  let greeting = 'hello';
+  const server = new Server((socket) => socket.on('error', () => undefined).end(greeting));
+  server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const ports = ['tcp', 'udp'].map((protocol) => ({ port, protocol, mode: 'host' as const }));
   const look = () => examine({ containers: [], volumes: [], ports }, examineDeps);
-  const open = await look().finally(() => server.close());
+  const open = await look();
+  // As Docker's proxy does if nothing listens in the container.
+  greeting = '';
+  const [proxied] = await look().finally(() => server.close());
+  assert.equal(proxied?.problem, 'connections are closed at once');
   const subject = `port ${port}/tcp on w1`;
   assert.deepEqual(open, [{ subject, problem: '' }]);
   assert.deepEqual(await look(), [{ subject, problem: 'connections are refused' }]);
