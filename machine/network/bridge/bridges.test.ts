@@ -136,6 +136,7 @@ test('create: taken over from Docker → may have the subnet of a route, but no 
   const take = (subnet: string) =>
     bridges.create(bridgeSpec(subnet.slice(-2), { subnet }), { isTakenOver: true });
   await assert.rejects(take('172.19.0.0/25'), /overlaps the node's route/);
-  await assert.rejects(take('172.17.0.0/16'), /overlaps network bridge/);
+  // The block of the network `bridge` has no route yet.
+  await take('172.17.0.0/16');
   assert.equal((await take('172.19.0.0/24')).isTakenOver, true);
 });

@@ -81,7 +81,10 @@ export function newNetwork(
   throw new ShoalError('already_exists', message);
 }
 
-/** Leaves out the routes to Docker's bridge, which have exactly the network's subnets. */
+/**
+ * Leaves out the routes to Docker's bridge, which have exactly the network's subnets. The block of
+ * the network `bridge` counts only by its route: until it has one, the node can choose another.
+ */
 function withoutRoutesOf({ ipam }: NetworkSpec, node: NodeFacts): NodeFacts {
   const canonical = (text: string): string[] => blockOf(text).map(formatIpBlock);
   const subnets = (ipam?.configs ?? []).flatMap(({ subnet }) => canonical(subnet));
@@ -91,7 +94,7 @@ function withoutRoutesOf({ ipam }: NetworkSpec, node: NodeFacts): NodeFacts {
       device === hostLink ||
       !canonical(destination).some((subnet) => subnets.includes(subnet)),
   );
-  return { ...node, host: { ...node.host, routes } };
+  return { ...node, localBlock: '', host: { ...node.host, routes } };
 }
 
 function checkName(name: string, others: readonly BridgeNetwork[]): void {
