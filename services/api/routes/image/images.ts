@@ -15,7 +15,7 @@ import { pull } from './pull.ts';
 import { push } from './push.ts';
 import { prune, remove } from './remove.ts';
 import { search } from './search.ts';
-import { containersByImage } from './users.ts';
+import { composeUsesId, containersByImage } from './users.ts';
 
 const filterKeys = ['before', 'dangling', 'label', 'label!', 'reference', 'since', 'until'];
 
@@ -55,7 +55,10 @@ async function inspect({ backend }: RouteDeps, request: ApiRequest): Promise<Ans
   if (!request.flag('manifests')) return json(details);
   const { containers, runtime } = backend;
   const users = containersByImage(await containers.list(), await runtime.images.list());
-  return json({ ...details, Manifests: manifestsJson(info, users.get(info.configDigest) ?? []) });
+  const own = users.get(info.configDigest) ?? [];
+  return json(
+    composeUsesId(info, own) ? details : { ...details, Manifests: manifestsJson(info, own) },
+  );
 }
 
 async function tag(deps: RouteDeps, request: ApiRequest): Promise<Answer> {

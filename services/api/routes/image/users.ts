@@ -30,6 +30,16 @@ export function containersByImage(
   return users;
 }
 
+/**
+ * Whether Compose has recorded the image by its id in these containers, as it does on Docker's
+ * classic image store. If `inspect` showed manifests, a newer Compose would compare their digest
+ * with that id, and recreate the containers.
+ */
+export function composeUsesId(image: ImageInfo, users: readonly ContainerInfo[]): boolean {
+  const recorded = users.map(({ labels }) => labels['com.docker.compose.image']);
+  return recorded.includes(image.configDigest) && !recorded.includes(image.manifest?.digest);
+}
+
 /** The ids of the images that tasks name. A task may not have a container yet. */
 function imagesOfTasks(tasks: readonly Task[], images: readonly ImageInfo[]): readonly string[] {
   const names = tasks.flatMap(({ spec }) => {
