@@ -111,6 +111,7 @@ export const composeLabels = {
   service: 'com.docker.compose.service',
   number: 'com.docker.compose.container-number',
   oneOff: 'com.docker.compose.oneoff',
+  image: 'com.docker.compose.image',
   dependsOn: 'com.docker.compose.depends_on',
 } as const;
 

@@ -14,8 +14,8 @@ import { obsoleteLimits } from '#services/api/convert/run/resources';
 import { ignoredSecurityOptions } from '#services/api/convert/run/security';
 import { networkSpec } from '#services/api/convert/spec/network-spec';
 import type { Finding } from '../../finding.ts';
-import { type Container, type Network, nameOf } from './docker-json.ts';
-import { attachmentsOf, isLocal, networkCreationOf } from './networks.ts';
+import { type Container, composeLabels, type Network, nameOf } from './docker-json.ts';
+import { type Attachment, attachmentsOf, isLocal, networkCreationOf } from './networks.ts';
 import { creationOf, findPeer, ownersOf, type Source } from './translate.ts';
 
 /** A finding without its object. */
@@ -93,6 +93,14 @@ function networkNotes(network: Network): Note[] {
   ];
 }
 
+/** A fixed address needs a fixed subnet, which only the takeover may share with Docker's bridge. */
+function fixedSubnetNotes({ name, network, endpoint }: Attachment): Note[] {
+  const isOfCompose = isLocal(network) && network.Labels?.[composeLabels.project] !== undefined;
+  if (!isOfCompose || !endpoint.IPAMConfig?.IPv4Address) return [];
+  const problem = `Compose cannot create its network ${name} again while Docker has the subnet`;
+  return [differs(problem, 'Until "finish", use "docker compose stop" instead of "down".')];
+}
+
 function stateNotes({ State: state, HostConfig: host }: Container): Note[] {
   if (state.Running && host.AutoRemove === true) {
     const problem = 'it runs with --rm: a stop would delete it and its anonymous volumes';
@@ -154,7 +162,8 @@ function settingNotes({ State, HostConfig: host }: Container): Note[] {
 /** `dockerRoot` is the Engine's data directory; empty if it is not known. */
 export function containerNotes(container: Container, source: Source, dockerRoot = ''): Note[] {
   const refusal = refusalOf(() => validateContainer(container, source));
-  const networks = attachmentsOf(container, source.networks).map(({ network }) => network);
+  const attachments = attachmentsOf(container, source.networks);
+  const networks = attachments.map(({ network }) => network);
   const hasImage = source.images.has(container.Image);
   return [
     ...stateNotes(container),
@@ -164,6 +173,7 @@ export function containerNotes(container: Container, source: Source, dockerRoot 
     ...(refusal === undefined ? [] : [blocks(`Shoal refuses it: ${refusal}`, recreate)]),
     ...ownerNotes(container, source),
     ...networks.filter(isLocal).flatMap(networkNotes),
+    ...attachments.flatMap(fixedSubnetNotes),
     ...mountNotes(container, dockerRoot),
     ...settingNotes(container),
   ];

@@ -44,7 +44,7 @@ test('list: containers and a task → all but the task, with what ties them toge
   assert.deepEqual([byName.onov?.swarmNetworks.length, byName['shop-db-1']?.project], [1, 'shop']);
   assert.deepEqual(
     findings.map(({ severity, name, node }) => `${severity} ${name} ${node}`),
-    ['differs app w1', 'differs linked w1'],
+    ['differs app w1', 'differs linked w1', 'differs shop-db-1 w1'],
   );
 });
 

@@ -1,7 +1,7 @@
 /** Decides which containers wait for which, and runs work in that order and otherwise in parallel. */
 import { type Container, composeLabels } from './docker-json.ts';
 import { attachmentsOf, isLocal } from './networks.ts';
-import { needsOf, type Source } from './translate.ts';
+import { findPeer, needsOf, type Source } from './translate.ts';
 
 /** By container id: the ids of those that come before it. It has no cycles. */
 export type Order = ReadonlyMap<string, ReadonlySet<string>>;
@@ -21,6 +21,12 @@ export function dependenciesOf(
       .filter(({ Config: { Labels } }) => Labels?.[project] === Config.Labels?.[project])
       .map(({ Id }) => ({ id: Id, mustBeHealthy: condition === 'service_healthy' }));
   });
+}
+
+/** The ids of the containers to which this one has links on user-defined networks. */
+function linkedOf({ NetworkSettings }: Container, source: Source): string[] {
+  const links = Object.values(NetworkSettings.Networks ?? {}).flatMap(({ Links }) => Links ?? []);
+  return links.flatMap((link) => findPeer(source, link.split(':', 1).join())?.Id ?? []);
 }
 
 /** A container without a fixed address could take that of one that starts after it. */
@@ -50,7 +56,10 @@ function dependencyEdges(source: Source): readonly [needs: Edge[], dependencies:
     source.containers.flatMap((each) => earlier(each).map((id): Edge => [each.Id, id]));
   return [
     edges((each) => needsOf(each, source).map(({ Id }) => Id)),
-    edges((each) => dependenciesOf(each, source).map(({ id }) => id)),
+    edges((each) => [
+      ...dependenciesOf(each, source).map(({ id }) => id),
+      ...linkedOf(each, source),
+    ]),
   ];
 }
 

@@ -152,7 +152,10 @@ async function start(both: Both, saved: readonly SavedContainer[]): Promise<void
     if (original === undefined || wanted === undefined) return;
     const HostConfig = { ...original.HostConfig, RestartPolicy: wanted.restartPolicy };
     const query = { id, name: nameOf(original), image: original.Image };
-    const body = creationOf({ ...original, HostConfig }, source);
+    const image = await both.shoal.call(`find the image of container ${query.name}`, (api) =>
+      api.get<{ Id?: string }>(path`/images/${original.Image}/json`),
+    );
+    const body = creationOf({ ...original, HostConfig }, source, image.Id);
     await both.shoal.change(`create container ${query.name}`, (api) =>
       api.post('/shoal/v1/takeover/containers', { query, body }),
     );

@@ -48,6 +48,12 @@ test('translation: anonymous volumes, also of the image or of a removed lender �
   }
 });
 
+test('translation: the image has another id in Shoal → so has the label of Compose', () => {
+  const db = named('shop-db-1');
+  const Labels = { ...db.Config.Labels, 'com.docker.compose.image': 'sha256:1' };
+  assert.deepEqual(creationOf(db, sample, 'sha256:1').Labels, Labels);
+});
+
 test('translation: the entrypoint of the image was removed → it stays removed', () => {
   const { command, args } = requestOf(named('app'));
   assert.deepEqual([command[0], args], ['sh', []]);

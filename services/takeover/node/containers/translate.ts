@@ -5,6 +5,7 @@ import { peerOf } from '#machine/runtime/access';
 import {
   type Config,
   type Container,
+  composeLabels,
   type MountPoint,
   type Network,
   nameOf,
@@ -116,7 +117,15 @@ function healthcheckOf({ Healthcheck: check, Shell: shell }: Config): Config['He
   return { ...check, Test: ['CMD', ...shell, ...command] };
 }
 
-export function creationOf(container: Container, source: Source): Fields {
+/**
+ * `imageId` is the id of the container's image in Shoal. Docker's containerd store has another one,
+ * which Compose would take for a changed image.
+ */
+export function creationOf(
+  container: Container,
+  source: Source,
+  imageId = container.Image,
+): Fields {
   const { Config: config, HostConfig: host } = container;
   const [NetworkMode, EndpointsConfig] = networkingOf(container, source);
   const hasOwnHostname = peerOf(NetworkMode) === undefined && host.UTSMode !== 'host';
@@ -124,6 +133,9 @@ export function creationOf(container: Container, source: Source): Fields {
   const resetsEntrypoint = !config.Entrypoint?.length && Boolean(ofImage?.length);
   return {
     ...config,
+    ...(config.Labels?.[composeLabels.image] === container.Image && {
+      Labels: { ...config.Labels, [composeLabels.image]: imageId },
+    }),
     Shell: undefined,
     Healthcheck: healthcheckOf(config),
     ...(resetsEntrypoint && { Entrypoint: [''] }),
