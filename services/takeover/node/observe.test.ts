@@ -95,7 +95,7 @@ test('examine: a port answers on one address, then on none → fine, then a prob
   // As Docker's proxy does if nothing listens in the container.
   greeting = '';
   const [proxied] = await look().finally(() => server.close());
-  assert.equal(proxied?.problem, 'connections are closed at once');
+  assert.equal(proxied?.problem, 'connections are refused', 'the problem of the first address');
   const subject = `port ${port}/tcp on w1`;
   assert.deepEqual(open, [{ subject, problem: '' }]);
   assert.deepEqual(await look(), [{ subject, problem: 'connections are refused' }]);
