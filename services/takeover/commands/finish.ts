@@ -59,7 +59,6 @@ async function sync(systems: Systems): Promise<Record<string, number>> {
     }),
   );
   requireNothing((await survey.sync({})).map(({ subject, problem }) => `${subject}: ${problem}`));
-  // Also the nodes that are down in Docker, whose Engines could start again.
   return Object.fromEntries(
     nodes.map(({ ID, ManagerStatus }) => [
       ID,

@@ -183,10 +183,18 @@ export function leftInDocker(status: Status): string[] {
   const unmoved = status.groups
     .filter(({ phase }) => phase === 'docker')
     .map(({ name }) => `group ${name} runs in Docker: run "shoal takeover move ${name}"`);
+  // Its Engine may be locked or cut off, and still run stand-alone containers.
+  const unexamined = status.nodes
+    .filter(({ docker }) => docker === 'down')
+    .map(({ hostname }) => {
+      const remedy = `start or unlock its Engine, or remove it with "docker node rm ${hostname}"`;
+      return `node ${hostname} is down in Docker, and may have containers that have not moved: ${remedy}`;
+    });
   return [
     ...status.unknown,
     ...status.intruders.map(intruderText),
     ...unmoved,
+    ...unexamined,
     ...looseEnds(status),
   ];
 }
