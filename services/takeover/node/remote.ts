@@ -1,7 +1,7 @@
 /** The steps of any node, as a command reaches them through the shoald on its own machine. */
 import { type ErrorCode, httpStatusOf } from '#lib/errors';
 import { ApiError, type Client, linesOf, path } from '#services/cli/client';
-import type { NodeSteps, Progress } from './steps.ts';
+import type { Inventory, NodeSteps, Progress } from './steps.ts';
 
 interface Line<Result> {
   readonly progress?: string;
@@ -31,8 +31,15 @@ export function remoteSteps(client: Client, nodeId: string): NodeSteps {
     const message = last.error ?? `shoald stopped before the end of the step ${step}: try again`;
     throw new ApiError(httpStatusOf(last.code ?? 'unavailable'), message);
   }
+  /** Commands act on the node that an inventory names, so a node may speak only for itself. */
+  async function inventory(): Promise<Inventory> {
+    const found = await run<Inventory>('inventory', {});
+    if (nodeId === '' || found.nodeId === nodeId) return found;
+    const message = `its Docker Engine is locked, or is no longer node ${nodeId}: see "docker info" there`;
+    throw new ApiError(httpStatusOf('failed_precondition'), message);
+  }
   return {
-    inventory: () => run('inventory', {}),
+    inventory,
     prepare: (request, progress) => run('prepare', request, progress),
     running: (request) => run('running', request),
     describeContainers: (request) => run('describeContainers', request),

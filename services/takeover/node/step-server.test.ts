@@ -12,7 +12,7 @@ import { managerId, workerId } from '#services/api/testing/objects';
 import { Client } from '#services/cli/client';
 import { remoteSteps } from './remote.ts';
 import { readDeadlineMs, StepServer, turnDeadlineMs } from './step-server.ts';
-import type { NodeSteps } from './steps.ts';
+import type { Inventory, NodeSteps } from './steps.ts';
 
 const none = { containers: [] };
 const nobodyRuns = { docker: [], shoal: [] };
@@ -77,6 +77,15 @@ describe('steps through the API', () => {
     await assert.rejects(park('w9'), { message: 'node w9 is down', status: 503 });
     steps = undefined;
     await assert.rejects(park(workerId), { message: 'no takeover here', status: 400 });
+  });
+
+  test('an inventory that names another node, or none → refused', async () => {
+    const ask = (nodeId: string): Promise<Inventory> => {
+      steps = { inventory: async () => ({ nodeId }) as Inventory };
+      return remoteSteps(client, workerId).inventory();
+    };
+    assert.deepEqual(await ask(workerId), { nodeId: workerId });
+    for (const other of [managerId, '']) await assert.rejects(ask(other), /is no longer node/);
   });
 
   test('a malformed request → refused before the node is touched', async () => {
