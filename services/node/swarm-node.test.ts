@@ -6,13 +6,19 @@ import { NodeLock } from './lock/node-lock.ts';
 import { removeMembership } from './membership/remove-membership.ts';
 import { pathsOf } from './paths.ts';
 
+const machine = { volumes: { links: { areShared: async () => false } } };
+
 test('node: leaves its swarm → its secrets are removed, encrypted or not; volumes stay', async () => {
   const memory = new MemoryDisk();
   const disk = memory.mount();
   const paths = pathsOf('/data', '/run');
   const files = ['/data/worker/dependencies', '/data/swarm/state.json', '/run/secrets/container/0'];
   for (const file of [...files, '/data/volumes/v1/file']) memory.place(file, '');
-  await removeMembership(paths, { disk, lock: new NodeLock(disk, paths.lock, seededRandom(1)) });
+  await removeMembership(paths, {
+    disk,
+    lock: new NodeLock(disk, paths.lock, seededRandom(1)),
+    machine,
+  });
   assert.deepEqual(memory.paths(), ['/data/volumes/v1/file']);
 });
 
@@ -33,7 +39,7 @@ test('node: power cut amid or after leaving → nothing is left, or its state st
     const disk = memory.mount();
     for (const file of [...markers, ...others]) memory.place(file, '');
     const lock = new NodeLock(disk, paths.lock, seededRandom(1));
-    const removal = removeMembership(paths, { disk, lock });
+    const removal = removeMembership(paths, { disk, lock, machine });
     isDone = await removal.then(
       () => true,
       () => false,

@@ -23,6 +23,7 @@ function setUp() {
   const volumes = new LocalVolumes({ directory: '/data/volumes' }, parts);
   const machine = {
     runtime,
+    volumes,
     taskFiles: new TaskFiles(paths, {
       ...parts,
       runtime,
@@ -64,4 +65,14 @@ test('node: leaves while a tunnel cannot be removed → fails and keeps its stat
   assert.deepEqual(memory.paths(), [paths.nodeState]);
   await removeSwarm(paths, deps, true);
   assert.deepEqual(memory.paths(), []);
+});
+
+test('node: leaves after a takeover → remembers its Engine only while they share volumes', async () => {
+  for (const state of ['shared', 'owned']) {
+    const { memory, deps } = setUp();
+    memory.place('/data/takeover.json', '{}');
+    memory.place('/data/volumes/.docker', `${state}\n`);
+    await removeSwarm(paths, deps, false);
+    assert.equal(memory.paths().includes('/data/takeover.json'), state === 'shared');
+  }
 });

@@ -36,13 +36,19 @@ async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promis
   throw new ShoalError('unavailable', `${why}, so ${leaveUnfinished}`);
 }
 
+interface RemoveMembershipDeps {
+  readonly disk: Disk;
+  readonly lock: NodeLock;
+  readonly machine: { readonly volumes: { readonly links: { areShared(): Promise<boolean> } } };
+}
+
 /**
  * Durably removes everything that a membership leaves on disk, and the files with secrets in memory.
  * The node's state and certificate go last: after a crash they make the node ask for another leave.
  */
 export async function removeMembership(
   { swarm, dataRoot, execRoot, certificates, raft, raftKey }: Paths,
-  { disk, lock }: { readonly disk: Disk; readonly lock: NodeLock },
+  { disk, lock, machine }: RemoveMembershipDeps,
 ): Promise<void> {
   const keys = (await disk.list(certificates)).filter((name) => name !== certificateName);
   const first = [...keys.map((name) => join(certificates, name)), raftKey, raft];
@@ -53,18 +59,17 @@ export async function removeMembership(
     }
   };
   for (const path of [...first, ...folders]) await disk.removeTree(path);
-  await disk.remove(takeoverFilePath(dataRoot));
+  // Before it uses a shared volume, the node asks the Engine that this file names.
+  if (!(await machine.volumes.links.areShared())) await disk.remove(takeoverFilePath(dataRoot));
   await lock.remove();
   await sync();
   await disk.removeTree(swarm);
   await sync();
 }
 
-export interface RemoveSwarmDeps {
-  readonly disk: Disk;
-  readonly lock: NodeLock;
+export interface RemoveSwarmDeps extends RemoveMembershipDeps {
   readonly log: Logger;
-  readonly machine: {
+  readonly machine: RemoveMembershipDeps['machine'] & {
     readonly runtime: Runtime;
     readonly taskFiles: Pick<TaskFiles, 'removeStrays'>;
     readonly standalone: { has(id: string): boolean };

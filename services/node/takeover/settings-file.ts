@@ -1,4 +1,4 @@
-/** `takeover.json`: where the Docker Engine of a node in a takeover is. A leave removes the file. */
+/** `takeover.json`: where the Docker Engine of a node in a takeover is. */
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
