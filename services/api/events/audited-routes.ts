@@ -32,6 +32,8 @@ export const auditedRoutes: Readonly<Record<string, Kind>> = {
 /** These make no commit. They are recorded for users only: local tools make them all day. */
 function changesNode({ verb, pattern }: Route): boolean {
   if (verb === 'GET' || verb === 'HEAD' || /\/(wait|resize)$/.test(pattern)) return false;
+  if (/^\/shoal\/v1\/takeover\/(containers|networks|port|settings|steps)\b/.test(pattern))
+    return true;
   return /^\/(containers|images|volumes|build|grpc|session|commit|swarm\/leave)\b/.test(pattern);
 }
 
