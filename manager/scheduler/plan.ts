@@ -10,6 +10,7 @@ import type { Permission } from '#proto/model/settings/table';
 import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Group } from './candidates.ts';
 import { assign, type Decision } from './decision.ts';
+import { type FormerNodes, planByFormerNodes } from './former-nodes.ts';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { makePicker } from './spread.ts';
@@ -34,14 +35,23 @@ function planPreassigned(task: Task, nodes: NodeSet): Decision {
   return { kind: 'explain', task, reason: pipeline.explain() };
 }
 
-function planGroup(all: readonly Task[], nodes: NodeSet, now: number, homes: Homes): Decision[] {
+function planGroup(
+  all: readonly Task[],
+  nodes: NodeSet,
+  now: number,
+  homes: Homes,
+  formerNodes: FormerNodes,
+): Decision[] {
   const [first] = all;
   if (first === undefined) return [];
   const pipeline = new Pipeline(first);
   const group = { serviceId: first.serviceId, revision: revisionOf(first), now };
-  if (nodeBoundSources(first.spec).length === 0) return planAnywhere(all, group, pipeline, nodes);
-  const { decisions, left } = planByVolumes(all, { group, pipeline, nodes, homes });
-  return [...decisions, ...planAnywhere(left, group, pipeline, nodes)];
+  const tied =
+    nodeBoundSources(first.spec).length === 0
+      ? { decisions: [], left: all }
+      : planByVolumes(all, { group, pipeline, nodes, homes });
+  const { decisions, left } = planByFormerNodes(tied.left, formerNodes, pipeline, nodes);
+  return [...tied.decisions, ...decisions, ...planAnywhere(left, group, pipeline, nodes)];
 }
 
 function planAnywhere(
@@ -78,6 +88,7 @@ export function planSchedule(
   now: number,
   homes: Homes = noHomes,
   allowed: readonly Permission[] = [],
+  formerNodes: FormerNodes = () => undefined,
 ): Decision[] {
   const decisions: Decision[] = [];
   const unplaced: Task[] = [];
@@ -88,6 +99,8 @@ export function planSchedule(
     else unplaced.push(task);
   }
   const groups = groupBy(unplaced, revisionOf);
-  for (const group of groups.values()) decisions.push(...planGroup(group, nodes, now, homes));
+  for (const group of groups.values()) {
+    decisions.push(...planGroup(group, nodes, now, homes, formerNodes));
+  }
   return decisions;
 }

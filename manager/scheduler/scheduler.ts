@@ -24,6 +24,7 @@ import { timestampOfMs } from '#proto/model/time';
 import type { Decision } from './decision.ts';
 import { unmetConstraint } from './filters/constraint.ts';
 import { resourceFilter } from './filters/resource.ts';
+import { readFormerNodes } from './former-nodes.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { NodeInfo, occupies } from './node-info.ts';
 import { planSchedule } from './plan.ts';
@@ -89,6 +90,7 @@ export class Scheduler implements Planner {
             this.#deps.clock.monotonic(),
             readHomes(view),
             allowedIn(view),
+            readFormerNodes(view),
           )
         : [];
     if (decisions.length > 0) endTiming?.({});

@@ -3,26 +3,14 @@
  * names their digest, so they take effect with it in one transaction.
  */
 import type { ReadTx, WriteTx } from '#manager/store/types';
-import { type Resource, TakeoverGroup } from '#proto/gen/swarm';
+import { TakeoverGroup } from '#proto/gen/swarm';
+import { groupKind, groupOf } from '#proto/model/takeover';
 import { putResource } from '#proto/model/volumes/resources';
 
-export const groupKind = 'shoal.takeover-group';
 export const pieceKind = 'shoal.takeover-details';
 
 /** A third of a log entry. */
 const pieceBytes = 512 * 1024;
-
-/** Resources are immutable, and each batch of services reads all records. */
-const decoded = new WeakMap<Resource, TakeoverGroup>();
-
-function decode(resource: Resource): TakeoverGroup {
-  const group = decoded.get(resource) ?? {
-    ...TakeoverGroup.decode(resource.payload?.value ?? new Uint8Array(0)),
-    version: resource.meta?.version?.index ?? 0,
-  };
-  decoded.set(resource, group);
-  return group;
-}
 
 function groupId(name: string): string {
   return `${groupKind}/${name}`;
@@ -31,12 +19,12 @@ function groupId(name: string): string {
 /** Without its details. */
 export function storedGroup(view: ReadTx, name: string): TakeoverGroup | undefined {
   const resource = view.resource.get(groupId(name));
-  return resource && decode(resource);
+  return resource && groupOf(resource);
 }
 
 /** Without their details. */
 export function storedGroups(view: ReadTx): TakeoverGroup[] {
-  return view.resource.where('kind', groupKind).map(decode);
+  return view.resource.where('kind', groupKind).map(groupOf);
 }
 
 export function groupsByService(view: ReadTx): ReadonlyMap<string, TakeoverGroup> {

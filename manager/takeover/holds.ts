@@ -9,9 +9,9 @@ import type { ReadTx, Store } from '#manager/store/types';
 import type { Service } from '#proto/gen/swarm';
 import { hasSchedule } from '#proto/model/schedule/schedule';
 import { withRewoundSchedule } from '#proto/model/schedule/status';
-import { isReleasedIn } from '#proto/model/takeover';
+import { groupKind, isReleasedIn } from '#proto/model/takeover';
 import { writeInBatches } from './batches.ts';
-import { groupKind, groupsByService } from './groups.ts';
+import { groupsByService } from './groups.ts';
 
 /** A service without tasks has no update and no moves to continue. */
 export function asHeld(service: Service): Service {

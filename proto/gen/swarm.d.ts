@@ -3596,11 +3596,24 @@ export interface TakeoverGroup {
   readonly detailsDigest: string;
   /** As in `Takeover`. */
   readonly version: number;
+  /** Only in `entering-shoal`. The scheduler prefers these nodes for the first tasks. */
+  readonly places: readonly TakeoverPlace[];
 }
 export declare const TakeoverGroup: MessageType<TakeoverGroup>;
 export declare function createTakeoverGroup(init?: Partial<TakeoverGroup>): TakeoverGroup;
 export declare function readTakeoverGroup(reader: Reader, end: number): TakeoverGroup;
 export declare function writeTakeoverGroup(message: TakeoverGroup, writer: Writer): Writer;
+
+/** The node on which a replica ran in Docker. */
+export interface TakeoverPlace {
+  readonly serviceId: string;
+  readonly slot: number;
+  readonly nodeId: string;
+}
+export declare const TakeoverPlace: MessageType<TakeoverPlace>;
+export declare function createTakeoverPlace(init?: Partial<TakeoverPlace>): TakeoverPlace;
+export declare function readTakeoverPlace(reader: Reader, end: number): TakeoverPlace;
+export declare function writeTakeoverPlace(message: TakeoverPlace, writer: Writer): Writer;
 
 /** What Docker last said about one object. It tells a change in Docker from a change in Shoal. */
 export interface TakeoverOrigin {

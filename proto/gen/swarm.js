@@ -10149,7 +10149,7 @@ export function readTakeover(r, end) {
 export const Takeover = messageType('docker.swarmkit.v1.Takeover', createTakeover, writeTakeover, readTakeover);
 
 export function createTakeoverGroup(init) {
-  return { name: '', phase: '', serviceIds: [], networks: [], details: emptyBytes, detailsDigest: '', version: 0, ...init };
+  return { name: '', phase: '', serviceIds: [], networks: [], details: emptyBytes, detailsDigest: '', version: 0, places: [], ...init };
 }
 export function writeTakeoverGroup(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
@@ -10159,6 +10159,7 @@ export function writeTakeoverGroup(m, w) {
   if (m.details.length > 0) w.uint32(42).bytes(m.details);
   if (m.detailsDigest !== '') w.uint32(50).string(m.detailsDigest);
   if (m.version !== 0) writeUint64(w.uint32(56), m.version);
+  for (const v of m.places) writeTakeoverPlace(v, w.uint32(66).fork()).ldelim();
   return w;
 }
 export function readTakeoverGroup(r, end) {
@@ -10194,6 +10195,10 @@ export function readTakeoverGroup(r, end) {
         m.version = readUint64(r);
         break;
       }
+      case 8: {
+        m.places.push(readTakeoverPlace(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -10201,6 +10206,40 @@ export function readTakeoverGroup(r, end) {
   return m;
 }
 export const TakeoverGroup = messageType('docker.swarmkit.v1.TakeoverGroup', createTakeoverGroup, writeTakeoverGroup, readTakeoverGroup);
+
+export function createTakeoverPlace(init) {
+  return { serviceId: '', slot: 0, nodeId: '', ...init };
+}
+export function writeTakeoverPlace(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.slot !== 0) writeUint64(w.uint32(16), m.slot);
+  if (m.nodeId !== '') w.uint32(26).string(m.nodeId);
+  return w;
+}
+export function readTakeoverPlace(r, end) {
+  const m = createTakeoverPlace();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.slot = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TakeoverPlace = messageType('docker.swarmkit.v1.TakeoverPlace', createTakeoverPlace, writeTakeoverPlace, readTakeoverPlace);
 
 export function createTakeoverOrigin(init) {
   return { digest: '', nodeSpec: undefined, problem: '', isGone: false, dockerVersion: 0, ...init };

@@ -10,7 +10,8 @@ import {
   type ServiceSpec,
   type StoreSnapshot,
   Takeover,
-  type TakeoverGroup,
+  TakeoverGroup,
+  type TakeoverPlace,
 } from '#proto/gen/swarm';
 import { attachmentsOf } from './network.ts';
 import { isJob } from './revision/iteration.ts';
@@ -18,6 +19,7 @@ import { invalid, validateCount, validateLine } from './validate/common.ts';
 
 /** The kind and the id of the takeover's resource. */
 export const takeoverKind = 'shoal.takeover';
+export const groupKind = 'shoal.takeover-group';
 
 const takeoverPhases: readonly string[] = ['moving', 'finishing', 'finished'];
 const groupPhases: readonly string[] = [
@@ -32,6 +34,8 @@ const takeoverDetailsBytesMax = 64 * 1024;
 /** The deflated specs of a group travel in one call of 4 MiB, with the ids of its members. */
 const groupDetailsBytesMax = 3 * 1024 * 1024;
 const groupMembersMax = 5_000;
+/** They must fit into the record's log entry. Any further replicas may start on any node. */
+export const groupPlacesMax = 10_000;
 const groupNameLengthMax = 255;
 const memberLengthMax = 64;
 
@@ -45,7 +49,8 @@ export function validateTakeover({ phase, details }: Takeover): void {
   throw invalid('takeover', `the record is larger than ${takeoverDetailsBytesMax} bytes`);
 }
 
-export function validateGroup({ name, phase, serviceIds, networks, details }: TakeoverGroup): void {
+export function validateGroup(group: TakeoverGroup): void {
+  const { name, phase, serviceIds, networks, details, places } = group;
   validatePhase(phase, groupPhases);
   if (name === '' || name.length > groupNameLengthMax || /\p{Cs}/u.test(name)) {
     throw invalid('group.name', `a group needs a name of 1 to ${groupNameLengthMax} characters`);
@@ -55,6 +60,15 @@ export function validateGroup({ name, phase, serviceIds, networks, details }: Ta
     validateCount(`group.${path}`, list, groupMembersMax);
     if (list.every(({ length }) => length > 0 && length <= memberLengthMax)) continue;
     throw invalid(`group.${path}`, `an entry needs an id of 1 to ${memberLengthMax} characters`);
+  }
+  validateCount('formerNodes', places, groupPlacesMax);
+  const isValid = ({ serviceId, slot, nodeId }: TakeoverPlace): boolean =>
+    serviceId.length <= memberLengthMax &&
+    nodeId.length <= memberLengthMax &&
+    Number.isSafeInteger(slot) &&
+    slot >= 0;
+  if (!places.every(isValid)) {
+    throw invalid('formerNodes', 'an entry needs the id of a service, a slot and the id of a node');
   }
   if (details.length <= groupDetailsBytesMax) return;
   throw invalid(
@@ -75,6 +89,19 @@ export function takeoverOf(view: View): Takeover | undefined {
     ...Takeover.decode(resource.payload.value),
     version: resource.meta?.version?.index ?? 0,
   };
+}
+
+/** Resources are immutable, and each batch of services reads all records. */
+const decoded = new WeakMap<Resource, TakeoverGroup>();
+
+/** Without its details. */
+export function groupOf(resource: Resource): TakeoverGroup {
+  const group = decoded.get(resource) ?? {
+    ...TakeoverGroup.decode(resource.payload?.value ?? new Uint8Array(0)),
+    version: resource.meta?.version?.index ?? 0,
+  };
+  decoded.set(resource, group);
+  return group;
 }
 
 /** Whether Docker may still run beside Shoal. */

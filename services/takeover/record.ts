@@ -18,8 +18,11 @@ export type GroupPhase =
   | 'leaving-shoal'
   | 'entering-docker';
 
-/** By slot: the id of the node that has the data of this replica. */
+/** By slot: the id of the node that has this replica, or its data. */
 export type Homes = Readonly<Record<string, string>>;
+
+/** `host`: a writable bind mount or a host port. `image`: only some Engines have the image. */
+export type Tie = 'host' | 'image';
 
 /** How a group ran in Docker. A move and an undo are judged against this. */
 export interface Baseline {
@@ -42,8 +45,15 @@ export interface GroupRecord {
   readonly specs: Readonly<Record<string, string>>;
   /** By node id. */
   readonly containers: Readonly<Record<string, readonly SavedContainer[]>>;
-  /** By service id, for the replicated services whose volumes exist on one node only. */
+  /**
+   * By service id, for the replicated services whose volumes exist on one node only. In the
+   * phase entering-docker also for those in `ties`.
+   */
   readonly homes: Readonly<Record<string, Homes>>;
+  /** By service id, for the other replicated services. Their first tasks in Shoal prefer these. */
+  readonly formerNodes: Readonly<Record<string, Homes>>;
+  /** By service id, for those of them whose replicas also prefer their nodes in an undo. */
+  readonly ties: Readonly<Record<string, Tie>>;
   readonly baseline: Baseline;
 }
 

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import { addCluster, context, createFixture } from '#manager/control/testing/fixture';
+import { readFormerNodes } from '#manager/scheduler/former-nodes';
 import { withHolds } from '#manager/takeover/with-holds';
 import {
   Annotations,
@@ -98,7 +99,8 @@ function record(ids: readonly string[], phase: GroupPhase, specs = {}): GroupRec
   const services = ids.map((id) => ({ id, name: id }));
   const group = { name: 'app', services, containers: [], networks: [], volumes: [], ports: [] };
   const baseline = { running: {}, finished: [], nodeIds: [], containerPorts: {}, closedPorts: [] };
-  return { group: { ...group, images: [] }, phase, specs, containers: {}, homes: {}, baseline };
+  const places = { homes: {}, formerNodes: {}, ties: {} };
+  return { group: { ...group, images: [] }, phase, specs, containers: {}, ...places, baseline };
 }
 
 async function start(t: TestContext) {
@@ -382,4 +384,27 @@ test('root rotation: during a takeover → refused; after it → allowed', async
   await assert.rejects(control.updateCluster(request, context), /shoal takeover finish/);
   await save('finished', version);
   await control.updateCluster(request, context);
+});
+
+test('former nodes: preferred while the group enters Shoal, until the replica has had a task', async (t) => {
+  const { shoal, sync, store } = await start(t);
+  await sync(app);
+  const save = async (phase: GroupPhase, slot = '2'): Promise<unknown> => {
+    const value = { ...record(['web'], phase), formerNodes: { web: { [slot]: 'n2', 3: 'n3' } } };
+    return shoal.saveGroup(value, (await shoal.read()).groups[0]?.version ?? 0);
+  };
+  const preferred = (): unknown[] =>
+    [1, 2, 3].map((slot) => readFormerNodes(store.view)(Task.create({ serviceId: 'web', slot })));
+  await assert.rejects(save('entering-shoal', 'x'), /a slot and the id of a node/);
+  await save('entering-shoal');
+  assert.deepEqual(preferred(), [undefined, 'n2', 'n3']);
+  await store.update((tx) => {
+    const add = (id: string, slot: number, desiredState: TaskState): unknown =>
+      tx.create('task', Task.create({ id, serviceId: 'web', nodeId: 'n1', slot, desiredState }));
+    add('failed', 2, TaskState.SHUTDOWN);
+    add('earlier', 3, TaskState.REMOVE);
+  });
+  assert.deepEqual(preferred(), [undefined, undefined, 'n3']);
+  await save('shoal');
+  assert.deepEqual(preferred(), [undefined, undefined, undefined]);
 });

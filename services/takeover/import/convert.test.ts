@@ -232,8 +232,6 @@ test('check: mounts that have other contents after the move → named', () => {
     running(mounting({ type: MountType.BIND, source, readonly }));
   assertTold(bind('/var/run/docker.sock'), /^differs.*docker.sock/);
   assertTold(bind('/var/lib/docker/containers', true), /^differs.*data directory/);
-  assertTold(bind('/srv/data'), /^differs.*other nodes/);
-  assertTold({ ...bind('/srv/data'), nodes: [node('n1')] });
-  assertTold(bind('/etc/localtime'));
+  assertTold(bind('/srv/data'));
   assertTold(running(mounting({ type: MountType.VOLUME })), /^differs.*without a name/);
 });

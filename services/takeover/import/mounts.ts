@@ -13,9 +13,9 @@ function bindsOf(spec: TaskSpec | undefined): Mount[] {
   return (spec?.container?.mounts ?? []).filter(({ type }) => type === MountType.BIND);
 }
 
-/** The bind mounts in which tasks may keep data. */
-export function dataBinds(spec: TaskSpec | undefined): Mount[] {
-  return bindsOf(spec).filter(({ readonly, source }) => !readonly && !systemPath.test(source));
+/** Whether tasks may keep data in a bind mount of this path. */
+export function isDataPath(source: string): boolean {
+  return !systemPath.test(source);
 }
 
 export function watchesEngine(spec: TaskSpec | undefined): boolean {

@@ -21,7 +21,6 @@ import { isJob } from '#proto/model/revision/iteration';
 import { isActive, observedState } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
 import { blocks, differs, hostnameOf, subjectOf } from './findings.ts';
-import { dataBinds } from './mounts.ts';
 import { isDown, isLinux } from './nodes.ts';
 import { isGlobal, type Replica } from './replicas.ts';
 
@@ -103,21 +102,10 @@ function* tiedFindings(placing: Placing, replica: Replica): Generator<Finding> {
 /** For replicas that run in Docker and may start on any node. */
 function* looseFindings(placing: Placing): Generator<Finding> {
   const { service, pipeline, nodes } = placing;
-  const subject = subjectOf('service', service);
-  const suitable: NodeInfo[] = [];
-  for (const info of nodes.values()) {
-    if (pipeline.passes(info)) suitable.push(info);
-    if (suitable.length > 1) break;
-  }
-  if (suitable.length === 0) {
-    const problem = `Shoal would not start its tasks again: ${pipeline.explain()}`;
-    yield blocks(subject, problem, 'Make a suitable node active, or change the placement');
-  }
-  if (suitable.length > 1 && dataBinds(service.spec?.task).length > 0) {
-    const problem = 'It writes to a bind mount, and its tasks may start on other nodes than now';
-    const remedy = 'Unless all nodes share that directory, add a constraint such as node.hostname';
-    yield differs(subject, problem, remedy);
-  }
+  if ([...nodes.values()].some((info) => pipeline.passes(info))) return;
+  const problem = `Shoal would not start its tasks again: ${pipeline.explain()}`;
+  const remedy = 'Make a suitable node active, or change the placement';
+  yield blocks(subjectOf('service', service), problem, remedy);
 }
 
 /** Docker's global jobs leave out the nodes that joined, or were away, while they ran. */

@@ -8,12 +8,16 @@ import { Releases } from '#manager/allocator/releases';
 import { Orchestrator } from '#manager/orchestrator/orchestrator';
 import { Scheduler } from '#manager/scheduler/scheduler';
 import { createTestStore } from '#manager/store/testing/test-store';
+import { putGroup } from '#manager/takeover/groups';
 import {
   NodeStatus,
   NodeStatusState,
+  Placement,
   RestartPolicy,
   RestartPolicyRestartCondition,
   StoreSnapshot,
+  TakeoverGroup,
+  type TakeoverPlace,
   TaskState,
 } from '#proto/gen/swarm';
 import { firstIteration } from '#proto/model/revision/iteration';
@@ -25,7 +29,10 @@ const { COMPLETE, FAILED, SHUTDOWN } = TaskState;
 const { NONE, ON_FAILURE } = RestartPolicyRestartCondition;
 
 /** Runs a leader on the converted state. Returns its new tasks as `SERVICE.SLOT on NODE`. */
-async function newTasks(docker: StoreSnapshot): Promise<string[]> {
+async function newTasks(
+  docker: StoreSnapshot,
+  places: readonly TakeoverPlace[] = [],
+): Promise<string[]> {
   const clock = new FakeClock();
   const store = createTestStore(clock);
   store.leadershipChanged(false);
@@ -34,6 +41,7 @@ async function newTasks(docker: StoreSnapshot): Promise<string[]> {
   const status = NodeStatus.create({ state: NodeStatusState.READY });
   await store.update((tx) => {
     for (const node of tx.node.all()) tx.update('node', { ...node, status });
+    putGroup(tx, TakeoverGroup.create({ name: 'app', phase: 'entering-shoal', places }));
   });
   const releases = new Releases(() => clock.now());
   const deps = { clock, store, releases, random: seededRandom(1), log: nullLogger };
@@ -123,4 +131,20 @@ test('import: restart on failure → neither a success nor the last attempt is r
     task(app, 3, 'n1', FAILED),
   ];
   assert.deepEqual(withoutNodes(await newTasks(swarm({ services: [app], tasks }))), ['app.3']);
+});
+
+test('release: replicas without volumes → each on its former node, unless that cannot take it', async () => {
+  const placement = Placement.create({ constraints: ['node.id!=n1'] });
+  const web = service('web', { task: { placement }, spec: { replicated: { replicas: 4 } } });
+  const former = { 1: 'n1', 2: 'n3', 3: 'n3', 7: 'n3' };
+  const places = Object.entries(former).map(([slot, nodeId]) => {
+    return { serviceId: 'web', slot: Number(slot), nodeId };
+  });
+  const tasks = places.map(({ slot, nodeId }) => task(web, slot, nodeId));
+  assert.deepEqual(await newTasks(swarm({ services: [web], tasks }), places), [
+    'web.1 on n2',
+    'web.2 on n3',
+    'web.3 on n3',
+    'web.7 on n3',
+  ]);
 });

@@ -6,6 +6,7 @@ import { deadEndMs } from '#services/cli/wait/watch';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { compareHomes, compareReplicas, examineNodes, problemsIn, shortfallOf } from './compare.ts';
+import { displacedReplicas } from './former-nodes.ts';
 import { parkAgain } from './leave-docker.ts';
 import { Steadiness } from './steady.ts';
 import { readView, type View } from './view.ts';
@@ -54,12 +55,14 @@ export async function enterShoal(
   const { systems } = claim;
   const lost = new LostCauses();
   const steadiness = new Steadiness();
+  let displaced: readonly string[] = [];
   const look = async (): Promise<string | undefined> => {
     const [shoal, inDocker] = await settleAll<[View, string | undefined]>([
       readView(systems.shoal, claim.record.group),
       parkAgain(claim),
     ]);
     const { record } = claim;
+    displaced = displacedReplicas(record, shoal);
     const [misplaced] = problemsIn(compareHomes(record.homes, shoal));
     const certain = misplaced ?? lost.find(record, shoal, systems.monotonicMs());
     if (certain !== undefined) throw new Halt('failed', certain);
@@ -79,5 +82,6 @@ export async function enterShoal(
   await claim.containers('startContainers');
   await claim.until(timeoutMs, look, interrupted);
   await claim.save({ phase: 'shoal' });
+  for (const note of displaced) claim.say(note);
   return steadiness.sinceMs ?? systems.monotonicMs();
 }

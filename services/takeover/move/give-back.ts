@@ -4,6 +4,7 @@ import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { compareHomes, problemsIn, shortfallOf } from './compare.ts';
 import { enterShoal } from './enter-shoal.ts';
+import { withShoalNodes } from './former-nodes.ts';
 import { withRunningTasks, withShoalHomes } from './homes.ts';
 import { stopLimitMs } from './leave-docker.ts';
 import { replicasOf, stageOf } from './parking.ts';
@@ -14,7 +15,13 @@ import type { Systems } from './systems.ts';
 import { isLive } from './tasks.ts';
 import { hostnameIn, isReady, readMembers, readView, type View } from './view.ts';
 import { forEach, Halt, isRefusal, refusal, retried, unsteadyText } from './waiting.ts';
-import { homesInDocker, nodesWithData, returnObstacles, type Views } from './way-back.ts';
+import {
+  homesInDocker,
+  nodesWithData,
+  returnObstacles,
+  tiedHomes,
+  type Views,
+} from './way-back.ts';
 
 export interface ReturnOptions {
   readonly timeoutMs: number;
@@ -204,7 +211,11 @@ export async function giveBack(claim: Claim, options: ReturnOptions): Promise<st
   if (runsInShoal(claim.record)) {
     // The hold deletes the tasks that show where the data is.
     const shoal = await retried(systems, () => readMembers(systems.shoal, group.services));
-    await claim.save({ phase: 'leaving-shoal', homes: withShoalHomes(claim.record, shoal) });
+    await claim.save({
+      phase: 'leaving-shoal',
+      homes: withShoalHomes(claim.record, shoal),
+      formerNodes: withShoalNodes(claim.record, shoal),
+    });
   }
   if (claim.record.phase === 'leaving-shoal') await leaveShoal(claim, options.timeoutMs);
   if (claim.record.phase !== 'entering-docker') {
@@ -213,7 +224,10 @@ export async function giveBack(claim: Claim, options: ReturnOptions): Promise<st
     const isNewer = record.phase === 'leaving-docker';
     const known = isNewer ? withRunningTasks(record.homes, docker.members) : record.homes;
     const homes = homesInDocker({ ...record, homes: known }, docker, options.anywhere);
-    await claim.save({ phase: 'entering-docker', homes });
+    await claim.save({
+      phase: 'entering-docker',
+      homes: { ...homes, ...tiedHomes(record, docker) },
+    });
   }
   return enterDocker(claim, options);
 }

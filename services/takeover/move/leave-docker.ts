@@ -87,7 +87,10 @@ async function stopServices(claim: Claim, limitMs: number, signal: AbortSignal):
     }
     // Docker forgets where a parked service ran, so a replica that has moved is saved at once.
     const homes = withRunningTasks(claim.record.homes, members);
-    if (!isDeepStrictEqual(homes, claim.record.homes)) await claim.save({ homes });
+    const formerNodes = withRunningTasks(claim.record.formerNodes, members);
+    if (!isDeepStrictEqual([homes, formerNodes], [claim.record.homes, claim.record.formerNodes])) {
+      await claim.save({ homes, formerNodes });
+    }
     const open = unparked(claim.record, members);
     await park(claim, open);
     return open.length > 0 ? 'Docker has not stopped the services' : stillLive(members);

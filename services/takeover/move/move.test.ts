@@ -230,3 +230,56 @@ test('undo: a node refuses to remove its containers → the services start in Sh
   assert.match(await attempt(world, undo), /uses the network of tool; it runs in Shoal again/);
   assertRunsIn(world, 'shoal', [db]);
 });
+
+const several = { Mode: { Replicated: { Replicas: 4 } } };
+const hostPort = { Protocol: 'tcp', TargetPort: 80, PublishMode: 'host' };
+const edge = specOf('edge', { EndpointSpec: { Ports: [hostPort] } });
+const bind = { Type: 'bind', Source: '/srv/files', Target: '/files' };
+const files = {
+  ...specOf('files', several),
+  TaskTemplate: { ContainerSpec: { Image: 'files', Mounts: [bind] } },
+};
+
+function nodesOf(world: World, system: 'docker' | 'shoal', name: string): string[] {
+  return world[system]
+    .running(name)
+    .map(({ nodeId }) => nodeId)
+    .sort();
+}
+
+test('move, then undo: no volumes → all keep their nodes, and return to a bind mount, port or image', async () => {
+  const specs = [files, edge, specOf('rare', several), specOf('web', several)];
+  for (let seed = 1; seed <= 3; seed++) {
+    const world = settled(seed, specs);
+    for (const id of nodeIds) world.images.set(id, ['web:latest']);
+    world.images.set('w1', ['web:latest', 'rare:latest']);
+    const places = (system: 'docker' | 'shoal'): string[][] =>
+      specs.map(({ Name }) => nodesOf(world, system, Name));
+    const former = places('docker');
+    assert.equal(await attempt(world, move), '');
+    assert.deepEqual(places('shoal'), former);
+    assert.deepEqual(world.record?.value.ties, {
+      idfiles: 'host',
+      idedge: 'host',
+      idrare: 'image',
+    });
+    assert.equal(await attempt(world, undo), '');
+    assertRunsIn(world, 'docker', specs);
+    assert.deepEqual(places('docker').slice(0, 3), former.slice(0, 3));
+  }
+});
+
+test('move, then undo: the node of a host port takes no task → another node, with a note', async () => {
+  const world = settled(1, [edge]);
+  nodeOf(world, 'shoal', nodesOf(world, 'docker', 'edge')[0]).availability = 'pause';
+  assert.equal(await attempt(world, move), '');
+  assert.match(world.lines.join('\n'), /replica 1 of service edge runs on \w+, and no longer on/);
+  assert.deepEqual(await differences(world), []);
+  const inShoal = nodesOf(world, 'shoal', 'edge');
+  assert.equal(await attempt(world, undo), '');
+  assert.deepEqual(nodesOf(world, 'docker', 'edge'), inShoal);
+  assert.equal(await attempt(world, move), '');
+  nodeOf(world, 'docker', inShoal[0]).availability = 'drain';
+  assert.equal(await attempt(world, undo), '');
+  assert.equal(world.docker.running('edge').length, 1);
+});

@@ -5,6 +5,7 @@ import type { PublishedPort } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
 import type { Baseline, GroupRecord } from '../record.ts';
 import { portsOn, portText } from './compare.ts';
+import { tieOf } from './former-nodes.ts';
 import { boundSources, homesOf } from './homes.ts';
 import { nodesOf } from './obstacles.ts';
 import { replicasOf } from './parking.ts';
@@ -93,12 +94,22 @@ export async function recordOf(
     savedContainers(systems, group),
   ]);
   const tied = docker.members.filter((member) => hasBoundVolume(member, survey));
+  const others = docker.members.filter(
+    (member) => !tied.includes(member) && replicasOf(member.service.Spec) !== undefined,
+  );
+  const inventories = [...survey.inventories.values()];
+  const ties = others.flatMap(({ id, service }) => {
+    const tie = tieOf(service.Spec, inventories);
+    return tie === undefined ? [] : [[id, tie] as const];
+  });
   return {
     group,
     phase: 'leaving-docker',
     specs: Object.fromEntries(docker.members.map(({ id, service }) => [id, service.specJson])),
     containers,
     homes: Object.fromEntries(tied.map((member) => [member.id, homesOf(member)])),
+    formerNodes: Object.fromEntries(others.map((member) => [member.id, homesOf(member)])),
+    ties: Object.fromEntries(ties),
     baseline,
   };
 }

@@ -92,7 +92,7 @@ function needOfReturning(
   }
   const error = pending.find(({ Status }) => Status.Err)?.Status.Err;
   const isAsBefore = placed >= (record.baseline.running[id] ?? 0) && placed < stage.replicas;
-  if (error !== undefined && (goal.anywhere || isAsBefore)) {
+  if (error !== undefined && (goal.anywhere || isAsBefore || id in record.ties)) {
     return write(member, restoredSpec(saved));
   }
   const why = error === undefined ? '' : `: ${error}; with --anywhere, undo lets it use any node`;

@@ -56,6 +56,12 @@ export function homesInDocker(record: GroupRecord, docker: View, anywhere: boole
   return Object.fromEntries(entries);
 }
 
+/** The same for the services in `ties`. A node that Docker cannot use is always left out. */
+export function tiedHomes(record: GroupRecord, docker: View): GroupHomes {
+  const tied = Object.entries(record.formerNodes).filter(([id]) => id in record.ties);
+  return homesInDocker({ ...record, homes: Object.fromEntries(tied) }, docker, true);
+}
+
 function homeObstacles(record: GroupRecord, { docker, shoal }: Views): string[] {
   const homes = withShoalHomes(record, shoal.members);
   const wanted = homesInDocker({ ...record, homes }, docker, false);

@@ -10,9 +10,10 @@ import {
   Takeover,
   TakeoverGroup,
   type TakeoverPart,
+  type TakeoverPlace,
   type TakeoverResult,
 } from '#proto/gen/swarm';
-import { validateGroup } from '#proto/model/takeover';
+import { groupPlacesMax, validateGroup } from '#proto/model/takeover';
 import { invalidJson } from '../../convert/codec.ts';
 import { type Reader, readerOf } from '../../convert/reader.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';
@@ -86,6 +87,16 @@ function checkDetails(body: Reader): void {
   for (const id of containers.names) containers.objects(id);
 }
 
+function placesOf(body: Reader): TakeoverPlace[] {
+  if (body.text('phase') !== 'entering-shoal') return [];
+  const services = body.object('formerNodes');
+  const places = services.names.flatMap((serviceId) => {
+    const slots = services.object(serviceId);
+    return slots.names.map((slot) => ({ serviceId, slot: Number(slot), nodeId: slots.text(slot) }));
+  });
+  return places.slice(0, groupPlacesMax);
+}
+
 async function saveGroup({ backend }: RouteDeps, request: ApiRequest): Promise<Answer> {
   const control = backend.swarm.control();
   const version = versionParam(request, 'group');
@@ -98,6 +109,7 @@ async function saveGroup({ backend }: RouteDeps, request: ApiRequest): Promise<A
     phase: body.text('phase'),
     serviceIds: members.objects('services').map((service) => service.text('id')),
     networks: members.texts('networks'),
+    places: placesOf(body),
     // Without the phase, the details of a group are written only once.
     details: await promisify(deflateRaw)(JSON.stringify({ ...record, phase: undefined })),
     version,

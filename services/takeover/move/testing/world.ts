@@ -8,6 +8,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError } from '#services/cli/client';
 import type { Finding } from '../../finding.ts';
+import { inventory } from '../../import/testing/docker-swarm.ts';
 import type { Inventory, NodeSteps } from '../../node/steps.ts';
 import type { Group } from '../../plan/types.ts';
 import type { GroupRecord, Homes, TakeoverRecord, Versioned } from '../../record.ts';
@@ -51,6 +52,8 @@ export class World {
   readonly tool = { docker: true, shoal: false };
   /** Whether w1 refuses to remove that container in Shoal. */
   isToolNeeded = false;
+  /** By node id: the references of the images that its Engine has. */
+  readonly images = new Map<string, readonly string[]>();
   blockers: Finding[] = [];
   phase: TakeoverRecord['phase'] = 'moving';
   record: Versioned<GroupRecord> | undefined;
@@ -71,7 +74,7 @@ export class World {
     this.shoal = new FakeSwarm(nodeIds, this.random, {
       nowMs,
       isHeld: (service) => this.#isHeld(service),
-      placeOf: ({ id }, slot) => this.#places.get(id)?.[slot],
+      placeOf: ({ id }, slot) => this.#places.get(id)?.[slot] ?? this.#formerNode(id, slot),
       start: (task) => this.#start('shoal', task),
     });
     for (const spec of specs) this.docker.deploy(spec);
@@ -107,6 +110,13 @@ export class World {
     return outcomes;
   }
 
+  #formerNode(serviceId: string, slot: number): string | undefined {
+    const { phase, formerNodes } = this.record?.value ?? {};
+    const nodeId = phase === 'entering-shoal' ? formerNodes?.[serviceId]?.[slot] : undefined;
+    return this.shoal.nodes.find((node) => node.id === nodeId && node.availability === 'active')
+      ?.id;
+  }
+
   #isHeld({ id }: FakeService): boolean {
     const { phase, specs = {} } = this.record?.value ?? {};
     const isReleased = id in specs && (phase === 'entering-shoal' || phase === 'shoal');
@@ -118,7 +128,7 @@ export class World {
     if (this.failing[system].has(name)) return 'exit code 1';
     this.starts.set(name, (this.starts.get(name) ?? 0) + 1);
     const [mount] = TaskTemplate.ContainerSpec.Mounts ?? [];
-    if (mount === undefined) return undefined;
+    if (mount?.Type !== 'volume') return undefined;
     const homes = this.data.get(name) ?? {};
     this.data.set(name, homes);
     const what = `${name}.${task.slot} started in ${system} on ${task.nodeId}`;
@@ -147,7 +157,8 @@ export class World {
       services: services.map(({ id, spec }) => ({ id, name: spec.Name })),
       containers: [{ nodeId: 'w1', id: 'toolid', name: 'tool' }],
     };
-    const inventory = { containers: [], volumes: [] } as unknown as Inventory;
+    const inventoryOf = (id: string): Inventory =>
+      inventory(id, { images: [{ id: '', references: this.images.get(id) ?? [], bytes: 0 }] });
     const sync = (homes: GroupRecord['homes']): [] => {
       for (const { id, spec, run } of services.filter(() => this.record === undefined)) {
         const copy = Object.assign(this.shoal.deploy(spec, id), { run });
@@ -161,7 +172,7 @@ export class World {
     };
     return {
       groups: fixed.length > 0 ? fixed : [group],
-      inventories: new Map(nodeIds.map((id) => [id, inventory])),
+      inventories: new Map(nodeIds.map((id) => [id, inventoryOf(id)])),
       silent: new Map(),
       versions: new Map(services.map(({ id, version }) => [id, version])),
       completedTaskIds: new Set(completed.map(({ id }) => id)),
