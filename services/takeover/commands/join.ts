@@ -12,7 +12,7 @@ import type { Context } from '#services/cli/context';
 import { formatHostPort, parseHostPort } from '#services/node/address';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
-import { type MemberDeps, memberDeps, noteFindings, progressOf } from '../member/deps.ts';
+import { type MemberDeps, memberDeps, noteFindings, progressOf, warnOfUnshared } from '../member/deps.ts';
 import { enter, type LocalEngine, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { refuseDockerPort } from '../member/nodes.ts';
 import { defaultDockerRoot } from './source.ts';
@@ -106,7 +106,7 @@ export async function join(
   await enter(shoal, local, { port, managers: [manager] });
   const listed = engine.get<ListedContainer[]>('/containers/json', { all: true });
   const images = imagesOf(await answerOf(engine, listed));
-  await deps.remoteSteps(shoal, '').prepare({ images }, progress);
+  warnOfUnshared(await deps.remoteSteps(shoal, '').prepare({ images }, progress), progress);
   const role = local.member.isManager ? 'manager' : 'worker';
   context.print(
     `${info.Name} has joined Shoal as a ${role}. Its containers still run in Docker.\n`,

@@ -15,7 +15,7 @@ import { parseHostPort } from '#services/node/address';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
 import { inTime } from '../in-time.ts';
-import { type MemberDeps, memberDeps, noteFindings, progressOf } from '../member/deps.ts';
+import { type MemberDeps, memberDeps, noteFindings, progressOf, warnOfUnshared } from '../member/deps.ts';
 import { blocking, importChanges, importState, type Start } from '../member/import.ts';
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { type DockerNode, dockerNodesOf, hasJoined, refuseDockerPort } from '../member/nodes.ts';
@@ -127,7 +127,8 @@ async function prepareNodes(start: Start, nodes: readonly DockerNode[]): Promise
       inventories.push(inventory);
       const own = inventory.containers.flatMap(({ image, imageId }) => [image, imageId]);
       const images = [...new Set([...ofServices, ...own])];
-      await deps.remoteSteps(shoal, id).prepare({ images }, progressOf(context, hostname));
+      const progress = progressOf(context, hostname);
+      warnOfUnshared(await deps.remoteSteps(shoal, id).prepare({ images }, progress), progress);
     } catch (cause) {
       errors.push(new Error(`${hostname} is not prepared: ${messageOf(cause)}`, { cause }));
     }

@@ -139,7 +139,10 @@ class Machine {
     const source = { engine, dockerHost: engine.host, dockerRoot: '/docker', unlockKey };
     const stepsOf = (id: string): Pick<NodeSteps, 'inventory' | 'prepare'> => ({
       inventory: async () => inventory,
-      prepare: async ({ images }) => void this.effects.push(`prepare ${id}: ${images.join(' ')}`),
+      prepare: async ({ images }) => {
+this.effects.push(`prepare ${id}: ${images.join(' ')}`);
+return [{ name: 'db', problem: 'volume db exists twice' }];
+},
     });
     return {
       clock: new FakeClock(),

@@ -10,7 +10,7 @@ import { convertState } from '../import/convert.ts';
 import { adoptSettings } from '../node/daemon-json/adopt-settings.ts';
 import { readInventory } from '../node/inventory.ts';
 import { remoteSteps } from '../node/remote.ts';
-import type { Progress } from '../node/steps.ts';
+import type { Progress, UnsharedVolume } from '../node/steps.ts';
 import { isLocked, readDockerMember } from '../state/read-member.ts';
 
 export const memberDeps = {
@@ -29,4 +29,10 @@ export function progressOf(context: Context, hostname: string): Progress {
 export function noteFindings(context: Context, title: string, findings: readonly Finding[]): void {
   if (findings.length === 0) return;
   context.note(`${title}\n${renderFindings(findings)}\n`);
+}
+
+export function warnOfUnshared(unshared: readonly UnsharedVolume[], progress: Progress): void {
+  for (const { problem } of unshared) {
+    progress(`warning: the group that uses this volume cannot move: ${problem}`);
+  }
 }

@@ -111,11 +111,14 @@ async function syncHomes(claim: Claim, synced: Synced | undefined): Promise<void
   const nodeIds = new Set(Object.values(record.homes).flatMap((homes) => Object.values(homes)));
   if (nodeIds.size === 0 || isDeepStrictEqual(record.homes, synced?.homes)) return;
   const survey = synced?.survey ?? (await retried(systems, () => surveyNow(systems)));
-  await retried(systems, async () => {
-    // A replica that has moved may have a new volume.
-    await forEach([...nodeIds], (id) => systems.node(id).prepare({ images: [] }, () => undefined));
-    await survey.sync(record.homes);
-  });
+  // A replica that has moved may have a new volume, which the group lists only for other nodes.
+  const unshared = await forEach([...nodeIds], (id) =>
+    retried(systems, () => systems.node(id).prepare({ images: [] }, () => undefined)),
+  );
+  const used = new Set(record.group.volumes.map(({ name }) => name));
+  const own = unshared.flat().find(({ name }) => used.has(name));
+  if (own !== undefined) throw new Halt('failed', own.problem);
+  await retried(systems, () => survey.sync(record.homes));
 }
 
 /** The work of the phase leaving-docker. It ends by releasing the services in Shoal. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import type { UnsharedVolume } from '../node/steps.ts';
 import { moveGroups } from './move.ts';
 import { leftInDocker, readStatus } from './status.ts';
 import {
@@ -282,4 +283,16 @@ test('move, then undo: the node of a host port takes no task → another node, w
   nodeOf(world, 'docker', inShoal[0]).availability = 'drain';
   assert.equal(await attempt(world, undo), '');
   assert.equal(world.docker.running('edge').length, 1);
+});
+
+test('move: a node cannot share a volume → refused only if the group uses it there', async () => {
+  const world = settled(1, [db]);
+  world.volumes = [{ nodeId: 'w1', name: 'data' }];
+  const conflict = (name: string): UnsharedVolume[] => [{ name, problem: `${name} exists twice` }];
+  world.unshared.set('w1', conflict('data'));
+  assert.match(await attempt(world, move), /^group shop cannot move: node w1: data exists twice$/);
+  assert.equal(world.starts.get('db'), 1);
+  world.unshared.set('w1', conflict('other')).set('w2', conflict('data'));
+  assert.equal(await attempt(world, move), '');
+  assertRunsIn(world, 'shoal', [db]);
 });

@@ -1,6 +1,7 @@
 /** Does all the work of a move that is possible while the group still runs in Docker. */
 import { isDeepStrictEqual } from 'node:util';
 import { Limiter } from '#lib/limiter';
+import type { UnsharedVolume } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { compareSpecs, ofGroup, problemsIn } from './compare.ts';
@@ -37,13 +38,18 @@ async function prepareNodes(
   const needed = nodesOf(group, survey, docker);
   const limiter = new Limiter(nodesAtOnceMax);
   const nodeIds = group.services.length === 0 ? needed : [...survey.inventories.keys()];
-  await forEach(nodeIds, (nodeId) => {
-    const progress = (text: string): void =>
-      systems.say(`${group.name}: ${hostnameIn(docker.nodes, nodeId)}: ${text}`);
-    const prepare = (): Promise<void> =>
+  const found = await forEach(nodeIds, async (nodeId) => {
+    const node = hostnameIn(docker.nodes, nodeId);
+    const progress = (text: string): void => systems.say(`${group.name}: ${node}: ${text}`);
+    const prepare = (): Promise<readonly UnsharedVolume[]> =>
       systems.node(nodeId).prepare({ images: group.images }, progress);
-    return limiter.run(() => retried(systems, prepare));
+    const unshared = await limiter.run(() => retried(systems, prepare));
+    return unshared
+      .filter(({ name }) => group.volumes.some((one) => one.name === name && one.nodeId === nodeId))
+      .map(({ problem }) => `node ${node}: ${problem}`);
   });
+  const problems = found.flat();
+  if (problems.length > 0) throw refusal(`group ${group.name} cannot move`, problems);
 }
 
 /** A replica that is still starting at the deadline counts as broken, and does not stop the move. */

@@ -20,7 +20,7 @@ import { systemHost } from './retire/system-host.ts';
 import { runningOf } from './running.ts';
 import { readTakeoverFile, type TakeoverFile } from './settings-file.ts';
 import { StepServer } from './step-server.ts';
-import type { NodeSteps, Progress } from './steps.ts';
+import type { NodeSteps, Progress, UnsharedVolume } from './steps.ts';
 import { takePort } from './take-port.ts';
 import { type ShareDeps, shareVolumes } from './volumes.ts';
 
@@ -41,9 +41,6 @@ interface Call extends LocalDeps, TakeoverFile {
   readonly signal: AbortSignal;
 }
 
-/** An error names this many volumes that cannot be shared. */
-const problemsShownMax = 5;
-
 function shareDepsOf({ disk, dataRoot, machine }: Call): ShareDeps {
   return {
     disk,
@@ -62,23 +59,16 @@ function copyDepsOf({ clock, disks, dataRoot, machine }: Call, engine: Client): 
   return { clock, engine, store, adoptImage, availableBytes };
 }
 
-async function prepare(call: Call, images: readonly string[], progress: Progress): Promise<void> {
+async function prepare(call: Call, images: readonly string[], progress: Progress): Promise<readonly UnsharedVolume[]> {
   const { signal } = call;
   const engine = await connectEngine(call.dockerHost, call.clock);
   // This step changes nothing in Docker, so it may end with its caller.
   const close = (): void => engine.close();
   signal.addEventListener('abort', close);
   try {
-    const problems = await shareVolumes(engine, shareDepsOf(call), progress, signal);
-    if (problems.length > 0) {
-      const more = problems.length - problemsShownMax;
-      const shown = [
-        ...problems.slice(0, problemsShownMax),
-        ...(more > 0 ? [`and ${more} more`] : []),
-      ];
-      throw new ShoalError('failed_precondition', shown.join('; '));
-    }
+    const unshared = await shareVolumes(engine, shareDepsOf(call), progress, signal);
     await copyImages(images, copyDepsOf(call, engine), progress, signal);
+    return unshared;
   } finally {
     signal.removeEventListener('abort', close);
     close();
@@ -91,10 +81,10 @@ async function retireEngine(call: Call, progress: Progress): Promise<readonly st
   const { links } = machine.volumes;
   const engine = (await links.areShared()) ? await findEngine(call.dockerHost, clock) : undefined;
   const sharing = engine && shareVolumes(engine, shareDepsOf(call), progress, signal);
-  const problems = (await sharing?.finally(() => engine?.close())) ?? [];
+  const unshared = (await sharing?.finally(() => engine?.close())) ?? [];
   const notes = await retire(call, systemHost(clock), progress);
   await links.takeOwnership();
-  return [...notes, ...problems];
+  return [...notes, ...unshared.map(({ problem }) => problem)];
 }
 
 function stepsOf(call: Call): NodeSteps {

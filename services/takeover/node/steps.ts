@@ -106,6 +106,13 @@ export interface PrepareRequest {
   readonly images: readonly string[];
 }
 
+/** A volume of Docker that Shoal cannot use. */
+export interface UnsharedVolume {
+  readonly name: string;
+  /** Names the volume, and has the remedy. */
+  readonly problem: string;
+}
+
 export interface ExamineRequest extends Containers {
   readonly volumes: readonly string[];
   readonly ports: readonly PublishedPort[];
@@ -113,8 +120,8 @@ export interface ExamineRequest extends Containers {
 
 export interface NodeSteps {
   inventory(): Promise<Inventory>;
-  /** Copies these images into Shoal, and shares all volumes of the Engine in place. */
-  prepare(request: PrepareRequest, progress: Progress): Promise<void>;
+  /** Copies these images into Shoal, and shares all volumes of the Engine in place that it can. */
+  prepare(request: PrepareRequest, progress: Progress): Promise<readonly UnsharedVolume[]>;
   /** Rejects if either system cannot tell. */
   running(members: Members): Promise<Running>;
   /** Changes nothing. */

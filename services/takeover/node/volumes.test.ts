@@ -44,10 +44,12 @@ function engine(): ReturnType<typeof cannedDaemon> {
   return cannedDaemon({ '/volumes': { Volumes: ofDocker }, ...Object.fromEntries(each) });
 }
 
-function share(): Promise<readonly string[]> {
+async function share(): Promise<readonly string[]> {
   const directory = join(root, 'shoal');
   const deps = { disk: systemDisk, volumes, directory, usersOf: async () => users };
-  return shareVolumes(engine(), deps, assert.fail, new AbortController().signal);
+  const unshared = await shareVolumes(engine(), deps, assert.fail, new AbortController().signal);
+  for (const { name, problem } of unshared) assert.ok(problem.startsWith(`volume ${name}`));
+  return unshared.map(({ problem }) => problem);
 }
 
 const restore = (name: string): Promise<void> =>

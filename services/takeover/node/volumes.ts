@@ -10,7 +10,7 @@ import { hasFileSystem, volumeOptionsProblem } from '#proto/model/validate/volum
 import { anonymousLabel } from '#proto/model/volumes/report';
 import { type Client, path } from '#services/cli/client';
 import { type DockerVolume, isAnonymous, listVolumes } from './docker-volumes.ts';
-import type { Progress } from './steps.ts';
+import type { Progress, UnsharedVolume } from './steps.ts';
 
 /** Each new volume takes a few syncs of the disk. */
 const volumesPerLine = 200;
@@ -80,11 +80,11 @@ export async function shareVolumes(
   deps: ShareDeps,
   progress: Progress,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<readonly UnsharedVolume[]> {
   const { volumes } = await listVolumes(engine);
   const movable = volumes.filter(canMove);
   await deps.volumes.links.beginSharing();
-  const problems: string[] = [];
+  const problems: UnsharedVolume[] = [];
   for (const [index, volume] of movable.entries()) {
     signal.throwIfAborted();
     if (index > 0 && index % volumesPerLine === 0) {
@@ -95,7 +95,7 @@ export async function shareVolumes(
     } catch (error) {
       if (!isShoalError(error, 'already_exists') && !isShoalError(error, 'failed_precondition'))
         throw error;
-      problems.push(error.message);
+      problems.push({ name: volume.Name, problem: error.message });
     }
   }
   await removeStaleLinks(deps);

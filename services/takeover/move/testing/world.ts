@@ -9,7 +9,7 @@ import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError } from '#services/cli/client';
 import type { Finding } from '../../finding.ts';
 import { inventory } from '../../import/testing/docker-swarm.ts';
-import type { Inventory, NodeSteps } from '../../node/steps.ts';
+import type { Inventory, NodeSteps, UnsharedVolume } from '../../node/steps.ts';
 import type { Group } from '../../plan/types.ts';
 import type { GroupRecord, Homes, TakeoverRecord, Versioned } from '../../record.ts';
 import type { Survey, Swarm, Systems } from '../systems.ts';
@@ -54,6 +54,9 @@ export class World {
   isToolNeeded = false;
   /** By node id: the references of the images that its Engine has. */
   readonly images = new Map<string, readonly string[]>();
+  /** By node id. */
+  readonly unshared = new Map<string, readonly UnsharedVolume[]>();
+  volumes: Group['volumes'] = [];
   blockers: Finding[] = [];
   phase: TakeoverRecord['phase'] = 'moving';
   record: Versioned<GroupRecord> | undefined;
@@ -153,7 +156,7 @@ export class World {
     const services = this.docker.services.map((service) => ({ ...service }));
     const completed = this.docker.tasks.filter(({ state }) => state === 'complete');
     const group: Group = {
-      ...{ name: 'shop', networks: ['net'], volumes: [], ports: [], images: [] },
+      ...{ name: 'shop', networks: ['net'], volumes: this.volumes, ports: [], images: [] },
       services: services.map(({ id, spec }) => ({ id, name: spec.Name })),
       containers: [{ nodeId: 'w1', id: 'toolid', name: 'tool' }],
     };
@@ -205,7 +208,7 @@ export class World {
       });
     const restartPolicy = { Name: 'always', MaximumRetryCount: 0 };
     const steps: Partial<NodeSteps> = {
-      prepare: () => call('prepare', () => undefined),
+      prepare: () => call('prepare', () => this.unshared.get(nodeId) ?? []),
       running: ({ serviceIds, containerIds }) =>
         call('running', () => {
           const names = (system: 'docker' | 'shoal'): string[] =>
