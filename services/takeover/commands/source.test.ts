@@ -109,6 +109,27 @@ describe('the source of a takeover', () => {
       await assert.rejects(later, /cannot connect to the Docker Engine at .*: is it running\?/);
     }));
 
+  test('a copy, and another daemon on the default socket → the folder alone, with the reason', () =>
+    using('plain', async ({ dockerHost, answers }, { dockerRoot }) => {
+      const options = { mayBeCopy: true, defaultHost: dockerHost };
+      assert.ok((await readSource(contextOf(), { dockerRoot }, options)).engine);
+      const cases: [string, object, RegExp][] = [
+        ['/info', { Swarm: { LocalNodeState: 'inactive' } }, /is not part of a swarm/],
+        ['/info', { Swarm: { LocalNodeState: 'active', NodeID: 'other' } }, /does not use this/],
+        ['/info', { Swarm: { LocalNodeState: 'locked' }, DockerRootDir: '/x' }, /does not use/],
+        ['/version', { ApiVersion: '1.47', Platform: { Name: 'Shoal' } }, /is not Docker Engine/],
+      ];
+      for (const [path, answer, pattern] of cases) {
+        answers[path] = answer;
+        const notes: string[] = [];
+        const { engine, state } = await readSource(contextOf(notes), { dockerRoot }, options);
+        assert.ok(engine === undefined && state.store.services.length > 0);
+        assert.match(notes.join(), new RegExp(`${pattern.source}.*, so only .*swarm is read`));
+        await assert.rejects(readSource(contextOf(), { dockerRoot, dockerHost }, options));
+        await assert.rejects(readSource(contextOf(), { dockerRoot }, { defaultHost: dockerHost }));
+      }
+    }));
+
   test('autolock → the key of a file in any encoding, of the terminal, or later of the Engine', () =>
     using('locked', async ({ dockerHost }, { dockerRoot, unlockKey }) => {
       const key = renderUnlockKey(unlockKey ?? new Uint8Array(0));

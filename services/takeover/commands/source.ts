@@ -7,6 +7,7 @@ import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/take
 import type { Context } from '#services/cli/context';
 import { answerOf, connectEngine } from '../engine.ts';
 import { differences, type Listed, type Listing } from '../state/differences.ts';
+import { readNodeId } from '../state/read-member.ts';
 import { readDockerState } from '../state/read-state.ts';
 import type { DockerState } from '../state/types.ts';
 import { askUnlockKey } from './unlock-key.ts';
@@ -19,7 +20,7 @@ const differencesMax = 3;
 
 export interface Source {
   readonly state: DockerState;
-  /** Undefined if no Engine runs; the state is then not compared with the API. */
+  /** Undefined if the folder's Engine does not run here; the state is then not compared with the API. */
   readonly engine: Client | undefined;
   readonly dockerRoot: string;
   readonly dockerHost: string;
@@ -33,6 +34,12 @@ export interface SourceOptions {
    * accept any manager, because Docker may have elected another leader.
    */
   readonly isStarted?: boolean;
+  /**
+   * For the commands that only report. With `--docker-root` and without `--docker-host`, they read
+   * the folder alone unless its own Engine has the default socket.
+   */
+  readonly mayBeCopy?: boolean;
+  readonly defaultHost?: string;
 }
 
 interface InfoJson {
@@ -150,27 +157,56 @@ async function readWithoutEngine(
   context: Context,
   flags: DockerFlags,
   dockerHost: string,
+  why: string,
 ): Promise<Source> {
   const dockerRoot = resolve(flags.dockerRoot ?? defaultDockerRoot);
   const swarmDir = join(dockerRoot, 'swarm');
   const unlockKey = await askUnlockKey(context, swarmDir, flags.unlockKeyFile);
   const state = await readDockerState(swarmDir, unlockKey);
-  context.note(`No Docker Engine runs at ${dockerHost}, so ${swarmDir} may be out of date.\n`);
+  context.note(`${why}, so only ${swarmDir} is read. It may be out of date.\n`);
   return { state, engine: undefined, dockerRoot, dockerHost, unlockKey };
+}
+
+/** Says why the daemon at `host` is not the Engine of this folder. Undefined if it may be. */
+async function strangerAt(host: string, dockerRoot: string): Promise<string | undefined> {
+  let engine: Client;
+  try {
+    engine = await connectEngine(host);
+  } catch (error) {
+    if (isShoalError(error, 'unavailable')) return `No Docker Engine runs at ${host}`;
+    if (isShoalError(error, 'permission_denied')) return `You may not use ${host}`;
+    if (!isShoalError(error, 'failed_precondition')) throw error;
+    return `The daemon at ${host} is not Docker Engine 20.10 or newer`;
+  }
+  const info = answerOf(engine, engine.get<InfoJson>('/info'));
+  const { Swarm, DockerRootDir } = await info.finally(() => engine.close());
+  const what = `The Docker Engine at ${host}`;
+  if ((Swarm?.LocalNodeState ?? 'inactive') === 'inactive') return `${what} is not part of a swarm`;
+  // A locked Engine does not tell its id.
+  const isOwn = Swarm?.NodeID
+    ? Swarm.NodeID === (await readNodeId(join(dockerRoot, 'swarm')))
+    : DockerRootDir === dockerRoot;
+  return isOwn ? undefined : `${what} does not use this folder`;
 }
 
 /** Changes nothing. Throws if this is not Docker's leader, or if the folder cannot be used. */
 export async function readSource(
   context: Context,
   flags: DockerFlags,
-  { isStarted = false }: SourceOptions = {},
+  { isStarted = false, mayBeCopy = false, defaultHost = defaultDockerHost }: SourceOptions = {},
 ): Promise<Source> {
-  const dockerHost = flags.dockerHost ?? defaultDockerHost;
+  const dockerHost = flags.dockerHost ?? defaultHost;
+  if (mayBeCopy && flags.dockerRoot !== undefined && flags.dockerHost === undefined) {
+    const why = await strangerAt(dockerHost, resolve(flags.dockerRoot));
+    if (why !== undefined) return readWithoutEngine(context, flags, dockerHost, why);
+  }
   const engine = await connectEngine(dockerHost).catch((error: unknown) => {
     if (isStarted || !isShoalError(error, 'unavailable')) throw error;
     return undefined;
   });
-  if (engine === undefined) return readWithoutEngine(context, flags, dockerHost);
+  if (engine === undefined) {
+return readWithoutEngine(context, flags, dockerHost, `No Docker Engine runs at ${dockerHost}`);
+}
   const info = await answerOf(engine, engine.get<InfoJson>('/info'));
   const nodeId = managerIdOf(info, dockerHost);
   if (!isStarted) await requireLeader(engine, nodeId);

@@ -79,7 +79,7 @@ async function readDocker(
   isStarted: boolean,
 ): Promise<Source> {
   try {
-    return await readSource(context, flags, { isStarted });
+    return await readSource(context, flags, { isStarted, mayBeCopy: true });
   } catch (error) {
     if (!isStarted || !isShoalError(error, 'unavailable')) throw error;
     return readSource(context, flags);

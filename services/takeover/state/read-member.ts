@@ -85,6 +85,14 @@ export async function isLocked(swarmDir: string, disk: ReadDisk = systemDisk): P
   return (await readKeyFile(new Folder(swarmDir, disk))).isLocked;
 }
 
+/** Needs no unlock key. Undefined if the folder has no certificate. */
+export async function readNodeId(swarmDir: string): Promise<string | undefined> {
+  const folder = new Folder(swarmDir, systemDisk);
+  const pem = await folder.text(names.certificate);
+  if (pem === undefined) return undefined;
+  return decoded(folder.pathOf(names.certificate), () => certificateInfo(pem).commonName);
+}
+
 /** Throws one of the errors of problems.ts if the folder cannot be used. */
 export async function readDockerMember(
   swarmDir: string,
