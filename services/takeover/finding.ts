@@ -19,6 +19,8 @@ export interface Finding {
   readonly node?: string;
   /** The id of that node. `convertState` adds it to the findings of an inventory. */
   readonly nodeId?: string;
+  /** Whether the object endangers other groups than its own, so that none may move. */
+  readonly blocksAllGroups?: boolean;
   readonly problem: string;
   readonly remedy: string;
 }

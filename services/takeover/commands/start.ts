@@ -20,6 +20,7 @@ import { blocking, importChanges, importState, type Start } from '../member/impo
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { type DockerNode, dockerNodesOf, hasJoined, refuseDockerPort } from '../member/nodes.ts';
 import type { Inventory } from '../node/steps.ts';
+import { pruneWarning } from '../pruning.ts';
 import { ShoalTakeover } from '../shoal.ts';
 
 /** Each node copies from its own Engine, but pulls by digest may all go to one registry. */
@@ -142,7 +143,7 @@ async function prepareNodes(start: Start, nodes: readonly DockerNode[]): Promise
 }
 
 function nextSteps(all: number, waiting: readonly DockerNode[], address: string): string {
-  const started = `Shoal runs beside Docker on ${all - waiting.length} of ${all} nodes. No container was restarted.\n\n`;
+  const started = `Shoal runs beside Docker on ${all - waiting.length} of ${all} nodes. No container was restarted.\n\n${pruneWarning}\n\n`;
   const move =
     '"shoal takeover plan" shows the groups, and "shoal takeover move GROUP" moves one.\n';
   if (waiting.length === 0) return `${started}Next, ${move}`;

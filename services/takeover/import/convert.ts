@@ -17,7 +17,7 @@ import { convertNetworks } from './networks.ts';
 import { convertNode } from './nodes.ts';
 import { type JoinedNodes, joinedNodes, placementFindings, pluginFindings } from './placement.ts';
 import { nodesWithShares, placeResources, replicasOfService, slotNumbers } from './replicas.ts';
-import { convertService, progressFindings, specFindings } from './services.ts';
+import { convertService, progressFindings, pruneFindings, specFindings } from './services.ts';
 import { viewOf } from './view.ts';
 
 export interface Conversion {
@@ -72,6 +72,7 @@ function importService(
   const own = [
     ...specFindings(object, view),
     ...pluginFindings(object, view),
+    ...pruneFindings(object),
     ...dataFindings(object, around),
   ];
   const isCutOff = (object.spec?.task?.networks ?? []).some(({ target }) =>

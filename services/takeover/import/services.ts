@@ -19,6 +19,7 @@ import { unsupportedSettings } from '#proto/model/validate/unsupported';
 import { serviceWarnings } from '#proto/model/validate/warnings';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 import type { Finding } from '../finding.ts';
+import { pruneNotes } from '../pruning.ts';
 import { blocks, differs, refusals, subjectOf } from './findings.ts';
 import { labelFindings } from './labels.ts';
 
@@ -91,6 +92,12 @@ export function specFindings(service: Service, view: ReadTx): Finding[] {
     ...labelFindings(subject, 'service', annotations?.labels),
     ...labelFindings(subject, 'container', container.labels),
   ];
+}
+
+export function pruneFindings(service: Service): Finding[] {
+  const { image = '', command = [], args = [], env = [] } = service.spec?.task?.container ?? {};
+  const notes = pruneNotes(image, [...command, ...args, ...env]);
+  return notes.map((note) => ({ ...note, ...subjectOf('service', service) }));
 }
 
 /** `service` and `tasks` are Docker's. */

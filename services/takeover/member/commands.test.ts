@@ -199,6 +199,7 @@ describe('takeover start', () => {
     await m1.start({ ssh: 'root' });
     assert.deepEqual(m1.effects, ['join', 'sync', toManager, ...['m1', 'm2', 'w1'].map(prepared)]);
     assert.match(m1.out, /on 3 of 3 nodes/);
+    assert.match(m1.out, /Do not prune Docker/);
   });
 
   for (const [name, change, flags, message] of [

@@ -296,3 +296,11 @@ test('move: a node cannot share a volume → refused only if the group uses it t
   assert.equal(await attempt(world, move), '');
   assertRunsIn(world, 'shoal', [db]);
 });
+
+test('move: twice → only the command that moves the group warns against pruning Docker', async () => {
+  const world = settled(1, [web]);
+  for (let round = 0; round < 2; round++) {
+    assert.equal(await attempt(world, move), '');
+    assert.equal(world.lines.filter((line) => line.startsWith('Do not prune')).length, 1);
+  }
+});

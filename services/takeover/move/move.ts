@@ -9,6 +9,7 @@
  * Only an undo that a node refuses goes back, from leaving-shoal to entering-shoal.
  */
 import { messageOf } from '#lib/errors';
+import { pruneWarning } from '../pruning.ts';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
 import { enterShoal } from './enter-shoal.ts';
@@ -166,7 +167,15 @@ export async function moveGroups(
   const urgent = begun.filter(({ phase, group }) => {
     return phase !== 'shoal' && (name === undefined || group.name === name);
   });
-  for (const { group } of urgent) await moveGroup(systems, group.name, undefined, timeoutMs);
+  const moved = begun.filter(({ phase }) => phase === 'shoal').map(({ group }) => group.name);
+  let hasWarned = false;
+  const moveOne = async (one: string, fresh: Survey | undefined): Promise<void> => {
+    await moveGroup(systems, one, fresh, timeoutMs);
+    if (hasWarned || moved.includes(one)) return;
+    hasWarned = true;
+    for (const line of pruneWarning.split('\n')) systems.say(line);
+  };
+  for (const { group } of urgent) await moveOne(group.name, undefined);
   if (name !== undefined && urgent.length > 0) return [name];
   let survey: Survey | undefined = await surveyNow(systems);
   let { groups } = survey;
@@ -177,7 +186,7 @@ export async function moveGroups(
   const refusals: unknown[] = [];
   for (const group of groups) {
     try {
-      await moveGroup(systems, group.name, survey, timeoutMs);
+      await moveOne(group.name, survey);
     } catch (error) {
       refusals.push(error);
       if (error instanceof FailedMove) break;

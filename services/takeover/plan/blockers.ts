@@ -2,7 +2,8 @@
 import type { Finding } from '../finding.ts';
 import type { Group } from './types.ts';
 
-function concerns(group: Group, { kind, name, nodeId }: Finding): boolean {
+function concerns(group: Group, { kind, name, nodeId, blocksAllGroups }: Finding): boolean {
+  if (blocksAllGroups === true) return true;
   const isHere = (one: { readonly nodeId: string }): boolean =>
     nodeId === undefined || one.nodeId === nodeId;
   switch (kind) {

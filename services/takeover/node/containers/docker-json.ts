@@ -65,6 +65,8 @@ export interface Config extends Fields {
   readonly Image: string;
   readonly Labels: Labels | null;
   readonly Entrypoint?: readonly string[] | null;
+  readonly Cmd?: readonly string[] | null;
+  readonly Env?: readonly string[] | null;
   readonly Shell?: readonly string[] | null;
   readonly Healthcheck?: { readonly Test?: readonly string[] | null } | null;
   readonly StopTimeout?: number | null;

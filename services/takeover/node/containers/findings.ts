@@ -14,12 +14,13 @@ import { obsoleteLimits } from '#services/api/convert/run/resources';
 import { ignoredSecurityOptions } from '#services/api/convert/run/security';
 import { networkSpec } from '#services/api/convert/spec/network-spec';
 import type { Finding } from '../../finding.ts';
+import { pruneNotes } from '../../pruning.ts';
 import { type Container, composeLabels, type Network, nameOf } from './docker-json.ts';
 import { type Attachment, attachmentsOf, isLocal, networkCreationOf } from './networks.ts';
 import { creationOf, findPeer, ownersOf, type Source } from './translate.ts';
 
 /** A finding without its object. */
-export type Note = Pick<Finding, 'severity' | 'problem' | 'remedy'>;
+export type Note = Pick<Finding, 'severity' | 'problem' | 'remedy' | 'blocksAllGroups'>;
 
 export const blocks = (problem: string, remedy: string): Note => ({
   severity: 'blocks',
@@ -165,8 +166,10 @@ export function containerNotes(container: Container, source: Source, dockerRoot 
   const attachments = attachmentsOf(container, source.networks);
   const networks = attachments.map(({ network }) => network);
   const hasImage = source.images.has(container.Image);
+  const { Image, Entrypoint, Cmd, Env } = container.Config;
   return [
     ...stateNotes(container),
+    ...pruneNotes(Image, [Entrypoint, Cmd, Env].flatMap((words) => words ?? [])),
     ...(hasImage
       ? []
       : [blocks('Docker no longer has its image', 'Create it again, or remove it.')]),

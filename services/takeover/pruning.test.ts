@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { convertState } from './import/convert.ts';
+import { service, swarm } from './import/testing/docker-swarm.ts';
+import { containerNotes } from './node/containers/findings.ts';
+import { named, sample } from './node/containers/testing/fake-daemon.ts';
+import { blockersOf } from './plan/blockers.ts';
+import { groupsOf } from './plan/groups.ts';
+import { pruneNotes } from './pruning.ts';
+
+test('pruning: commands and tools → recognized; other uses of the word are not', () => {
+  const prunes = ([image = '', ...words]: readonly string[]): boolean =>
+    pruneNotes(image, words).length > 0;
+  const pruners = [
+    ['docker', 'system', 'prune', '-af'],
+    ['alpine', 'sh', '-c', 'while sleep 1d; do docker  volume prune -f; done'],
+    ['cron', 'JOB=0 3 * * * docker image prune -a'],
+    ['curl', '-XPOST', 'http://docker/v1.41/containers/prune'],
+    ['spotify/docker-gc:latest'],
+    ['registry.example:5000/tools/docker-cleanup-volumes'],
+  ];
+  const others = [
+    ['restic', 'forget', '--prune'],
+    ['docker', 'builder', 'prune'],
+    ['docker-gcloud'],
+  ];
+  assert.deepEqual([...pruners, ...others].filter(prunes), pruners);
+});
+
+test('pruning: a service, even without replicas → blocks every group', () => {
+  const container = { image: 'docker', args: ['system', 'prune'] };
+  const cleaner = service('cleaner', { container, spec: { replicated: { replicas: 0 } } });
+  const docker = swarm({ services: [cleaner, service('web')] });
+  const { findings } = convertState(docker, []);
+  assert.deepEqual(
+    groupsOf(docker, [], []).map((group) => blockersOf(group, findings).map(({ name }) => name)),
+    [['cleaner'], ['cleaner']],
+  );
+});
+
+test('pruning: a stand-alone container → blocks every group', () => {
+  const app = named('app');
+  const cleaner = { ...app, Config: { ...app.Config, Cmd: ['docker', 'volume', 'prune'] } };
+  const source = { containers: [cleaner], networks: sample.networks, images: new Map() };
+  const note = containerNotes(cleaner, source).find(({ blocksAllGroups }) => blocksAllGroups);
+  assert.match(note?.problem ?? '', /runs "volume prune"/);
+});
