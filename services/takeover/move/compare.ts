@@ -5,7 +5,7 @@ import type { Comparison, PublishedPort } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { misplacedTasks, savedSpec } from './homes.ts';
-import type { Systems } from './systems.ts';
+import type { Network, Systems } from './systems.ts';
 import { arrivedCount, lastError, runs } from './tasks.ts';
 import { hostnameIn, isReady, type Member, type View } from './view.ts';
 import { forEach } from './waiting.ts';
@@ -75,6 +75,39 @@ export function compareHomes(homes: GroupRecord['homes'], view: View): Compariso
 
 export function portText({ port, protocol }: PublishedPort): string {
   return `${port}/${protocol}`;
+}
+
+/** Shoal replaces a port number that Docker has chosen if one of its own services has it. */
+export function comparePorts({ ports }: Group, shoal: readonly Member[]): Comparison[] {
+  const former = ports.filter(({ mode }) => mode === 'ingress').map(portText);
+  const present = shoal
+    .flatMap(({ service }) => service.Endpoint.Ports ?? [])
+    .filter(({ PublishMode }) => PublishMode !== 'host')
+    .map(({ PublishedPort, Protocol = 'tcp' }) => `${PublishedPort}/${Protocol}`);
+  return former.length === 0 ? [] : [compareNumbers('published ports', former, present)];
+}
+
+/** Shoal replaces a subnet that Docker has chosen if one of its own networks overlaps it. */
+export function compareSubnets(docker: readonly Network[], shoal: readonly Network[]): Comparison[] {
+  const subnetsOf = ({ IPAM }: Network): string[] =>
+    (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet || []);
+  const byId = new Map(shoal.map((network) => [network.Id, network]));
+  return docker.flatMap((network) => {
+    const [own, former] = [byId.get(network.Id), subnetsOf(network)];
+    // Shoal's ingress network always has a subnet of its own.
+    if (own === undefined || network.Ingress === true || former.length === 0) return [];
+    return compareNumbers(`subnets of network ${network.Name}`, former, subnetsOf(own));
+  });
+}
+
+function compareNumbers(
+  subject: string,
+  former: readonly string[],
+  present: readonly string[],
+): Comparison {
+  const lost = former.filter((one) => !present.includes(one)).join(', ');
+  const added = present.filter((one) => !former.includes(one)).join(', ');
+  return { subject, problem: lost && `Shoal has ${added || 'none'} instead of Docker's ${lost}` };
 }
 
 /** The ports on which one node should answer for the group. */

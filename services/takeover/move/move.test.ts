@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import type { UnsharedVolume } from '../node/steps.ts';
+import { problemsIn } from './compare.ts';
 import { moveGroups } from './move.ts';
 import { leftInDocker, readStatus } from './status.ts';
 import {
@@ -303,4 +304,16 @@ test('move: twice → only the command that moves the group warns against prunin
     assert.equal(await attempt(world, move), '');
     assert.equal(world.lines.filter((line) => line.startsWith('Do not prune')).length, 1);
   }
+});
+
+test('verify: Shoal has renumbered a subnet and a port → both are reported', async () => {
+  const port = { ...hostPort, PublishMode: 'ingress', PublishedPort: 30_001 };
+  const world = settled(1, [specOf('web', { EndpointSpec: { Ports: [port] } })]);
+  world.ports = [{ port: 30_000, protocol: 'tcp', mode: 'ingress' }];
+  world.shoal.subnet = '10.0.2.0/24';
+  assert.equal(await attempt(world, move), '');
+  assert.deepEqual(problemsIn(await ask(world, (systems) => verifyGroups(systems, undefined))), [
+    "subnets of network net: Shoal has 10.0.2.0/24 instead of Docker's 10.0.1.0/24",
+    "published ports: Shoal has 30001/tcp instead of Docker's 30000/tcp",
+  ]);
 });

@@ -10,13 +10,20 @@ export interface Service extends ServiceJson {
   readonly specJson: string;
 }
 
+export interface Network {
+  readonly Id: string;
+  readonly Name: string;
+  readonly Ingress?: boolean;
+  readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
+}
+
 /** The swarm of Docker or of Shoal, through its API. */
 export interface Swarm {
   /** The services with these names, or all. */
   services(names?: readonly string[]): Promise<readonly Service[]>;
   tasks(serviceIds: readonly string[]): Promise<readonly TaskJson[]>;
   nodes(): Promise<readonly NodeJson[]>;
-  networks(): Promise<readonly { readonly Id: string; readonly Name: string }[]>;
+  networks(): Promise<readonly Network[]>;
 }
 
 /** A write fails if the object has changed since it was read. */

@@ -1,7 +1,7 @@
 /** Compares everything that has moved with how it was in Docker. Only reads. */
 import type { Comparison } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
-import { compareHomes, compareReplicas, compareSpecs, examineNodes } from './compare.ts';
+import { compareHomes, comparePorts, compareReplicas, compareSpecs, compareSubnets, examineNodes } from './compare.ts';
 import { groupsNamed, unknownName } from './names.ts';
 import { type Intruder, intrudersOf } from './status.ts';
 import { requireStarted } from './stored.ts';
@@ -31,6 +31,7 @@ async function verifyGroup(
     ...compareSpecs(record, shoal.members),
     ...compareReplicas(record, shoal),
     ...compareHomes(record.homes, shoal),
+    ...comparePorts(record.group, shoal.members),
     ...(await examineNodes(systems, record, shoal)),
     ...(hasDocker ? [compareDocker(await intrudersOf(systems, [record]))] : []),
   ];
@@ -53,7 +54,10 @@ export async function verifyGroups(
     records = records.filter(({ group }) => names.includes(group.name));
     if (records.length === 0) throw new Error(`${name} runs in Docker: there is nothing to verify`);
   }
-  const results = ((await survey?.compare()) ?? []).map((one) => ({ group: '', ...one }));
+  const subnets = hasDocker
+    ? compareSubnets(await systems.docker.networks(), await systems.shoal.networks())
+    : [];
+  const results = [...((await survey?.compare()) ?? []), ...subnets].map((one) => ({ group: '', ...one }));
   for (const record of records) {
     const own = await verifyGroup(systems, record, hasDocker);
     results.push(...own.map((one) => ({ group: record.group.name, ...one })));

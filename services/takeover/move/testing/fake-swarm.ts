@@ -79,6 +79,8 @@ export class FakeSwarm {
   readonly nodes: FakeNode[];
   services: FakeService[] = [];
   tasks: FakeTask[] = [];
+  /** Of the network `net`. */
+  subnet = '10.0.1.0/24';
   readonly #random: Random;
   readonly #rules: Rules;
   #index = 0;
@@ -214,7 +216,7 @@ export class FakeSwarm {
     return this.services
       .filter(({ spec }) => names?.includes(spec.Name) ?? true)
       .map(({ id, version, spec, previous, run, isUpdating }) => ({
-        ...({ ID: id, Version: { Index: version }, Spec: spec, Endpoint: {} } as ServiceJson),
+        ...({ ID: id, Version: { Index: version }, Spec: spec, Endpoint: { Ports: spec.EndpointSpec?.Ports } } as ServiceJson),
         ...(previous && { PreviousSpec: previous }),
         ...(isUpdating && { UpdateStatus: { State: 'updating' } }),
         JobStatus: { JobIteration: { Index: run }, LastExecution: '' },

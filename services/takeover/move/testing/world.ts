@@ -57,6 +57,7 @@ export class World {
   /** By node id. */
   readonly unshared = new Map<string, readonly UnsharedVolume[]>();
   volumes: Group['volumes'] = [];
+  ports: Group['ports'] = [];
   blockers: Finding[] = [];
   phase: TakeoverRecord['phase'] = 'moving';
   record: Versioned<GroupRecord> | undefined;
@@ -156,7 +157,7 @@ export class World {
     const services = this.docker.services.map((service) => ({ ...service }));
     const completed = this.docker.tasks.filter(({ state }) => state === 'complete');
     const group: Group = {
-      ...{ name: 'shop', networks: ['net'], volumes: this.volumes, ports: [], images: [] },
+      ...{ name: 'shop', networks: ['net'], volumes: this.volumes, ports: this.ports, images: [] },
       services: services.map(({ id, spec }) => ({ id, name: spec.Name })),
       containers: [{ nodeId: 'w1', id: 'toolid', name: 'tool' }],
     };
@@ -271,7 +272,7 @@ export class World {
       services: (names) => call('services', () => swarm.servicesJson(names)),
       tasks: (ids) => call('tasks', () => swarm.tasksJson(ids)),
       nodes: () => call('nodes', () => swarm.nodesJson()),
-      networks: () => call('networks', () => [{ Id: 'netid', Name: 'net' }]),
+      networks: () => call('networks', () => [{ Id: 'netid', Name: 'net', IPAM: { Config: [{ Subnet: swarm.subnet }] } }]),
     });
     return {
       docker: {
