@@ -12,7 +12,13 @@ import type { Context } from '#services/cli/context';
 import { formatHostPort, parseHostPort } from '#services/node/address';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
-import { type MemberDeps, memberDeps, noteFindings, progressOf, warnOfUnshared } from '../member/deps.ts';
+import {
+  type MemberDeps,
+  memberDeps,
+  noteFindings,
+  progressOf,
+  warnOfUnshared,
+} from '../member/deps.ts';
 import { enter, type LocalEngine, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { refuseDockerPort } from '../member/nodes.ts';
 import { defaultDockerRoot } from './source.ts';

@@ -205,8 +205,8 @@ export async function readSource(
     return undefined;
   });
   if (engine === undefined) {
-return readWithoutEngine(context, flags, dockerHost, `No Docker Engine runs at ${dockerHost}`);
-}
+    return readWithoutEngine(context, flags, dockerHost, `No Docker Engine runs at ${dockerHost}`);
+  }
   const info = await answerOf(engine, engine.get<InfoJson>('/info'));
   const nodeId = managerIdOf(info, dockerHost);
   if (!isStarted) await requireLeader(engine, nodeId);

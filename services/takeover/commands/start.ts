@@ -15,7 +15,13 @@ import { parseHostPort } from '#services/node/address';
 import { connectShoal } from '../connect-shoal.ts';
 import { answerOf } from '../engine.ts';
 import { inTime } from '../in-time.ts';
-import { type MemberDeps, memberDeps, noteFindings, progressOf, warnOfUnshared } from '../member/deps.ts';
+import {
+  type MemberDeps,
+  memberDeps,
+  noteFindings,
+  progressOf,
+  warnOfUnshared,
+} from '../member/deps.ts';
 import { blocking, importChanges, importState, type Start } from '../member/import.ts';
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { type DockerNode, dockerNodesOf, hasJoined, refuseDockerPort } from '../member/nodes.ts';

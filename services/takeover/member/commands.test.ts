@@ -140,9 +140,9 @@ class Machine {
     const stepsOf = (id: string): Pick<NodeSteps, 'inventory' | 'prepare'> => ({
       inventory: async () => inventory,
       prepare: async ({ images }) => {
-this.effects.push(`prepare ${id}: ${images.join(' ')}`);
-return [{ name: 'db', problem: 'volume db exists twice' }];
-},
+        this.effects.push(`prepare ${id}: ${images.join(' ')}`);
+        return [{ name: 'db', problem: 'volume db exists twice' }];
+      },
     });
     return {
       clock: new FakeClock(),

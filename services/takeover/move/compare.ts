@@ -88,7 +88,10 @@ export function comparePorts({ ports }: Group, shoal: readonly Member[]): Compar
 }
 
 /** Shoal replaces a subnet that Docker has chosen if one of its own networks overlaps it. */
-export function compareSubnets(docker: readonly Network[], shoal: readonly Network[]): Comparison[] {
+export function compareSubnets(
+  docker: readonly Network[],
+  shoal: readonly Network[],
+): Comparison[] {
   const subnetsOf = ({ IPAM }: Network): string[] =>
     (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet || []);
   const byId = new Map(shoal.map((network) => [network.Id, network]));

@@ -1,7 +1,14 @@
 /** Compares everything that has moved with how it was in Docker. Only reads. */
 import type { Comparison } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
-import { compareHomes, comparePorts, compareReplicas, compareSpecs, compareSubnets, examineNodes } from './compare.ts';
+import {
+  compareHomes,
+  comparePorts,
+  compareReplicas,
+  compareSpecs,
+  compareSubnets,
+  examineNodes,
+} from './compare.ts';
 import { groupsNamed, unknownName } from './names.ts';
 import { type Intruder, intrudersOf } from './status.ts';
 import { requireStarted } from './stored.ts';
@@ -57,7 +64,10 @@ export async function verifyGroups(
   const subnets = hasDocker
     ? compareSubnets(await systems.docker.networks(), await systems.shoal.networks())
     : [];
-  const results = [...((await survey?.compare()) ?? []), ...subnets].map((one) => ({ group: '', ...one }));
+  const results = [...((await survey?.compare()) ?? []), ...subnets].map((one) => ({
+    group: '',
+    ...one,
+  }));
   for (const record of records) {
     const own = await verifyGroup(systems, record, hasDocker);
     results.push(...own.map((one) => ({ group: record.group.name, ...one })));

@@ -59,7 +59,11 @@ function copyDepsOf({ clock, disks, dataRoot, machine }: Call, engine: Client): 
   return { clock, engine, store, adoptImage, availableBytes };
 }
 
-async function prepare(call: Call, images: readonly string[], progress: Progress): Promise<readonly UnsharedVolume[]> {
+async function prepare(
+  call: Call,
+  images: readonly string[],
+  progress: Progress,
+): Promise<readonly UnsharedVolume[]> {
   const { signal } = call;
   const engine = await connectEngine(call.dockerHost, call.clock);
   // This step changes nothing in Docker, so it may end with its caller.

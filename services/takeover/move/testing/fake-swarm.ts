@@ -115,7 +115,8 @@ export class FakeSwarm {
 
   setAvailability({ ID, Version }: NodeJson, availability: FakeNode['availability']): void {
     const node = this.nodes.find(({ id }) => id === ID);
-    if (node === undefined || node.version !== Version.Index) throw new ApiError(500, 'update out of sequence');
+    if (node === undefined || node.version !== Version.Index)
+      throw new ApiError(500, 'update out of sequence');
     Object.assign(node, { availability, version: ++this.#index });
   }
 
@@ -216,7 +217,12 @@ export class FakeSwarm {
     return this.services
       .filter(({ spec }) => names?.includes(spec.Name) ?? true)
       .map(({ id, version, spec, previous, run, isUpdating }) => ({
-        ...({ ID: id, Version: { Index: version }, Spec: spec, Endpoint: { Ports: spec.EndpointSpec?.Ports } } as ServiceJson),
+        ...({
+          ID: id,
+          Version: { Index: version },
+          Spec: spec,
+          Endpoint: { Ports: spec.EndpointSpec?.Ports },
+        } as ServiceJson),
         ...(previous && { PreviousSpec: previous }),
         ...(isUpdating && { UpdateStatus: { State: 'updating' } }),
         JobStatus: { JobIteration: { Index: run }, LastExecution: '' },

@@ -272,7 +272,10 @@ export class World {
       services: (names) => call('services', () => swarm.servicesJson(names)),
       tasks: (ids) => call('tasks', () => swarm.tasksJson(ids)),
       nodes: () => call('nodes', () => swarm.nodesJson()),
-      networks: () => call('networks', () => [{ Id: 'netid', Name: 'net', IPAM: { Config: [{ Subnet: swarm.subnet }] } }]),
+      networks: () =>
+        call('networks', () => [
+          { Id: 'netid', Name: 'net', IPAM: { Config: [{ Subnet: swarm.subnet }] } },
+        ]),
     });
     return {
       docker: {

@@ -169,7 +169,10 @@ export function containerNotes(container: Container, source: Source, dockerRoot 
   const { Image, Entrypoint, Cmd, Env } = container.Config;
   return [
     ...stateNotes(container),
-    ...pruneNotes(Image, [Entrypoint, Cmd, Env].flatMap((words) => words ?? [])),
+    ...pruneNotes(
+      Image,
+      [Entrypoint, Cmd, Env].flatMap((words) => words ?? []),
+    ),
     ...(hasImage
       ? []
       : [blocks('Docker no longer has its image', 'Create it again, or remove it.')]),
