@@ -23,11 +23,6 @@ function outliveTerminal(): void {
   });
 }
 
-/** Docker has no container with a moved volume, so it takes the volume for unused. */
-const pruneWarning =
-  'Warning: until "shoal takeover finish", run no prune command in Docker, and turn off cleanup ' +
-  'jobs that do. They would delete volumes that Shoal uses, and what an undo needs.\n';
-
 function summary(names: readonly string[], where: string): string {
   return names.length === 1
     ? `Group ${names[0]} runs in ${where}.\n`
@@ -43,7 +38,6 @@ export async function move(
     throw new Error('name one group, or give --all: "shoal takeover plan" lists the groups');
   }
   outliveTerminal();
-  context.note(pruneWarning);
   try {
     const names = await withSystems(context, flags, (all) => moveGroups(all, name, flags.timeout));
     context.print(summary(names, 'Shoal'));

@@ -55,14 +55,17 @@ describe('steps through the API', () => {
   test('on this node and on another → request, progress and a long result arrive', async () => {
     const notes = Array.from({ length: 30_000 }, (_, index) => `nöte ${index}`);
     steps = {
-      prepare: async ({ images }, progress) => images.forEach(progress),
+      prepare: async ({ images }, progress) => {
+        images.forEach(progress);
+        return [];
+      },
       retire: async () => notes,
     };
     for (const nodeId of ['', managerId, workerId]) {
       const lines: string[] = [];
       const remote = remoteSteps(client, nodeId);
       const images = ['a', 'b'];
-      assert.equal(await remote.prepare({ images }, (line) => lines.push(line)), undefined);
+      assert.deepEqual(await remote.prepare({ images }, (line) => lines.push(line)), []);
       assert.deepEqual(lines, images);
     }
     assert.deepEqual(nodes, ['here', 'here', 'there']);
@@ -125,7 +128,7 @@ describe('turns of steps', () => {
       resumeContainers: () => resumed.promise.then(note('resume')),
       removeContainers: note('remove'),
       parkContainers: note('park'),
-      prepare: note('prepare'),
+      prepare: () => note('prepare')().then(() => []),
       running: () => note('running')().then(() => nobodyRuns),
     }));
     const killed = [
