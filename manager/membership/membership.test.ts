@@ -3,7 +3,15 @@ import { describe, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import type { Raft } from '#manager/raft/types';
 import type { ReadTx } from '#manager/store/types';
-import { JoinRequest, LeaveRequest, Node, NodeRole, NodeSpec, RaftMember } from '#proto/gen/swarm';
+import {
+  JoinRequest,
+  LeaveRequest,
+  Node,
+  NodeRole,
+  NodeSpec,
+  RaftMember,
+  Takeover,
+} from '#proto/gen/swarm';
 import { Membership, reachableAddress } from './membership.ts';
 import { planRoles } from './role-manager.ts';
 
@@ -21,11 +29,13 @@ function node(id: string, role: NodeRole, desiredRole: NodeRole): Node {
   return Node.create({ id, role, spec: NodeSpec.create({ desiredRole }) });
 }
 
-function viewOf(nodes: readonly Node[], allowed = ''): ReadTx {
+function viewOf(nodes: readonly Node[], allowed = '', phase = ''): ReadTx {
+  const takeover = { payload: { value: Takeover.encode(Takeover.create({ phase })) } };
   const get = (id: string) => nodes.find((each) => each.id === id);
   const cluster = { spec: { annotations: { labels: { 'shoal.allow': allowed } } } };
   return {
     node: { get },
+    resource: { get: () => (phase === '' ? undefined : takeover) },
     service: { all: () => [] },
     cluster: { all: () => [cluster] },
   } as unknown as ReadTx;
@@ -84,9 +94,28 @@ describe('membership', () => {
     const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
     const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
     const ask = async (hostAccess: boolean) =>
-      join?.({ addr: ':2377', hostAccess }, { peer, signal: new AbortController().signal });
+      join?.(JoinRequest.create({ addr: ':2377', hostAccess }), {
+        peer,
+        signal: new AbortController().signal,
+      });
     await assert.rejects(ask(false), /upgrade it first/);
     assert.equal((await ask(true))?.raftId, 7);
+  });
+
+  test('join: a takeover has not finished → only managers that know held services', async () => {
+    const raft = {
+      addMember: async () => ({ raftId: 7, members: [], removed: [] }),
+    } as unknown as Raft;
+    const peer = { role: 'manager', nodeId: 'a', organization: 'c', address: '192.0.2.9' } as const;
+    const ask = async (phase: string, knowsHolds: boolean) => {
+      const store = { view: viewOf([node('a', MANAGER, MANAGER)], '', phase) };
+      const { join } = new Membership({ raft, store, log: nullLogger }).handlers;
+      const request = { addr: ':2377', hostAccess: true, knowsHolds };
+      return join?.(request, { peer, signal: new AbortController().signal });
+    };
+    await assert.rejects(ask('moving', false), /during a takeover.*upgrade it first/);
+    assert.equal((await ask('moving', true))?.raftId, 7);
+    assert.equal((await ask('finished', false))?.raftId, 7);
   });
 
   test('join: node demoted or removed meanwhile → member removed again, refused', async () => {

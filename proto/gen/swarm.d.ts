@@ -4195,6 +4195,8 @@ export interface JoinRequest {
   readonly addr: string;
   /** Shoal only. Whether the caller enforces the cluster's policy for host access when it leads. */
   readonly hostAccess: boolean;
+  /** Shoal only. Whether the caller leaves the held services of a takeover stopped when it leads. */
+  readonly knowsHolds: boolean;
 }
 export declare const JoinRequest: MessageType<JoinRequest>;
 export declare function createJoinRequest(init?: Partial<JoinRequest>): JoinRequest;

@@ -11934,11 +11934,12 @@ export function readResolveAddressResponse(r, end) {
 export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
 
 export function createJoinRequest(init) {
-  return { addr: '', hostAccess: false, ...init };
+  return { addr: '', hostAccess: false, knowsHolds: false, ...init };
 }
 export function writeJoinRequest(m, w) {
   if (m.addr !== '') w.uint32(10).string(m.addr);
   if (m.hostAccess !== false) w.uint32(8000).bool(m.hostAccess);
+  if (m.knowsHolds !== false) w.uint32(8008).bool(m.knowsHolds);
   return w;
 }
 export function readJoinRequest(r, end) {
@@ -11952,6 +11953,10 @@ export function readJoinRequest(r, end) {
       }
       case 1000: {
         m.hostAccess = r.bool();
+        break;
+      }
+      case 1001: {
+        m.knowsHolds = r.bool();
         break;
       }
       default:

@@ -16,13 +16,16 @@ import {
   NodeStatusState,
   RaftMemberStatusReachability,
   RemoveNodeRequest,
+  Takeover,
   Task,
   TaskSpec,
   TaskState,
   TaskStatus,
   UpdateNodeRequest,
 } from '#proto/gen/swarm';
+import { takeoverKind } from '#proto/model/takeover';
 import { msOfTimestamp } from '#proto/model/time';
+import { putResource } from '#proto/model/volumes/resources';
 import {
   addCluster,
   addNode,
@@ -244,4 +247,23 @@ describe('control: removing nodes', () => {
     const cluster = fixture.store.view.cluster.all()[0];
     assert.deepEqual(Object.keys(cluster?.blacklistedCertificates ?? {}), ['w2']);
   });
+});
+
+it('promotion during a takeover → refused for a node of version 0.2.0', async () => {
+  const fixture = await managers(1);
+  await addCluster(fixture.store);
+  const takeover = Takeover.encode(Takeover.create({ phase: 'moving' }));
+  await fixture.store.update((tx) =>
+    putResource(tx, { id: takeoverKind, kind: takeoverKind }, takeover),
+  );
+  const promote = async (id: string, engineVersion: string): Promise<Node> => {
+    const node = await addNode(fixture, id);
+    const description = NodeDescription.create({
+      engine: EngineDescription.create({ engineVersion }),
+    });
+    const stored = await fixture.store.update((tx) => tx.update('node', { ...node, description }));
+    return update(fixture, stored, { desiredRole: MANAGER });
+  };
+  await assert.rejects(promote('w1', '0.2.0'), /during a takeover.*upgrade it first/);
+  assert.equal((await promote('w2', '0.3.0')).spec?.desiredRole, MANAGER);
 });
