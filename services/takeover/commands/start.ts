@@ -5,6 +5,7 @@
 import { messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { parseInteger } from '#lib/text/units';
+import { portMax } from '#proto/model/limits';
 import { renderUnlockKey } from '#proto/model/unlock-key';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { Client } from '#services/cli/client';
@@ -25,15 +26,12 @@ import {
 import { blocking, importChanges, importState, type Start } from '../member/import.ts';
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { type DockerNode, dockerNodesOf, hasJoined, refuseDockerPort } from '../member/nodes.ts';
-import type { Inventory } from '../node/steps.ts';
+import { type Inventory, inventoryMs } from '../node/steps.ts';
 import { pruneWarning } from '../pruning.ts';
 import { ShoalTakeover } from '../shoal.ts';
 
 /** Each node copies from its own Engine, but pulls by digest may all go to one registry. */
 const nodesAtOnceMax = 8;
-/** An Engine measures the writable layer of each stand-alone container. */
-const inventoryMs = 120_000;
-const portMax = 65_535;
 /** The key is empty for a worker, and is then not read. */
 const joinLine =
   'printf "%s\\n" "$key" | $sudo shoal takeover join --unlock-key-file /dev/stdin "$address"';

@@ -1,5 +1,5 @@
 /** Collects what `check` and `plan` report on: Docker's state, and what its nodes have. Only reads. */
-import { type Clock, systemClock, within } from '#lib/clock';
+import { type Clock, systemClock } from '#lib/clock';
 import { isShoalError, messageOf } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { visible } from '#lib/text/visible';
@@ -10,16 +10,15 @@ import type { Context } from '#services/cli/context';
 import { compareNatural } from '#services/cli/output/natural';
 import { connectShoal } from '../connect-shoal.ts';
 import { hostnameOf } from '../import/findings.ts';
+import { inTime } from '../in-time.ts';
 import { readInventory } from '../node/inventory.ts';
 import { remoteSteps } from '../node/remote.ts';
-import type { Inventory } from '../node/steps.ts';
+import { type Inventory, inventoryMs } from '../node/steps.ts';
 import type { GroupRecord } from '../record.ts';
 import { ShoalTakeover, type TakeoverState } from '../shoal.ts';
 import { readSource, type Source } from './source.ts';
 
 const shoalAnswerMs = 10_000;
-/** An Engine measures the writable layer of each stand-alone container. */
-const inventoryMs = 120_000;
 const nodesAtOnceMax = 16;
 
 export interface Unexamined {
@@ -39,19 +38,9 @@ interface Started extends TakeoverState {
   readonly shoal: Client;
 }
 
-async function inTime<T>(clock: Clock, limitMs: number, work: Promise<T>): Promise<T> {
-  const answer = await within(
-    clock,
-    limitMs,
-    work.then((value) => ({ value })),
-  );
-  if (answer === undefined) throw new Error(`no answer within ${limitMs / 1000} s`);
-  return answer.value;
-}
-
 /** Undefined unless this machine's shoald is a manager in a takeover that has not finished. */
 async function findTakeover(context: Context, clock: Clock): Promise<Started | undefined> {
-  const shoal = await inTime(clock, shoalAnswerMs, connectShoal(context)).catch(() => {
+  const shoal = await inTime('shoald', shoalAnswerMs, connectShoal(context), clock).catch(() => {
     context.client().close();
     return undefined;
   });
@@ -63,7 +52,7 @@ async function findTakeover(context: Context, clock: Clock): Promise<Started | u
     const isOpen = state.takeover !== undefined && state.takeover.value.phase !== 'finished';
     return isOpen ? { ...state, shoal } : undefined;
   };
-  return inTime(clock, shoalAnswerMs, read()).catch((error: unknown) => {
+  return inTime('shoald', shoalAnswerMs, read(), clock).catch((error: unknown) => {
     shoal.close();
     context.note(
       `Cannot ask shoald whether a takeover has started: ${visible(messageOf(error))}\n`,
@@ -100,13 +89,13 @@ export async function survey(
   const examine = async (node: Node): Promise<Inventory | Unexamined> => {
     const hostname = hostnameOf(node);
     if (node.id === member.nodeId && engine !== undefined) {
-      return inTime(clock, inventoryMs, readInventory(engine)).catch((cause: unknown) => {
+      return inTime('it', inventoryMs, readInventory(engine), clock).catch((cause: unknown) => {
         throw new Error(`cannot examine the Docker Engine: ${messageOf(cause)}`, { cause });
       });
     }
     if (started === undefined) return { hostname, reason: 'no takeover has started' };
     const inventory = remoteSteps(started.shoal, node.id).inventory();
-    return inTime(clock, inventoryMs, inventory).catch((error: unknown) => ({
+    return inTime('its Engine', inventoryMs, inventory, clock).catch((error: unknown) => ({
       hostname,
       reason: messageOf(error),
     }));

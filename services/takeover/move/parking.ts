@@ -3,7 +3,7 @@ import type { TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
 import { parseExact, stringifyExact } from './exact-json.ts';
 
-export const parkedLabel = 'moved-to-shoal';
+const parkedLabel = 'moved-to-shoal';
 /** No node has this id. It also holds when an operator scales the service in Docker. */
 export const parkedConstraint = `node.id==${parkedLabel}`;
 const returningLabel = 'returning-from-shoal';

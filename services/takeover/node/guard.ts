@@ -5,12 +5,12 @@
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import { messageOf, ShoalError } from '#lib/errors';
+import { readTakeoverFile } from '#services/node/takeover/settings-file';
 import { answerOf } from '../engine.ts';
 import { type ContainerSummary, isTask, nameOf } from './containers/docker-json.ts';
 import { listContainers } from './containers/source.ts';
 import { findEngine } from './find-engine.ts';
 import { mayRun } from './running.ts';
-import { readTakeoverFile } from './settings-file.ts';
 
 export interface GuardDeps {
   readonly clock: Clock;

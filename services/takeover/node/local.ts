@@ -7,6 +7,7 @@ import type { Machine } from '#machine/machine';
 import { usersOf } from '#machine/volumes/volume-users';
 import type { Swarm } from '#services/api/backend';
 import { Client } from '#services/cli/client';
+import { readTakeoverFile, type TakeoverFile } from '#services/node/takeover/settings-file';
 import { connectEngine } from '../engine.ts';
 import { listBoth } from './containers/copies.ts';
 import { type ContainerSteps, containerSteps } from './containers/steps.ts';
@@ -18,10 +19,8 @@ import { readInventory } from './inventory.ts';
 import { retire } from './retire/retire.ts';
 import { systemHost } from './retire/system-host.ts';
 import { runningOf } from './running.ts';
-import { readTakeoverFile, type TakeoverFile } from './settings-file.ts';
 import { StepServer } from './step-server.ts';
 import type { NodeSteps, Progress, UnsharedVolume } from './steps.ts';
-import { takePort } from './take-port.ts';
 import { type ShareDeps, shareVolumes } from './volumes.ts';
 
 export interface LocalDeps extends GuardDeps {
@@ -115,7 +114,9 @@ function stepsOf(call: Call): NodeSteps {
         addresses: [call.swarm.membership().nodeAddr, '127.0.0.1'].filter(Boolean),
       }),
     retire: (_, progress) => retireEngine(call, progress),
-    takePort: (request) => takePort(shoal, request),
+    takePort: async ({ port }) => {
+      await shoal.post('/shoal/v1/takeover/port', { body: { Port: port } });
+    },
   };
 }
 

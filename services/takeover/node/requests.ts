@@ -3,6 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { own } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { namePattern } from '#machine/volumes/records';
+import { portMax } from '#proto/model/limits';
 import { invalidJson } from '#services/api/convert/codec';
 import { type Reader, readerOf } from '#services/api/convert/reader';
 import type { Containers, NodeSteps, PublishedPort, SavedContainer } from './steps.ts';
@@ -27,7 +28,6 @@ const restartPolicy: Form = {
 };
 const protocol: Form = { pattern: /^(tcp|udp|sctp)$/, what: 'tcp, udp or sctp' };
 const mode: Form = { pattern: /^(ingress|host)$/, what: 'ingress or host' };
-const portMax = 65_535;
 
 function checked(value: string, { pattern, what }: Form, path: string): string {
   if (pattern.test(value)) return value;

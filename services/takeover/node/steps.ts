@@ -55,6 +55,9 @@ export interface NetworkSettings {
   readonly pools: readonly { subnet: string; range: string; gateway: string }[];
 }
 
+/** How long to wait for an inventory. An Engine measures each stand-alone container for it. */
+export const inventoryMs = 120_000;
+
 /** What the Engine of one node has, beside the objects of the swarm. */
 export interface Inventory {
   readonly nodeId: string;

@@ -1,7 +1,7 @@
 /** Compares the objects of a state folder with those that the Engine's API lists. Pure. */
 import type { Annotations, Meta, StoreSnapshot } from '#proto/gen/swarm';
 
-export const listedKinds = ['swarm', 'node', 'service', 'secret', 'config', 'network'] as const;
+const listedKinds = ['swarm', 'node', 'service', 'secret', 'config', 'network'] as const;
 export type ListedKind = (typeof listedKinds)[number];
 
 export interface Listed {

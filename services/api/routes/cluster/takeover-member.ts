@@ -1,6 +1,7 @@
 /** The routes by which a node of a Docker Swarm enters Shoal, and later takes Docker's port. */
 import { ShoalError } from '#lib/errors';
 import { readAtMost } from '#lib/read-at-most';
+import { portMax } from '#proto/model/limits';
 import type { TakeoverRequest } from '../../backend.ts';
 import { invalidJson } from '../../convert/codec.ts';
 import { type Reader, readerOf } from '../../convert/reader.ts';
@@ -14,7 +15,6 @@ import { type RouteDeps, type Routes, route } from '../deps.ts';
 const memberHeader = 'shoal-member';
 /** Each gets a connection. No swarm works with more managers. */
 const managersMax = 32;
-const portMax = 65_535;
 
 function requestOf(body: Reader): TakeoverRequest {
   const managers = body.texts('Managers');

@@ -52,7 +52,3 @@ export async function listBoth(daemons: Daemons): Promise<BothLists> {
   ]);
   return { docker, shoal };
 }
-
-export async function findCopies(daemons: Daemons, ids: readonly string[]): Promise<Copy[]> {
-  return ids.length === 0 ? [] : copiesOf(await listBoth(daemons), ids);
-}
