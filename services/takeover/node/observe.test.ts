@@ -13,7 +13,7 @@ import { writeTakeoverFile } from '#services/node/takeover/settings-file';
 import { type ExamineDeps, examine } from './examine.ts';
 import { refuseDockerUsers } from './guard.ts';
 import { readStorage } from './inventory.ts';
-import { runningOf, startMsMax } from './running.ts';
+import { requireIdleEngine, runningOf, startMsMax } from './running.ts';
 import type { SavedContainer } from './steps.ts';
 import { cannedDaemon, containerOf, taskOf } from './testing/canned-daemon.ts';
 
@@ -153,4 +153,11 @@ test("guard: Docker's task or moved container has the volume, or Docker fails â†
   await assert.rejects(start('other'), /cannot tell whether Docker uses volume other/);
   server.close().closeAllConnections();
   await start('ofTask');
+});
+
+test('retire: Docker has started a container since the last move â†’ refused', () => {
+  const parked = containerOf('solo', { State: 'exited' });
+  requireIdleEngine([parked], 0);
+  const late = [parked, containerOf('late'), taskOf('db')];
+  assert.throws(() => requireIdleEngine(late, 0), /\(late, db\.1\.t1\): stop them/);
 });

@@ -1,4 +1,5 @@
 /** Tells which containers of a group may still run on this node, in Docker and in Shoal. Pure. */
+import { ShoalError } from '#lib/errors';
 import { type BothLists, copiesOf } from './containers/copies.ts';
 import { type ContainerSummary, isTask, nameOf } from './containers/docker-json.ts';
 import type { Members, Running } from './steps.ts';
@@ -33,4 +34,22 @@ export function runningOf(members: Members, lists: BothLists, nowMs: number): Ru
     docker: namesOf(lists.docker, members.containerIds),
     shoal: namesOf(lists.shoal, copies),
   };
+}
+
+/** An error names this many containers. */
+const containersNamedMax = 10;
+
+/**
+ * Throws if stopping the Engine would stop a container. All had moved when `finish` began, but a
+ * repeated command may come much later.
+ */
+export function requireIdleEngine(docker: readonly ContainerSummary[], nowMs: number): void {
+  const names = docker.filter((each) => mayRun(each, nowMs)).map(nameOf);
+  if (names.length === 0) return;
+  const more = names.length > containersNamedMax ? ', …' : '';
+  throw new ShoalError(
+    'failed_precondition',
+    `Docker has started containers since the takeover began to finish (${names.slice(0, containersNamedMax).join(', ')}${more}): ` +
+      'stop them or remove their services in Docker, and create them in Shoal',
+  );
 }
