@@ -21,6 +21,8 @@ export interface Finding {
   readonly nodeId?: string;
   /** Whether the object endangers other groups than its own, so that none may move. */
   readonly blocksAllGroups?: boolean;
+  /** Whether a move deletes data, and so needs the operator's consent. */
+  readonly deletesData?: boolean;
   readonly problem: string;
   readonly remedy: string;
 }

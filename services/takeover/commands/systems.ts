@@ -6,6 +6,7 @@ import { visible } from '#lib/text/visible';
 import { NodeStatusState, type StoreSnapshot, TaskState } from '#proto/gen/swarm';
 import type { Client } from '#services/cli/client';
 import { type DockerFlags, defaultDockerHost } from '#services/cli/commands/takeover/flags';
+import type { MoveFlags } from '#services/cli/commands/takeover/move-flags';
 import type { Context } from '#services/cli/context';
 import { withInterrupt } from '#services/cli/exit';
 import { connectShoal } from '../connect-shoal.ts';
@@ -17,7 +18,7 @@ import { withHomes } from '../move/places.ts';
 import type { DockerSwarm, Survey, Systems } from '../move/systems.ts';
 import { remoteSteps } from '../node/remote.ts';
 import type { Inventory, NodeSteps } from '../node/steps.ts';
-import { blockersOf } from '../plan/blockers.ts';
+import { blockersOf, deletionsOf } from '../plan/blockers.ts';
 import { groupsOf } from '../plan/groups.ts';
 import type { Group } from '../plan/types.ts';
 import { ShoalTakeover } from '../shoal.ts';
@@ -84,9 +85,11 @@ function attachedNodesOf(docker: StoreSnapshot, group: Group): string[] {
     .map(({ nodeId }) => nodeId);
 }
 
+type SystemsFlags = DockerFlags & Pick<MoveFlags, 'discardAnonymousVolumes'>;
+
 async function readSurvey(
   context: Context,
-  flags: DockerFlags,
+  flags: SystemsFlags,
   shoal: Client,
   fixed: readonly Group[],
 ): Promise<Survey> {
@@ -103,7 +106,10 @@ async function readSurvey(
     groups: groupsOf(docker, inventories, fixed),
     versions: new Map(docker.services.map(({ id, meta }) => [id, meta?.version?.index ?? 0])),
     completedTaskIds: new Set(completed.map(({ id }) => id)),
-    blockersOf: (group) => blockersOf(group, findings),
+    blockersOf: (group) => [
+      ...blockersOf(group, findings),
+      ...(flags.discardAnonymousVolumes === true ? [] : deletionsOf(group, findings)),
+    ],
     attachedNodesOf: (group) => attachedNodesOf(docker, group),
     sync: (homes) => inTime('shoald', longCallMs, takeover.sync(withHomes(store, homes))),
     compare: () => inTime('shoald', longCallMs, takeover.compare(store)),
@@ -125,7 +131,7 @@ async function connectTwin(host: string, shoal: Client): Promise<Client> {
 /** Runs `work`. The Engine is connected at its first use, because it is gone after `finish`. */
 export async function withSystems<T>(
   context: Context,
-  flags: DockerFlags,
+  flags: SystemsFlags,
   work: (systems: Systems) => Promise<T>,
 ): Promise<T> {
   const shoal = await inTime('shoald', callMs, connectShoal(context));

@@ -85,6 +85,14 @@ test('move: a blocker, a node that is down, a node that has not joined → refus
   assertRunsIn(world, 'docker', [db]);
 });
 
+test("status: a node's Engine does not answer → it may still run something", async () => {
+  const world = settled(1, [db]);
+  assert.equal(await attempt(world, move), '');
+  assert.equal(await left(world), '');
+  world.silent.set('w1', 'no answer');
+  assert.equal(await left(world), 'cannot read the Engine of node w1: no answer');
+});
+
 test('move: a job runs → waits for it, and Shoal does not run it again', async () => {
   const world = new World(1, shop);
   assert.equal(await attempt(world, move), '');

@@ -117,14 +117,19 @@ export async function readStatus(systems: Systems): Promise<Status> {
       return [];
     });
   };
-  const surveyed = await ask("Docker's state", async () => (await systems.survey(fixed)).groups);
-  const groups = surveyed.length > 0 ? surveyed : fixed;
+  const [survey] = await ask("Docker's state", async () => [await systems.survey(fixed)]);
+  const groups = survey?.groups ?? fixed;
   const [inDocker, dockerNodes, inShoal, shoalNodes] = await Promise.all([
     ask("Docker's services", () => membersOf(systems.docker, groups)),
     ask("Docker's nodes", () => systems.docker.nodes()),
     membersOf(systems.shoal, groups),
     systems.shoal.nodes(),
   ]);
+  for (const [id, reason] of survey?.silent ?? []) {
+    // A node that has not joined is listed as such.
+    if (!isReady(shoalNodes, id)) continue;
+    unknown.push(`cannot read the Engine of node ${hostnameIn(shoalNodes, id)}: ${reason}`);
+  }
   const moved = records.filter((one) => one.phase === 'shoal' || one.phase === 'entering-shoal');
   const containers = await forEach(containerNodesOf(moved), (nodeId) =>
     ask(`the containers of node ${hostnameIn(shoalNodes, nodeId)}`, () =>

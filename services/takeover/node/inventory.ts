@@ -69,8 +69,9 @@ function anonymousFindings(containers: readonly ContainerSummary[]): Finding[] {
     const paths = mounts.filter(({ Name = '' }) => isAnonymous(Name)).map((m) => m.Destination);
     if (paths.length === 0) return [];
     const problem = `Docker deletes its anonymous volume at ${[...new Set(paths)].join(', ')} when the service moves`;
-    const remedy = 'If the data matters, copy it to a named volume and mount that';
-    return [{ severity: 'differs', kind: 'service', name, problem, remedy }];
+    const remedy =
+      'Copy the data to a named volume and mount that, or move with --discard-anonymous-volumes';
+    return [{ severity: 'differs', kind: 'service', name, deletesData: true, problem, remedy }];
   });
 }
 

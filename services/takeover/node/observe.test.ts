@@ -53,6 +53,10 @@ test('inventory: plugins, their volumes and the anonymous volume of a task → f
     ],
   );
   assert.deepEqual(
+    findings.filter((one) => one.deletesData).map(({ name }) => name),
+    ['pg'],
+  );
+  assert.deepEqual(
     volumes.filter((v) => v.isNodeBound).map((v) => v.name),
     ['db', 'odd'],
   );

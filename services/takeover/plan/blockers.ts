@@ -33,3 +33,8 @@ function concerns(group: Group, { kind, name, nodeId, blocksAllGroups }: Finding
 export function blockersOf(group: Group, findings: readonly Finding[]): Finding[] {
   return findings.filter((finding) => finding.severity === 'blocks' && concerns(group, finding));
 }
+
+/** The findings that keep a group from moving until the operator accepts that data is deleted. */
+export function deletionsOf(group: Group, findings: readonly Finding[]): Finding[] {
+  return findings.filter((finding) => finding.deletesData === true && concerns(group, finding));
+}

@@ -17,7 +17,7 @@ import {
   task,
 } from '../import/testing/docker-swarm.ts';
 import type { Inventory } from '../node/steps.ts';
-import { blockersOf } from './blockers.ts';
+import { blockersOf, deletionsOf } from './blockers.ts';
 import { groupsOf } from './groups.ts';
 import type { Group } from './types.ts';
 
@@ -164,4 +164,9 @@ test("blockers: findings about members, their parts, nodes and the swarm → the
     ...[finding('network', 'b'), finding('container', 'box', { nodeId: 'n2' })],
   ];
   assert.deepEqual(blockersOf(group, [...others, ...own]), own);
+  const lossy = ['web', 'box'].map((name) =>
+    finding('service', name, { severity: 'differs', deletesData: true }),
+  );
+  assert.deepEqual(blockersOf(group, lossy), []);
+  assert.deepEqual(deletionsOf(group, [...others, ...own, ...lossy]), lossy.slice(0, 1));
 });

@@ -13,6 +13,7 @@ interface TimeoutFlags extends DockerFlags {
 
 export interface MoveFlags extends TimeoutFlags {
   readonly all?: boolean;
+  readonly discardAnonymousVolumes?: boolean;
 }
 
 export interface UndoFlags extends TimeoutFlags {

@@ -13,6 +13,7 @@ export function moveCommand(context: Context): Command {
     .examples('shoal takeover move shop', 'shoal takeover move --all --timeout 5m')
     .argument('[group]', groupText)
     .option('--all', 'Move all groups, one after the other')
+    .option('--discard-anonymous-volumes', 'Let Docker delete the anonymous volumes of its tasks')
     .addOption(timeoutOption('Wait this long for running jobs, and for a group to run in Shoal'))
     .action(async (name: string | undefined, flags: MoveFlags) =>
       (await loadTakeover()).move(context, name, flags),

@@ -59,6 +59,7 @@ export class World {
   volumes: Group['volumes'] = [];
   ports: Group['ports'] = [];
   blockers: Finding[] = [];
+  readonly silent = new Map<string, string>();
   phase: TakeoverRecord['phase'] = 'moving';
   record: Versioned<GroupRecord> | undefined;
   readonly #places = new Map<string, Homes>();
@@ -177,7 +178,7 @@ export class World {
     return {
       groups: fixed.length > 0 ? fixed : [group],
       inventories: new Map(nodeIds.map((id) => [id, inventoryOf(id)])),
-      silent: new Map(),
+      silent: this.silent,
       versions: new Map(services.map(({ id, version }) => [id, version])),
       completedTaskIds: new Set(completed.map(({ id }) => id)),
       blockersOf: () => this.blockers,
