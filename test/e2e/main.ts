@@ -15,7 +15,13 @@ import { type Result, runFile } from './runner/run-file.ts';
  * The longest files, longest first: a long file that starts last would run alone at the end. Take
  * the order from the table that each run prints at its end.
  */
-const longest = ['cluster/suite', 'network/suite', 'takeover/suite', 'network/overlay', 'membership/suite'];
+const longest = [
+  'cluster/suite',
+  'network/suite',
+  'takeover/suite',
+  'network/overlay',
+  'membership/suite',
+];
 const suffix = '.test.ts';
 
 function selectFiles(prefixes: readonly string[]): string[] {
