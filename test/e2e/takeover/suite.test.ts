@@ -41,12 +41,21 @@ async function containersOf(system: System): Promise<string[]> {
   return (await Promise.all(lab.hosts.map(onHost))).flat();
 }
 
+/** The replica and the host of each line of `containersOf`, such as `/web.1 w1`. */
+function placesOf(lines: readonly string[]): string[] {
+  return lines.map((line) => line.replace(/^(\S+?)(?:\.\w{25})? (\S+) .*/, '$1 $2')).sort();
+}
+
 async function find(system: System, name: string): Promise<{ host: string; id: string }> {
   return waitFor(`a container of ${name}`, deadlineMs, async () => {
     const line = (await containersOf(system)).find((each) => each.startsWith(`/${name}`));
     const [, host, id] = line?.split(' ') ?? [];
     return host !== undefined && id !== undefined && { host, id };
   });
+}
+
+async function allPlaces(): Promise<string[]> {
+  return placesOf([...(await containersOf(docker)), ...(await containersOf(shoal))]);
 }
 
 async function execIn(system: System, name: string, script: string): Promise<string> {
@@ -127,6 +136,9 @@ async function testCheck(): Promise<void> {
 }
 
 async function testStart(): Promise<void> {
+  for (const host of lab.hosts) {
+    assert.equal((await docker(host, 'images')).includes('pinned'), host === lastHost, host);
+  }
   await lab.startTakeover(...key);
   assert.deepEqual(await identityOf(shoal), await identityOf(docker));
   assert.deepEqual(await containersOf(docker), inDocker);
@@ -141,6 +153,7 @@ async function testMove(): Promise<void> {
   for (const host of lab.hosts) await awaitPort(host, meshPort);
   await awaitPort(databaseHost, hostPort);
   assert.deepEqual(await containersOf(docker), othersOf(inDocker));
+  assert.deepEqual(await allPlaces(), placesOf(inDocker));
   assertOneDatabase();
 }
 
@@ -166,6 +179,12 @@ async function testKilledMove(): Promise<void> {
   assertOneDatabase();
 }
 
+async function testRareImage(): Promise<void> {
+  await lab.mustTakeover('move', 'vault');
+  await lab.mustTakeover('undo', 'vault');
+  assert.equal((await find(docker, 'vault_app')).host, lastHost);
+}
+
 async function awaitEverything(): Promise<void> {
   await awaitDatabase(shoal, 'second', 'from Shoal\n');
   for (const host of lab.hosts) await awaitPort(host, meshPort);
@@ -179,7 +198,9 @@ async function awaitEverything(): Promise<void> {
 
 async function testFinish(): Promise<void> {
   assert.equal((await lab.takeover('m1', 'finish', '--yes')).code, 1, 'groups are left');
+  const places = await allPlaces();
   await lab.mustTakeover('move', '--all');
+  assert.deepEqual(placesOf(await containersOf(shoal)), places);
   await lab.mustTakeover('verify');
   assert.deepEqual(await containersOf(docker), []);
   await find(shoal, 'once');
@@ -233,6 +254,7 @@ describe(`takeover of a Docker Swarm with ${managers} of 3 hosts as managers`, (
   test('move → names, the volume in place and ports work; other groups run on', testMove);
   test('undo → Docker runs the group with the data that Shoal has written', testUndo);
   test('a move is killed and repeated → two databases never run', testKilledMove);
+  test('move and undo with an image that one host has → back on that host', testRareImage);
   test('move --all and finish → everything runs, and Shoal has the socket', testFinish);
   test('a power cycle → everything runs, and the job has not run again', testPowerCycle);
   test("a new node → joins on port 2377 with Docker's token", () => testJoin(token));

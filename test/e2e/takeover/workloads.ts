@@ -61,16 +61,29 @@ async function deploy(lab: DockerLab, name: string, stack: object, resolve: stri
   await lab.engine('m1', 'stack', 'deploy', '-d', '--resolve-image', resolve, '-c', file, name);
 }
 
+/** Runs the vault on `host` without a constraint, so that only this host has its image. */
+async function deployVault(lab: DockerLab, host: string): Promise<void> {
+  const setOthers = async (availability: string): Promise<void> => {
+    for (const other of lab.hosts.filter((one) => one !== host)) {
+      await lab.engine('m1', 'node', 'update', '--availability', availability, other);
+    }
+  };
+  await setOthers('pause');
+  await deploy(lab, 'vault', vault, 'always');
+  await lab.awaitEngineTasks(1);
+  await setOthers('active');
+}
+
 /** Creates all workloads, waits until they run, and stops the registry. */
 export async function createWorkloads(lab: DockerLab, containerHost: string): Promise<void> {
   await lab.registry('up');
   await lab.registry('push', join(lab.images, 'whoami-1.tar'), 'pinned:1');
-  await Promise.all(lab.hosts.map((host) => lab.engine(host, 'pull', '-q', pinned)));
+  await lab.engine(containerHost, 'pull', '-q', pinned);
   writeFileSync(join(lab.directory, 'key'), binarySecret);
   writeFileSync(join(lab.directory, 'settings'), configText);
   writeFileSync(jobLog(lab), '');
+  await deployVault(lab, containerHost);
   await deploy(lab, 'shop', shop, 'never');
-  await deploy(lab, 'vault', vault, 'always');
   const create = (name: string, flags: readonly string[], script: string): Promise<string> => {
     const command = ['service', 'create', '-d', '--no-resolve-image', '--name', name];
     return lab.engine('m1', ...command, ...flags, 'busybox', ...shell(script));
