@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -80,8 +82,27 @@ describe('node state', () => {
   test('PID file: of another program or a dead process → replaced', async () => {
     await inFolder(async (folder) => {
       const path = join(folder, 'pid');
-      // The test runner is alive but is not shoald.
-      await writeFile(path, `${process.ppid}\n`);
+      // This test is alive but is not shoald.
+      await writeFile(path, `${process.pid}\n`);
+      await claimPidfile(path, process.pid + 1);
+      assert.equal(await readFile(path, 'utf8'), `${process.pid + 1}\n`);
+    });
+  });
+
+  test('PID file: of a running daemon → refused; with the id of a thread → replaced', async (t) => {
+    const daemon = spawn(process.execPath, [
+      '-e',
+      'console.log(); process.stdin.resume()',
+      'shoald',
+    ]);
+    t.after(() => daemon.kill());
+    await once(daemon.stdout, 'data');
+    const threads = await readdir(`/proc/${daemon.pid}/task`);
+    await inFolder(async (folder) => {
+      const path = join(folder, 'pid');
+      await writeFile(path, `${daemon.pid}\n`);
+      await assert.rejects(claimPidfile(path, process.pid), /already running/);
+      await writeFile(path, `${threads.find((id) => id !== `${daemon.pid}`)}\n`);
       await claimPidfile(path, process.pid);
       assert.equal(await readFile(path, 'utf8'), `${process.pid}\n`);
     });

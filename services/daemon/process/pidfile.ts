@@ -9,10 +9,15 @@ import { ShoalError, unlessMissing } from '#lib/errors';
 
 const readableByAll = 0o644;
 
-/** Whether `pid` is a running shoald. Ids are reused, and an old file may survive a reboot. */
+/**
+ * Whether `pid` is another running shoald. Ids are reused, and an old file may survive a reboot. It
+ * can then name a thread or the parent of this daemon, whose command lines look like a daemon's.
+ */
 async function isDaemon(pid: number): Promise<boolean> {
-  const commandLine = await unlessMissing(readFile(`/proc/${pid}/cmdline`, 'utf8'), 'ESRCH');
-  return /shoald|services\/daemon\/main/.test(commandLine ?? '');
+  const read = async (name: string): Promise<string> =>
+    (await unlessMissing(readFile(`/proc/${pid}/${name}`, 'utf8'), 'ESRCH')) ?? '';
+  if (pid === process.ppid || !(await read('status')).includes(`\nTgid:\t${pid}\n`)) return false;
+  return /shoald|services\/daemon\/main/.test(await read('cmdline'));
 }
 
 /** Writes the id of this process. Throws `failed_precondition` if another daemon is running. */
