@@ -36,9 +36,9 @@ function setUp(readIndex: (signal: AbortSignal) => Promise<void>) {
 }
 
 describe('linearizable reads', () => {
-  test('methods of the control API → exactly get… and list… are declared read-only', () => {
+  test('methods of the control API → exactly get…, list… and compare… are declared read-only', () => {
     for (const [name, method] of Object.entries<Method<unknown, unknown>>(ControlService.methods)) {
-      assert.equal(method.isReadOnly === true, /^(get|list)/.test(name), name);
+      assert.equal(method.isReadOnly === true, /^(get|list|compare)/.test(name), name);
     }
   });
 

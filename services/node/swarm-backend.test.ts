@@ -79,6 +79,7 @@ async function withBackend(
         machine: {
           runtime: new FakeRuntime({}, { clock }),
           containers: {},
+          volumes: { links: { areShared: async () => false } },
           networks: {
             warnings: [],
             suspend: async () => void calls.push('suspend'),
