@@ -92,7 +92,7 @@ describe('node state', () => {
   test('PID file: of a running daemon → refused; with the id of a thread → replaced', async (t) => {
     const daemon = spawn(process.execPath, [
       '-e',
-      'console.log(); process.stdin.resume()',
+      'process.stdout.write("up"); process.stdin.resume()',
       'shoald',
     ]);
     t.after(() => daemon.kill());
