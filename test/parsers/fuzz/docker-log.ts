@@ -31,7 +31,8 @@ const words: Readonly<Record<string, Word>> = {
 };
 
 const damages: Readonly<Record<string, Damage>> = {
-  flip: (content, at) => content.map((byte, each) => (each === at ? byte ^ 0x10 : byte)),
+  flip: (content, at) =>
+    content.fill((content[at] ?? 0) ^ 0x10, at, Math.min(at + 1, content.length)),
   cut: (content, at) => content.subarray(0, at),
   length: (content, at) => content.fill(0x7f, at - (at % 8), Math.min(at + 1, content.length)),
 };
