@@ -218,6 +218,18 @@ describe('schedule', () => {
     }
   });
 
+  test('tasks of one revision, of which one has taken over later settings → each by its own', () => {
+    const nowhere = { constraints: ['node.id==none'] };
+    const mixed = [makeTask('old', { placement: nowhere }), makeTask('adopted')];
+    assert.equal(plan(mixed, makeSet([makeNode('a')])).a, 1);
+    const ports = [
+      makeTask('t1', { hostPort: 80 }),
+      makeTask('t2', { hostPort: 80 }),
+      makeTask('t3'),
+    ];
+    assert.equal(plan(ports, makeSet([makeNode('a')])).a, 2);
+  });
+
   test('mount of an image → only nodes that can mount it; if there are none, explained', () => {
     const old = makeNode('a');
     const description = NodeDescription.create({ ...old.description, imageMounts: true });

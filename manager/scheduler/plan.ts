@@ -1,6 +1,6 @@
 /**
  * The scheduling decision: turns pending tasks and the node set into assignments and explanations.
- * Tasks of one service revision have the same requirements and are placed as a group. Each
+ * Tasks of one service revision with the same requirements are placed as a group. Each
  * assignment is counted in the node set at once, so that the next decision sees it.
  */
 import { groupBy } from '#lib/collections';
@@ -22,6 +22,12 @@ export function revisionOf(task: Task): string {
   return task.specVersion === undefined || task.serviceId === ''
     ? task.id
     : `${task.serviceId}@${task.specVersion.index}`;
+}
+
+/** A task keeps its revision when it takes over the ports, placement or resources of a later one. */
+function requirementsOf(task: Task): string {
+  const { endpoint, spec } = task;
+  return JSON.stringify([revisionOf(task), endpoint?.ports, spec?.placement, spec?.resources]);
 }
 
 /** Decides about a task that was created for one node (global services). */
@@ -98,7 +104,7 @@ export function planSchedule(
     else if (task.nodeId !== '') decisions.push(planPreassigned(task, nodes));
     else unplaced.push(task);
   }
-  const groups = groupBy(unplaced, revisionOf);
+  const groups = groupBy(unplaced, requirementsOf);
   for (const group of groups.values()) {
     decisions.push(...planGroup(group, nodes, now, homes, formerNodes));
   }
