@@ -15,6 +15,7 @@ export declare const EndpointState: {
   readonly ENDPOINT_STARTING: 0;
   readonly ENDPOINT_READY: 1;
   readonly ENDPOINT_DRAINING: 2;
+  readonly ENDPOINT_STANDBY: 3;
 };
 export type EndpointState = (typeof EndpointState)[keyof typeof EndpointState];
 
@@ -557,6 +558,79 @@ export declare function createImageChunk(init?: Partial<ImageChunk>): ImageChunk
 export declare function readImageChunk(reader: Reader, end: number): ImageChunk;
 export declare function writeImageChunk(message: ImageChunk, writer: Writer): Writer;
 
+/** Changes the settings, certificates and challenges of a node. */
+export interface EdgeUpdate {
+  /** Increases with each update of one call. */
+  readonly version: number;
+  /** Only if they have changed. */
+  readonly settings: EdgeSettings | undefined;
+  readonly setCertificates: readonly EdgeCertificate[];
+  /** Hosts. */
+  readonly removedCertificates: readonly string[];
+  /** Answers by token. */
+  readonly setChallenges: Readonly<Record<string, string>>;
+  readonly removedChallenges: readonly string[];
+  /** The updates of this call so far are the whole state: the node forgets everything else. */
+  readonly isComplete: boolean;
+}
+export declare const EdgeUpdate: MessageType<EdgeUpdate>;
+export declare function createEdgeUpdate(init?: Partial<EdgeUpdate>): EdgeUpdate;
+export declare function readEdgeUpdate(reader: Reader, end: number): EdgeUpdate;
+export declare function writeEdgeUpdate(message: EdgeUpdate, writer: Writer): Writer;
+
+export interface EdgeSettings {
+  /** Whether this node serves routes. Other nodes get no keys. */
+  readonly isServing: boolean;
+  /** CIDR blocks whose forwarded headers are believed. */
+  readonly trustedProxies: readonly string[];
+}
+export declare const EdgeSettings: MessageType<EdgeSettings>;
+export declare function createEdgeSettings(init?: Partial<EdgeSettings>): EdgeSettings;
+export declare function readEdgeSettings(reader: Reader, end: number): EdgeSettings;
+export declare function writeEdgeSettings(message: EdgeSettings, writer: Writer): Writer;
+
+export interface EdgeCertificate {
+  readonly host: string;
+  /** PEM. */
+  readonly chain: string;
+  readonly key: string;
+}
+export declare const EdgeCertificate: MessageType<EdgeCertificate>;
+export declare function createEdgeCertificate(init?: Partial<EdgeCertificate>): EdgeCertificate;
+export declare function readEdgeCertificate(reader: Reader, end: number): EdgeCertificate;
+export declare function writeEdgeCertificate(message: EdgeCertificate, writer: Writer): Writer;
+
+export interface EdgeReport {
+  /** The newest update that the node's proxy has applied. */
+  readonly appliedVersion: number;
+  /** Why the node does not serve all routes; empty if it does. */
+  readonly problem: string;
+  /** The requests since the previous report. */
+  readonly traffic: readonly EdgeTraffic[];
+}
+export declare const EdgeReport: MessageType<EdgeReport>;
+export declare function createEdgeReport(init?: Partial<EdgeReport>): EdgeReport;
+export declare function readEdgeReport(reader: Reader, end: number): EdgeReport;
+export declare function writeEdgeReport(message: EdgeReport, writer: Writer): Writer;
+
+export interface EdgeTraffic {
+  readonly serviceId: string;
+  /** `HOST` or `HOST/PATH`. */
+  readonly route: string;
+  /** See `TableEndpoint`; 0 for requests that found no task. */
+  readonly revision: number;
+  readonly isCanary: boolean;
+  readonly requests: number;
+  /** Answers with a status of 500 or more, and requests that a task did not answer. */
+  readonly errors: number;
+  /** The sum of the requests' latencies. */
+  readonly latencyMs: number;
+}
+export declare const EdgeTraffic: MessageType<EdgeTraffic>;
+export declare function createEdgeTraffic(init?: Partial<EdgeTraffic>): EdgeTraffic;
+export declare function readEdgeTraffic(reader: Reader, end: number): EdgeTraffic;
+export declare function writeEdgeTraffic(message: EdgeTraffic, writer: Writer): Writer;
+
 export interface WatchTablesRequest {
   /** Public WireGuard key of the node, base64; empty if the node cannot encrypt. */
   readonly wireguardKey: string;
@@ -668,6 +742,14 @@ export interface TableEndpoint {
   readonly ports: readonly TablePort[];
   /** Whether the process has been started. In state ENDPOINT_STARTING it is not healthy yet, but DNS resolves the names of the task, so that members of a clustered program find each other. Older managers do not set this. */
   readonly started: boolean;
+  /** Whether the task belongs to the canary of a release. */
+  readonly isCanary: boolean;
+  /** On the gateway network: the ports on which the task serves routes, by `HOST` or `HOST/PATH`. */
+  readonly routePorts: Readonly<Record<string, number>>;
+  /** For a task with routes: the number of its revision in `service history`. */
+  readonly revision: number;
+  /** For a task with routes: it is on an encrypted network, so the edge must encrypt its requests. */
+  readonly isEncrypted: boolean;
 }
 export declare const TableEndpoint: MessageType<TableEndpoint>;
 export declare function createTableEndpoint(init?: Partial<TableEndpoint>): TableEndpoint;
@@ -685,11 +767,43 @@ export interface TableService {
   readonly affinity: boolean;
   /** On the gateway network: the published ports that every node accepts. */
   readonly ports: readonly TablePort[];
+  /** On the gateway network: what the edge sends to this service. */
+  readonly routes: readonly TableRoute[];
+  /** Set while a release splits the traffic. */
+  readonly release: TableRelease | undefined;
+  /** How long a task that is to stop waits for its requests to end; 0 for the default. */
+  readonly drainMs: number;
 }
 export declare const TableService: MessageType<TableService>;
 export declare function createTableService(init?: Partial<TableService>): TableService;
 export declare function readTableService(reader: Reader, end: number): TableService;
 export declare function writeTableService(message: TableService, writer: Writer): Writer;
+
+export interface TableRoute {
+  /** In lower case. It may begin with `*.`. */
+  readonly host: string;
+  /** Empty for the whole host; otherwise with a slash at the start and none at the end. */
+  readonly path: string;
+  /** The tasks speak HTTP/2 without TLS, as gRPC servers do. */
+  readonly isH2c: boolean;
+  /** Requests without TLS are served instead of redirected. */
+  readonly allowsHttp: boolean;
+}
+export declare const TableRoute: MessageType<TableRoute>;
+export declare function createTableRoute(init?: Partial<TableRoute>): TableRoute;
+export declare function readTableRoute(reader: Reader, end: number): TableRoute;
+export declare function writeTableRoute(message: TableRoute, writer: Writer): Writer;
+
+export interface TableRelease {
+  /** The share of the ready endpoints with `is_canary`. If only one side has ready endpoints, it gets everything. */
+  readonly canaryPercent: number;
+  /** On the gateway network: see `ReleaseStatus`. */
+  readonly previewToken: string;
+}
+export declare const TableRelease: MessageType<TableRelease>;
+export declare function createTableRelease(init?: Partial<TableRelease>): TableRelease;
+export declare function readTableRelease(reader: Reader, end: number): TableRelease;
+export declare function writeTableRelease(message: TableRelease, writer: Writer): Writer;
 
 export interface TablePort {
   /** As in the IP header: 6 tcp, 17 udp, 132 sctp. */
@@ -719,6 +833,8 @@ export interface ReportTablesRequest {
   readonly unhealthyTasks: readonly string[];
   /** If set, `applied` lists only changed versions, and all other fields keep their previous values. */
   readonly versionsOnly: boolean;
+  /** Draining tasks that still answer requests of this node's edge. */
+  readonly busyTasks: readonly string[];
 }
 export declare const ReportTablesRequest: MessageType<ReportTablesRequest>;
 export declare function createReportTablesRequest(init?: Partial<ReportTablesRequest>): ReportTablesRequest;

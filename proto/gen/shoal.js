@@ -13,6 +13,7 @@ export const EndpointState = globalThis.Object.freeze({
   ENDPOINT_STARTING: 0,
   ENDPOINT_READY: 1,
   ENDPOINT_DRAINING: 2,
+  ENDPOINT_STANDBY: 3,
 });
 
 export function createBackupVolumeRequest(init) {
@@ -1673,6 +1674,224 @@ export function readImageChunk(r, end) {
 }
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
+export function createEdgeUpdate(init) {
+  return { version: 0, settings: undefined, setCertificates: [], removedCertificates: [], setChallenges: {}, removedChallenges: [], isComplete: false, ...init };
+}
+export function writeEdgeUpdate(m, w) {
+  if (m.version !== 0) writeUint64(w.uint32(8), m.version);
+  if (m.settings !== undefined) writeEdgeSettings(m.settings, w.uint32(18).fork()).ldelim();
+  for (const v of m.setCertificates) writeEdgeCertificate(v, w.uint32(26).fork()).ldelim();
+  for (const v of m.removedCertificates) w.uint32(34).string(v);
+  for (const k of globalThis.Object.keys(m.setChallenges)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.setChallenges[k]);
+    w.ldelim();
+  }
+  for (const v of m.removedChallenges) w.uint32(50).string(v);
+  if (m.isComplete !== false) w.uint32(56).bool(m.isComplete);
+  return w;
+}
+export function readEdgeUpdate(r, end) {
+  const m = createEdgeUpdate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.settings = readEdgeSettings(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.setCertificates.push(readEdgeCertificate(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.removedCertificates.push(r.string());
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.setChallenges, key, value);
+        break;
+      }
+      case 6: {
+        m.removedChallenges.push(r.string());
+        break;
+      }
+      case 7: {
+        m.isComplete = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
+
+export function createEdgeSettings(init) {
+  return { isServing: false, trustedProxies: [], ...init };
+}
+export function writeEdgeSettings(m, w) {
+  if (m.isServing !== false) w.uint32(8).bool(m.isServing);
+  for (const v of m.trustedProxies) w.uint32(18).string(v);
+  return w;
+}
+export function readEdgeSettings(r, end) {
+  const m = createEdgeSettings();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.isServing = r.bool();
+        break;
+      }
+      case 2: {
+        m.trustedProxies.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeSettings = messageType('shoal.v1.EdgeSettings', createEdgeSettings, writeEdgeSettings, readEdgeSettings);
+
+export function createEdgeCertificate(init) {
+  return { host: '', chain: '', key: '', ...init };
+}
+export function writeEdgeCertificate(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.chain !== '') w.uint32(18).string(m.chain);
+  if (m.key !== '') w.uint32(26).string(m.key);
+  return w;
+}
+export function readEdgeCertificate(r, end) {
+  const m = createEdgeCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.chain = r.string();
+        break;
+      }
+      case 3: {
+        m.key = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
+
+export function createEdgeReport(init) {
+  return { appliedVersion: 0, problem: '', traffic: [], ...init };
+}
+export function writeEdgeReport(m, w) {
+  if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
+  if (m.problem !== '') w.uint32(18).string(m.problem);
+  for (const v of m.traffic) writeEdgeTraffic(v, w.uint32(26).fork()).ldelim();
+  return w;
+}
+export function readEdgeReport(r, end) {
+  const m = createEdgeReport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.appliedVersion = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.problem = r.string();
+        break;
+      }
+      case 3: {
+        m.traffic.push(readEdgeTraffic(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeReport = messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
+
+export function createEdgeTraffic(init) {
+  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, ...init };
+}
+export function writeEdgeTraffic(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.route !== '') w.uint32(18).string(m.route);
+  if (m.revision !== 0) writeUint64(w.uint32(24), m.revision);
+  if (m.isCanary !== false) w.uint32(32).bool(m.isCanary);
+  if (m.requests !== 0) writeUint64(w.uint32(40), m.requests);
+  if (m.errors !== 0) writeUint64(w.uint32(48), m.errors);
+  if (m.latencyMs !== 0) w.uint32(57).double(m.latencyMs);
+  return w;
+}
+export function readEdgeTraffic(r, end) {
+  const m = createEdgeTraffic();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.route = r.string();
+        break;
+      }
+      case 3: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.isCanary = r.bool();
+        break;
+      }
+      case 5: {
+        m.requests = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.errors = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.latencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeTraffic = messageType('shoal.v1.EdgeTraffic', createEdgeTraffic, writeEdgeTraffic, readEdgeTraffic);
+
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], ...init };
 }
@@ -1959,7 +2178,7 @@ export function readTableNode(r, end) {
 export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
 
 export function createTableEndpoint(init) {
-  return { taskId: '', serviceId: '', nodeId: '', addresses: [], names: [], state: 0, slot: 0, ports: [], started: false, ...init };
+  return { taskId: '', serviceId: '', nodeId: '', addresses: [], names: [], state: 0, slot: 0, ports: [], started: false, isCanary: false, routePorts: {}, revision: 0, isEncrypted: false, ...init };
 }
 export function writeTableEndpoint(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
@@ -1971,6 +2190,14 @@ export function writeTableEndpoint(m, w) {
   if (m.slot !== 0) w.uint32(56).uint32(m.slot);
   for (const v of m.ports) writeTablePort(v, w.uint32(66).fork()).ldelim();
   if (m.started !== false) w.uint32(72).bool(m.started);
+  if (m.isCanary !== false) w.uint32(80).bool(m.isCanary);
+  for (const k of globalThis.Object.keys(m.routePorts)) {
+    w.uint32(90).fork().uint32(10).string(k);
+    w.uint32(16).uint32(m.routePorts[k]);
+    w.ldelim();
+  }
+  if (m.revision !== 0) writeUint64(w.uint32(96), m.revision);
+  if (m.isEncrypted !== false) w.uint32(104).bool(m.isEncrypted);
   return w;
 }
 export function readTableEndpoint(r, end) {
@@ -2014,6 +2241,31 @@ export function readTableEndpoint(r, end) {
         m.started = r.bool();
         break;
       }
+      case 10: {
+        m.isCanary = r.bool();
+        break;
+      }
+      case 11: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.uint32();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.routePorts, key, value);
+        break;
+      }
+      case 12: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 13: {
+        m.isEncrypted = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2023,7 +2275,7 @@ export function readTableEndpoint(r, end) {
 export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
-  return { serviceId: '', name: '', virtualIps: [], aliases: [], affinity: false, ports: [], ...init };
+  return { serviceId: '', name: '', virtualIps: [], aliases: [], affinity: false, ports: [], routes: [], release: undefined, drainMs: 0, ...init };
 }
 export function writeTableService(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -2032,6 +2284,9 @@ export function writeTableService(m, w) {
   for (const v of m.aliases) w.uint32(34).string(v);
   if (m.affinity !== false) w.uint32(40).bool(m.affinity);
   for (const v of m.ports) writeTablePort(v, w.uint32(50).fork()).ldelim();
+  for (const v of m.routes) writeTableRoute(v, w.uint32(58).fork()).ldelim();
+  if (m.release !== undefined) writeTableRelease(m.release, w.uint32(66).fork()).ldelim();
+  if (m.drainMs !== 0) w.uint32(72).uint32(m.drainMs);
   return w;
 }
 export function readTableService(r, end) {
@@ -2063,6 +2318,18 @@ export function readTableService(r, end) {
         m.ports.push(readTablePort(r, readEnd(r)));
         break;
       }
+      case 7: {
+        m.routes.push(readTableRoute(r, readEnd(r)));
+        break;
+      }
+      case 8: {
+        m.release = readTableRelease(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.drainMs = r.uint32();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2070,6 +2337,74 @@ export function readTableService(r, end) {
   return m;
 }
 export const TableService = messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
+
+export function createTableRoute(init) {
+  return { host: '', path: '', isH2c: false, allowsHttp: false, ...init };
+}
+export function writeTableRoute(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.path !== '') w.uint32(18).string(m.path);
+  if (m.isH2c !== false) w.uint32(24).bool(m.isH2c);
+  if (m.allowsHttp !== false) w.uint32(32).bool(m.allowsHttp);
+  return w;
+}
+export function readTableRoute(r, end) {
+  const m = createTableRoute();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.path = r.string();
+        break;
+      }
+      case 3: {
+        m.isH2c = r.bool();
+        break;
+      }
+      case 4: {
+        m.allowsHttp = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TableRoute = messageType('shoal.v1.TableRoute', createTableRoute, writeTableRoute, readTableRoute);
+
+export function createTableRelease(init) {
+  return { canaryPercent: 0, previewToken: '', ...init };
+}
+export function writeTableRelease(m, w) {
+  if (m.canaryPercent !== 0) w.uint32(8).uint32(m.canaryPercent);
+  if (m.previewToken !== '') w.uint32(18).string(m.previewToken);
+  return w;
+}
+export function readTableRelease(r, end) {
+  const m = createTableRelease();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.canaryPercent = r.uint32();
+        break;
+      }
+      case 2: {
+        m.previewToken = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const TableRelease = messageType('shoal.v1.TableRelease', createTableRelease, writeTableRelease, readTableRelease);
 
 export function createTablePort(init) {
   return { protocol: 0, published: 0, target: 0, hostIp: '', ...init };
@@ -2111,7 +2446,7 @@ export function readTablePort(r, end) {
 export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
-  return { applied: {}, gatewayAddresses: {}, silentNodes: [], verifications: {}, verified: 0, unhealthyTasks: [], versionsOnly: false, ...init };
+  return { applied: {}, gatewayAddresses: {}, silentNodes: [], verifications: {}, verified: 0, unhealthyTasks: [], versionsOnly: false, busyTasks: [], ...init };
 }
 export function writeReportTablesRequest(m, w) {
   for (const k of globalThis.Object.keys(m.applied)) {
@@ -2133,6 +2468,7 @@ export function writeReportTablesRequest(m, w) {
   if (m.verified !== 0) writeUint64(w.uint32(40), m.verified);
   for (const v of m.unhealthyTasks) w.uint32(50).string(v);
   if (m.versionsOnly !== false) w.uint32(56).bool(m.versionsOnly);
+  for (const v of m.busyTasks) w.uint32(66).string(v);
   return w;
 }
 export function readReportTablesRequest(r, end) {
@@ -2193,6 +2529,10 @@ export function readReportTablesRequest(r, end) {
       }
       case 7: {
         m.versionsOnly = r.bool();
+        break;
+      }
+      case 8: {
+        m.busyTasks.push(r.string());
         break;
       }
       default:

@@ -278,6 +278,21 @@ export declare const VolumePublishStatusState: {
 };
 export type VolumePublishStatusState = (typeof VolumePublishStatusState)[keyof typeof VolumePublishStatusState];
 
+export declare const ReleaseStatusState: {
+  readonly HOLDING: 0;
+  readonly PROMOTED: 1;
+  readonly COMPLETED: 2;
+  readonly ABORTED: 3;
+};
+export type ReleaseStatusState = (typeof ReleaseStatusState)[keyof typeof ReleaseStatusState];
+
+export declare const ReleaseVerdictResult: {
+  readonly UNDECIDED: 0;
+  readonly PASSING: 1;
+  readonly FAILED: 2;
+};
+export type ReleaseVerdictResult = (typeof ReleaseVerdictResult)[keyof typeof ReleaseVerdictResult];
+
 export declare const RebalanceStatusState: {
   readonly RUNNING: 0;
   readonly COMPLETED: 1;
@@ -312,6 +327,13 @@ export declare const AssignmentsMessageType: {
   readonly INCREMENTAL: 1;
 };
 export type AssignmentsMessageType = (typeof AssignmentsMessageType)[keyof typeof AssignmentsMessageType];
+
+export declare const HostCertificateIssuer: {
+  readonly SWARM: 0;
+  readonly ACME: 1;
+  readonly SECRET: 2;
+};
+export type HostCertificateIssuer = (typeof HostCertificateIssuer)[keyof typeof HostCertificateIssuer];
 
 export declare const HealthCheckResponseServingStatus: {
   readonly UNKNOWN: 0;
@@ -1145,11 +1167,23 @@ export interface NodeDescription {
   readonly conditions: readonly NodeCondition[];
   /** 1 or 2; only version 1 has a swappiness for each container. Zero for Docker Engines, and for nodes before version 0.3.0, which never set the swappiness of a task. */
   readonly cgroupVersion: number;
+  /** Absent for Docker Engines and for nodes before version 0.3.0, which know no routes. */
+  readonly edge: EdgeSupport | undefined;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
 export declare function readNodeDescription(reader: Reader, end: number): NodeDescription;
 export declare function writeNodeDescription(message: NodeDescription, writer: Writer): Writer;
+
+/** Shoal only. Whether a node can serve routes. */
+export interface EdgeSupport {
+  /** Empty if HAProxy is not installed. */
+  readonly haproxyVersion: string;
+}
+export declare const EdgeSupport: MessageType<EdgeSupport>;
+export declare function createEdgeSupport(init?: Partial<EdgeSupport>): EdgeSupport;
+export declare function readEdgeSupport(reader: Reader, end: number): EdgeSupport;
+export declare function writeEdgeSupport(message: EdgeSupport, writer: Writer): Writer;
 
 /** A named volume on one node, without its options, which may contain a password. */
 export interface NodeVolume {
@@ -2715,6 +2749,8 @@ export interface Service {
   readonly dockerSlots: readonly number[];
   /** Shoal only. The tasks that have ended in Docker and are not restarted, unless the service is a job. The hold keeps them, so that their slots do not run again. */
   readonly dockerTaskIds: readonly string[];
+  /** Shoal only. Set once an update of the service has been a release. */
+  readonly release: ReleaseStatus | undefined;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
@@ -2796,6 +2832,8 @@ export interface Task {
   readonly monitor: Duration | undefined;
   /** Shoal only. Why the task must leave its node, which no longer meets its constraints or reservations. The API shows such a task as rejected once it has been shut down. */
   readonly eviction: string;
+  /** Shoal only. The ports on which the task serves routes, by `HOST` or `HOST/PATH`. */
+  readonly routePorts: Readonly<Record<string, number>>;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -3248,6 +3286,58 @@ export declare const Object: MessageType<Object>;
 export declare function createObject(init?: Partial<Object>): Object;
 export declare function readObject(reader: Reader, end: number): Object;
 export declare function writeObject(message: Object, writer: Writer): Writer;
+
+/** The current or last release of a service: a start-first update that holds at each step, while the new tasks (the canary) run beside the stable ones. */
+export interface ReleaseStatus {
+  readonly state: ReleaseStatusState;
+  /** The canary's number in `service history`. It identifies the release. */
+  readonly revision: number;
+  /** The spec that stable tasks are created from, and that an abort restores. Absent once the release has ended. */
+  readonly stableSpec: ServiceSpec | undefined;
+  readonly stableSpecVersion: Version | undefined;
+  readonly stableRevision: number;
+  /** Counts from 0. */
+  readonly step: number;
+  /** The canary's share of the traffic at present. */
+  readonly percent: number;
+  /** When the canary began to get the traffic of this step; absent while its tasks start. */
+  readonly stepStartedAt: Timestamp | undefined;
+  /** What the release waits for, or why it was aborted. */
+  readonly message: string;
+  /** Requests with this value in the header `Shoal-Preview` go to the canary. */
+  readonly previewToken: string;
+  /** The last comparison of the canary with the stable tasks. */
+  readonly verdict: ReleaseVerdict | undefined;
+}
+export declare const ReleaseStatus: MessageType<ReleaseStatus>;
+export declare function createReleaseStatus(init?: Partial<ReleaseStatus>): ReleaseStatus;
+export declare function readReleaseStatus(reader: Reader, end: number): ReleaseStatus;
+export declare function writeReleaseStatus(message: ReleaseStatus, writer: Writer): Writer;
+
+/** What the leader has concluded from the traffic of one step. The orchestrator acts on it. */
+export interface ReleaseVerdict {
+  readonly result: ReleaseVerdictResult;
+  /** A verdict on another step does not count. */
+  readonly step: number;
+  /** A sentence with the figures. */
+  readonly message: string;
+  readonly canary: ReleaseFigures | undefined;
+  readonly stable: ReleaseFigures | undefined;
+}
+export declare const ReleaseVerdict: MessageType<ReleaseVerdict>;
+export declare function createReleaseVerdict(init?: Partial<ReleaseVerdict>): ReleaseVerdict;
+export declare function readReleaseVerdict(reader: Reader, end: number): ReleaseVerdict;
+export declare function writeReleaseVerdict(message: ReleaseVerdict, writer: Writer): Writer;
+
+export interface ReleaseFigures {
+  readonly requests: number;
+  readonly errors: number;
+  readonly meanLatencyMs: number;
+}
+export declare const ReleaseFigures: MessageType<ReleaseFigures>;
+export declare function createReleaseFigures(init?: Partial<ReleaseFigures>): ReleaseFigures;
+export declare function readReleaseFigures(reader: Reader, end: number): ReleaseFigures;
+export declare function writeReleaseFigures(message: ReleaseFigures, writer: Writer): Writer;
 
 /** Shoal only. The number of replicas of an autoscaled service. It is not part of the spec, so a change makes no new revision. */
 export interface AutoscaleStatus {
@@ -4041,6 +4131,131 @@ export declare const WeightedPeer: MessageType<WeightedPeer>;
 export declare function createWeightedPeer(init?: Partial<WeightedPeer>): WeightedPeer;
 export declare function readWeightedPeer(reader: Reader, end: number): WeightedPeer;
 export declare function writeWeightedPeer(message: WeightedPeer, writer: Writer): Writer;
+
+/** The certificate of one host. Stored as the payload of a Resource, and never in a response. */
+export interface HostCertificate {
+  /** In lower case. It may begin with `*.`. */
+  readonly host: string;
+  readonly issuer: HostCertificateIssuer;
+  /** PEM, the host's certificate first. */
+  readonly chain: string;
+  /** PEM. */
+  readonly key: string;
+  readonly notBefore: Timestamp | undefined;
+  readonly notAfter: Timestamp | undefined;
+  /** Why the host does not have the certificate that it should have; empty if it does. */
+  readonly error: string;
+  /** The answer that all edge nodes must give while the authority validates the host. */
+  readonly challenge: HttpChallenge | undefined;
+}
+export declare const HostCertificate: MessageType<HostCertificate>;
+export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
+export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
+export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
+
+/** The answer to `GET /.well-known/acme-challenge/TOKEN`. */
+export interface HttpChallenge {
+  readonly token: string;
+  readonly answer: string;
+}
+export declare const HttpChallenge: MessageType<HttpChallenge>;
+export declare function createHttpChallenge(init?: Partial<HttpChallenge>): HttpChallenge;
+export declare function readHttpChallenge(reader: Reader, end: number): HttpChallenge;
+export declare function writeHttpChallenge(message: HttpChallenge, writer: Writer): Writer;
+
+export interface ListRoutesRequest {
+}
+export declare const ListRoutesRequest: MessageType<ListRoutesRequest>;
+export declare function createListRoutesRequest(init?: Partial<ListRoutesRequest>): ListRoutesRequest;
+export declare function readListRoutesRequest(reader: Reader, end: number): ListRoutesRequest;
+export declare function writeListRoutesRequest(message: ListRoutesRequest, writer: Writer): Writer;
+
+export interface ListRoutesResponse {
+  /** Ordered by host and path. */
+  readonly routes: readonly RouteStatus[];
+  /** The nodes that should serve routes. */
+  readonly nodes: readonly EdgeNodeStatus[];
+}
+export declare const ListRoutesResponse: MessageType<ListRoutesResponse>;
+export declare function createListRoutesResponse(init?: Partial<ListRoutesResponse>): ListRoutesResponse;
+export declare function readListRoutesResponse(reader: Reader, end: number): ListRoutesResponse;
+export declare function writeListRoutesResponse(message: ListRoutesResponse, writer: Writer): Writer;
+
+/** A route of a service, as `shoal route ls` shows it. */
+export interface RouteStatus {
+  readonly host: string;
+  /** Empty for the whole host. */
+  readonly path: string;
+  readonly port: number;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly stack: string;
+  /** The tasks that get requests, and those that should. */
+  readonly readyBackends: number;
+  readonly desiredBackends: number;
+  /** Absent until the host has a certificate. */
+  readonly certificate: CertificateStatus | undefined;
+  /** What keeps the route from working as asked; empty if nothing does. */
+  readonly error: string;
+  /** The requests of the last minute, by revision. */
+  readonly traffic: readonly RouteTraffic[];
+}
+export declare const RouteStatus: MessageType<RouteStatus>;
+export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
+export declare function readRouteStatus(reader: Reader, end: number): RouteStatus;
+export declare function writeRouteStatus(message: RouteStatus, writer: Writer): Writer;
+
+export interface CertificateStatus {
+  readonly issuer: HostCertificateIssuer;
+  readonly notAfter: Timestamp | undefined;
+  /** The name of the secret, or the host of the ACME directory. */
+  readonly source: string;
+}
+export declare const CertificateStatus: MessageType<CertificateStatus>;
+export declare function createCertificateStatus(init?: Partial<CertificateStatus>): CertificateStatus;
+export declare function readCertificateStatus(reader: Reader, end: number): CertificateStatus;
+export declare function writeCertificateStatus(message: CertificateStatus, writer: Writer): Writer;
+
+/** The requests that the tasks of one revision have answered for a route. */
+export interface RouteTraffic {
+  /** As in `service history`; 0 for requests that found no task. */
+  readonly revision: number;
+  readonly isCanary: boolean;
+  readonly requestsPerSecond: number;
+  readonly errorsPerSecond: number;
+  readonly meanLatencyMs: number;
+}
+export declare const RouteTraffic: MessageType<RouteTraffic>;
+export declare function createRouteTraffic(init?: Partial<RouteTraffic>): RouteTraffic;
+export declare function readRouteTraffic(reader: Reader, end: number): RouteTraffic;
+export declare function writeRouteTraffic(message: RouteTraffic, writer: Writer): Writer;
+
+export interface EdgeNodeStatus {
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Why the node does not serve all routes; empty if it does. */
+  readonly problem: string;
+}
+export declare const EdgeNodeStatus: MessageType<EdgeNodeStatus>;
+export declare function createEdgeNodeStatus(init?: Partial<EdgeNodeStatus>): EdgeNodeStatus;
+export declare function readEdgeNodeStatus(reader: Reader, end: number): EdgeNodeStatus;
+export declare function writeEdgeNodeStatus(message: EdgeNodeStatus, writer: Writer): Writer;
+
+export interface GetRouteAuthorityRequest {
+}
+export declare const GetRouteAuthorityRequest: MessageType<GetRouteAuthorityRequest>;
+export declare function createGetRouteAuthorityRequest(init?: Partial<GetRouteAuthorityRequest>): GetRouteAuthorityRequest;
+export declare function readGetRouteAuthorityRequest(reader: Reader, end: number): GetRouteAuthorityRequest;
+export declare function writeGetRouteAuthorityRequest(message: GetRouteAuthorityRequest, writer: Writer): Writer;
+
+export interface GetRouteAuthorityResponse {
+  /** The root of the swarm's authority for routes, PEM. */
+  readonly certificate: string;
+}
+export declare const GetRouteAuthorityResponse: MessageType<GetRouteAuthorityResponse>;
+export declare function createGetRouteAuthorityResponse(init?: Partial<GetRouteAuthorityResponse>): GetRouteAuthorityResponse;
+export declare function readGetRouteAuthorityResponse(reader: Reader, end: number): GetRouteAuthorityResponse;
+export declare function writeGetRouteAuthorityResponse(message: GetRouteAuthorityResponse, writer: Writer): Writer;
 
 export interface HealthCheckRequest {
   readonly service: string;

@@ -241,6 +241,19 @@ export const VolumePublishStatusState = globalThis.Object.freeze({
   PENDING_UNPUBLISH: 3,
 });
 
+export const ReleaseStatusState = globalThis.Object.freeze({
+  HOLDING: 0,
+  PROMOTED: 1,
+  COMPLETED: 2,
+  ABORTED: 3,
+});
+
+export const ReleaseVerdictResult = globalThis.Object.freeze({
+  UNDECIDED: 0,
+  PASSING: 1,
+  FAILED: 2,
+});
+
 export const RebalanceStatusState = globalThis.Object.freeze({
   RUNNING: 0,
   COMPLETED: 1,
@@ -269,6 +282,12 @@ export const SnapshotVersion = globalThis.Object.freeze({
 export const AssignmentsMessageType = globalThis.Object.freeze({
   COMPLETE: 0,
   INCREMENTAL: 1,
+});
+
+export const HostCertificateIssuer = globalThis.Object.freeze({
+  SWARM: 0,
+  ACME: 1,
+  SECRET: 2,
 });
 
 export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
@@ -2676,7 +2695,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], cgroupVersion: 0, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: [], lacks: [], dataPathAddress: '', gatewayIpv6: false, networkTables: false, imageMounts: false, volumes: [], copiesImages: false, hostAccess: false, removedVolumes: [], hasUnlistedVolumes: false, conditions: [], cgroupVersion: 0, edge: undefined, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -2698,6 +2717,7 @@ export function writeNodeDescription(m, w) {
   if (m.hasUnlistedVolumes !== false) w.uint32(8168).bool(m.hasUnlistedVolumes);
   for (const v of m.conditions) writeNodeCondition(v, w.uint32(8242).fork()).ldelim();
   if (m.cgroupVersion !== 0) w.uint32(8800).uint32(m.cgroupVersion);
+  if (m.edge !== undefined) writeEdgeSupport(m.edge, w.uint32(8882).fork()).ldelim();
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -2781,6 +2801,10 @@ export function readNodeDescription(r, end) {
         m.cgroupVersion = r.uint32();
         break;
       }
+      case 1110: {
+        m.edge = readEdgeSupport(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2788,6 +2812,30 @@ export function readNodeDescription(r, end) {
   return m;
 }
 export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
+
+export function createEdgeSupport(init) {
+  return { haproxyVersion: '', ...init };
+}
+export function writeEdgeSupport(m, w) {
+  if (m.haproxyVersion !== '') w.uint32(10).string(m.haproxyVersion);
+  return w;
+}
+export function readEdgeSupport(r, end) {
+  const m = createEdgeSupport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.haproxyVersion = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
 
 export function createNodeVolume(init) {
   return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, ...init };
@@ -7426,7 +7474,7 @@ export function readNode(r, end) {
 export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, isHeld: false, dockerSlots: [], dockerTaskIds: [], release: undefined, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7449,6 +7497,7 @@ export function writeService(m, w) {
     w.ldelim();
   }
   for (const v of m.dockerTaskIds) w.uint32(8178).string(v);
+  if (m.release !== undefined) writeReleaseStatus(m.release, w.uint32(8242).fork()).ldelim();
   return w;
 }
 export function readService(r, end) {
@@ -7521,6 +7570,10 @@ export function readService(r, end) {
       }
       case 1022: {
         m.dockerTaskIds.push(r.string());
+        break;
+      }
+      case 1030: {
+        m.release = readReleaseStatus(r, readEnd(r));
         break;
       }
       default:
@@ -7624,7 +7677,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: [], endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: [], jobIteration: undefined, volumes: [], hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, eviction: '', routePorts: {}, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -7649,6 +7702,11 @@ export function writeTask(m, w) {
   if (m.localVolumes !== undefined) writeTaskVolumes(m.localVolumes, w.uint32(8162).fork()).ldelim();
   if (m.monitor !== undefined) writeDuration(m.monitor, w.uint32(8642).fork()).ldelim();
   if (m.eviction !== '') w.uint32(8722).string(m.eviction);
+  for (const k of globalThis.Object.keys(m.routePorts)) {
+    w.uint32(8802).fork().uint32(10).string(k);
+    w.uint32(16).uint32(m.routePorts[k]);
+    w.ldelim();
+  }
   return w;
 }
 export function readTask(r, end) {
@@ -7742,6 +7800,19 @@ export function readTask(r, end) {
       }
       case 1090: {
         m.eviction = r.string();
+        break;
+      }
+      case 1100: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.uint32();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.routePorts, key, value);
         break;
       }
       default:
@@ -9132,6 +9203,158 @@ export function readObject(r, end) {
   return m;
 }
 export const Object = messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
+
+export function createReleaseStatus(init) {
+  return { state: 0, revision: 0, stableSpec: undefined, stableSpecVersion: undefined, stableRevision: 0, step: 0, percent: 0, stepStartedAt: undefined, message: '', previewToken: '', verdict: undefined, ...init };
+}
+export function writeReleaseStatus(m, w) {
+  if (m.state !== 0) w.uint32(8).int32(m.state);
+  if (m.revision !== 0) writeUint64(w.uint32(16), m.revision);
+  if (m.stableSpec !== undefined) writeServiceSpec(m.stableSpec, w.uint32(26).fork()).ldelim();
+  if (m.stableSpecVersion !== undefined) writeVersion(m.stableSpecVersion, w.uint32(34).fork()).ldelim();
+  if (m.stableRevision !== 0) writeUint64(w.uint32(40), m.stableRevision);
+  if (m.step !== 0) w.uint32(48).uint32(m.step);
+  if (m.percent !== 0) w.uint32(56).uint32(m.percent);
+  if (m.stepStartedAt !== undefined) writeTimestamp(m.stepStartedAt, w.uint32(66).fork()).ldelim();
+  if (m.message !== '') w.uint32(74).string(m.message);
+  if (m.previewToken !== '') w.uint32(82).string(m.previewToken);
+  if (m.verdict !== undefined) writeReleaseVerdict(m.verdict, w.uint32(90).fork()).ldelim();
+  return w;
+}
+export function readReleaseStatus(r, end) {
+  const m = createReleaseStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.state = r.int32();
+        break;
+      }
+      case 2: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.stableSpec = readServiceSpec(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.stableSpecVersion = readVersion(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stableRevision = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.step = r.uint32();
+        break;
+      }
+      case 7: {
+        m.percent = r.uint32();
+        break;
+      }
+      case 8: {
+        m.stepStartedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.message = r.string();
+        break;
+      }
+      case 10: {
+        m.previewToken = r.string();
+        break;
+      }
+      case 11: {
+        m.verdict = readReleaseVerdict(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
+
+export function createReleaseVerdict(init) {
+  return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, ...init };
+}
+export function writeReleaseVerdict(m, w) {
+  if (m.result !== 0) w.uint32(8).int32(m.result);
+  if (m.step !== 0) w.uint32(16).uint32(m.step);
+  if (m.message !== '') w.uint32(26).string(m.message);
+  if (m.canary !== undefined) writeReleaseFigures(m.canary, w.uint32(34).fork()).ldelim();
+  if (m.stable !== undefined) writeReleaseFigures(m.stable, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readReleaseVerdict(r, end) {
+  const m = createReleaseVerdict();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.result = r.int32();
+        break;
+      }
+      case 2: {
+        m.step = r.uint32();
+        break;
+      }
+      case 3: {
+        m.message = r.string();
+        break;
+      }
+      case 4: {
+        m.canary = readReleaseFigures(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.stable = readReleaseFigures(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
+
+export function createReleaseFigures(init) {
+  return { requests: 0, errors: 0, meanLatencyMs: 0, ...init };
+}
+export function writeReleaseFigures(m, w) {
+  if (m.requests !== 0) writeUint64(w.uint32(8), m.requests);
+  if (m.errors !== 0) writeUint64(w.uint32(16), m.errors);
+  if (m.meanLatencyMs !== 0) w.uint32(25).double(m.meanLatencyMs);
+  return w;
+}
+export function readReleaseFigures(r, end) {
+  const m = createReleaseFigures();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.requests = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.errors = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.meanLatencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseFigures = messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
 
 export function createAutoscaleStatus(init) {
   return { replicas: 0, scaledAt: undefined, reason: '', problem: '', ...init };
@@ -11462,6 +11685,371 @@ export function readWeightedPeer(r, end) {
   return m;
 }
 export const WeightedPeer = messageType('docker.swarmkit.v1.WeightedPeer', createWeightedPeer, writeWeightedPeer, readWeightedPeer);
+
+export function createHostCertificate(init) {
+  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, ...init };
+}
+export function writeHostCertificate(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.issuer !== 0) w.uint32(16).int32(m.issuer);
+  if (m.chain !== '') w.uint32(26).string(m.chain);
+  if (m.key !== '') w.uint32(34).string(m.key);
+  if (m.notBefore !== undefined) writeTimestamp(m.notBefore, w.uint32(42).fork()).ldelim();
+  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(50).fork()).ldelim();
+  if (m.error !== '') w.uint32(58).string(m.error);
+  if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
+  return w;
+}
+export function readHostCertificate(r, end) {
+  const m = createHostCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.issuer = r.int32();
+        break;
+      }
+      case 3: {
+        m.chain = r.string();
+        break;
+      }
+      case 4: {
+        m.key = r.string();
+        break;
+      }
+      case 5: {
+        m.notBefore = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.notAfter = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.error = r.string();
+        break;
+      }
+      case 8: {
+        m.challenge = readHttpChallenge(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
+
+export function createHttpChallenge(init) {
+  return { token: '', answer: '', ...init };
+}
+export function writeHttpChallenge(m, w) {
+  if (m.token !== '') w.uint32(10).string(m.token);
+  if (m.answer !== '') w.uint32(18).string(m.answer);
+  return w;
+}
+export function readHttpChallenge(r, end) {
+  const m = createHttpChallenge();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.token = r.string();
+        break;
+      }
+      case 2: {
+        m.answer = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HttpChallenge = messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
+
+export function createListRoutesRequest(init) {
+  return { ...init };
+}
+export function writeListRoutesRequest(m, w) {
+  return w;
+}
+export function readListRoutesRequest(r, end) {
+  const m = createListRoutesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
+
+export function createListRoutesResponse(init) {
+  return { routes: [], nodes: [], ...init };
+}
+export function writeListRoutesResponse(m, w) {
+  for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
+  for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readListRoutesResponse(r, end) {
+  const m = createListRoutesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.routes.push(readRouteStatus(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.nodes.push(readEdgeNodeStatus(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
+
+export function createRouteStatus(init) {
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: [], ...init };
+}
+export function writeRouteStatus(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.path !== '') w.uint32(18).string(m.path);
+  if (m.port !== 0) w.uint32(24).uint32(m.port);
+  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
+  if (m.serviceName !== '') w.uint32(42).string(m.serviceName);
+  if (m.stack !== '') w.uint32(50).string(m.stack);
+  if (m.readyBackends !== 0) w.uint32(56).uint32(m.readyBackends);
+  if (m.desiredBackends !== 0) w.uint32(64).uint32(m.desiredBackends);
+  if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
+  if (m.error !== '') w.uint32(82).string(m.error);
+  for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
+  return w;
+}
+export function readRouteStatus(r, end) {
+  const m = createRouteStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.path = r.string();
+        break;
+      }
+      case 3: {
+        m.port = r.uint32();
+        break;
+      }
+      case 4: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 5: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 6: {
+        m.stack = r.string();
+        break;
+      }
+      case 7: {
+        m.readyBackends = r.uint32();
+        break;
+      }
+      case 8: {
+        m.desiredBackends = r.uint32();
+        break;
+      }
+      case 9: {
+        m.certificate = readCertificateStatus(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.error = r.string();
+        break;
+      }
+      case 11: {
+        m.traffic.push(readRouteTraffic(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteStatus = messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
+
+export function createCertificateStatus(init) {
+  return { issuer: 0, notAfter: undefined, source: '', ...init };
+}
+export function writeCertificateStatus(m, w) {
+  if (m.issuer !== 0) w.uint32(8).int32(m.issuer);
+  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(18).fork()).ldelim();
+  if (m.source !== '') w.uint32(26).string(m.source);
+  return w;
+}
+export function readCertificateStatus(r, end) {
+  const m = createCertificateStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.issuer = r.int32();
+        break;
+      }
+      case 2: {
+        m.notAfter = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.source = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CertificateStatus = messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
+
+export function createRouteTraffic(init) {
+  return { revision: 0, isCanary: false, requestsPerSecond: 0, errorsPerSecond: 0, meanLatencyMs: 0, ...init };
+}
+export function writeRouteTraffic(m, w) {
+  if (m.revision !== 0) writeUint64(w.uint32(8), m.revision);
+  if (m.isCanary !== false) w.uint32(16).bool(m.isCanary);
+  if (m.requestsPerSecond !== 0) w.uint32(25).double(m.requestsPerSecond);
+  if (m.errorsPerSecond !== 0) w.uint32(33).double(m.errorsPerSecond);
+  if (m.meanLatencyMs !== 0) w.uint32(41).double(m.meanLatencyMs);
+  return w;
+}
+export function readRouteTraffic(r, end) {
+  const m = createRouteTraffic();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.isCanary = r.bool();
+        break;
+      }
+      case 3: {
+        m.requestsPerSecond = r.double();
+        break;
+      }
+      case 4: {
+        m.errorsPerSecond = r.double();
+        break;
+      }
+      case 5: {
+        m.meanLatencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
+
+export function createEdgeNodeStatus(init) {
+  return { nodeId: '', hostname: '', problem: '', ...init };
+}
+export function writeEdgeNodeStatus(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.problem !== '') w.uint32(26).string(m.problem);
+  return w;
+}
+export function readEdgeNodeStatus(r, end) {
+  const m = createEdgeNodeStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeNodeStatus = messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
+
+export function createGetRouteAuthorityRequest(init) {
+  return { ...init };
+}
+export function writeGetRouteAuthorityRequest(m, w) {
+  return w;
+}
+export function readGetRouteAuthorityRequest(r, end) {
+  const m = createGetRouteAuthorityRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
+
+export function createGetRouteAuthorityResponse(init) {
+  return { certificate: '', ...init };
+}
+export function writeGetRouteAuthorityResponse(m, w) {
+  if (m.certificate !== '') w.uint32(10).string(m.certificate);
+  return w;
+}
+export function readGetRouteAuthorityResponse(r, end) {
+  const m = createGetRouteAuthorityResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certificate = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
 
 export function createHealthCheckRequest(init) {
   return { service: '', ...init };

@@ -3,9 +3,11 @@
  * fields when they update an object. Validation, flags, the rights of users and the manual follow
  * this table, so a new setting needs a row here and the code that acts on it.
  */
+import { parseRoute, routeSyntax } from '../edge/route.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
 import { replicasMax } from '../limits.ts';
+import { parseSteps, stepsSyntax } from '../release/steps.ts';
 import { dependencies } from './dependencies.ts';
 import * as values from './values.ts';
 
@@ -61,10 +63,15 @@ const autoscaling = rowsOf('autoscaling', 'operator', 'service');
 const rebalancing = rowsOf('rebalancing', 'operator', 'service');
 const startOrder = rowsOf('start order', 'operator', 'service');
 const network = rowsOf('network', 'operator', 'service');
+const routes = rowsOf('routes', 'operator', 'service');
+const releases = rowsOf('releases', 'operator', 'service');
+const following = rowsOf('following', 'operator', 'service');
 const volumes = rowsOf('volumes', 'operator', 'service', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const policy = rowsOf('policy', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
+const edge = rowsOf('edge', 'admin', 'cluster');
+const acme = rowsOf('acme', 'admin', 'cluster');
 const images = rowsOf('images', 'admin', 'node');
 const versions = rowsOf('versions', 'shoal', 'secret', 'config');
 
@@ -72,6 +79,8 @@ const { count, duration, list, percentage, text, word } = values;
 const delay = duration('0s', '24h');
 const device = { syntax: '/PATH[:/PATH][:rwm] or a CDI name', parse: deviceKey };
 const gpuRequest = { syntax: 'all, a number or device=ID,…', parse: parseGpus };
+const route = { syntax: routeSyntax, parse: parseRoute };
+const steps = { syntax: stepsSyntax, parse: parseSteps };
 
 export const settings = {
   // `schedule/schedule.ts` parses these two together, which keeps the cron library out of `shoal`.
@@ -112,6 +121,11 @@ export const settings = {
     flag: '--scale-cpu <percent>',
     help: 'Autoscale to this CPU use (70%) of the reservation, else the limit, else one CPU',
   }),
+  scaleRequests: autoscaling('shoal.scale.requests', values.positiveNumber, {
+    needs: 'shoal.route',
+    flag: '--scale-requests <decimal>',
+    help: 'Autoscale to this many requests per second for each replica',
+  }),
   scaleQuery: autoscaling('shoal.scale.query', values.query, {
     flag: '--scale-query <promql>',
     help: 'Autoscale by this Prometheus query for the total load',
@@ -150,6 +164,73 @@ export const settings = {
     initial: 'none',
     flag: '--affinity <string>',
     help: 'Connect a client to the same task each time',
+  }),
+  route: routes('shoal.route', list(route), {
+    initial: '',
+    listFlag: { name: 'route', add: 'Add or update a route', remove: 'Remove a route' },
+    help: `Serve the service by HTTPS under a name (${routeSyntax})`,
+  }),
+  routeProtocol: routes('shoal.route.protocol', word('http', 'h2c'), {
+    initial: 'http',
+    needs: 'shoal.route',
+    flag: '--route-protocol <string>',
+    help: 'What the tasks speak; h2c for gRPC',
+  }),
+  routeHttp: routes('shoal.route.http', word('redirect', 'serve'), {
+    initial: 'redirect',
+    needs: 'shoal.route',
+    flag: '--route-http <string>',
+    help: 'What happens to requests without TLS',
+  }),
+  routeCertificate: routes('shoal.route.certificate', text('the name of a secret'), {
+    needs: 'shoal.route',
+    flag: '--route-certificate <secret>',
+    help: 'Secret with the certificate and its key, in PEM',
+  }),
+  routeDrain: routes('shoal.route.drain', duration('1s', '1h'), {
+    initial: '10s',
+    needs: 'shoal.route',
+    flag: '--route-drain <duration>',
+    help: 'How long a task that is to stop may finish its requests',
+  }),
+  release: releases('shoal.release', steps, {
+    flag: '--release <steps>',
+    help: 'Update in steps that hold (10%:5m,50%:manual, or blue-green)',
+  }),
+  releaseCheck: releases('shoal.release.check', word('traffic', 'health'), {
+    initial: 'traffic',
+    needs: 'shoal.release',
+    flag: '--release-check <string>',
+    help: "Judge the canary by its requests and its tasks' health, or by health alone",
+  }),
+  releaseRequests: releases('shoal.release.requests', count(1_000_000), {
+    initial: '500',
+    needs: 'shoal.release',
+    flag: '--release-requests <uint>',
+    help: 'Fewest requests that the canary must answer in a step',
+  }),
+  releaseLatency: releases('shoal.release.latency', values.positiveNumber, {
+    needs: 'shoal.release',
+    flag: '--release-latency <decimal>',
+    help: 'Abort if the canary answers this many times more slowly than the stable tasks',
+  }),
+  releaseQuery: releases('shoal.release.query', values.query, {
+    needs: 'shoal.release',
+    flag: '--release-query <promql>',
+    help: 'Abort if this Prometheus query gives a value above 0',
+  }),
+  releaseKeep: releases('shoal.release.keep', delay, {
+    initial: '5m',
+    needs: 'shoal.release',
+    flag: '--release-keep <duration>',
+    help: 'How long the old tasks stay after a blue-green release is promoted',
+  }),
+  releasePromote: releases('shoal.release.promote', count(Number.MAX_SAFE_INTEGER), {
+    help: 'Promotes the release of this revision; Shoal does not store the label',
+  }),
+  imageFollow: following('shoal.image.follow', duration('1m', '168h'), {
+    flag: '--image-follow <duration>',
+    help: "Look this often for a new digest of the image's tag, and update to it",
   }),
   volumesAway: volumes('shoal.volumes.away', word('wait', 'move'), {
     initial: 'wait',
@@ -206,6 +287,46 @@ export const settings = {
     initial: '',
     flag: '--prometheus-secret <name>',
     help: 'Secret with USER:PASSWORD or a token for that server',
+  }),
+  edgeConstraint: edge('shoal.edge.constraint', list(text('a placement constraint')), {
+    initial: '',
+    flag: '--edge-constraint <list>',
+    help: 'Only nodes that meet these constraints serve routes and hold their keys',
+  }),
+  trustedProxies: edge('shoal.edge.trusted-proxies', list(text('an address or a CIDR block')), {
+    initial: '',
+    flag: '--edge-trusted-proxies <list>',
+    help: 'Balancers in front of the nodes, whose forwarded headers are believed',
+  }),
+  acmeEmail: acme('shoal.acme.email', text('an email address'), {
+    initial: '',
+    flag: '--acme-email <address>',
+    help: "Order certificates for routes, and accept the authority's terms",
+  }),
+  acmeDirectory: acme('shoal.acme.directory', text('an https URL'), {
+    initial: '',
+    flag: '--acme-directory <url>',
+    help: "The ACME authority, if not Let's Encrypt",
+  }),
+  acmeCa: acme('shoal.acme.ca', text('certificates in PEM'), {
+    initial: '',
+    flag: '--acme-ca <file>',
+    help: "Root certificate of the authority's own address",
+  }),
+  acmeProfile: acme('shoal.acme.profile', text('the name of a profile'), {
+    initial: '',
+    flag: '--acme-profile <name>',
+    help: "The authority's profile for certificates (shortlived)",
+  }),
+  acmeDns: acme('shoal.acme.dns', text('rfc2136://HOST[:PORT], or the URL of a hook'), {
+    initial: '',
+    flag: '--acme-dns <url>',
+    help: 'Where to publish DNS challenges, which wildcard routes need',
+  }),
+  acmeDnsSecret: acme('shoal.acme.dns-secret', text('the name of a secret'), {
+    initial: '',
+    flag: '--acme-dns-secret <name>',
+    help: 'Secret with the TSIG key, or the credentials of the hook',
   }),
   imageTags: images('shoal.image-tags', word('trusted', 'ignored'), {
     // A mistyped value must not trust a node that the operator wanted to ignore.

@@ -1,0 +1,74 @@
+/** What the edge of a node should serve, and the proxy that serves it. */
+
+export interface EdgeBackend {
+  readonly taskId: string;
+  /** IPv4. */
+  readonly address: string;
+  readonly port: number;
+  /** The local address to connect from; empty for any. */
+  readonly source: string;
+  /** From 0 to `backendWeightMax`. With 0, the backend finishes its requests and gets no others. */
+  readonly weight: number;
+  /** Whether it gets the requests that have the route's preview token, whatever its weight. */
+  readonly isPreview: boolean;
+}
+
+export const backendWeightMax = 256;
+
+export interface EdgeRoute {
+  /** In lower case. It may begin with `*.`, which stands for one label. */
+  readonly host: string;
+  /** Empty for the whole host. The longest path of a host that matches whole segments wins. */
+  readonly path: string;
+  readonly isH2c: boolean;
+  readonly allowsHttp: boolean;
+  /** Empty unless a release is under way. */
+  readonly previewToken: string;
+  readonly backends: readonly EdgeBackend[];
+}
+
+export interface EdgeDesired {
+  readonly routes: readonly EdgeRoute[];
+  /** PEM, by host. */
+  readonly certificates: ReadonlyMap<string, { readonly chain: string; readonly key: string }>;
+  /** The answers to ACME's HTTP challenges, by token. */
+  readonly challenges: ReadonlyMap<string, string>;
+  /** CIDR blocks whose forwarded headers are believed. */
+  readonly trustedProxies: readonly string[];
+}
+
+/** The requests of one backend of a route. */
+export interface BackendTraffic {
+  /** `HOST` or `HOST/PATH`. */
+  readonly route: string;
+  /** Empty for requests that found no backend. */
+  readonly taskId: string;
+  readonly requests: number;
+  /** Answers with a status of 500 or more, and requests that the backend did not answer. */
+  readonly errors: number;
+  /** The sum of the requests' latencies. */
+  readonly latencyMs: number;
+}
+
+/** The proxy outlives the daemon: a new daemon takes it over without disturbing a connection. */
+export interface EdgeProxy {
+  /** Empty if the program is not installed. */
+  version(): Promise<string>;
+  /**
+   * Makes the proxy serve `desired`, and starts it if necessary; without routes and challenges, ends
+   * it. Once this resolves, no new request goes to a backend that is absent or has no weight.
+   * Idempotent, and cheap if little has changed. Rejects with a message that names the cause, such
+   * as a taken port. Resolves to the problems of single routes or certificates, which it left out.
+   */
+  apply(desired: EdgeDesired): Promise<readonly string[]>;
+  /** Whether a process of the proxy may accept requests. */
+  isRunning(): Promise<boolean>;
+  /** Those of the tasks that have a request in flight, also in a worker from before a reload. */
+  busyTasks(taskIds: readonly string[]): Promise<readonly string[]>;
+  /** The requests since the previous call, including those of backends that have gone since. */
+  takeTraffic(): Promise<readonly BackendTraffic[]>;
+  /** Calls `listener` when the proxy has ended by itself. Returns a function that removes it. */
+  onExit(listener: () => void): () => void;
+  /** Lets go of the proxy, which keeps serving. */
+  close(): Promise<void>;
+}
