@@ -1,0 +1,85 @@
+/** An `EdgeProxy` in memory. Like the real one, it keeps its state when its daemon ends. */
+import { ShoalError } from '#lib/errors';
+import type { BackendTraffic, EdgeBackend, EdgeDesired, EdgeProxy, EdgeRoute } from '../types.ts';
+
+export class ModelProxy implements EdgeProxy {
+  /** Empty for a node without the program. */
+  installedVersion = '2.6.12';
+  /** While it is set, a proxy that does not run cannot start, as with a taken port. */
+  startFailure: string | undefined;
+  /** What `apply` resolves to. */
+  problems: readonly string[] = [];
+  /** Undefined while the proxy does not run. */
+  served: EdgeDesired | undefined;
+  applyCount = 0;
+  /** The tasks that have a request in flight. */
+  readonly busy = new Set<string>();
+  #traffic: BackendTraffic[] = [];
+  readonly #exitListeners = new Set<() => void>();
+
+  async version(): Promise<string> {
+    return this.installedVersion;
+  }
+
+  async apply(desired: EdgeDesired): Promise<readonly string[]> {
+    this.applyCount += 1;
+    if (desired.routes.length === 0 && desired.challenges.size === 0) {
+      this.served = undefined;
+      return [];
+    }
+    if (this.served === undefined) {
+      const failure = this.installedVersion === '' ? 'HAProxy is not installed' : this.startFailure;
+      if (failure !== undefined) throw new ShoalError('failed_precondition', failure);
+    }
+    this.served = desired;
+    return this.problems;
+  }
+
+  async isRunning(): Promise<boolean> {
+    return this.served !== undefined;
+  }
+
+  async busyTasks(taskIds: readonly string[]): Promise<readonly string[]> {
+    return this.served === undefined ? [] : taskIds.filter((id) => this.busy.has(id));
+  }
+
+  async takeTraffic(): Promise<readonly BackendTraffic[]> {
+    return this.#traffic.splice(0);
+  }
+
+  onExit(listener: () => void): () => void {
+    this.#exitListeners.add(listener);
+    return () => this.#exitListeners.delete(listener);
+  }
+
+  /** The next daemon can use the same object. */
+  async close(): Promise<void> {
+    this.#exitListeners.clear();
+  }
+
+  /** Ends the proxy, as a crash or a reboot does. */
+  crash(): void {
+    this.served = undefined;
+    this.busy.clear();
+    this.#traffic = [];
+    for (const listener of [...this.#exitListeners]) listener();
+  }
+
+  addTraffic(...traffic: readonly BackendTraffic[]): void {
+    this.#traffic.push(...traffic);
+  }
+
+  /** The route that serves a request. A host that has routes hides those of its wildcard. */
+  routeFor(host: string, path = '/'): EdgeRoute | undefined {
+    const routes = this.served?.routes ?? [];
+    const name = routes.some((route) => route.host === host) ? host : host.replace(/^[^.]+/, '*');
+    return routes
+      .filter((route) => route.host === name && `${path}/`.startsWith(`${route.path}/`))
+      .sort((a, b) => b.path.length - a.path.length)[0];
+  }
+
+  /** The backends that may get a new request without a preview token. */
+  backendsFor(host: string, path = '/'): readonly EdgeBackend[] {
+    return this.routeFor(host, path)?.backends.filter(({ weight }) => weight > 0) ?? [];
+  }
+}
