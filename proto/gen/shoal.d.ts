@@ -425,6 +425,81 @@ export declare function createRunTakeoverStepResponse(init?: Partial<RunTakeover
 export declare function readRunTakeoverStepResponse(reader: Reader, end: number): RunTakeoverStepResponse;
 export declare function writeRunTakeoverStepResponse(message: RunTakeoverStepResponse, writer: Writer): Writer;
 
+/** Changes the settings, certificates and challenges of a node. */
+export interface EdgeUpdate {
+  /** Increases with each update of one call. */
+  readonly version: number;
+  /** Only if they have changed. */
+  readonly settings: EdgeSettings | undefined;
+  readonly setCertificates: readonly EdgeCertificate[];
+  /** Hosts. */
+  readonly removedCertificates: readonly string[];
+  /** Answers by token. */
+  readonly setChallenges: Readonly<Record<string, string>>;
+  readonly removedChallenges: readonly string[];
+  /** The updates of this call so far are the whole state: the node forgets everything else. */
+  readonly isComplete: boolean;
+}
+export declare const EdgeUpdate: MessageType<EdgeUpdate>;
+export declare function createEdgeUpdate(init?: Partial<EdgeUpdate>): EdgeUpdate;
+export declare function readEdgeUpdate(reader: Reader, end: number): EdgeUpdate;
+export declare function writeEdgeUpdate(message: EdgeUpdate, writer: Writer): Writer;
+
+export interface EdgeSettings {
+  /** Whether this node serves routes. Other nodes get no keys. */
+  readonly isServing: boolean;
+  /** CIDR blocks whose forwarded headers are believed. */
+  readonly trustedProxies: readonly string[];
+}
+export declare const EdgeSettings: MessageType<EdgeSettings>;
+export declare function createEdgeSettings(init?: Partial<EdgeSettings>): EdgeSettings;
+export declare function readEdgeSettings(reader: Reader, end: number): EdgeSettings;
+export declare function writeEdgeSettings(message: EdgeSettings, writer: Writer): Writer;
+
+export interface EdgeCertificate {
+  readonly host: string;
+  /** PEM. */
+  readonly chain: string;
+  readonly key: string;
+}
+export declare const EdgeCertificate: MessageType<EdgeCertificate>;
+export declare function createEdgeCertificate(init?: Partial<EdgeCertificate>): EdgeCertificate;
+export declare function readEdgeCertificate(reader: Reader, end: number): EdgeCertificate;
+export declare function writeEdgeCertificate(message: EdgeCertificate, writer: Writer): Writer;
+
+export interface EdgeReport {
+  /** The newest update that the node's proxy has applied. */
+  readonly appliedVersion: number;
+  /** Why the node does not serve all routes; empty if it does. */
+  readonly problem: string;
+  /** The requests since the previous report. */
+  readonly traffic: readonly EdgeTraffic[];
+  /** The proxy has refused the newest state, so the node may answer no request. `problem` says why. */
+  readonly isFailing: boolean;
+}
+export declare const EdgeReport: MessageType<EdgeReport>;
+export declare function createEdgeReport(init?: Partial<EdgeReport>): EdgeReport;
+export declare function readEdgeReport(reader: Reader, end: number): EdgeReport;
+export declare function writeEdgeReport(message: EdgeReport, writer: Writer): Writer;
+
+export interface EdgeTraffic {
+  readonly serviceId: string;
+  /** `HOST` or `HOST/PATH`. */
+  readonly route: string;
+  /** See `TableEndpoint`; 0 for requests that found no task. */
+  readonly revision: number;
+  readonly isCanary: boolean;
+  readonly requests: number;
+  /** Answers with a status of 500 or more, and requests that a task did not answer. */
+  readonly errors: number;
+  /** The sum of the requests' latencies. */
+  readonly latencyMs: number;
+}
+export declare const EdgeTraffic: MessageType<EdgeTraffic>;
+export declare function createEdgeTraffic(init?: Partial<EdgeTraffic>): EdgeTraffic;
+export declare function readEdgeTraffic(reader: Reader, end: number): EdgeTraffic;
+export declare function writeEdgeTraffic(message: EdgeTraffic, writer: Writer): Writer;
+
 export interface ResolveImageRequest {
   readonly reference: string;
 }
@@ -557,79 +632,6 @@ export declare const ImageChunk: MessageType<ImageChunk>;
 export declare function createImageChunk(init?: Partial<ImageChunk>): ImageChunk;
 export declare function readImageChunk(reader: Reader, end: number): ImageChunk;
 export declare function writeImageChunk(message: ImageChunk, writer: Writer): Writer;
-
-/** Changes the settings, certificates and challenges of a node. */
-export interface EdgeUpdate {
-  /** Increases with each update of one call. */
-  readonly version: number;
-  /** Only if they have changed. */
-  readonly settings: EdgeSettings | undefined;
-  readonly setCertificates: readonly EdgeCertificate[];
-  /** Hosts. */
-  readonly removedCertificates: readonly string[];
-  /** Answers by token. */
-  readonly setChallenges: Readonly<Record<string, string>>;
-  readonly removedChallenges: readonly string[];
-  /** The updates of this call so far are the whole state: the node forgets everything else. */
-  readonly isComplete: boolean;
-}
-export declare const EdgeUpdate: MessageType<EdgeUpdate>;
-export declare function createEdgeUpdate(init?: Partial<EdgeUpdate>): EdgeUpdate;
-export declare function readEdgeUpdate(reader: Reader, end: number): EdgeUpdate;
-export declare function writeEdgeUpdate(message: EdgeUpdate, writer: Writer): Writer;
-
-export interface EdgeSettings {
-  /** Whether this node serves routes. Other nodes get no keys. */
-  readonly isServing: boolean;
-  /** CIDR blocks whose forwarded headers are believed. */
-  readonly trustedProxies: readonly string[];
-}
-export declare const EdgeSettings: MessageType<EdgeSettings>;
-export declare function createEdgeSettings(init?: Partial<EdgeSettings>): EdgeSettings;
-export declare function readEdgeSettings(reader: Reader, end: number): EdgeSettings;
-export declare function writeEdgeSettings(message: EdgeSettings, writer: Writer): Writer;
-
-export interface EdgeCertificate {
-  readonly host: string;
-  /** PEM. */
-  readonly chain: string;
-  readonly key: string;
-}
-export declare const EdgeCertificate: MessageType<EdgeCertificate>;
-export declare function createEdgeCertificate(init?: Partial<EdgeCertificate>): EdgeCertificate;
-export declare function readEdgeCertificate(reader: Reader, end: number): EdgeCertificate;
-export declare function writeEdgeCertificate(message: EdgeCertificate, writer: Writer): Writer;
-
-export interface EdgeReport {
-  /** The newest update that the node's proxy has applied. */
-  readonly appliedVersion: number;
-  /** Why the node does not serve all routes; empty if it does. */
-  readonly problem: string;
-  /** The requests since the previous report. */
-  readonly traffic: readonly EdgeTraffic[];
-}
-export declare const EdgeReport: MessageType<EdgeReport>;
-export declare function createEdgeReport(init?: Partial<EdgeReport>): EdgeReport;
-export declare function readEdgeReport(reader: Reader, end: number): EdgeReport;
-export declare function writeEdgeReport(message: EdgeReport, writer: Writer): Writer;
-
-export interface EdgeTraffic {
-  readonly serviceId: string;
-  /** `HOST` or `HOST/PATH`. */
-  readonly route: string;
-  /** See `TableEndpoint`; 0 for requests that found no task. */
-  readonly revision: number;
-  readonly isCanary: boolean;
-  readonly requests: number;
-  /** Answers with a status of 500 or more, and requests that a task did not answer. */
-  readonly errors: number;
-  /** The sum of the requests' latencies. */
-  readonly latencyMs: number;
-}
-export declare const EdgeTraffic: MessageType<EdgeTraffic>;
-export declare function createEdgeTraffic(init?: Partial<EdgeTraffic>): EdgeTraffic;
-export declare function readEdgeTraffic(reader: Reader, end: number): EdgeTraffic;
-export declare function writeEdgeTraffic(message: EdgeTraffic, writer: Writer): Writer;
 
 export interface WatchTablesRequest {
   /** Public WireGuard key of the node, base64; empty if the node cannot encrypt. */
@@ -1160,6 +1162,7 @@ export declare const AgentService: {
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;
     readonly runTakeoverStep: Method<RunTakeoverStepRequest, RunTakeoverStepResponse, false, true>;
+    readonly serveEdge: Method<EdgeUpdate, EdgeReport, true, true>;
   };
 };
 

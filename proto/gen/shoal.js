@@ -1290,6 +1290,229 @@ export function readRunTakeoverStepResponse(r, end) {
 }
 export const RunTakeoverStepResponse = messageType('shoal.v1.RunTakeoverStepResponse', createRunTakeoverStepResponse, writeRunTakeoverStepResponse, readRunTakeoverStepResponse);
 
+export function createEdgeUpdate(init) {
+  return { version: 0, settings: undefined, setCertificates: [], removedCertificates: [], setChallenges: {}, removedChallenges: [], isComplete: false, ...init };
+}
+export function writeEdgeUpdate(m, w) {
+  if (m.version !== 0) writeUint64(w.uint32(8), m.version);
+  if (m.settings !== undefined) writeEdgeSettings(m.settings, w.uint32(18).fork()).ldelim();
+  for (const v of m.setCertificates) writeEdgeCertificate(v, w.uint32(26).fork()).ldelim();
+  for (const v of m.removedCertificates) w.uint32(34).string(v);
+  for (const k of globalThis.Object.keys(m.setChallenges)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.setChallenges[k]);
+    w.ldelim();
+  }
+  for (const v of m.removedChallenges) w.uint32(50).string(v);
+  if (m.isComplete !== false) w.uint32(56).bool(m.isComplete);
+  return w;
+}
+export function readEdgeUpdate(r, end) {
+  const m = createEdgeUpdate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.version = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.settings = readEdgeSettings(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.setCertificates.push(readEdgeCertificate(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.removedCertificates.push(r.string());
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        setEntry(m.setChallenges, key, value);
+        break;
+      }
+      case 6: {
+        m.removedChallenges.push(r.string());
+        break;
+      }
+      case 7: {
+        m.isComplete = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
+
+export function createEdgeSettings(init) {
+  return { isServing: false, trustedProxies: [], ...init };
+}
+export function writeEdgeSettings(m, w) {
+  if (m.isServing !== false) w.uint32(8).bool(m.isServing);
+  for (const v of m.trustedProxies) w.uint32(18).string(v);
+  return w;
+}
+export function readEdgeSettings(r, end) {
+  const m = createEdgeSettings();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.isServing = r.bool();
+        break;
+      }
+      case 2: {
+        m.trustedProxies.push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeSettings = messageType('shoal.v1.EdgeSettings', createEdgeSettings, writeEdgeSettings, readEdgeSettings);
+
+export function createEdgeCertificate(init) {
+  return { host: '', chain: '', key: '', ...init };
+}
+export function writeEdgeCertificate(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.chain !== '') w.uint32(18).string(m.chain);
+  if (m.key !== '') w.uint32(26).string(m.key);
+  return w;
+}
+export function readEdgeCertificate(r, end) {
+  const m = createEdgeCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.chain = r.string();
+        break;
+      }
+      case 3: {
+        m.key = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
+
+export function createEdgeReport(init) {
+  return { appliedVersion: 0, problem: '', traffic: [], isFailing: false, ...init };
+}
+export function writeEdgeReport(m, w) {
+  if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
+  if (m.problem !== '') w.uint32(18).string(m.problem);
+  for (const v of m.traffic) writeEdgeTraffic(v, w.uint32(26).fork()).ldelim();
+  if (m.isFailing !== false) w.uint32(32).bool(m.isFailing);
+  return w;
+}
+export function readEdgeReport(r, end) {
+  const m = createEdgeReport();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.appliedVersion = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.problem = r.string();
+        break;
+      }
+      case 3: {
+        m.traffic.push(readEdgeTraffic(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.isFailing = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeReport = messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
+
+export function createEdgeTraffic(init) {
+  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, ...init };
+}
+export function writeEdgeTraffic(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.route !== '') w.uint32(18).string(m.route);
+  if (m.revision !== 0) writeUint64(w.uint32(24), m.revision);
+  if (m.isCanary !== false) w.uint32(32).bool(m.isCanary);
+  if (m.requests !== 0) writeUint64(w.uint32(40), m.requests);
+  if (m.errors !== 0) writeUint64(w.uint32(48), m.errors);
+  if (m.latencyMs !== 0) w.uint32(57).double(m.latencyMs);
+  return w;
+}
+export function readEdgeTraffic(r, end) {
+  const m = createEdgeTraffic();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.route = r.string();
+        break;
+      }
+      case 3: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.isCanary = r.bool();
+        break;
+      }
+      case 5: {
+        m.requests = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.errors = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.latencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeTraffic = messageType('shoal.v1.EdgeTraffic', createEdgeTraffic, writeEdgeTraffic, readEdgeTraffic);
+
 export function createResolveImageRequest(init) {
   return { reference: '', ...init };
 }
@@ -1673,224 +1896,6 @@ export function readImageChunk(r, end) {
   return m;
 }
 export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
-
-export function createEdgeUpdate(init) {
-  return { version: 0, settings: undefined, setCertificates: [], removedCertificates: [], setChallenges: {}, removedChallenges: [], isComplete: false, ...init };
-}
-export function writeEdgeUpdate(m, w) {
-  if (m.version !== 0) writeUint64(w.uint32(8), m.version);
-  if (m.settings !== undefined) writeEdgeSettings(m.settings, w.uint32(18).fork()).ldelim();
-  for (const v of m.setCertificates) writeEdgeCertificate(v, w.uint32(26).fork()).ldelim();
-  for (const v of m.removedCertificates) w.uint32(34).string(v);
-  for (const k of globalThis.Object.keys(m.setChallenges)) {
-    w.uint32(42).fork().uint32(10).string(k);
-    w.uint32(18).string(m.setChallenges[k]);
-    w.ldelim();
-  }
-  for (const v of m.removedChallenges) w.uint32(50).string(v);
-  if (m.isComplete !== false) w.uint32(56).bool(m.isComplete);
-  return w;
-}
-export function readEdgeUpdate(r, end) {
-  const m = createEdgeUpdate();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.version = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.settings = readEdgeSettings(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.setCertificates.push(readEdgeCertificate(r, readEnd(r)));
-        break;
-      }
-      case 4: {
-        m.removedCertificates.push(r.string());
-        break;
-      }
-      case 5: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        setEntry(m.setChallenges, key, value);
-        break;
-      }
-      case 6: {
-        m.removedChallenges.push(r.string());
-        break;
-      }
-      case 7: {
-        m.isComplete = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
-
-export function createEdgeSettings(init) {
-  return { isServing: false, trustedProxies: [], ...init };
-}
-export function writeEdgeSettings(m, w) {
-  if (m.isServing !== false) w.uint32(8).bool(m.isServing);
-  for (const v of m.trustedProxies) w.uint32(18).string(v);
-  return w;
-}
-export function readEdgeSettings(r, end) {
-  const m = createEdgeSettings();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.isServing = r.bool();
-        break;
-      }
-      case 2: {
-        m.trustedProxies.push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeSettings = messageType('shoal.v1.EdgeSettings', createEdgeSettings, writeEdgeSettings, readEdgeSettings);
-
-export function createEdgeCertificate(init) {
-  return { host: '', chain: '', key: '', ...init };
-}
-export function writeEdgeCertificate(m, w) {
-  if (m.host !== '') w.uint32(10).string(m.host);
-  if (m.chain !== '') w.uint32(18).string(m.chain);
-  if (m.key !== '') w.uint32(26).string(m.key);
-  return w;
-}
-export function readEdgeCertificate(r, end) {
-  const m = createEdgeCertificate();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.host = r.string();
-        break;
-      }
-      case 2: {
-        m.chain = r.string();
-        break;
-      }
-      case 3: {
-        m.key = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
-
-export function createEdgeReport(init) {
-  return { appliedVersion: 0, problem: '', traffic: [], ...init };
-}
-export function writeEdgeReport(m, w) {
-  if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
-  if (m.problem !== '') w.uint32(18).string(m.problem);
-  for (const v of m.traffic) writeEdgeTraffic(v, w.uint32(26).fork()).ldelim();
-  return w;
-}
-export function readEdgeReport(r, end) {
-  const m = createEdgeReport();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.appliedVersion = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.problem = r.string();
-        break;
-      }
-      case 3: {
-        m.traffic.push(readEdgeTraffic(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeReport = messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
-
-export function createEdgeTraffic(init) {
-  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, ...init };
-}
-export function writeEdgeTraffic(m, w) {
-  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
-  if (m.route !== '') w.uint32(18).string(m.route);
-  if (m.revision !== 0) writeUint64(w.uint32(24), m.revision);
-  if (m.isCanary !== false) w.uint32(32).bool(m.isCanary);
-  if (m.requests !== 0) writeUint64(w.uint32(40), m.requests);
-  if (m.errors !== 0) writeUint64(w.uint32(48), m.errors);
-  if (m.latencyMs !== 0) w.uint32(57).double(m.latencyMs);
-  return w;
-}
-export function readEdgeTraffic(r, end) {
-  const m = createEdgeTraffic();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.serviceId = r.string();
-        break;
-      }
-      case 2: {
-        m.route = r.string();
-        break;
-      }
-      case 3: {
-        m.revision = readUint64(r);
-        break;
-      }
-      case 4: {
-        m.isCanary = r.bool();
-        break;
-      }
-      case 5: {
-        m.requests = readUint64(r);
-        break;
-      }
-      case 6: {
-        m.errors = readUint64(r);
-        break;
-      }
-      case 7: {
-        m.latencyMs = r.double();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeTraffic = messageType('shoal.v1.EdgeTraffic', createEdgeTraffic, writeEdgeTraffic, readEdgeTraffic);
 
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: [], known: [], ...init };
@@ -3550,6 +3555,14 @@ export const AgentService = {
       request: RunTakeoverStepRequest,
       response: RunTakeoverStepResponse,
       requestStream: false,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    serveEdge: {
+      path: '/shoal.v1.Agent/ServeEdge',
+      request: EdgeUpdate,
+      response: EdgeReport,
+      requestStream: true,
       responseStream: true,
       roles: ["manager"],
     },

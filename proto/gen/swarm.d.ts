@@ -236,6 +236,13 @@ export declare const UpdateServiceRequestRegistryAuthFrom: {
 };
 export type UpdateServiceRequestRegistryAuthFrom = (typeof UpdateServiceRequestRegistryAuthFrom)[keyof typeof UpdateServiceRequestRegistryAuthFrom];
 
+export declare const HostCertificateIssuer: {
+  readonly SWARM: 0;
+  readonly ACME: 1;
+  readonly SECRET: 2;
+};
+export type HostCertificateIssuer = (typeof HostCertificateIssuer)[keyof typeof HostCertificateIssuer];
+
 export declare const ServiceRevisionCause: {
   readonly UPDATE: 0;
   readonly CREATE: 1;
@@ -327,13 +334,6 @@ export declare const AssignmentsMessageType: {
   readonly INCREMENTAL: 1;
 };
 export type AssignmentsMessageType = (typeof AssignmentsMessageType)[keyof typeof AssignmentsMessageType];
-
-export declare const HostCertificateIssuer: {
-  readonly SWARM: 0;
-  readonly ACME: 1;
-  readonly SECRET: 2;
-};
-export type HostCertificateIssuer = (typeof HostCertificateIssuer)[keyof typeof HostCertificateIssuer];
 
 export declare const HealthCheckResponseServingStatus: {
   readonly UNKNOWN: 0;
@@ -2538,6 +2538,131 @@ export declare function createKeyRotation(init?: Partial<KeyRotation>): KeyRotat
 export declare function readKeyRotation(reader: Reader, end: number): KeyRotation;
 export declare function writeKeyRotation(message: KeyRotation, writer: Writer): Writer;
 
+/** The certificate of one host. Stored as the payload of a Resource, and never in a response. */
+export interface HostCertificate {
+  /** In lower case. It may begin with `*.`. */
+  readonly host: string;
+  readonly issuer: HostCertificateIssuer;
+  /** PEM, the host's certificate first. */
+  readonly chain: string;
+  /** PEM. */
+  readonly key: string;
+  readonly notBefore: Timestamp | undefined;
+  readonly notAfter: Timestamp | undefined;
+  /** Why the host does not have the certificate that it should have; empty if it does. */
+  readonly error: string;
+  /** The answer that all edge nodes must give while the authority validates the host. */
+  readonly challenge: HttpChallenge | undefined;
+}
+export declare const HostCertificate: MessageType<HostCertificate>;
+export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
+export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
+export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
+
+/** The answer to `GET /.well-known/acme-challenge/TOKEN`. */
+export interface HttpChallenge {
+  readonly token: string;
+  readonly answer: string;
+}
+export declare const HttpChallenge: MessageType<HttpChallenge>;
+export declare function createHttpChallenge(init?: Partial<HttpChallenge>): HttpChallenge;
+export declare function readHttpChallenge(reader: Reader, end: number): HttpChallenge;
+export declare function writeHttpChallenge(message: HttpChallenge, writer: Writer): Writer;
+
+export interface ListRoutesRequest {
+}
+export declare const ListRoutesRequest: MessageType<ListRoutesRequest>;
+export declare function createListRoutesRequest(init?: Partial<ListRoutesRequest>): ListRoutesRequest;
+export declare function readListRoutesRequest(reader: Reader, end: number): ListRoutesRequest;
+export declare function writeListRoutesRequest(message: ListRoutesRequest, writer: Writer): Writer;
+
+export interface ListRoutesResponse {
+  /** Ordered by host and path. */
+  readonly routes: readonly RouteStatus[];
+  /** The nodes that should serve routes. */
+  readonly nodes: readonly EdgeNodeStatus[];
+}
+export declare const ListRoutesResponse: MessageType<ListRoutesResponse>;
+export declare function createListRoutesResponse(init?: Partial<ListRoutesResponse>): ListRoutesResponse;
+export declare function readListRoutesResponse(reader: Reader, end: number): ListRoutesResponse;
+export declare function writeListRoutesResponse(message: ListRoutesResponse, writer: Writer): Writer;
+
+/** A route of a service, as `shoal route ls` shows it. */
+export interface RouteStatus {
+  readonly host: string;
+  /** Empty for the whole host. */
+  readonly path: string;
+  readonly port: number;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly stack: string;
+  /** The tasks that get requests, and those that should. */
+  readonly readyBackends: number;
+  readonly desiredBackends: number;
+  /** Absent until the host has a certificate. */
+  readonly certificate: CertificateStatus | undefined;
+  /** What keeps the route from working as asked; empty if nothing does. */
+  readonly error: string;
+  /** The requests of the last minute, by revision. */
+  readonly traffic: readonly RouteTraffic[];
+}
+export declare const RouteStatus: MessageType<RouteStatus>;
+export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
+export declare function readRouteStatus(reader: Reader, end: number): RouteStatus;
+export declare function writeRouteStatus(message: RouteStatus, writer: Writer): Writer;
+
+export interface CertificateStatus {
+  readonly issuer: HostCertificateIssuer;
+  readonly notAfter: Timestamp | undefined;
+  /** The name of the secret, or the host of the ACME directory. */
+  readonly source: string;
+}
+export declare const CertificateStatus: MessageType<CertificateStatus>;
+export declare function createCertificateStatus(init?: Partial<CertificateStatus>): CertificateStatus;
+export declare function readCertificateStatus(reader: Reader, end: number): CertificateStatus;
+export declare function writeCertificateStatus(message: CertificateStatus, writer: Writer): Writer;
+
+/** The requests that the tasks of one revision have answered for a route. */
+export interface RouteTraffic {
+  /** As in `service history`; 0 for requests that found no task. */
+  readonly revision: number;
+  readonly isCanary: boolean;
+  readonly requestsPerSecond: number;
+  readonly errorsPerSecond: number;
+  readonly meanLatencyMs: number;
+}
+export declare const RouteTraffic: MessageType<RouteTraffic>;
+export declare function createRouteTraffic(init?: Partial<RouteTraffic>): RouteTraffic;
+export declare function readRouteTraffic(reader: Reader, end: number): RouteTraffic;
+export declare function writeRouteTraffic(message: RouteTraffic, writer: Writer): Writer;
+
+export interface EdgeNodeStatus {
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Why the node does not serve all routes; empty if it does. */
+  readonly problem: string;
+}
+export declare const EdgeNodeStatus: MessageType<EdgeNodeStatus>;
+export declare function createEdgeNodeStatus(init?: Partial<EdgeNodeStatus>): EdgeNodeStatus;
+export declare function readEdgeNodeStatus(reader: Reader, end: number): EdgeNodeStatus;
+export declare function writeEdgeNodeStatus(message: EdgeNodeStatus, writer: Writer): Writer;
+
+export interface GetRouteAuthorityRequest {
+}
+export declare const GetRouteAuthorityRequest: MessageType<GetRouteAuthorityRequest>;
+export declare function createGetRouteAuthorityRequest(init?: Partial<GetRouteAuthorityRequest>): GetRouteAuthorityRequest;
+export declare function readGetRouteAuthorityRequest(reader: Reader, end: number): GetRouteAuthorityRequest;
+export declare function writeGetRouteAuthorityRequest(message: GetRouteAuthorityRequest, writer: Writer): Writer;
+
+export interface GetRouteAuthorityResponse {
+  /** The root of the swarm's authority for routes, PEM. */
+  readonly certificate: string;
+}
+export declare const GetRouteAuthorityResponse: MessageType<GetRouteAuthorityResponse>;
+export declare function createGetRouteAuthorityResponse(init?: Partial<GetRouteAuthorityResponse>): GetRouteAuthorityResponse;
+export declare function readGetRouteAuthorityResponse(reader: Reader, end: number): GetRouteAuthorityResponse;
+export declare function writeGetRouteAuthorityResponse(message: GetRouteAuthorityResponse, writer: Writer): Writer;
+
 /** A spec that a service has had. Stored as the payload of a Resource. */
 export interface ServiceRevision {
   /** Counts from 1 in each service. */
@@ -4132,131 +4257,6 @@ export declare function createWeightedPeer(init?: Partial<WeightedPeer>): Weight
 export declare function readWeightedPeer(reader: Reader, end: number): WeightedPeer;
 export declare function writeWeightedPeer(message: WeightedPeer, writer: Writer): Writer;
 
-/** The certificate of one host. Stored as the payload of a Resource, and never in a response. */
-export interface HostCertificate {
-  /** In lower case. It may begin with `*.`. */
-  readonly host: string;
-  readonly issuer: HostCertificateIssuer;
-  /** PEM, the host's certificate first. */
-  readonly chain: string;
-  /** PEM. */
-  readonly key: string;
-  readonly notBefore: Timestamp | undefined;
-  readonly notAfter: Timestamp | undefined;
-  /** Why the host does not have the certificate that it should have; empty if it does. */
-  readonly error: string;
-  /** The answer that all edge nodes must give while the authority validates the host. */
-  readonly challenge: HttpChallenge | undefined;
-}
-export declare const HostCertificate: MessageType<HostCertificate>;
-export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
-export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
-export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
-
-/** The answer to `GET /.well-known/acme-challenge/TOKEN`. */
-export interface HttpChallenge {
-  readonly token: string;
-  readonly answer: string;
-}
-export declare const HttpChallenge: MessageType<HttpChallenge>;
-export declare function createHttpChallenge(init?: Partial<HttpChallenge>): HttpChallenge;
-export declare function readHttpChallenge(reader: Reader, end: number): HttpChallenge;
-export declare function writeHttpChallenge(message: HttpChallenge, writer: Writer): Writer;
-
-export interface ListRoutesRequest {
-}
-export declare const ListRoutesRequest: MessageType<ListRoutesRequest>;
-export declare function createListRoutesRequest(init?: Partial<ListRoutesRequest>): ListRoutesRequest;
-export declare function readListRoutesRequest(reader: Reader, end: number): ListRoutesRequest;
-export declare function writeListRoutesRequest(message: ListRoutesRequest, writer: Writer): Writer;
-
-export interface ListRoutesResponse {
-  /** Ordered by host and path. */
-  readonly routes: readonly RouteStatus[];
-  /** The nodes that should serve routes. */
-  readonly nodes: readonly EdgeNodeStatus[];
-}
-export declare const ListRoutesResponse: MessageType<ListRoutesResponse>;
-export declare function createListRoutesResponse(init?: Partial<ListRoutesResponse>): ListRoutesResponse;
-export declare function readListRoutesResponse(reader: Reader, end: number): ListRoutesResponse;
-export declare function writeListRoutesResponse(message: ListRoutesResponse, writer: Writer): Writer;
-
-/** A route of a service, as `shoal route ls` shows it. */
-export interface RouteStatus {
-  readonly host: string;
-  /** Empty for the whole host. */
-  readonly path: string;
-  readonly port: number;
-  readonly serviceId: string;
-  readonly serviceName: string;
-  readonly stack: string;
-  /** The tasks that get requests, and those that should. */
-  readonly readyBackends: number;
-  readonly desiredBackends: number;
-  /** Absent until the host has a certificate. */
-  readonly certificate: CertificateStatus | undefined;
-  /** What keeps the route from working as asked; empty if nothing does. */
-  readonly error: string;
-  /** The requests of the last minute, by revision. */
-  readonly traffic: readonly RouteTraffic[];
-}
-export declare const RouteStatus: MessageType<RouteStatus>;
-export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
-export declare function readRouteStatus(reader: Reader, end: number): RouteStatus;
-export declare function writeRouteStatus(message: RouteStatus, writer: Writer): Writer;
-
-export interface CertificateStatus {
-  readonly issuer: HostCertificateIssuer;
-  readonly notAfter: Timestamp | undefined;
-  /** The name of the secret, or the host of the ACME directory. */
-  readonly source: string;
-}
-export declare const CertificateStatus: MessageType<CertificateStatus>;
-export declare function createCertificateStatus(init?: Partial<CertificateStatus>): CertificateStatus;
-export declare function readCertificateStatus(reader: Reader, end: number): CertificateStatus;
-export declare function writeCertificateStatus(message: CertificateStatus, writer: Writer): Writer;
-
-/** The requests that the tasks of one revision have answered for a route. */
-export interface RouteTraffic {
-  /** As in `service history`; 0 for requests that found no task. */
-  readonly revision: number;
-  readonly isCanary: boolean;
-  readonly requestsPerSecond: number;
-  readonly errorsPerSecond: number;
-  readonly meanLatencyMs: number;
-}
-export declare const RouteTraffic: MessageType<RouteTraffic>;
-export declare function createRouteTraffic(init?: Partial<RouteTraffic>): RouteTraffic;
-export declare function readRouteTraffic(reader: Reader, end: number): RouteTraffic;
-export declare function writeRouteTraffic(message: RouteTraffic, writer: Writer): Writer;
-
-export interface EdgeNodeStatus {
-  readonly nodeId: string;
-  readonly hostname: string;
-  /** Why the node does not serve all routes; empty if it does. */
-  readonly problem: string;
-}
-export declare const EdgeNodeStatus: MessageType<EdgeNodeStatus>;
-export declare function createEdgeNodeStatus(init?: Partial<EdgeNodeStatus>): EdgeNodeStatus;
-export declare function readEdgeNodeStatus(reader: Reader, end: number): EdgeNodeStatus;
-export declare function writeEdgeNodeStatus(message: EdgeNodeStatus, writer: Writer): Writer;
-
-export interface GetRouteAuthorityRequest {
-}
-export declare const GetRouteAuthorityRequest: MessageType<GetRouteAuthorityRequest>;
-export declare function createGetRouteAuthorityRequest(init?: Partial<GetRouteAuthorityRequest>): GetRouteAuthorityRequest;
-export declare function readGetRouteAuthorityRequest(reader: Reader, end: number): GetRouteAuthorityRequest;
-export declare function writeGetRouteAuthorityRequest(message: GetRouteAuthorityRequest, writer: Writer): Writer;
-
-export interface GetRouteAuthorityResponse {
-  /** The root of the swarm's authority for routes, PEM. */
-  readonly certificate: string;
-}
-export declare const GetRouteAuthorityResponse: MessageType<GetRouteAuthorityResponse>;
-export declare function createGetRouteAuthorityResponse(init?: Partial<GetRouteAuthorityResponse>): GetRouteAuthorityResponse;
-export declare function readGetRouteAuthorityResponse(reader: Reader, end: number): GetRouteAuthorityResponse;
-export declare function writeGetRouteAuthorityResponse(message: GetRouteAuthorityResponse, writer: Writer): Writer;
-
 export interface HealthCheckRequest {
   readonly service: string;
 }
@@ -4562,6 +4562,8 @@ export declare const ControlService: {
     readonly updateService: Method<UpdateServiceRequest, UpdateServiceResponse, false, false>;
     readonly rebalanceService: Method<RebalanceServiceRequest, RebalanceServiceResponse, false, false>;
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
+    readonly listRoutes: Method<ListRoutesRequest, ListRoutesResponse, false, false>;
+    readonly getRouteAuthority: Method<GetRouteAuthorityRequest, GetRouteAuthorityResponse, false, false>;
     readonly removeService: Method<RemoveServiceRequest, RemoveServiceResponse, false, false>;
     readonly listServiceStatuses: Method<ListServiceStatusesRequest, ListServiceStatusesResponse, false, false>;
     readonly getNetwork: Method<GetNetworkRequest, GetNetworkResponse, false, false>;

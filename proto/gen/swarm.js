@@ -204,6 +204,12 @@ export const UpdateServiceRequestRegistryAuthFrom = globalThis.Object.freeze({
   PREVIOUS_SPEC: 1,
 });
 
+export const HostCertificateIssuer = globalThis.Object.freeze({
+  SWARM: 0,
+  ACME: 1,
+  SECRET: 2,
+});
+
 export const ServiceRevisionCause = globalThis.Object.freeze({
   UPDATE: 0,
   CREATE: 1,
@@ -282,12 +288,6 @@ export const SnapshotVersion = globalThis.Object.freeze({
 export const AssignmentsMessageType = globalThis.Object.freeze({
   COMPLETE: 0,
   INCREMENTAL: 1,
-});
-
-export const HostCertificateIssuer = globalThis.Object.freeze({
-  SWARM: 0,
-  ACME: 1,
-  SECRET: 2,
 });
 
 export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
@@ -6915,6 +6915,371 @@ export function readKeyRotation(r, end) {
 }
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
+export function createHostCertificate(init) {
+  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, ...init };
+}
+export function writeHostCertificate(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.issuer !== 0) w.uint32(16).int32(m.issuer);
+  if (m.chain !== '') w.uint32(26).string(m.chain);
+  if (m.key !== '') w.uint32(34).string(m.key);
+  if (m.notBefore !== undefined) writeTimestamp(m.notBefore, w.uint32(42).fork()).ldelim();
+  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(50).fork()).ldelim();
+  if (m.error !== '') w.uint32(58).string(m.error);
+  if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
+  return w;
+}
+export function readHostCertificate(r, end) {
+  const m = createHostCertificate();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.issuer = r.int32();
+        break;
+      }
+      case 3: {
+        m.chain = r.string();
+        break;
+      }
+      case 4: {
+        m.key = r.string();
+        break;
+      }
+      case 5: {
+        m.notBefore = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.notAfter = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.error = r.string();
+        break;
+      }
+      case 8: {
+        m.challenge = readHttpChallenge(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
+
+export function createHttpChallenge(init) {
+  return { token: '', answer: '', ...init };
+}
+export function writeHttpChallenge(m, w) {
+  if (m.token !== '') w.uint32(10).string(m.token);
+  if (m.answer !== '') w.uint32(18).string(m.answer);
+  return w;
+}
+export function readHttpChallenge(r, end) {
+  const m = createHttpChallenge();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.token = r.string();
+        break;
+      }
+      case 2: {
+        m.answer = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HttpChallenge = messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
+
+export function createListRoutesRequest(init) {
+  return { ...init };
+}
+export function writeListRoutesRequest(m, w) {
+  return w;
+}
+export function readListRoutesRequest(r, end) {
+  const m = createListRoutesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
+
+export function createListRoutesResponse(init) {
+  return { routes: [], nodes: [], ...init };
+}
+export function writeListRoutesResponse(m, w) {
+  for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
+  for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readListRoutesResponse(r, end) {
+  const m = createListRoutesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.routes.push(readRouteStatus(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.nodes.push(readEdgeNodeStatus(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
+
+export function createRouteStatus(init) {
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: [], ...init };
+}
+export function writeRouteStatus(m, w) {
+  if (m.host !== '') w.uint32(10).string(m.host);
+  if (m.path !== '') w.uint32(18).string(m.path);
+  if (m.port !== 0) w.uint32(24).uint32(m.port);
+  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
+  if (m.serviceName !== '') w.uint32(42).string(m.serviceName);
+  if (m.stack !== '') w.uint32(50).string(m.stack);
+  if (m.readyBackends !== 0) w.uint32(56).uint32(m.readyBackends);
+  if (m.desiredBackends !== 0) w.uint32(64).uint32(m.desiredBackends);
+  if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
+  if (m.error !== '') w.uint32(82).string(m.error);
+  for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
+  return w;
+}
+export function readRouteStatus(r, end) {
+  const m = createRouteStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.host = r.string();
+        break;
+      }
+      case 2: {
+        m.path = r.string();
+        break;
+      }
+      case 3: {
+        m.port = r.uint32();
+        break;
+      }
+      case 4: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 5: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 6: {
+        m.stack = r.string();
+        break;
+      }
+      case 7: {
+        m.readyBackends = r.uint32();
+        break;
+      }
+      case 8: {
+        m.desiredBackends = r.uint32();
+        break;
+      }
+      case 9: {
+        m.certificate = readCertificateStatus(r, readEnd(r));
+        break;
+      }
+      case 10: {
+        m.error = r.string();
+        break;
+      }
+      case 11: {
+        m.traffic.push(readRouteTraffic(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteStatus = messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
+
+export function createCertificateStatus(init) {
+  return { issuer: 0, notAfter: undefined, source: '', ...init };
+}
+export function writeCertificateStatus(m, w) {
+  if (m.issuer !== 0) w.uint32(8).int32(m.issuer);
+  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(18).fork()).ldelim();
+  if (m.source !== '') w.uint32(26).string(m.source);
+  return w;
+}
+export function readCertificateStatus(r, end) {
+  const m = createCertificateStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.issuer = r.int32();
+        break;
+      }
+      case 2: {
+        m.notAfter = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 3: {
+        m.source = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CertificateStatus = messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
+
+export function createRouteTraffic(init) {
+  return { revision: 0, isCanary: false, requestsPerSecond: 0, errorsPerSecond: 0, meanLatencyMs: 0, ...init };
+}
+export function writeRouteTraffic(m, w) {
+  if (m.revision !== 0) writeUint64(w.uint32(8), m.revision);
+  if (m.isCanary !== false) w.uint32(16).bool(m.isCanary);
+  if (m.requestsPerSecond !== 0) w.uint32(25).double(m.requestsPerSecond);
+  if (m.errorsPerSecond !== 0) w.uint32(33).double(m.errorsPerSecond);
+  if (m.meanLatencyMs !== 0) w.uint32(41).double(m.meanLatencyMs);
+  return w;
+}
+export function readRouteTraffic(r, end) {
+  const m = createRouteTraffic();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.revision = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.isCanary = r.bool();
+        break;
+      }
+      case 3: {
+        m.requestsPerSecond = r.double();
+        break;
+      }
+      case 4: {
+        m.errorsPerSecond = r.double();
+        break;
+      }
+      case 5: {
+        m.meanLatencyMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
+
+export function createEdgeNodeStatus(init) {
+  return { nodeId: '', hostname: '', problem: '', ...init };
+}
+export function writeEdgeNodeStatus(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.problem !== '') w.uint32(26).string(m.problem);
+  return w;
+}
+export function readEdgeNodeStatus(r, end) {
+  const m = createEdgeNodeStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EdgeNodeStatus = messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
+
+export function createGetRouteAuthorityRequest(init) {
+  return { ...init };
+}
+export function writeGetRouteAuthorityRequest(m, w) {
+  return w;
+}
+export function readGetRouteAuthorityRequest(r, end) {
+  const m = createGetRouteAuthorityRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
+
+export function createGetRouteAuthorityResponse(init) {
+  return { certificate: '', ...init };
+}
+export function writeGetRouteAuthorityResponse(m, w) {
+  if (m.certificate !== '') w.uint32(10).string(m.certificate);
+  return w;
+}
+export function readGetRouteAuthorityResponse(r, end) {
+  const m = createGetRouteAuthorityResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certificate = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
+
 export function createServiceRevision(init) {
   return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: {}, rollout: undefined, hasFailed: false, ...init };
 }
@@ -11686,371 +12051,6 @@ export function readWeightedPeer(r, end) {
 }
 export const WeightedPeer = messageType('docker.swarmkit.v1.WeightedPeer', createWeightedPeer, writeWeightedPeer, readWeightedPeer);
 
-export function createHostCertificate(init) {
-  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, ...init };
-}
-export function writeHostCertificate(m, w) {
-  if (m.host !== '') w.uint32(10).string(m.host);
-  if (m.issuer !== 0) w.uint32(16).int32(m.issuer);
-  if (m.chain !== '') w.uint32(26).string(m.chain);
-  if (m.key !== '') w.uint32(34).string(m.key);
-  if (m.notBefore !== undefined) writeTimestamp(m.notBefore, w.uint32(42).fork()).ldelim();
-  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(50).fork()).ldelim();
-  if (m.error !== '') w.uint32(58).string(m.error);
-  if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
-  return w;
-}
-export function readHostCertificate(r, end) {
-  const m = createHostCertificate();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.host = r.string();
-        break;
-      }
-      case 2: {
-        m.issuer = r.int32();
-        break;
-      }
-      case 3: {
-        m.chain = r.string();
-        break;
-      }
-      case 4: {
-        m.key = r.string();
-        break;
-      }
-      case 5: {
-        m.notBefore = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.notAfter = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 7: {
-        m.error = r.string();
-        break;
-      }
-      case 8: {
-        m.challenge = readHttpChallenge(r, readEnd(r));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
-
-export function createHttpChallenge(init) {
-  return { token: '', answer: '', ...init };
-}
-export function writeHttpChallenge(m, w) {
-  if (m.token !== '') w.uint32(10).string(m.token);
-  if (m.answer !== '') w.uint32(18).string(m.answer);
-  return w;
-}
-export function readHttpChallenge(r, end) {
-  const m = createHttpChallenge();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.token = r.string();
-        break;
-      }
-      case 2: {
-        m.answer = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const HttpChallenge = messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
-
-export function createListRoutesRequest(init) {
-  return { ...init };
-}
-export function writeListRoutesRequest(m, w) {
-  return w;
-}
-export function readListRoutesRequest(r, end) {
-  const m = createListRoutesRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
-
-export function createListRoutesResponse(init) {
-  return { routes: [], nodes: [], ...init };
-}
-export function writeListRoutesResponse(m, w) {
-  for (const v of m.routes) writeRouteStatus(v, w.uint32(10).fork()).ldelim();
-  for (const v of m.nodes) writeEdgeNodeStatus(v, w.uint32(18).fork()).ldelim();
-  return w;
-}
-export function readListRoutesResponse(r, end) {
-  const m = createListRoutesResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.routes.push(readRouteStatus(r, readEnd(r)));
-        break;
-      }
-      case 2: {
-        m.nodes.push(readEdgeNodeStatus(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
-
-export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: [], ...init };
-}
-export function writeRouteStatus(m, w) {
-  if (m.host !== '') w.uint32(10).string(m.host);
-  if (m.path !== '') w.uint32(18).string(m.path);
-  if (m.port !== 0) w.uint32(24).uint32(m.port);
-  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
-  if (m.serviceName !== '') w.uint32(42).string(m.serviceName);
-  if (m.stack !== '') w.uint32(50).string(m.stack);
-  if (m.readyBackends !== 0) w.uint32(56).uint32(m.readyBackends);
-  if (m.desiredBackends !== 0) w.uint32(64).uint32(m.desiredBackends);
-  if (m.certificate !== undefined) writeCertificateStatus(m.certificate, w.uint32(74).fork()).ldelim();
-  if (m.error !== '') w.uint32(82).string(m.error);
-  for (const v of m.traffic) writeRouteTraffic(v, w.uint32(90).fork()).ldelim();
-  return w;
-}
-export function readRouteStatus(r, end) {
-  const m = createRouteStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.host = r.string();
-        break;
-      }
-      case 2: {
-        m.path = r.string();
-        break;
-      }
-      case 3: {
-        m.port = r.uint32();
-        break;
-      }
-      case 4: {
-        m.serviceId = r.string();
-        break;
-      }
-      case 5: {
-        m.serviceName = r.string();
-        break;
-      }
-      case 6: {
-        m.stack = r.string();
-        break;
-      }
-      case 7: {
-        m.readyBackends = r.uint32();
-        break;
-      }
-      case 8: {
-        m.desiredBackends = r.uint32();
-        break;
-      }
-      case 9: {
-        m.certificate = readCertificateStatus(r, readEnd(r));
-        break;
-      }
-      case 10: {
-        m.error = r.string();
-        break;
-      }
-      case 11: {
-        m.traffic.push(readRouteTraffic(r, readEnd(r)));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RouteStatus = messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
-
-export function createCertificateStatus(init) {
-  return { issuer: 0, notAfter: undefined, source: '', ...init };
-}
-export function writeCertificateStatus(m, w) {
-  if (m.issuer !== 0) w.uint32(8).int32(m.issuer);
-  if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(18).fork()).ldelim();
-  if (m.source !== '') w.uint32(26).string(m.source);
-  return w;
-}
-export function readCertificateStatus(r, end) {
-  const m = createCertificateStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.issuer = r.int32();
-        break;
-      }
-      case 2: {
-        m.notAfter = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 3: {
-        m.source = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const CertificateStatus = messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
-
-export function createRouteTraffic(init) {
-  return { revision: 0, isCanary: false, requestsPerSecond: 0, errorsPerSecond: 0, meanLatencyMs: 0, ...init };
-}
-export function writeRouteTraffic(m, w) {
-  if (m.revision !== 0) writeUint64(w.uint32(8), m.revision);
-  if (m.isCanary !== false) w.uint32(16).bool(m.isCanary);
-  if (m.requestsPerSecond !== 0) w.uint32(25).double(m.requestsPerSecond);
-  if (m.errorsPerSecond !== 0) w.uint32(33).double(m.errorsPerSecond);
-  if (m.meanLatencyMs !== 0) w.uint32(41).double(m.meanLatencyMs);
-  return w;
-}
-export function readRouteTraffic(r, end) {
-  const m = createRouteTraffic();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.revision = readUint64(r);
-        break;
-      }
-      case 2: {
-        m.isCanary = r.bool();
-        break;
-      }
-      case 3: {
-        m.requestsPerSecond = r.double();
-        break;
-      }
-      case 4: {
-        m.errorsPerSecond = r.double();
-        break;
-      }
-      case 5: {
-        m.meanLatencyMs = r.double();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
-
-export function createEdgeNodeStatus(init) {
-  return { nodeId: '', hostname: '', problem: '', ...init };
-}
-export function writeEdgeNodeStatus(m, w) {
-  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
-  if (m.hostname !== '') w.uint32(18).string(m.hostname);
-  if (m.problem !== '') w.uint32(26).string(m.problem);
-  return w;
-}
-export function readEdgeNodeStatus(r, end) {
-  const m = createEdgeNodeStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 2: {
-        m.hostname = r.string();
-        break;
-      }
-      case 3: {
-        m.problem = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const EdgeNodeStatus = messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
-
-export function createGetRouteAuthorityRequest(init) {
-  return { ...init };
-}
-export function writeGetRouteAuthorityRequest(m, w) {
-  return w;
-}
-export function readGetRouteAuthorityRequest(r, end) {
-  const m = createGetRouteAuthorityRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
-
-export function createGetRouteAuthorityResponse(init) {
-  return { certificate: '', ...init };
-}
-export function writeGetRouteAuthorityResponse(m, w) {
-  if (m.certificate !== '') w.uint32(10).string(m.certificate);
-  return w;
-}
-export function readGetRouteAuthorityResponse(r, end) {
-  const m = createGetRouteAuthorityResponse();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.certificate = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
-
 export function createHealthCheckRequest(init) {
   return { service: '', ...init };
 }
@@ -13100,6 +13100,24 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/GetRebalancePlan',
       request: GetRebalancePlanRequest,
       response: GetRebalancePlanResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    listRoutes: {
+      path: '/docker.swarmkit.v1.Control/ListRoutes',
+      request: ListRoutesRequest,
+      response: ListRoutesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    getRouteAuthority: {
+      path: '/docker.swarmkit.v1.Control/GetRouteAuthority',
+      request: GetRouteAuthorityRequest,
+      response: GetRouteAuthorityResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],
