@@ -6,10 +6,13 @@ import { parseInteger } from '#lib/text/units';
 import { permissions, settings, settingsOn } from '#proto/model/settings/table';
 import type { ClusterSpecJson } from '#services/api-types/specs';
 import { collect } from '../collect.ts';
+import { readCertificates } from './read-certificates.ts';
 import { flaggedLabels } from './setting-flags.ts';
 
 export interface ClusterFlags {
   readonly allow?: readonly string[];
+  /** A path, until `withAuthorityRoots` has put the file's certificates in its place. */
+  readonly acmeCa?: string;
   readonly autolock?: boolean;
   readonly taskHistoryLimit?: string;
   readonly dispatcherHeartbeat?: string;
@@ -24,8 +27,10 @@ export function addClusterFlags(command: Command): void {
   command
     .option(settings.allow.flag, settings.allow.help, collect)
     .option('--autolock', 'Require an unlock key to start a stopped manager');
-  for (const { flag, help } of settingsOn('cluster')) {
-    if (flag !== undefined && flag !== settings.allow.flag) command.option(flag, help);
+  for (const { flag, help, type } of settingsOn('cluster')) {
+    if (flag === undefined || flag === settings.allow.flag) continue;
+    if (type.separator === undefined) command.option(flag, help);
+    else command.option(flag, help, collect);
   }
   command
     .option('--task-history-limit <int>', 'Number of ended tasks to retain per slot')
@@ -52,6 +57,11 @@ const setters: readonly (readonly [
   ['maxSnapshots', 'Raft', 'KeepOldSnapshots', (text) => parseInteger(text, 'snapshots')],
   ['snapshotInterval', 'Raft', 'SnapshotInterval', (text) => parseInteger(text, 'interval', 1)],
 ];
+
+/** Returns the flags with the file of `--acme-ca` read. An empty path removes the setting. */
+export async function withAuthorityRoots<F extends ClusterFlags>(flags: F): Promise<F> {
+  return flags.acmeCa ? { ...flags, acmeCa: await readCertificates(flags.acmeCa) } : flags;
+}
 
 /** Returns `before` with the flags applied; other settings stay. */
 export function applyClusterFlags(before: ClusterSpecJson, flags: ClusterFlags): ClusterSpecJson {

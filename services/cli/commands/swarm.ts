@@ -9,7 +9,12 @@ import { path } from '../client.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { caCommand } from './ca.ts';
-import { addClusterFlags, applyClusterFlags, type ClusterFlags } from './cluster-flags.ts';
+import {
+  addClusterFlags,
+  applyClusterFlags,
+  type ClusterFlags,
+  withAuthorityRoots,
+} from './cluster-flags.ts';
 import { joinWithWarnings } from './doctor.ts';
 import { noteWithdrawn, requirePolicy } from './service/policy.ts';
 import { addUnlockCommands, printUnlockHelp } from './unlock.ts';
@@ -59,7 +64,7 @@ async function init(context: Context, flags: InitFlags): Promise<void> {
       DataPathPort: parseInteger(flags.dataPathPort, 'data path port'),
       ForceNewCluster: flags.forceNewCluster === true,
       AutoLockManagers: flags.autolock === true,
-      Spec: applyClusterFlags({}, flags),
+      Spec: applyClusterFlags({}, await withAuthorityRoots(flags)),
     },
   });
   context.print(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`);
@@ -127,7 +132,7 @@ async function update(context: Context, flags: ClusterFlags): Promise<void> {
   const client = context.client();
   const { Version, Spec } = await client.get<SwarmJson>('/swarm');
   const query = { version: String(Version.Index) };
-  const body = applyClusterFlags(Spec, flags);
+  const body = applyClusterFlags(Spec, await withAuthorityRoots(flags));
   const [before, after] = [allowedBy(Spec.Labels), allowedBy(body.Labels)];
   if (flags.allow !== undefined) await requirePolicy(client, after);
   await client.post('/swarm/update', { query, body });
@@ -145,6 +150,7 @@ function updateCommand(context: Context): Command {
     'shoal swarm update --autolock',
     'shoal swarm update --cert-expiry 720h',
     'shoal swarm update --allow devices,host-namespaces',
+    'shoal swarm update --acme-email admin@example.com',
   );
   return command.action(async (flags: ClusterFlags) => {
     if (Object.keys(flags).length > 0) return update(context, flags);

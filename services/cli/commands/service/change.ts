@@ -218,6 +218,7 @@ function createCommand(context: Context): Command {
     .argument('[arg...]')
     .examples(
       'shoal service create --name web --replicas 3 -p 8080:80 nginx',
+      'shoal service create --name web --route shop.example.com:8080 app:1',
       'shoal service create --name api --replicas-max 10 --scale-cpu 70% api',
       'shoal service create --name exporter --mode global prom/node-exporter',
       'shoal service create --mode replicated-job --replicas 20 importer',
@@ -239,6 +240,7 @@ function updateCommand(context: Context): Command {
     .examples(
       'shoal service update --image nginx:1.27 --update-parallelism 2 web',
       'shoal service update --env-add DEBUG=1 --publish-rm 8080:80 web',
+      'shoal service update --image app:2 --release 10%:5m,50%:manual web',
       'shoal service update --force import',
     );
   addServiceOptions(command, true);

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { parseInteger, parsePairs } from '#lib/text/units';
+import { parseRoute, routeKey, routeSyntax } from '#proto/model/edge/route';
 import { deviceKey } from '#proto/model/kernel/devices';
 import { settings } from '#proto/model/settings/table';
 import { entriesOf } from '#proto/model/settings/values';
@@ -92,6 +93,15 @@ function sameConstraint(left: string, right: string): boolean {
   return left.replace(/\s/g, '') === right.replace(/\s/g, '');
 }
 
+/** An invalid route is its own key, so that it can be removed. The managers refuse a new one. */
+function keyOfRoute(text: string): string {
+  try {
+    return routeKey(parseRoute(text));
+  } catch {
+    return text;
+  }
+}
+
 type Apply = (spec: ServiceSpecJson, added: readonly string[], removed: readonly string[]) => void;
 
 const container = (spec: ServiceSpecJson) => spec.TaskTemplate.ContainerSpec;
@@ -123,6 +133,17 @@ const appliers: Readonly<Record<ListName, Apply>> = {
     const gone = (item: string): boolean => removed.map(deviceKey).includes(deviceKey(item));
     const changes = { [settings.devices.name]: merged(before, added, deviceKey, gone).join(',') };
     container(spec).Labels = changedLabels(container(spec).Labels, changes);
+  },
+  route: (spec, added, removed) => {
+    const { name } = settings.route;
+    const news = added.flatMap((text) => entriesOf(text));
+    if (news.length < added.length) throw new Error(`a route is empty: write ${routeSyntax}`);
+    const keys = removed.flatMap((text) => entriesOf(text)).map(keyOfRoute);
+    const gone = (item: string): boolean => keys.includes(keyOfRoute(item));
+    const before = entriesOf(spec.Labels?.[name]);
+    const routes = merged(before, news, keyOfRoute, gone);
+    if (before.length + routes.length === 0) return;
+    spec.Labels = changedLabels(spec.Labels, { [name]: routes.join(',') });
   },
   mount: (spec, added, removed) => {
     const before = container(spec).Mounts;

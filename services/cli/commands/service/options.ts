@@ -25,6 +25,7 @@ export const listNames = [
   'generic-resource',
   'network',
   settings.devices.listFlag.name,
+  settings.route.listFlag.name,
 ] as const;
 
 export type ListName = (typeof listNames)[number];
@@ -246,6 +247,11 @@ const networking: Group = {
   ],
 };
 
+const routes: Group = {
+  heading: 'Route options (see "route ls"):',
+  options: optionsOf(...topicOf(settings.route)),
+};
+
 const placement: Group = {
   heading: 'Placement and resource options:',
   options: [
@@ -339,6 +345,19 @@ const restartAndHealth: Group = {
   ],
 };
 
+const { release, imageFollow } = settings;
+
+const releases: Group = {
+  heading: 'Release options (see "service promote" and "service abort"):',
+  options: [
+    { flags: release.flag, text: release.help, only: 'create' },
+    { flags: release.flag, text: `${release.help}; "none" turns it off`, only: 'update' },
+    ...optionsOf(...topicOf(release).filter((row) => row !== release)),
+    { flags: imageFollow.flag, text: imageFollow.help, only: 'create' },
+    { flags: imageFollow.flag, text: `${imageFollow.help}; "none" turns it off`, only: 'update' },
+  ],
+};
+
 function rollout(kind: 'update' | 'rollback', failureActions: readonly string[]): Group {
   return {
     heading: `${kind === 'update' ? 'Update' : 'Rollback'} options:`,
@@ -380,11 +399,13 @@ const groups: readonly Group[] = [
   container,
   hostAccess,
   networking,
+  routes,
   placement,
   scaling,
   restartAndHealth,
   rollout('update', ['pause', 'continue', 'rollback']),
   rollout('rollback', ['pause', 'continue']),
+  releases,
 ];
 
 /** The name of the option that adds values to a list. */
