@@ -14,6 +14,7 @@ import type {
   TaskSpec,
 } from '#proto/gen/swarm';
 import { authorityKind } from '#proto/model/access/users';
+import { kindsWithKeys } from '#proto/model/edge/certificates';
 
 const nothing = new Uint8Array(0);
 
@@ -44,7 +45,8 @@ export function redactSecret(secret: Secret): Secret {
 }
 
 export function redactResource(resource: Resource): Resource {
-  return resource.kind === authorityKind ? { ...resource, payload: undefined } : resource;
+  const hasKey = resource.kind === authorityKind || kindsWithKeys.includes(resource.kind);
+  return hasKey ? { ...resource, payload: undefined } : resource;
 }
 
 function redactClusterSpec(spec: ClusterSpec | undefined): ClusterSpec | undefined {

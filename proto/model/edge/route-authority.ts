@@ -1,0 +1,32 @@
+/**
+ * Creates the swarm's authority for routes. It is not the swarm's root, so the certificate of a
+ * route means nothing between nodes, and a rotation of that root changes nothing for browsers.
+ */
+import { newId } from '#lib/ids';
+import type { Random } from '#lib/random';
+import { createRoot } from '#lib/tls/certificate';
+import { generateKey } from '#lib/tls/keys';
+import { RouteAuthority } from '#proto/gen/swarm';
+import { putResource } from '../volumes/resources.ts';
+import { routeAuthorityKind, routeAuthorityOf } from './certificates.ts';
+
+const dayMs = 86_400_000;
+/** As long as the swarm's root. */
+const validMs = 20 * 365 * dayMs;
+
+/** Returns the authority. Creates it if the swarm has none. */
+export function ensureRouteAuthority(
+  tx: Parameters<typeof putResource>[0],
+  nowMs: number,
+  random: Random,
+): RouteAuthority {
+  const stored = routeAuthorityOf(tx);
+  if (stored !== undefined) return stored;
+  // Clients find a root by its name, and may trust those of several swarms.
+  const subject = { commonName: `Shoal routes ${newId(random)}` };
+  const validity = { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + validMs };
+  const authority = createRoot(generateKey(), subject, validity, random);
+  const identity = { id: routeAuthorityKind, kind: routeAuthorityKind };
+  putResource(tx, identity, RouteAuthority.encode(authority));
+  return authority;
+}
