@@ -2553,11 +2553,103 @@ export interface HostCertificate {
   readonly error: string;
   /** The answer that all edge nodes must give while the authority validates the host. */
   readonly challenge: HttpChallenge | undefined;
+  /** The name of the secret, or the URL of the ACME directory. */
+  readonly source: string;
+  /** The version of the secret that the certificate was read from. */
+  readonly secretId: string;
+  /** Since when no route has this host. The certificate is kept for a while, in case it returns. */
+  readonly unroutedAt: Timestamp | undefined;
+  /** Absent while the host needs no certificate from an ACME authority. */
+  readonly acme: AcmeProgress | undefined;
+  /** The ACME profile that the certificate was ordered with. */
+  readonly profile: string;
+  /** When to replace a certificate from an ACME authority. */
+  readonly renewal: Renewal | undefined;
 }
 export declare const HostCertificate: MessageType<HostCertificate>;
 export declare function createHostCertificate(init?: Partial<HostCertificate>): HostCertificate;
 export declare function readHostCertificate(reader: Reader, end: number): HostCertificate;
 export declare function writeHostCertificate(message: HostCertificate, writer: Writer): Writer;
+
+/** How far the leader has come in ordering a certificate. A new leader continues from here. */
+export interface AcmeProgress {
+  /** A digest of the settings that the failures happened with. Other settings are tried at once. */
+  readonly settingsDigest: string;
+  /** Failed attempts since the last certificate. */
+  readonly failures: number;
+  readonly retryAt: Timestamp | undefined;
+  /** The authority has asked to wait until `retry_at`. This holds until the directory changes. */
+  readonly limitedBy: string;
+  /** Failed checks of the host's name since the last attempt. These do not involve the authority. */
+  readonly failedChecks: number;
+  readonly order: AcmeOrder | undefined;
+  /** A record that may be in the DNS, and has to be removed. */
+  readonly record: DnsChallenge | undefined;
+  /** Since when the leader cannot connect to the host's name, although it resolves. */
+  readonly unreachableAt: Timestamp | undefined;
+}
+export declare const AcmeProgress: MessageType<AcmeProgress>;
+export declare function createAcmeProgress(init?: Partial<AcmeProgress>): AcmeProgress;
+export declare function readAcmeProgress(reader: Reader, end: number): AcmeProgress;
+export declare function writeAcmeProgress(message: AcmeProgress, writer: Writer): Writer;
+
+export interface AcmeOrder {
+  readonly url: string;
+  /** The key of the coming certificate, PEM. */
+  readonly key: string;
+  /** The URL of the account that owns the order. */
+  readonly accountUrl: string;
+  readonly profile: string;
+}
+export declare const AcmeOrder: MessageType<AcmeOrder>;
+export declare function createAcmeOrder(init?: Partial<AcmeOrder>): AcmeOrder;
+export declare function readAcmeOrder(reader: Reader, end: number): AcmeOrder;
+export declare function writeAcmeOrder(message: AcmeOrder, writer: Writer): Writer;
+
+/** A TXT record. */
+export interface DnsChallenge {
+  readonly name: string;
+  readonly value: string;
+}
+export declare const DnsChallenge: MessageType<DnsChallenge>;
+export declare function createDnsChallenge(init?: Partial<DnsChallenge>): DnsChallenge;
+export declare function readDnsChallenge(reader: Reader, end: number): DnsChallenge;
+export declare function writeDnsChallenge(message: DnsChallenge, writer: Writer): Writer;
+
+export interface Renewal {
+  readonly dueAt: Timestamp | undefined;
+  /** When to ask the authority for advice (RFC 9773) again. Absent if it gives none. */
+  readonly askAt: Timestamp | undefined;
+}
+export declare const Renewal: MessageType<Renewal>;
+export declare function createRenewal(init?: Partial<Renewal>): Renewal;
+export declare function readRenewal(reader: Reader, end: number): Renewal;
+export declare function writeRenewal(message: Renewal, writer: Writer): Writer;
+
+/** The swarm's account with one ACME authority. Stored as the payload of a Resource. */
+export interface AcmeAccount {
+  readonly directory: string;
+  /** PEM. */
+  readonly key: string;
+  /** Empty until the authority has registered the key. */
+  readonly url: string;
+  /** The address that the authority knows. */
+  readonly email: string;
+}
+export declare const AcmeAccount: MessageType<AcmeAccount>;
+export declare function createAcmeAccount(init?: Partial<AcmeAccount>): AcmeAccount;
+export declare function readAcmeAccount(reader: Reader, end: number): AcmeAccount;
+export declare function writeAcmeAccount(message: AcmeAccount, writer: Writer): Writer;
+
+/** The swarm's own authority for routes, PEM. Stored as the payload of a Resource. */
+export interface RouteAuthority {
+  readonly certPem: string;
+  readonly keyPem: string;
+}
+export declare const RouteAuthority: MessageType<RouteAuthority>;
+export declare function createRouteAuthority(init?: Partial<RouteAuthority>): RouteAuthority;
+export declare function readRouteAuthority(reader: Reader, end: number): RouteAuthority;
+export declare function writeRouteAuthority(message: RouteAuthority, writer: Writer): Writer;
 
 /** The answer to `GET /.well-known/acme-challenge/TOKEN`. */
 export interface HttpChallenge {

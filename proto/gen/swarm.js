@@ -6916,7 +6916,7 @@ export function readKeyRotation(r, end) {
 export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createHostCertificate(init) {
-  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, ...init };
+  return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', secretId: '', unroutedAt: undefined, acme: undefined, profile: '', renewal: undefined, ...init };
 }
 export function writeHostCertificate(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -6927,6 +6927,12 @@ export function writeHostCertificate(m, w) {
   if (m.notAfter !== undefined) writeTimestamp(m.notAfter, w.uint32(50).fork()).ldelim();
   if (m.error !== '') w.uint32(58).string(m.error);
   if (m.challenge !== undefined) writeHttpChallenge(m.challenge, w.uint32(66).fork()).ldelim();
+  if (m.source !== '') w.uint32(74).string(m.source);
+  if (m.secretId !== '') w.uint32(82).string(m.secretId);
+  if (m.unroutedAt !== undefined) writeTimestamp(m.unroutedAt, w.uint32(90).fork()).ldelim();
+  if (m.acme !== undefined) writeAcmeProgress(m.acme, w.uint32(98).fork()).ldelim();
+  if (m.profile !== '') w.uint32(106).string(m.profile);
+  if (m.renewal !== undefined) writeRenewal(m.renewal, w.uint32(114).fork()).ldelim();
   return w;
 }
 export function readHostCertificate(r, end) {
@@ -6966,6 +6972,30 @@ export function readHostCertificate(r, end) {
         m.challenge = readHttpChallenge(r, readEnd(r));
         break;
       }
+      case 9: {
+        m.source = r.string();
+        break;
+      }
+      case 10: {
+        m.secretId = r.string();
+        break;
+      }
+      case 11: {
+        m.unroutedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 12: {
+        m.acme = readAcmeProgress(r, readEnd(r));
+        break;
+      }
+      case 13: {
+        m.profile = r.string();
+        break;
+      }
+      case 14: {
+        m.renewal = readRenewal(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -6973,6 +7003,230 @@ export function readHostCertificate(r, end) {
   return m;
 }
 export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
+
+export function createAcmeProgress(init) {
+  return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', failedChecks: 0, order: undefined, record: undefined, unreachableAt: undefined, ...init };
+}
+export function writeAcmeProgress(m, w) {
+  if (m.settingsDigest !== '') w.uint32(10).string(m.settingsDigest);
+  if (m.failures !== 0) w.uint32(16).uint32(m.failures);
+  if (m.retryAt !== undefined) writeTimestamp(m.retryAt, w.uint32(26).fork()).ldelim();
+  if (m.limitedBy !== '') w.uint32(34).string(m.limitedBy);
+  if (m.failedChecks !== 0) w.uint32(40).uint32(m.failedChecks);
+  if (m.order !== undefined) writeAcmeOrder(m.order, w.uint32(50).fork()).ldelim();
+  if (m.record !== undefined) writeDnsChallenge(m.record, w.uint32(58).fork()).ldelim();
+  if (m.unreachableAt !== undefined) writeTimestamp(m.unreachableAt, w.uint32(66).fork()).ldelim();
+  return w;
+}
+export function readAcmeProgress(r, end) {
+  const m = createAcmeProgress();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.settingsDigest = r.string();
+        break;
+      }
+      case 2: {
+        m.failures = r.uint32();
+        break;
+      }
+      case 3: {
+        m.retryAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 4: {
+        m.limitedBy = r.string();
+        break;
+      }
+      case 5: {
+        m.failedChecks = r.uint32();
+        break;
+      }
+      case 6: {
+        m.order = readAcmeOrder(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.record = readDnsChallenge(r, readEnd(r));
+        break;
+      }
+      case 8: {
+        m.unreachableAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcmeProgress = messageType('docker.swarmkit.v1.AcmeProgress', createAcmeProgress, writeAcmeProgress, readAcmeProgress);
+
+export function createAcmeOrder(init) {
+  return { url: '', key: '', accountUrl: '', profile: '', ...init };
+}
+export function writeAcmeOrder(m, w) {
+  if (m.url !== '') w.uint32(10).string(m.url);
+  if (m.key !== '') w.uint32(18).string(m.key);
+  if (m.accountUrl !== '') w.uint32(26).string(m.accountUrl);
+  if (m.profile !== '') w.uint32(34).string(m.profile);
+  return w;
+}
+export function readAcmeOrder(r, end) {
+  const m = createAcmeOrder();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.url = r.string();
+        break;
+      }
+      case 2: {
+        m.key = r.string();
+        break;
+      }
+      case 3: {
+        m.accountUrl = r.string();
+        break;
+      }
+      case 4: {
+        m.profile = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcmeOrder = messageType('docker.swarmkit.v1.AcmeOrder', createAcmeOrder, writeAcmeOrder, readAcmeOrder);
+
+export function createDnsChallenge(init) {
+  return { name: '', value: '', ...init };
+}
+export function writeDnsChallenge(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.value !== '') w.uint32(18).string(m.value);
+  return w;
+}
+export function readDnsChallenge(r, end) {
+  const m = createDnsChallenge();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.value = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DnsChallenge = messageType('docker.swarmkit.v1.DnsChallenge', createDnsChallenge, writeDnsChallenge, readDnsChallenge);
+
+export function createRenewal(init) {
+  return { dueAt: undefined, askAt: undefined, ...init };
+}
+export function writeRenewal(m, w) {
+  if (m.dueAt !== undefined) writeTimestamp(m.dueAt, w.uint32(10).fork()).ldelim();
+  if (m.askAt !== undefined) writeTimestamp(m.askAt, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readRenewal(r, end) {
+  const m = createRenewal();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.dueAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.askAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Renewal = messageType('docker.swarmkit.v1.Renewal', createRenewal, writeRenewal, readRenewal);
+
+export function createAcmeAccount(init) {
+  return { directory: '', key: '', url: '', email: '', ...init };
+}
+export function writeAcmeAccount(m, w) {
+  if (m.directory !== '') w.uint32(10).string(m.directory);
+  if (m.key !== '') w.uint32(18).string(m.key);
+  if (m.url !== '') w.uint32(26).string(m.url);
+  if (m.email !== '') w.uint32(34).string(m.email);
+  return w;
+}
+export function readAcmeAccount(r, end) {
+  const m = createAcmeAccount();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.directory = r.string();
+        break;
+      }
+      case 2: {
+        m.key = r.string();
+        break;
+      }
+      case 3: {
+        m.url = r.string();
+        break;
+      }
+      case 4: {
+        m.email = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AcmeAccount = messageType('docker.swarmkit.v1.AcmeAccount', createAcmeAccount, writeAcmeAccount, readAcmeAccount);
+
+export function createRouteAuthority(init) {
+  return { certPem: '', keyPem: '', ...init };
+}
+export function writeRouteAuthority(m, w) {
+  if (m.certPem !== '') w.uint32(10).string(m.certPem);
+  if (m.keyPem !== '') w.uint32(18).string(m.keyPem);
+  return w;
+}
+export function readRouteAuthority(r, end) {
+  const m = createRouteAuthority();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.certPem = r.string();
+        break;
+      }
+      case 2: {
+        m.keyPem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RouteAuthority = messageType('docker.swarmkit.v1.RouteAuthority', createRouteAuthority, writeRouteAuthority, readRouteAuthority);
 
 export function createHttpChallenge(init) {
   return { token: '', answer: '', ...init };
