@@ -3,6 +3,7 @@
  * fields when they update an object. Validation, flags, the rights of users and the manual follow
  * this table, so a new setting needs a row here and the code that acts on it.
  */
+import { edgeConstraint, trustedProxy } from '../edge/edge-values.ts';
 import { parseRoute, routeSyntax } from '../edge/route.ts';
 import { parseGpus } from '../host-access/gpus.ts';
 import { deviceKey } from '../kernel/devices.ts';
@@ -288,12 +289,12 @@ export const settings = {
     flag: '--prometheus-secret <name>',
     help: 'Secret with USER:PASSWORD or a token for that server',
   }),
-  edgeConstraint: edge('shoal.edge.constraint', list(text('a placement constraint')), {
+  edgeConstraint: edge('shoal.edge.constraint', list(edgeConstraint), {
     initial: '',
     flag: '--edge-constraint <list>',
     help: 'Only nodes that meet these constraints serve routes and hold their keys',
   }),
-  trustedProxies: edge('shoal.edge.trusted-proxies', list(text('an address or a CIDR block')), {
+  trustedProxies: edge('shoal.edge.trusted-proxies', list(trustedProxy), {
     initial: '',
     flag: '--edge-trusted-proxies <list>',
     help: 'Balancers in front of the nodes, whose forwarded headers are believed',

@@ -1,0 +1,29 @@
+/** The types of the entries in the swarm's settings for the edge. */
+import { bitsOf, blockAround, formatIpBlock, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import { constraintMistake, parseConstraint } from '../constraint.ts';
+import type { ValueType } from '../settings/values.ts';
+
+export const edgeConstraint: ValueType<string> = {
+  syntax: 'a placement constraint',
+  parse: (text) => {
+    const mistake = constraintMistake(parseConstraint(text));
+    if (mistake === undefined) return text;
+    throw new Error(`invalid placement constraint '${text}': ${mistake}`);
+  },
+};
+
+/** Parses to a CIDR block in its canonical form. */
+export const trustedProxy: ValueType<string> = {
+  syntax: 'an address or a CIDR block',
+  parse: (text) => {
+    const ip = parseIp(text);
+    const block = parseIpBlock(ip === undefined ? text : `${text}/${bitsOf(ip.family)}`);
+    if (block !== undefined) return formatIpBlock(block);
+    const around = blockAround(text);
+    const advice =
+      around === undefined
+        ? 'write an address or a block such as 10.0.0.0/24'
+        : `write ${formatIpBlock(around)} for the block, or the address alone`;
+    throw new Error(`${JSON.stringify(text)} is not ${trustedProxy.syntax}: ${advice}`);
+  },
+};

@@ -1,0 +1,144 @@
+/** The routes of a service, and which of them the edge serves. */
+import { PortConfigProtocol, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
+import { stackOf } from '../access/roles.ts';
+import { isJob } from '../revision/iteration.ts';
+import { forStored, readStored } from '../settings/read.ts';
+import { settings } from '../settings/table.ts';
+import { msOfTimestamp } from '../time.ts';
+import { HostClaims, type Rival } from './host-claims.ts';
+import { routeKey } from './route.ts';
+
+export interface ServiceRoute {
+  /** In lower case and ASCII. It may begin with `*.`. */
+  readonly host: string;
+  /** Empty for the whole host; otherwise with a slash at the start and none at the end. */
+  readonly path: string;
+  /** `HOST` or `HOST/PATH`. */
+  readonly key: string;
+  /** Where the tasks listen. */
+  readonly port: number;
+  readonly isH2c: boolean;
+  readonly allowsHttp: boolean;
+}
+
+export interface ServicesView {
+  readonly service: { all(): readonly Service[] };
+}
+
+export const httpPort = 80;
+export const httpsPort = 443;
+
+const noRoutes: readonly ServiceRoute[] = [];
+
+const storedRoutes = forStored((spec: ServiceSpec): readonly ServiceRoute[] => {
+  const labels = spec.annotations?.labels;
+  const routes = new Map<string, ServiceRoute>();
+  for (const { host, path, port = defaultPortOf(spec) } of readStored(labels, settings.route)) {
+    const key = routeKey({ host, path });
+    const isH2c = readStored(labels, settings.routeProtocol) === 'h2c';
+    const allowsHttp = readStored(labels, settings.routeHttp) === 'serve';
+    if (!routes.has(key)) routes.set(key, { host, path, key, port, isH2c, allowsHttp });
+  }
+  return [...routes.values()];
+});
+
+/** The routes that the spec asks for. Invalid ones, which older managers store, are left out. */
+export function routesOf(spec: ServiceSpec | undefined): readonly ServiceRoute[] {
+  if (spec?.annotations?.labels[settings.route.name] === undefined || isJob(spec)) return noRoutes;
+  return storedRoutes(spec) ?? noRoutes;
+}
+
+export function hasRoutes(spec: ServiceSpec | undefined): boolean {
+  return routesOf(spec).length > 0;
+}
+
+/** The target of the published TCP ports if they all have the same one, and otherwise 80. */
+export function defaultPortOf({ endpoint }: ServiceSpec): number {
+  const tcp = (endpoint?.ports ?? []).filter(({ protocol }) => protocol === PortConfigProtocol.TCP);
+  const [only = httpPort, ...others] = new Set(tcp.map(({ targetPort }) => targetPort));
+  return others.length === 0 ? only : httpPort;
+}
+
+/** The name of the secret with the certificate for the hosts of the service. */
+export function certificateSecretOf(spec: ServiceSpec | undefined): string | undefined {
+  if (!hasRoutes(spec)) return undefined;
+  return readStored(spec?.annotations?.labels, settings.routeCertificate) || undefined;
+}
+
+/** How long a task that is to stop may finish its requests; 0 for the default. */
+export function drainMsOf(spec: ServiceSpec | undefined): number {
+  const labels = spec?.annotations?.labels;
+  if (labels?.[settings.routeDrain.name] === undefined || !hasRoutes(spec)) return 0;
+  return Math.round(readStored(labels, settings.routeDrain));
+}
+
+/** The `Task.route_ports` for a task of the spec. */
+export function routePortsOf(spec: ServiceSpec | undefined): Record<string, number> {
+  return Object.fromEntries(routesOf(spec).map(({ key, port }) => [key, port]));
+}
+
+/** Also safe for a host such as `constructor`, which every object has as a property. */
+export function portFor({ routePorts }: Pick<Task, 'routePorts'>, key: string): number | undefined {
+  return Object.hasOwn(routePorts, key) ? routePorts[key] : undefined;
+}
+
+export function isRouted({ routePorts }: Pick<Task, 'routePorts'>): boolean {
+  return Object.keys(routePorts).length > 0;
+}
+
+/** A service that a takeover holds still runs in Docker, so its routes are not served yet. */
+export function isRoutedService({ spec, isHeld }: Service): boolean {
+  return !isHeld && hasRoutes(spec);
+}
+
+export interface Routing {
+  /** By host: the services that serve it, oldest first. */
+  readonly hosts: ReadonlyMap<string, readonly Service[]>;
+  /** By service id and route key: the older service because of which a route is not served. */
+  readonly rivals: ReadonlyMap<string, ReadonlyMap<string, Rival>>;
+}
+
+const storedRouting = forStored((services: readonly Service[]): Routing => {
+  const claims = new HostClaims();
+  const hosts = new Map<string, Service[]>();
+  const rivals = new Map<string, Map<string, Rival>>();
+  for (const service of services.filter(isRoutedService).sort(compareCreation)) {
+    const stack = stackOf(service.spec?.annotations);
+    for (const route of routesOf(service.spec)) {
+      const rival = claims.rivalOf(stack, route);
+      if (rival !== undefined) {
+        rivals.set(service.id, (rivals.get(service.id) ?? new Map()).set(route.key, rival));
+        continue;
+      }
+      claims.add(service, route);
+      const sharing = hosts.get(route.host) ?? [];
+      if (sharing.at(-1) !== service) hosts.set(route.host, [...sharing, service]);
+    }
+  }
+  return { hosts, rivals };
+});
+
+function compareCreation(a: Service, b: Service): number {
+  const createdMs = ({ meta }: Service): number => msOfTimestamp(meta?.createdAt);
+  return createdMs(a) - createdMs(b) || (a.id < b.id ? -1 : 1);
+}
+
+/**
+ * The control API refuses routes that conflict. A takeover or an older manager may have stored such
+ * routes all the same; the older service then keeps its route.
+ */
+export function routingOf(view: ServicesView): Routing {
+  return storedRouting(view.service.all()) ?? { hosts: new Map(), rivals: new Map() };
+}
+
+/** By host: the services that serve it, oldest first. */
+export function routedHosts(view: ServicesView): ReadonlyMap<string, readonly Service[]> {
+  return routingOf(view).hosts;
+}
+
+/** The routes of the service that the edge serves. */
+export function servedRoutesOf(view: ServicesView, service: Service): readonly ServiceRoute[] {
+  if (!isRoutedService(service)) return noRoutes;
+  const rivals = routingOf(view).rivals.get(service.id);
+  return routesOf(service.spec).filter(({ key }) => !rivals?.has(key));
+}
